@@ -131,10 +131,10 @@ private let callers: [String?] = [
         switch try client.admit(
             "GET", "/events", headers: [("Authorization", value)])
         {
-        case .admitted(let exchange, _):
+        case .admitted(let incoming, _):
             #expect(expected == 200, "\(value)")
-            guard case .holder(let key) = exchange.caller else {
-                Issue.record("\(exchange.caller)")
+            guard case .holder(let key) = incoming.caller else {
+                Issue.record("\(incoming.caller)")
                 continue
             }
             #expect(key == "buyer-key")
@@ -211,11 +211,11 @@ private let callers: [String?] = [
         #expect(refusal.code == "unsupported_media_type")
     }
     for type in ["application/json", "Application/JSON; charset=UTF-8", "application/ld+json"] {
-        _ = try client.exchange("POST", "/venues", headers: [("Content-Type", type)])
+        _ = try client.incoming("POST", "/venues", headers: [("Content-Type", type)])
     }
     // Endpoints that ignore the body, or take it raw, take any type.
     for path in ["/payments/webhooks/simulated", "/orders/o/cancel", "/cluster/flush"] {
-        _ = try client.exchange("POST", path, headers: [("Content-Type", "text/plain")])
+        _ = try client.incoming("POST", path, headers: [("Content-Type", "text/plain")])
     }
 }
 
@@ -313,12 +313,12 @@ func someWritesAreForwardedWhateverTheRouting(_ endpoint: Endpoint) throws {
     var configuration = Client.configuration
     configuration.leaderRouting = .redirect
     func isForwarded(about node: NodeID) throws -> Bool {
-        let exchange = Exchange(
+        let incoming = Incoming(
             route: endpoint.route, head: try Client.head("POST", "/", headers: []),
             requestID: RequestTag(random: 1), credential: Credential(),
             parameter: SharedText(wrappedValue: "\(node)"))
         let leader = LeaderHint(leader: NodeID(1), term: Term(7))
-        return RequestDecoder(configuration).shouldForward(exchange, bodyBytes: 0, to: leader)
+        return RequestDecoder(configuration).shouldForward(incoming, bodyBytes: 0, to: leader)
     }
     let (own, other) = (configuration.node, NodeID(1))
     #expect(try isForwarded(about: other) == (endpoint == .webhook))

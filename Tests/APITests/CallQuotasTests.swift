@@ -27,22 +27,22 @@ private struct Door {
         from peer: String? = "192.0.2.1", _ headers: [(String, String)] = []
     ) throws -> Received? {
         client.key = key
-        let exchange = try client.exchange(method, target, headers: json + headers)
+        let incoming = try client.incoming(method, target, headers: json + headers)
         let address = peer.flatMap { IPAddress(Array($0.utf8)[...]) }
-        return try quotas.take(exchange, from: address, at: .zero).map {
-            try Client.receive(exchange.problemResponse($0))
+        return try quotas.take(incoming, from: address, at: .zero).map {
+            try Client.receive(incoming.problemResponse($0))
         }
     }
 
     /// Like `call`, for a hold that names this user.
     mutating func hold(for user: String) throws -> Problem? {
         client.key = nil
-        let (exchange, decision) = try client.decode(
+        let (incoming, decision) = try client.decode(
             "POST", holds, headers: json,
             body: Array(
                 #"{"client_reservation_id":"k","user_id":"\#(user)","seat_ids":["A"]}"#.utf8))
         guard case .submit(let operation) = decision else { throw UnreadableResponse() }
-        return quotas.take(operation, of: exchange, from: nil, at: .zero)
+        return quotas.take(operation, of: incoming, from: nil, at: .zero)
     }
 }
 

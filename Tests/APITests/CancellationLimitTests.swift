@@ -14,16 +14,16 @@ import Testing
 
     /// Nil if the order is cancelled.
     private func refusal(_ fields: String) throws -> Received? {
-        var (exchange, decision) = try OpenCall.cancel.decode(fields)
+        var (incoming, decision) = try OpenCall.cancel.decode(fields)
         let found = Answer.outcome(.order(order, .first))
         if case .submit(.read(.order, .linearizable)) = decision {
-            exchange = try #require(exchange.reconsidered(after: found))
+            incoming = try #require(incoming.reconsidered(after: found))
             decision = RequestDecoder(Client.configuration)
-                .decode(&exchange, body: OpenCall.cancel.body(fields), at: Sample.now) { 1 }
+                .decode(&incoming, body: OpenCall.cancel.body(fields), at: Sample.now) { 1 }
         }
         if case .respond(let response) = decision { return try Client.receive(response) }
         guard case .submit(.write(.cancelOrder)) = decision else { throw UnreadableResponse() }
-        #expect(exchange.reconsidered(after: found) == nil)
+        #expect(incoming.reconsidered(after: found) == nil)
         return nil
     }
 

@@ -45,9 +45,9 @@ private func createEvent(_ client: inout Client, _ body: String) throws -> Creat
     var client = Client()
     let new = try createEvent(&client, event())
     #expect(new.event == EventID.derived(owner: Client.admin, key: "k1", in: .first, shardCount: 8))
-    #expect(new.owner == Client.admin)
-    #expect(new.name == "Nacht")
-    #expect(new.venue == Sample.venue)
+    #expect(new.content.owner == Client.admin)
+    #expect(new.content.name == "Nacht")
+    #expect(new.content.venue == Sample.venue)
     #expect(new.startsAt == Sample.now + .seconds(3_600))
     #expect(new.onSaleAt == nil)
     #expect(new.currency == "EUR")
@@ -192,11 +192,11 @@ private func venue(_ sections: String, name: String = #""Hall""#) -> String {
         Issue.record("refused")
         return
     }
-    #expect(new.venue == VenueID.derived(owner: Client.admin, key: "k1", in: .first))
-    #expect(new.owner == Client.admin)
-    #expect(new.name == "Hall")
+    #expect(new.content.venue == VenueID.derived(owner: Client.admin, key: "k1", in: .first))
+    #expect(new.content.owner == Client.admin)
+    #expect(new.content.name == "Hall")
     #expect(Array(new.layout.joined()) == LayoutCodec.encode(Sample.sections))
-    #expect(new.layoutHash == LayoutCodec.hash(ofEncoded: Array(new.layout.joined())))
+    #expect(new.content.layoutHash == LayoutCodec.hash(ofEncoded: Array(new.layout.joined())))
     guard
         case .createVenue(let other) = try client.write(
             "POST", "/venues", headers: keyed, text.replacing("Hall", with: "Hull"))
@@ -204,9 +204,9 @@ private func venue(_ sections: String, name: String = #""Hall""#) -> String {
         Issue.record("a request creates no venue")
         return
     }
-    #expect(other.venue == new.venue)
-    #expect(other.layoutHash == new.layoutHash)
-    #expect(other.bodyHash != new.bodyHash)
+    #expect(other.content.venue == new.content.venue)
+    #expect(other.content.layoutHash == new.content.layoutHash)
+    #expect(other.content.bodyHash != new.content.bodyHash)
 }
 
 /// The hash is of what was sent, so that a venue of version 0.1 is recognised when it is sent
@@ -227,7 +227,7 @@ private func venue(_ sections: String, name: String = #""Hall""#) -> String {
     ] {
         let other = try layout(id, row, label)
         #expect(other.layout == plain.layout)
-        #expect(other.bodyHash != plain.bodyHash)
+        #expect(other.content.bodyHash != plain.content.bodyHash)
     }
     let twice = venue(section(#"[{"id":"A","seats":["12","12 "]}]"#))
     #expect(
@@ -331,7 +331,7 @@ func invisibleCharactersAreRemovedFromNames(_ sign: String) throws {
         "POST", "/venues", headers: keyed, #"{"name":"\#(sign)Hall","sections":\#(sections)}"#)
     guard case .createVenue(let venue) = operation else { throw UnreadableResponse() }
     let layout = try LayoutCodec.decode(venue.layout.flatMap(\.self))
-    #expect(venue.name == "Hall")
+    #expect(venue.content.name == "Hall")
     #expect(layout.sections.first?.name == "Ränge 1")
     #expect(layout.seatName(SeatIndex(0)) == "P-A-12")
     #expect(try createEvent(&client, event(["name": "\"Na\(sign)cht\""])).name == "Nacht")

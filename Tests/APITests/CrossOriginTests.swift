@@ -70,11 +70,11 @@ private let json = ("Content-Type", "application/json")
     @Test(arguments: ["https://shop.example", "http://h:81"])
     func allowedOriginMayReadTheAnswer(_ origin: String) throws {
         let client = sharingClient()
-        let exchange = try client.exchange(
+        let incoming = try client.incoming(
             "POST", path, headers: [("Origin", origin), json])
         for response in [
-            exchange.response(.ok) { _ in },
-            exchange.problemResponse(Problem(.seatsUnavailable, "")),
+            incoming.response(.ok) { _ in },
+            incoming.problemResponse(Problem(.seatsUnavailable, "")),
         ] {
             let answer = try Client.receive(response)
             #expect(answer["access-control-allow-origin"] == origin)
@@ -119,8 +119,8 @@ private let json = ("Content-Type", "application/json")
 @Suite struct OtherOriginTests {
     @Test(arguments: ["https://evil.example", "http://shop.example", "null", ""])
     func otherOriginGetsNoCORSPermission(_ origin: String) throws {
-        let exchange = try sharingClient().exchange("GET", "/events", headers: [("Origin", origin)])
-        let answer = try Client.receive(exchange.response(.ok) { _ in })
+        let incoming = try sharingClient().incoming("GET", "/events", headers: [("Origin", origin)])
+        let answer = try Client.receive(incoming.response(.ok) { _ in })
         #expect(answer["access-control-allow-origin"] == nil)
         // A cache must not give this answer to a page of an allowed origin.
         #expect(answer["vary"] == "Origin")
@@ -136,9 +136,9 @@ private let json = ("Content-Type", "application/json")
     @Test func backOfficeRoutesAllowNoOrigin() throws {
         var client = sharingClient()
         client.key = Client.admin
-        let exchange = try client.exchange(
+        let incoming = try client.incoming(
             "POST", "/events", headers: [("Origin", "https://shop.example"), json])
-        let answer = try Client.receive(exchange.response(.ok) { _ in })
+        let answer = try Client.receive(incoming.response(.ok) { _ in })
         #expect(answer["access-control-allow-origin"] == nil)
         #expect(answer["vary"] == nil)
     }

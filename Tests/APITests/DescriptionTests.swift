@@ -145,8 +145,8 @@ func acceptedBodyFitsItsSchema(_ endpoint: Endpoint, _ text: String) throws {
     var client = Client()
     client.key = nil
     let description = APIDescription(Client.configuration)
-    let (exchange, _) = try client.decode("GET", "/openapi.json", body: [])
-    let first = try Client.receive(description.response(to: exchange))
+    let (incoming, _) = try client.decode("GET", "/openapi.json", body: [])
+    let first = try Client.receive(description.response(to: incoming))
     #expect(first.status == 200)
     #expect(first["cache-control"]?.hasPrefix("public") == true)
     let tag = try #require(first["etag"])

@@ -79,7 +79,7 @@ func aScriptThatCannotBeJoinedKeepsItsTag(_ source: String) {
     let client = Client()
     let pages = WebPages(files.map { ($0, Array($1.utf8)) }, client.configuration)
     func get(_ path: String) throws -> Received {
-        try Client.receive(pages.response(to: client.exchange("GET", path)))
+        try Client.receive(pages.response(to: client.incoming("GET", path)))
     }
     let page = try get("/")
     #expect(page.body == "<script>alert('Hello, world.');</script>\n<style></style>")

@@ -20,9 +20,9 @@ private func page(
     var client = Client()
     client.key = key
     client.configuration.openMonitoring = openMonitoring
-    let (exchange, decision) = try client.decode("GET", path, headers: headers, body: [])
+    let (incoming, decision) = try client.decode("GET", path, headers: headers, body: [])
     guard case .page = decision else { throw UnreadableResponse() }
-    return try Client.receive(WebPages(files, client.configuration).response(to: exchange))
+    return try Client.receive(WebPages(files, client.configuration).response(to: incoming))
 }
 
 @Test(arguments: [
@@ -53,9 +53,9 @@ private let stripe = #"""
     var client = Client()
     var pages = WebPages(files, client.configuration)
     func get(_ path: String) throws -> Received {
-        let (exchange, decision) = try client.decode("GET", path, body: [])
+        let (incoming, decision) = try client.decode("GET", path, body: [])
         guard case .page = decision else { throw UnreadableResponse() }
-        return try Client.receive(pages.response(to: exchange))
+        return try Client.receive(pages.response(to: incoming))
     }
     let early = try get("/payment-form")
     #expect(early.status == 503 && early.code == "not_ready" && early["retry-after"] == "1")
@@ -91,11 +91,11 @@ private let stripe = #"""
     for (method, path) in [
         ("GET", "/events"), ("POST", "/events/\(Sample.eventText)/reservations"),
     ] {
-        let exchange = try client.exchange(method, path, headers: headers)
-        let answer = try Client.receive(exchange.response(.ok) { _ in })
+        let incoming = try client.incoming(method, path, headers: headers)
+        let answer = try Client.receive(incoming.response(.ok) { _ in })
         #expect(answer["access-control-allow-origin"] == "http://127.0.0.1:8102")
     }
-    let other = try client.exchange("GET", "/events", headers: [("Origin", "http://evil.example")])
+    let other = try client.incoming("GET", "/events", headers: [("Origin", "http://evil.example")])
     #expect(try Client.receive(other.response(.ok) { _ in })["access-control-allow-origin"] == nil)
 }
 
@@ -130,9 +130,9 @@ private let stripe = #"""
     let hint = LeaderHint(leader: NodeID(1), term: Term(7))
     let path = "/events/\(Sample.eventText)/reservations"
     func isForwarded(_ headers: [(String, String)]) throws -> Bool {
-        let exchange = try client.exchange("POST", path, headers: headers)
+        let incoming = try client.incoming("POST", path, headers: headers)
         return RequestDecoder(client.configuration).shouldForward(
-            exchange, bodyBytes: 100, to: hint)
+            incoming, bodyBytes: 100, to: hint)
     }
     #expect(try !isForwarded([]))
     #expect(try isForwarded([("Sec-Fetch-Site", "same-origin"), ("Sec-Fetch-Mode", "cors")]))
@@ -148,8 +148,8 @@ private let stripe = #"""
     client.configuration.openSales = true
     client.key = nil
     func origin(_ page: String, _ path: String) throws -> String? {
-        let exchange = try client.exchange("GET", path, headers: [("Origin", page)])
-        return try Client.receive(exchange.metrics([]))["access-control-allow-origin"]
+        let incoming = try client.incoming("GET", path, headers: [("Origin", page)])
+        return try Client.receive(incoming.metrics([]))["access-control-allow-origin"]
     }
     #expect(try origin("http://127.0.0.1:8101", "/metrics") == "http://127.0.0.1:8101")
     #expect(try origin("http://elsewhere.example", "/metrics") == nil)

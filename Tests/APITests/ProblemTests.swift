@@ -138,7 +138,7 @@ func exceededLimitNamesItsField(
 
 @Test func everyConflictIsListedByTheSeatsName() throws {
     let client = Client()
-    let exchange = try client.exchange("POST", holds, headers: tag)
+    let incoming = try client.incoming("POST", holds, headers: tag)
     let conflicts = [
         SeatConflict(seat: SeatIndex(3), state: .held),
         SeatConflict(seat: SeatIndex(0), state: .booked),
@@ -148,7 +148,7 @@ func exceededLimitNamesItsField(
     let refusal = Refusal.seatsUnavailable(conflicts, in: Sample.layout)
     let reply = Reply(
         id: RequestID(1), answer: .outcome(.refused(refusal)), freshAsOf: .zero)
-    let step = renderer.respond(to: exchange, with: reply, at: .zero)
+    let step = renderer.respond(to: incoming, with: reply, at: .zero)
     guard case .respond(let response) = step else {
         Issue.record("\(step)")
         return

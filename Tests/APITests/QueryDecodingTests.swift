@@ -146,9 +146,9 @@ func readsAreAsFreshAsRequested(_ path: String, _ normal: Consistency) throws {
 func aSeatMapHasThreeForms(_ query: String, _ accept: String?, _ form: SeatMapForm) throws {
     var client = Client()
     let headers = accept.map { [("Accept", $0)] } ?? []
-    let (exchange, _) = try client.decode(
+    let (incoming, _) = try client.decode(
         "GET", "/events/\(Sample.eventText)/seatmap\(query)", headers: headers, body: [])
-    #expect(exchange.seatMapForm == form)
+    #expect(incoming.seatMapForm == form)
     #expect(
         try client.refusal("GET", "/events/\(Sample.eventText)/seatmap?include=x")?.blamed
             == ["include"])
@@ -171,12 +171,12 @@ func aSeatMapHasThreeForms(_ query: String, _ accept: String?, _ form: SeatMapFo
             continue
         }
     }
-    let (exchange, decision) = try client.decode("GET", "/metrics", body: [])
+    let (incoming, decision) = try client.decode("GET", "/metrics", body: [])
     guard case .metrics = decision else {
         Issue.record("\(decision)")
         return
     }
-    let metrics = try Client.receive(exchange.metrics(Array("up 1\n".utf8)))
+    let metrics = try Client.receive(incoming.metrics(Array("up 1\n".utf8)))
     #expect(metrics.body == "up 1\n")
     #expect(metrics["content-type"] == "text/plain; version=0.0.4; charset=utf-8")
 }

@@ -22,10 +22,10 @@ private let order = "/orders/\(Sample.orderText)"
 
 @Test func newHoldIsRenderedByteForByte() throws {
     let client = Client()
-    let exchange = try client.exchange("POST", holds, headers: [("X-Request-Id", "r1")])
+    let incoming = try client.incoming("POST", holds, headers: [("X-Request-Id", "r1")])
     var renderer = ResponseRenderer(client.configuration)
     let step = renderer.respond(
-        to: exchange,
+        to: incoming,
         with: Reply(
             id: RequestID(1), answer: .outcome(.hold(Sample.holdView(), .first)), freshAsOf: .zero),
         at: .zero)
@@ -200,7 +200,7 @@ func aWebhookIsNeverAnsweredWithARefusal(_ outcome: Outcome) throws {
     let client = Client()
     let head = try Client.head("POST", "/payments/webhooks/simulated")
     guard
-        case .admitted(let exchange, _) = RequestDecoder(client.configuration).admit(
+        case .admitted(let incoming, _) = RequestDecoder(client.configuration).admit(
             head, random: { 1 })
     else {
         Issue.record("refused")
@@ -209,7 +209,7 @@ func aWebhookIsNeverAnsweredWithARefusal(_ outcome: Outcome) throws {
     var renderer = ResponseRenderer(client.configuration)
     func answer(_ answer: Answer) throws -> Received {
         let reply = Reply(id: RequestID(1), answer: answer, freshAsOf: nil)
-        let step = renderer.respond(to: exchange, with: reply, at: .zero)
+        let step = renderer.respond(to: incoming, with: reply, at: .zero)
         guard case .respond(let response) = step else { throw UnreadableResponse() }
         return try Client.receive(response)
     }

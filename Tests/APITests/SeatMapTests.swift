@@ -102,7 +102,7 @@ private struct MapClient {
         case nothing
     }
 
-    private func exchange(_ query: String) throws -> Exchange {
+    private func incoming(_ query: String) throws -> Incoming {
         var client = Client()
         return try client.decode("GET", path + query, body: []).0
     }
@@ -120,7 +120,7 @@ private struct MapClient {
             id: RequestID(1), answer: .seatMap(Sample.seatMapView(revision: revision, asOf: asOf)),
             freshAsOf: time(milliseconds - staleness))
         let step = renderer.respond(
-            to: try exchange(query), with: reply, at: time(milliseconds))
+            to: try incoming(query), with: reply, at: time(milliseconds))
         switch step {
         case .respond(let response): return try MapClient.answer(response)
         case .wait(let until):
@@ -129,7 +129,7 @@ private struct MapClient {
     }
 
     mutating func askCache(at milliseconds: Int64, query: String = "") throws -> Answer {
-        try renderer.cachedResponse(to: try exchange(query), at: time(milliseconds))
+        try renderer.cachedResponse(to: try incoming(query), at: time(milliseconds))
             .map(MapClient.answer) ?? .nothing
     }
 
@@ -250,8 +250,8 @@ private struct MapClient {
 @Test func onlySeatMapsAreCached() throws {
     var client = Client()
     var renderer = ResponseRenderer(client.configuration)
-    let (exchange, _) = try client.decode("GET", "/events/\(Sample.eventText)", body: [])
-    #expect(renderer.cachedResponse(to: exchange, at: .zero) == nil)
+    let (incoming, _) = try client.decode("GET", "/events/\(Sample.eventText)", body: [])
+    #expect(renderer.cachedResponse(to: incoming, at: .zero) == nil)
 }
 
 @Test func differentBytesHaveDifferentTags() throws {

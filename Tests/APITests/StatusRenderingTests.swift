@@ -181,20 +181,20 @@ func everyMembershipChangeErrorHasItsProblem(
 
 @Test func backupResponseDescribesTheBackup() throws {
     var client = Client()
-    let (exchange, decision) = try client.decode("GET", "/cluster/backup", body: [])
+    let (incoming, decision) = try client.decode("GET", "/cluster/backup", body: [])
     guard case .backup = decision else {
         Issue.record("\(decision)")
         return
     }
     let view = BackupView(bytes: 7, index: LogIndex(23), staleness: Milliseconds(12))
-    let begun = try Client.receive(exchange.backup(view, of: "39ae26b1ffff"))
+    let begun = try Client.receive(incoming.backup(view, of: "39ae26b1ffff"))
     #expect(begun.status == 200)
     #expect(begun["content-type"] == "application/x-tar")
     #expect(
         begun["content-disposition"] == "attachment; filename=\"holdfast-39ae26b1-23.tar\"")
     #expect(begun["holdfast-staleness-ms"] == "12")
     #expect(begun["request-id"] != nil)
-    #expect(try Client.receive(exchange.backup(nil, of: "39ae26b1ffff")).status == 200)
+    #expect(try Client.receive(incoming.backup(nil, of: "39ae26b1ffff")).status == 200)
 }
 
 @Test(arguments: [
@@ -204,8 +204,8 @@ func everyMembershipChangeErrorHasItsProblem(
 func everyBackupRefusalHasItsProblem(_ refusal: BackupRefusal, _ code: String, _ seconds: String)
     throws
 {
-    let exchange = try Client().exchange("GET", "/cluster/backup")
-    let answer = try Client.receive(exchange.problemResponse(refusal))
+    let incoming = try Client().incoming("GET", "/cluster/backup")
+    let answer = try Client.receive(incoming.problemResponse(refusal))
     #expect(answer.status == 503)
     #expect(answer.code == code)
     #expect(answer["retry-after"] == seconds)

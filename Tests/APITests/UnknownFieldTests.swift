@@ -43,7 +43,7 @@ struct OpenCall: Sendable, CustomTestStringConvertible {
 
     func body(_ more: String) -> [UInt8] { Array("{\(fields)\(more)}".utf8) }
 
-    func decode(_ more: String, prefer: [String] = []) throws -> (Exchange, Decision) {
+    func decode(_ more: String, prefer: [String] = []) throws -> (Incoming, Decision) {
         var client = Client()
         let headers = [("Idempotency-Key", "k")] + prefer.map { ("Prefer", $0) }
         return try client.decode(method, path, headers: headers, body: body(more))
@@ -51,9 +51,9 @@ struct OpenCall: Sendable, CustomTestStringConvertible {
 
     /// The refusal, or else a bare 200 with the headers that every answer to this request has.
     func answer(_ more: String, prefer: [String] = []) throws -> Received {
-        let (exchange, decision) = try decode(more, prefer: prefer)
+        let (incoming, decision) = try decode(more, prefer: prefer)
         if case .respond(let response) = decision { return try Client.receive(response) }
-        return try Client.receive(exchange.response(.ok) { _ in })
+        return try Client.receive(incoming.response(.ok) { _ in })
     }
 }
 

@@ -10,7 +10,7 @@ import Testing
 /// have to add one, raise the budget here. If you remove one, lower it.
 @Suite(.enabled(if: NodeStage.isOptimised, "only optimised code has a budget"))
 struct AllocationBudgetTests {
-    /// The request's `Exchange`, its operation, its command before and after the log, and its
+    /// The request's `Incoming`, its operation, its command before and after the log, and its
     /// outcome.
     @Test func holdStaysWithinItsAllocationBudget() throws {
         let sale = try CountedSale()

@@ -109,9 +109,9 @@ func cancelAtThatDoesNotFitIsIgnoredUnlessHandlingIsStrict(fields: String) throw
     let field = #""cancel_at":"2020-01-01T00:00:00Z""#
     let refusal = Answer.outcome(.refused(.eventInvalid(.cancellationInThePast)))
     func again(_ call: OpenCall) throws -> Decision {
-        var exchange = try #require(try call.decode(field).0.reconsidered(after: refusal))
+        var incoming = try #require(try call.decode(field).0.reconsidered(after: refusal))
         return RequestDecoder(Client.configuration)
-            .decode(&exchange, body: call.body(field), at: Sample.now) { 1 }
+            .decode(&incoming, body: call.body(field), at: Sample.now) { 1 }
     }
     guard case .submit(.write(.amendEvent(let rest, _))) = try again(.eventChange),
         case .respond(let alone) = try again(OpenCall(method: "PATCH", path: path))

@@ -237,9 +237,9 @@ func feedParametersAreValidated(_ query: String, _ isTaken: Bool) throws {
     #expect(answer.document?["data"]?[0]?["amount"]?.integer == 9_900)
     #expect(answer.document?["data"]?[1]?["type"]?.text == "refund")
     #expect(answer.document?["data"]?[1]?["amount"]?.integer == 900)
-    let exchange = try client.exchange("GET", path, headers: [("Accept", "text/csv")])
-    #expect(exchange.wantsTable)
-    let table = exchange.rows(of: Sample.eventOrders, isFirst: true)
+    let incoming = try client.incoming("GET", path, headers: [("Accept", "text/csv")])
+    #expect(incoming.wantsTable)
+    let table = incoming.rows(of: Sample.eventOrders, isFirst: true)
     let rows = String(decoding: table, as: UTF8.self).split(separator: "\r\n")
     #expect(rows.count == 3)
     #expect(rows[0].hasPrefix("type,order_id,user_id,payment_id,refund_id,"))
@@ -248,12 +248,12 @@ func feedParametersAreValidated(_ query: String, _ isTaken: Bool) throws {
 
 @Test func doorListHasEverySeat() throws {
     let client = Client()
-    let exchange = try client.exchange(
+    let incoming = try client.incoming(
         "GET", "/events/\(Sample.eventText)/orders", headers: [("Accept", "text/csv")])
-    #expect(exchange.wantsTable)
+    #expect(incoming.wantsTable)
     var page = Sample.eventOrders
     page.orders[0].seats[1].refunded = 700
-    let table = exchange.rows(of: page, isFirst: true)
+    let table = incoming.rows(of: page, isFirst: true)
     let rows = String(decoding: table, as: UTF8.self).split(separator: "\r\n")
     let columns = "order_id,status,user_id,seat_id,section,row,seat,price,currency,confirmed_at"
     #expect(
@@ -263,7 +263,7 @@ func feedParametersAreValidated(_ query: String, _ isTaken: Bool) throws {
     #expect(rows[2].contains(",cancelled,") && rows[2].hasSuffix(",700,,,,,"))
     #expect(rows[1].contains(",900" + "0,EUR,"))
     let path = "/events/\(Sample.eventText)/orders?status=confirmed"
-    let confirmed = try client.exchange("GET", path, headers: [("Accept", "text/csv")])
+    let confirmed = try client.incoming("GET", path, headers: [("Accept", "text/csv")])
     let seats = confirmed.rows(of: Sample.eventOrders, isFirst: true)
     #expect(!String(decoding: seats, as: UTF8.self).contains("cancelled"), "has no seat any more")
 }
@@ -278,11 +278,11 @@ func feedParametersAreValidated(_ query: String, _ isTaken: Bool) throws {
 ])
 func noCSVCellIsAFormula(user: String, cell: String) throws {
     let client = Client()
-    let exchange = try client.exchange(
+    let incoming = try client.incoming(
         "GET", "/events/\(Sample.eventText)/payments", headers: [("Accept", "text/csv")])
     var page = Sample.eventOrders
     page.orders[0].order.buyer = user
-    let table = exchange.rows(of: page, isFirst: true)
+    let table = incoming.rows(of: page, isFirst: true)
     #expect(
         table.split(separator: 0x0A).last.map { [UInt8]($0).contains(Array(cell.utf8)) } == true)
 }

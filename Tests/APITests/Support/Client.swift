@@ -102,26 +102,26 @@ struct Client {
         return RequestDecoder(configuration).admit(head) { drawn }
     }
 
-    func exchange(
+    func incoming(
         _ method: String, _ target: String, headers: [(String, String)] = []
-    ) throws -> Exchange {
-        guard case .admitted(let exchange, _) = try admit(method, target, headers: headers) else {
+    ) throws -> Incoming {
+        guard case .admitted(let incoming, _) = try admit(method, target, headers: headers) else {
             throw UnreadableResponse()
         }
-        return exchange
+        return incoming
     }
 
     /// Decodes an admitted request.
     mutating func decode(
         _ method: String, _ target: String, headers: [(String, String)] = [],
         body: [UInt8]
-    ) throws -> (Exchange, Decision) {
-        var exchange = try exchange(method, target, headers: headers)
-        let decision = RequestDecoder(configuration).decode(&exchange, body: body, at: now) {
+    ) throws -> (Incoming, Decision) {
+        var incoming = try incoming(method, target, headers: headers)
+        let decision = RequestDecoder(configuration).decode(&incoming, body: body, at: now) {
             drawn += 1
             return drawn
         }
-        return (exchange, decision)
+        return (incoming, decision)
     }
 
     /// The answer that the request gets from its head or body alone, or nil if it is submitted to
@@ -163,15 +163,15 @@ struct Client {
         _ method: String, _ target: String, headers: [(String, String)] = [], to answer: Answer,
         staleness: Milliseconds? = Milliseconds(12)
     ) throws -> Received {
-        let (exchange, _) = try decode(method, target, headers: headers, body: [])
+        let (incoming, _) = try decode(method, target, headers: headers, body: [])
         var renderer = ResponseRenderer(configuration)
         let freshAsOf = MonotonicTime.zero + .seconds(1)
         let reply = Reply(
             id: RequestID(1), answer: answer, freshAsOf: staleness == nil ? nil : freshAsOf)
         let step = renderer.respond(
-            to: exchange, with: reply, at: freshAsOf + (staleness ?? .zero))
+            to: incoming, with: reply, at: freshAsOf + (staleness ?? .zero))
         guard case .respond(let response) = step else { throw UnreadableResponse() }
-        return try Client.receive(response, method: exchange.head.method)
+        return try Client.receive(response, method: incoming.head.method)
     }
 
     static func wire(_ response: HTTPResponse, method: HTTPMethod = .get) -> [UInt8] {

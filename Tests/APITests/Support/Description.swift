@@ -13,8 +13,8 @@ struct Description {
         var client = Client()
         client.configuration = configuration
         client.key = nil
-        let (exchange, _) = try client.decode("GET", "/openapi.json", body: [])
-        let response = APIDescription(configuration).response(to: exchange)
+        let (incoming, _) = try client.decode("GET", "/openapi.json", body: [])
+        let response = APIDescription(configuration).response(to: incoming)
         document = try JSONValue(parsing: try Client.receive(response).bytes)
     }
 

@@ -97,31 +97,31 @@ private struct Service {
         switch decoder.admit(try signed(head, body), random: { bits }) {
         case .refused(let response):
             try check(response, head)
-        case .admitted(var exchange, let bodyBytesMax):
+        case .admitted(var incoming, let bodyBytesMax):
             guard body.count <= bodyBytesMax else { return }
             let decision = decoder.decode(
-                &exchange, body: body, at: node.now.wall, random: { bits })
+                &incoming, body: body, at: node.now.wall, random: { bits })
             switch decision {
             case .respond(let response): try check(response, head)
             case .metrics, .description, .backup, .page, .kill, .health: break
-            case .submit(let operation): try serve(exchange, operation)
+            case .submit(let operation): try serve(incoming, operation)
             }
         }
     }
 
     private mutating func serve(
-        _ exchange: Exchange, _ operation: Operation
+        _ incoming: Incoming, _ operation: Operation
     ) throws(BrokenProperty) {
-        let cached = renderer.cachedResponse(to: exchange, at: node.now.monotonic)
-        if let cached { return try check(cached, exchange.head) }
+        let cached = renderer.cachedResponse(to: incoming, at: node.now.monotonic)
+        if let cached { return try check(cached, incoming.head) }
         let reply = try node.reply(to: operation, as: RequestID(UInt64(count)))
         if case .write = operation, case .outcome(let outcome) = reply.answer {
             if case .refused = outcome {} else { hasWritten = true }
         }
         for _ in 0..<2 {
-            let turn = renderer.respond(to: exchange, with: reply, at: node.now.monotonic)
+            let turn = renderer.respond(to: incoming, with: reply, at: node.now.monotonic)
             switch turn {
-            case .respond(let response): return try check(response, exchange.head)
+            case .respond(let response): return try check(response, incoming.head)
             case .wait: try node.pass(.seconds(1))
             }
         }

@@ -16,10 +16,10 @@ extension PendingRequest {
         parser.feed(Array("GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n".utf8))
         let decoder = RequestDecoder(try sampleConfiguration().api)
         guard case .head(let head) = parser.next(),
-            case .admitted(let exchange, _) = decoder.admit(head, random: { 1 })
+            case .admitted(let incoming, _) = decoder.admit(head, random: { 1 })
         else { throw HTTPParseError.missingHost }
         return PendingRequest(
-            exchange: exchange, origin: .peer(NodeID(1), forward: number), body: [],
+            incoming: incoming, origin: .peer(NodeID(1), forward: number), body: [],
             startedAt: startedAt, waiting: waiting)
     }
 }

@@ -13,7 +13,7 @@ extension RouteGroup {
                 "Set who may hold the seats of an allotment", body: .json(.allotmentChange),
                 answers: [.json(.ok, .allotment)], refusals: [.eventArchived, .limitExceeded]
             ) { request, _ throws(Problem) in
-                let (event, name) = try request.exchange.eventAndName()
+                let (event, name) = try request.incoming.eventAndName()
                 let label = name.normalized
                 try FieldRule.requireID(label, "allotment")
                 return .write(
@@ -34,7 +34,7 @@ extension RouteGroup {
         response: { answer, rendering in
             switch answer {
             case .outcome(.feature(.allotments(let allotment))):
-                rendering.exchange.json(.ok, .allotment, allotment)
+                rendering.incoming.json(.ok, .allotment, allotment)
             case .feature(.allotments(let allotments)):
                 rendering.uncached(.allotmentList, allotments)
             default: nil

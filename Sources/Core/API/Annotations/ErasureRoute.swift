@@ -10,9 +10,9 @@ extension RouteGroup {
                 for: .organizer, "Erase a user's names, email addresses and metadata", [.anyName],
                 answers: [.empty]
             ) { request, _ throws(Problem) in
-                let user = request.exchange.parameter
+                let user = request.incoming.parameter
                 try FieldRule.requireID(user, "user_id")
-                let organization = Owner(request.exchange.owner).organization
+                let organization = Owner(request.incoming.owner).organization
                 return .write(
                     .erasePersonalData(ErasePersonalData(user: user, organization: organization)))
             }

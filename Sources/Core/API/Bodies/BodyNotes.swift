@@ -15,7 +15,7 @@ struct BodyNotes: Sendable {
     var order = OrderLookup.unneeded
 }
 
-extension Exchange {
+extension Incoming {
     /// Ignores an added field whose value has the right form, but doesn't fit the request.
     /// - Returns: false if the client wants nothing to be ignored.
     mutating func ignore(_ name: String, for problem: Problem) -> Bool {
@@ -28,13 +28,13 @@ extension Exchange {
 
     /// The request to decode again, if the core's answer decides whether a field is ignored.
     /// Nothing has been changed by then. Nil if the answer is for the client.
-    package func reconsidered(after answer: Answer) -> Exchange? {
+    package func reconsidered(after answer: Answer) -> Incoming? {
         switch answer {
         case .outcome(.order(let order, _)) where endpoint == .cancelOrder:
             guard case .awaited = notes.order else { return nil }
-            var exchange = self
-            exchange.notes.order = .found(order)
-            return exchange
+            var incoming = self
+            incoming.notes.order = .found(order)
+            return incoming
         case .outcome(.refused(.fareInvalid(let fault))):
             // If the event has types, the client has meant one of them.
             if case .unknownType(_, let known) = fault, !known.isEmpty { return nil }
@@ -42,16 +42,16 @@ extension Exchange {
         case .unknownSeats(let positions, .key(let field)):
             return ignoringFares(for: unknownSeats(positions, .key(field)))
         case .outcome(.refused(.eventInvalid(.cancellationInThePast))):
-            var exchange = self
-            return exchange.ignore("cancel_at", for: .cancellationInThePast) ? exchange : nil
+            var incoming = self
+            return incoming.ignore("cancel_at", for: .cancellationInThePast) ? incoming : nil
         default: return nil
         }
     }
 
-    private func ignoringFares(for problem: Problem) -> Exchange? {
+    private func ignoringFares(for problem: Problem) -> Incoming? {
         let name = String(problem.errors.first?.field.prefix { $0 != "." } ?? "")
         guard endpoint == .amendHold || endpoint == .hold && name == "tickets" else { return nil }
-        var exchange = self
-        return exchange.ignore(name, for: problem) ? exchange : nil
+        var incoming = self
+        return incoming.ignore(name, for: problem) ? incoming : nil
     }
 }

@@ -24,7 +24,7 @@ extension BodyReader {
     }
 }
 
-extension Exchange {
+extension Incoming {
     /// The user that the request acts for.
     /// - Parameter named: the id in the request. Empty if it has none.
     @inline(__always) func user(named: SharedText) throws(Problem) -> SharedText {

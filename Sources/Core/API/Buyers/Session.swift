@@ -37,7 +37,7 @@ extension RouteGroup {
                 guard request.configuration.openSales else {
                     throw Problem(.forbidden, "Sessions require the setting open_sales.")
                 }
-                return .respond(request.exchange.report(.session, Session.token(draw), .created))
+                return .respond(request.incoming.report(.session, Session.token(draw), .created))
             }
         ], documents: [.session])
 }

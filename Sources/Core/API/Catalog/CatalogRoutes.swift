@@ -27,7 +27,7 @@ extension RouteGroup {
                 "Read a layout by its hash", [.read, .long, .tagged],
                 answers: [.json(.ok, .layout)]
             ) { request, _ throws(Problem) in
-                guard let hash = Layout.hash(ofText: request.exchange.parameter) else {
+                guard let hash = Layout.hash(ofText: request.incoming.parameter) else {
                     throw Problem(.notFound, "There is no layout with this hash.")
                 }
                 return try request.read(.layout(hash: hash))
@@ -58,14 +58,14 @@ extension RouteGroup {
                 // Releases ignored this parameter, so other values still mean nothing.
                 events.hasUnlisted = (try? query.text("listed")) == "any"
                 guard events.hasUnlisted else { return try request.read(.events(events), query) }
-                guard request.exchange.role?.permits(.door) == true else {
+                guard request.incoming.role?.permits(.door) == true else {
                     throw Problem(
                         .forbidden, field: "listed",
                         "requires a key with role organizer, door or admin")
                 }
-                events.only = request.exchange.issued?.event
+                events.only = request.incoming.issued?.event
                 // No cache keeps a linearizable read.
-                request.exchange.consistency = .linearizable
+                request.incoming.consistency = .linearizable
                 return .submit(.read(.events(events), .linearizable))
             },
             Route(

@@ -105,13 +105,13 @@ struct EventBody: RequestBody {
 
 extension Request {
     mutating func newEvent() throws(Problem) -> WriteOperation {
-        let key = try exchange.requiredIdempotencyKey()
+        let key = try incoming.requiredIdempotencyKey()
         let event = try body(EventBody(bounds: configuration.holdTTL))
         return try key.operation { key throws(Problem) in
             let id = EventID.derived(
-                owner: exchange.owner, key: key, in: configuration.group,
+                owner: incoming.owner, key: key, in: configuration.group,
                 shardCount: configuration.shardCount)
-            let command = try event.command(id, of: exchange.owner)
+            let command = try event.command(id, of: incoming.owner)
             try configuration.requireOwn(command.venue.group)
             return .createEvent(command)
         }

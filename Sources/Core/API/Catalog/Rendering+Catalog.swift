@@ -10,10 +10,10 @@ extension Rendering {
     func writtenVenue(
         _ venue: VenueView, _ replay: Replay, _ document: () -> [UInt8]
     ) -> HTTPResponse {
-        guard exchange.endpoint == .amendVenue else {
+        guard incoming.endpoint == .amendVenue else {
             return created("/venues/" + venue.content.venue.text, replay, document())
         }
-        return exchange.response(.ok, document()) { headers in
+        return incoming.response(.ok, document()) { headers in
             headers.add("Content-Type", "application/json")
             headers.add("Cache-Control", "no-store")
         }
@@ -30,15 +30,15 @@ extension Rendering {
     }
 
     func event(_ event: EventView, _ replay: Replay) -> HTTPResponse {
-        if exchange.endpoint == .createEvent {
+        if incoming.endpoint == .createEvent {
             return created(
                 "/events/" + event.content.event.event.text, replay, .json(.event, event))
         }
         var hash = StableHash()
         event.combine(into: &hash)
         let tag = event.version.tag(Hex.encode(hash.value))
-        if exchange.endpoint == .amendEvent {
-            return exchange.json(.ok, .event, event) { headers in
+        if incoming.endpoint == .amendEvent {
+            return incoming.json(.ok, .event, event) { headers in
                 if let tag { headers.add("ETag", tag.headerValue) }
                 headers.add("Cache-Control", "no-store")
             }
@@ -71,13 +71,13 @@ extension Rendering {
         contentType: HTTPHeaderValue = "application/json", _ body: () -> [UInt8]
     ) -> HTTPResponse {
         let isKnown =
-            tag?.isNamed(ifNoneMatch: exchange.head.fields.values("if-none-match")) ?? false
-        return exchange.response(isKnown ? .notModified : .ok, isKnown ? [] : body()) { headers in
+            tag?.isNamed(ifNoneMatch: incoming.head.fields.values("if-none-match")) ?? false
+        return incoming.response(isKnown ? .notModified : .ok, isKnown ? [] : body()) { headers in
             if !isKnown { headers.add("Content-Type", contentType) }
             if let tag { headers.add("ETag", tag.headerValue) }
-            switch exchange.consistency {
+            switch incoming.consistency {
             // A shared cache must not give an organization's list to the public.
-            case .local where exchange.organization != nil && configuration.openSales:
+            case .local where incoming.organization != nil && configuration.openSales:
                 headers.add("Cache-Control", "private, no-cache")
             case .local: headers.add("Cache-Control", cacheControl)
             case .linearizable: headers.add("Cache-Control", "no-store")
@@ -89,7 +89,7 @@ extension Rendering {
 
     /// The request headers on which the answer depends.
     private var vary: HTTPHeaderValue? {
-        switch (exchange.endpoint, configuration.openSales) {
+        switch (incoming.endpoint, configuration.openSales) {
         case (.readSeatMap, true): "Accept"
         case (.readSeatMap, false): "Accept, Authorization"
         case (_, true): nil
@@ -99,7 +99,7 @@ extension Rendering {
 
     /// Adds the revision and staleness of a read's data.
     func addRevision(_ revision: Revision?, to headers: inout HeaderBlock) {
-        guard exchange.route.isRead else { return }
+        guard incoming.route.isRead else { return }
         if let revision { headers.add("Holdfast-Revision", HTTPHeaderValue(revision.rawValue)) }
         if let staleness {
             headers.add("Holdfast-Staleness-Ms", HTTPHeaderValue(staleness.rawValue))
@@ -109,7 +109,7 @@ extension Rendering {
     private func created(
         _ location: String, _ replay: Replay, _ document: [UInt8]
     ) -> HTTPResponse {
-        exchange.response(.created, document) { headers in
+        incoming.response(.created, document) { headers in
             headers.add("Content-Type", "application/json")
             headers.add("Location", HTTPHeaderValue(location) ?? "")
             addReplay(replay, to: &headers)

@@ -213,14 +213,14 @@ extension NamedSchema {
 
 extension Request {
     mutating func newVenue() throws(Problem) -> WriteOperation {
-        let key = try exchange.requiredIdempotencyKey()
+        let key = try incoming.requiredIdempotencyKey()
         let sent = try body(VenueFields())
         let venue = try VenueBody(sent)
         let layoutHash = LayoutCodec.hash(ofEncoded: venue.layout)
         return try key.operation { key in
             var new = NewVenue(
-                venue: VenueID.derived(owner: exchange.owner, key: key, in: configuration.group),
-                owner: exchange.owner,
+                venue: VenueID.derived(owner: incoming.owner, key: key, in: configuration.group),
+                owner: incoming.owner,
                 name: venue.name, layout: venue.layout, layoutHash: layoutHash,
                 bodyHash: venue.hash)
             (new.content.timeZone, new.content.address) = (sent.timeZone, sent.address)

@@ -21,7 +21,7 @@ extension RouteGroup {
                 [.id(EventID.self), .id(CertificateID.self)], for: .open, limit: .reads,
                 "Read a certificate", [.read, .long], answers: [.other("text/plain")]
             ) { request, _ throws(Problem) in
-                let (event, name) = try request.exchange.eventAndName()
+                let (event, name) = try request.incoming.eventAndName()
                 guard let id = CertificateID(name) else { throw CertificateFault.notFound.problem }
                 return try request.read(.feature(.certificate(id, of: event, from: 0)))
             },
@@ -34,7 +34,7 @@ extension RouteGroup {
             guard case .outcome(.feature(.certificate(let id, let time, _))) = answer else {
                 return nil
             }
-            return rendering.exchange.json(.ok, .certificate, (id, time))
+            return rendering.incoming.json(.ok, .certificate, (id, time))
         })
 }
 

@@ -69,7 +69,7 @@ package enum BackupRefusal: Error, Hashable, Sendable {
     case diverged
 }
 
-extension Exchange {
+extension Incoming {
     /// The head of the answer to `GET /cluster/backup`. The archive follows.
     /// - Parameter view: nil for HEAD, which makes no copy.
     package func backup(_ view: BackupView?, of cluster: String) -> HTTPResponse {

@@ -24,7 +24,7 @@ extension RouteGroup {
                 .removeMember, .delete, "/cluster/members/{id}", [.nodeID], for: .operator,
                 "Remove a node", answers: [.empty], refusals: [.idempotencyInProgress, .noQuorum]
             ) { request, _ throws(Problem) in
-                guard let node = NodeID(text: request.exchange.parameter) else {
+                guard let node = NodeID(text: request.incoming.parameter) else {
                     throw Problem(.notFound, "There is no member with this id.")
                 }
                 return .submit(.administer(.changeMembers(.remove(node))))

@@ -10,7 +10,7 @@ extension RouteGroup {
                 .health, .get, "/healthz", for: .open, "Check whether the node is running",
                 answers: [.json(.ok, .probe)]
             ) { request, _ in
-                .respond(request.exchange.report(.probe, ("alive", [])))
+                .respond(request.incoming.report(.probe, ("alive", [])))
             },
             Route(
                 .readiness, .get, "/readyz", for: .open,
@@ -65,22 +65,22 @@ extension NamedSchema {
 extension Rendering {
     /// `/cluster/status`, `/readyz` and `/leaderz` all use the core's status.
     func status(_ status: StatusView) -> HTTPResponse {
-        if exchange.endpoint == .leadership {
+        if incoming.endpoint == .leadership {
             // A leader that was suspended may not know yet that another node leads.
             return status.role == .leader && isReady(status)
-                ? exchange.report(.probe, ("leader", status.impairments))
-                : exchange.problemResponse(Problem(.notLeader, "This node is not the leader."))
+                ? incoming.report(.probe, ("leader", status.impairments))
+                : incoming.problemResponse(Problem(.notLeader, "This node is not the leader."))
         }
-        if exchange.endpoint == .readiness {
+        if incoming.endpoint == .readiness {
             let reason =
                 status.isRemoved
                 ? "This node was removed from the cluster." : "This node is still catching up."
             let reasons = [reason] + status.impairments.map(\.detail)
             return isReady(status)
-                ? exchange.report(.probe, ("ready", status.impairments))
-                : exchange.problemResponse(Problem(.notReady, reasons.joined(separator: " ")))
+                ? incoming.report(.probe, ("ready", status.impairments))
+                : incoming.problemResponse(Problem(.notReady, reasons.joined(separator: " ")))
         }
-        return exchange.report(.clusterStatus, (status, configuration))
+        return incoming.report(.clusterStatus, (status, configuration))
     }
 
     /// Whether the node has caught up and is connected to a leader.
@@ -90,7 +90,7 @@ extension Rendering {
     }
 }
 
-extension Exchange {
+extension Incoming {
     /// The answer to `GET /readyz` while the node is shutting down.
     package var leaving: HTTPResponse {
         problemResponse(Problem(.notReady, "This node is shutting down."))

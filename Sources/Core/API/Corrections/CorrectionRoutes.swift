@@ -13,7 +13,7 @@ extension RouteGroup {
                 refusals: [.paymentPending, .holdReleased, .eventArchived, .idempotencyKeyReused]
             ) { request, draw throws(Problem) in
                 let order: OrderID = try request.id(.order)
-                let key = try request.exchange.requiredIdempotencyKey()
+                let key = try request.incoming.requiredIdempotencyKey()
                 let body = request.bytes.isEmpty ? ReissueBody() : try request.body(ReissueBody())
                 let reissue = Reissue(
                     order: OrderID(beside: order, bits: draw()),
@@ -30,7 +30,7 @@ extension RouteGroup {
                 refusals: [.paymentPending, .limitExceeded, .idempotencyKeyReused]
             ) { request, _ throws(Problem) in
                 let order: OrderID = try request.id(.order)
-                let key = try request.exchange.requiredIdempotencyKey()
+                let key = try request.incoming.requiredIdempotencyKey()
                 let amount = try request.body(GoodwillBody()).amount
                 return .write(
                     .correctOrder(OrderCorrection(order: order, key: key.text, .refund(amount))))

@@ -15,10 +15,10 @@ package struct APIDescription: Sendable {
     }
 
     /// The description, or 304 if the client already has it.
-    package func response(to exchange: Exchange) -> HTTPResponse {
+    package func response(to incoming: Incoming) -> HTTPResponse {
         let isKnown =
-            tag?.isNamed(ifNoneMatch: exchange.head.fields.values("if-none-match")) ?? false
-        return exchange.response(isKnown ? .notModified : .ok, isKnown ? [] : bytes) { headers in
+            tag?.isNamed(ifNoneMatch: incoming.head.fields.values("if-none-match")) ?? false
+        return incoming.response(isKnown ? .notModified : .ok, isKnown ? [] : bytes) { headers in
             if !isKnown { headers.add("Content-Type", "application/json") }
             if let tag { headers.add("ETag", tag.headerValue) }
             headers.add("Cache-Control", "public, max-age=300")

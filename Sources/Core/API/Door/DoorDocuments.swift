@@ -150,7 +150,7 @@ extension Rendering {
                 JSONValue.Member("gate", first.gate.map { .string($0) } ?? .null),
             ]
         }
-        return exchange.problemResponse(problem)
+        return incoming.problemResponse(problem)
     }
 
     func tickets(_ page: TicketPage) -> HTTPResponse {
@@ -158,7 +158,7 @@ extension Rendering {
             ($0, SeatName(seat: $0.seat, layout: page.layout))
         }
         return uncached(
-            exchange.endpoint == .searchTickets ? .foundTicketPage : .ticketDigestPage,
+            incoming.endpoint == .searchTickets ? .foundTicketPage : .ticketDigestPage,
             (tickets, page.next.map(EventOrderCursor.text)))
     }
 }

@@ -15,7 +15,7 @@ extension RouteGroup {
                 let event: EventID = try request.id(.event)
                 let body = try request.body(AdmissionBody())
                 var scan = body.single.scan
-                if scan.id == nil { scan.id = try request.exchange.idempotencyKey()?.text }
+                if scan.id == nil { scan.id = try request.incoming.idempotencyKey()?.text }
                 let command = AdmitGuests(
                     event: event, scans: body.batch?.map(\.fields.scan) ?? [scan],
                     isBatch: body.batch != nil)
@@ -27,7 +27,7 @@ extension RouteGroup {
                 "Let a guest go out and come back", answers: [.empty],
                 refusals: [.ticketCancelled, .eventArchived]
             ) { request, _ throws(Problem) in
-                let (event, code) = try request.exchange.eventAndName()
+                let (event, code) = try request.incoming.eventAndName()
                 return .write(.feature(.door(.letOut(LetOut(event: event, code: code.asCode)))))
             },
             Route(
@@ -60,7 +60,7 @@ extension RouteGroup {
                 ], answers: [.json(.ok, .foundTicketPage)], refusals: [.forbidden, .eventArchived]
             ) { request, _ throws(Problem) in
                 // The answer has codes, and a key for all events is too wide for that.
-                guard request.exchange.role != .door || request.exchange.issued?.event != nil else {
+                guard request.incoming.role != .door || request.incoming.issued?.event != nil else {
                     throw Problem(.forbidden, "A door key needs an event_id to search.")
                 }
                 let query = try request.query()
@@ -78,7 +78,7 @@ extension RouteGroup {
                 "Find out which event a ticket is for", [.read],
                 answers: [.json(.ok, .ticketEvent)], refusals: [.eventArchived]
             ) { request, _ throws(Problem) in
-                let (event, code) = try request.exchange.eventAndName()
+                let (event, code) = try request.incoming.eventAndName()
                 return try request.read(
                     .feature(.door(event, .event(ofCode: code.asCode))), normally: .linearizable)
             },

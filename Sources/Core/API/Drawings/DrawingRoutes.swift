@@ -17,7 +17,7 @@ extension RouteGroup {
                 let body = try request.body(DrawingBody())
                 return .write(
                     .setDrawing(
-                        try body.drawing(of: venue, seen: request.exchange.expectedDrawing())))
+                        try body.drawing(of: venue, seen: request.incoming.expectedDrawing())))
             },
             Route(
                 .readDrawing, .get, "/venues/{id}/drawing", [.id(VenueID.self)], for: .buyer,
@@ -34,13 +34,13 @@ extension RouteGroup {
         response: { answer, rendering in
             guard case .outcome(.feature(.drawing(let drawing))) = answer else { return nil }
             let tag = EntityTag(Layout.text(ofHash: drawing.hash))
-            guard rendering.exchange.endpoint == .setDrawing else {
+            guard rendering.incoming.endpoint == .setDrawing else {
                 return rendering.conditional(
                     tag, revision: nil,
                     cacheControl: rendering.configuration.cacheControl("max-age=5")
                 ) { drawing.document }
             }
-            return rendering.exchange.response(.ok, drawing.document) { headers in
+            return rendering.incoming.response(.ok, drawing.document) { headers in
                 headers.add("Content-Type", "application/json")
                 if let tag { headers.add("ETag", tag.headerValue) }
                 headers.add("Cache-Control", "no-store")
@@ -48,7 +48,7 @@ extension RouteGroup {
         })
 }
 
-extension Exchange {
+extension Incoming {
     /// The drawing that the request may replace. Nil for any.
     fileprivate func expectedDrawing() throws(Problem) -> UInt128? {
         guard let tag = head.fields.text("if-match"), tag != "*" else {

@@ -37,7 +37,7 @@ extension NamedSchema {
     }
 }
 
-extension Exchange {
+extension Incoming {
     /// The response head for a public list, which never changes.
     package var listResponse: HTTPResponse {
         response(.ok) { headers in

@@ -76,21 +76,21 @@ extension Request {
     mutating func eventChange() throws(Problem) -> WriteOperation {
         let event: EventID = try id(.event)
         // Repeating the request changes nothing, with or without a key.
-        _ = try exchange.idempotencyKey()
+        _ = try incoming.idempotencyKey()
         // Set if the core has refused the time, and the request is read again without it.
-        let refusal = exchange.notes.ignored.misfit("cancel_at")
+        let refusal = incoming.notes.ignored.misfit("cancel_at")
         let change = try body(EventChangeBody(of: event, bounds: configuration.holdTTL))
         if let refusal, change.command(seen: nil) == AmendEvent(event: event) { throw refusal }
         if change.change.status == .cancelled, case .some(.some) = change.change.cancelAt {
             let problem = Problem.unprocessable("cancel_at", "can't delay the status cancelled")
-            guard exchange.ignore("cancel_at", for: problem) else { throw problem }
+            guard incoming.ignore("cancel_at", for: problem) else { throw problem }
         }
-        let (revision, history) = try exchange.expectedState()
+        let (revision, history) = try incoming.expectedState()
         return .amendEvent(change.command(seen: revision), seenIn: history)
     }
 }
 
-extension Exchange {
+extension Incoming {
     /// The event's state according to the `ETag` in `If-Match`.
     fileprivate func expectedState() throws(Problem) -> (Revision?, SeenHistory) {
         guard let text = head.fields.text("if-match"), text != "*" else { return (nil, .any) }

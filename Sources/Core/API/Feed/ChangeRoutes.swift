@@ -25,7 +25,7 @@ extension RouteGroup {
                 let query = try request.query()
                 // How long to wait for a change before sending an empty answer.
                 let seconds = try query.integer("wait_seconds", QueryParameters.waits) ?? 0
-                request.exchange.changesWait = .seconds(Int64(seconds))
+                request.incoming.changesWait = .seconds(Int64(seconds))
                 return try request.read(
                     .changes(try query.feedQuery(in: request.configuration.group)), query)
             }
@@ -100,7 +100,7 @@ extension Rendering {
     }
 
     var changesGone: HTTPResponse {
-        exchange.problemResponse(
+        incoming.problemResponse(
             Problem(
                 .changesGone,
                 "Some changes after this cursor have been deleted. To start over, get a new cursor "

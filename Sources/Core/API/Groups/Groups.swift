@@ -12,7 +12,7 @@ extension RouteGroup {
                 "List the clusters that share this address", [.forBuyersPages, .forOperatorsPage],
                 answers: [.json(.ok, .groups)]
             ) { request, _ in
-                let response = request.exchange.json(.ok, .groups, request.configuration) {
+                let response = request.incoming.json(.ok, .groups, request.configuration) {
                     $0.add("Cache-Control", "public, max-age=5")
                 }
                 return .respond(response)

@@ -16,7 +16,7 @@ extension RouteGroup {
                 body: .json(.healthReport), answers: [.empty]
             ) { request, _ throws(Problem) in
                 let body = try request.body(ReportBody())
-                return .health(try body.report(by: request.exchange, at: request.now))
+                return .health(try body.report(by: request.incoming, at: request.now))
             },
         ], documents: [.health, .healthProblem, .healthReport])
 }
@@ -35,10 +35,10 @@ private struct ReportBody: RequestBody {
         fields.nullable("problem", &problem, .word)
     }
 
-    func report(by exchange: Exchange, at now: WallTime) throws(Problem) -> HealthReport {
-        let organization = exchange.organization
-        let isOperator = exchange.role?.permits(.operator) == true && organization == nil
-        guard program == .backup ? isOperator : exchange.isBySeller else {
+    func report(by incoming: Incoming, at now: WallTime) throws(Problem) -> HealthReport {
+        let organization = incoming.organization
+        let isOperator = incoming.role?.permits(.operator) == true && organization == nil
+        guard program == .backup ? isOperator : incoming.isBySeller else {
             throw Problem(.forbidden, "The API key's role doesn't permit this program's report.")
         }
         let detail = String(
@@ -72,7 +72,7 @@ extension NamedSchema {
     ) { _ in ReportBody().schema }
 }
 
-extension Exchange {
+extension Incoming {
     package var reportTaken: HTTPResponse { response(.noContent) { _ in } }
 
     /// The answer to `GET /health`.

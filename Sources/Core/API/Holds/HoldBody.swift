@@ -113,19 +113,19 @@ extension Request {
         let event: EventID = try id(.event)
         var hold = try body(HoldBody(seatsMax: configuration.seatsPerRequestMax))
         if hold.tickets != nil, let problem = hold.ticketsProblem {
-            guard exchange.ignore("tickets", for: problem) else { throw problem }
+            guard incoming.ignore("tickets", for: problem) else { throw problem }
             hold.tickets = nil
         }
-        if hold.amounts != nil { try exchange.requireSeller("amounts") }
-        if hold.exchange != nil { try exchange.requireSeller("exchange") }
+        if hold.amounts != nil { try incoming.requireSeller("amounts") }
+        if hold.incoming != nil { try incoming.requireSeller("exchange") }
         var new = NewHold(
-            event: event, user: try exchange.user(named: hold.user), key: hold.key,
+            event: event, user: try incoming.user(named: hold.user), key: hold.key,
             seats: hold.seats ?? InlineTexts(),
             ttlSeconds: hold.ttlSeconds, amounts: hold.amounts,
-            options: hold.options(mayChangeHands: exchange.isByOrganizer), holdBits: draw())
+            options: hold.options(mayChangeHands: incoming.isByOrganizer), holdBits: draw())
         if let order = new.options?.exchange?.order { try configuration.requireOwn(order.group) }
-        new.ticket = try exchange.ticket(inBody: hold.ticket, for: event)
-        new.isBySeller = exchange.isBySeller
+        new.ticket = try incoming.ticket(inBody: hold.ticket, for: event)
+        new.isBySeller = incoming.isBySeller
         return .hold(new)
     }
 }

@@ -90,12 +90,12 @@ extension Rendering {
     }
 
     func write(_ hold: HoldView, _ replay: Replay, over response: inout HTTPResponse) {
-        let isCreation = exchange.endpoint == .hold
+        let isCreation = incoming.endpoint == .hold
         if isCreation, let problem = hold.endedProblem {
-            response = exchange.problemResponse(problem)
+            response = incoming.problemResponse(problem)
             return
         }
-        exchange.json(isCreation ? .created : .ok, over: &response) { headers in
+        incoming.json(isCreation ? .created : .ok, over: &response) { headers in
             headers.add("Cache-Control", fixed: "no-store")
             if isCreation { headers.addLocation("/reservations/", hold.id) }
             addReplay(replay, to: &headers)

@@ -24,10 +24,10 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let event: EventID = try request.id(.event)
                 guard
-                    let named = try request.query().text("user_id") ?? request.exchange.buyer?.user
+                    let named = try request.query().text("user_id") ?? request.incoming.buyer?.user
                 else { throw .invalid("user_id", "is missing") }
                 try FieldRule.requireID(named, "user_id")
-                let user = try request.exchange.user(named: named)
+                let user = try request.incoming.user(named: named)
                 return try request.read(
                     .userHolds(user: user, of: event), normally: .linearizable)
             },
@@ -97,10 +97,10 @@ private struct HoldChangeBody: RequestBody {
 extension Request {
     fileprivate mutating func holdChange() throws(Problem) -> WriteOperation {
         let hold: HoldID = try id(.hold)
-        let key = try exchange.idempotencyKey()
+        let key = try incoming.idempotencyKey()
         let seatsMax = configuration.seatsPerRequestMax
         let change = try body(HoldChangeBody(seatsMax: seatsMax))
-        if change.amounts != nil { try exchange.requireSeller("amounts") }
+        if change.amounts != nil { try incoming.requireSeller("amounts") }
         func operation(_ key: String?) -> WriteOperation {
             var amendment = HoldAmendment(
                 hold: hold, extendSeconds: change.extendSeconds,
@@ -109,7 +109,7 @@ extension Request {
             amendment.tickets = change.tickets ?? [:]
             amendment.amounts = change.amounts ?? [:]
             amendment.annotations = change.annotations.change
-            amendment.isBySeller = exchange.isBySeller
+            amendment.isBySeller = incoming.isBySeller
             return .amendHold(amendment)
         }
         return try key?.operation(operation) ?? operation(nil)

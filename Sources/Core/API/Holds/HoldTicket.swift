@@ -5,7 +5,7 @@ extension DescribedParameter {
     static let queueTicket = DescribedParameter("Queue-Ticket", .word)
 }
 
-extension Exchange {
+extension Incoming {
     /// The ticket for a hold, from its body or header. Text that can't be a ticket counts as
     /// somebody else's, so it is refused only if a ticket is needed.
     func ticket(inBody text: String?, for event: EventID) throws(Problem) -> TicketID? {

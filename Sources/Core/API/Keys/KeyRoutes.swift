@@ -13,7 +13,7 @@ extension RouteGroup {
             ) { request, draw throws(Problem) in
                 let text = Base32.encode(draw(), after: KnownKeys.prefix) + Base32.encode(draw())
                 let key = try request.body(KeyBody()).command(text, for: request)
-                request.exchange.keep(secret: text)
+                request.incoming.keep(secret: text)
                 return .write(.keys(.issue(key)))
             },
             Route(
@@ -31,7 +31,7 @@ extension RouteGroup {
                 .revokeKey, .delete, "/keys/{id}", [.id(KeyID.self)], for: .admin,
                 "Revoke an API key", answers: [.empty]
             ) { request, _ throws(Problem) in
-                guard var key = KeyID(request.exchange.parameter),
+                guard var key = KeyID(request.incoming.parameter),
                     key.group == request.configuration.group
                 else {
                     throw KeyRefusal.notFound.problem
@@ -110,11 +110,11 @@ private struct KeyBody: RequestBody {
     }
 
     func command(_ text: String, for request: Request) throws(Problem) -> IssueKey {
-        let own = request.exchange.organization
+        let own = request.incoming.organization
         let key = IssueKey(
             digest: SHA256.digest(Array(text.utf8)), name: name, role: role.rawValue,
             organization: organization ?? own, expiresAt: expiresAt,
-            issuer: Owner(request.exchange.owner).name, event: event.flatMap { EventID($0) })
+            issuer: Owner(request.incoming.owner).name, event: event.flatMap { EventID($0) })
         try request.configuration.requireOwn(key.event?.group)
         guard key.isVisible(to: own) else {
             throw Problem(.forbidden, field: "organization", "must be your own organization")
@@ -176,8 +176,8 @@ private typealias ShownKey = (id: KeyID, row: KeyRow, secret: String?)
 
 extension Rendering {
     fileprivate func issued(_ row: KeyRow) -> HTTPResponse {
-        let key = shown(row, secret: exchange.secret)
-        return exchange.json(.created, .key, key) { headers in
+        let key = shown(row, secret: incoming.secret)
+        return incoming.json(.created, .key, key) { headers in
             headers.addLocation("/keys/", key.id)
             headers.add("Cache-Control", "no-store")
         }

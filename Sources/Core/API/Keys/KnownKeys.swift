@@ -51,7 +51,7 @@ struct Credential {
     var isUnconfirmed = false
 }
 
-extension Exchange {
+extension Incoming {
     /// The operation with its requester, if the core needs to know the requester. Holds are the
     /// hot path, so those with a configuration key go without, unless they exchange seats.
     package func attributed(_ operation: Operation) -> Operation {

@@ -29,13 +29,13 @@ package struct CallQuotas: Sendable {
     ///   request, because that node has already checked the address.
     /// - Returns: why the call is refused, or nil.
     package mutating func take(
-        _ exchange: Exchange, from peer: IPAddress?, at now: MonotonicTime
+        _ incoming: Incoming, from peer: IPAddress?, at now: MonotonicTime
     ) -> Problem? {
-        guard var calls = exchange.endpoint.callClass else { return nil }
+        guard var calls = incoming.endpoint.callClass else { return nil }
         // A buyer's own orders are no work for the back office.
-        if exchange.buyer != nil, calls == .backOffice { calls = .reads }
+        if incoming.buyer != nil, calls == .backOffice { calls = .reads }
         let counted = calls == .door ? calls : calls.broad
-        return take(charges(counted, of: exchange, from: peer), at: now)
+        return take(charges(counted, of: incoming, from: peer), at: now)
     }
 
     /// Counts a call against the quotas that depend on its body: its user's, and those of joins,
@@ -43,33 +43,33 @@ package struct CallQuotas: Sendable {
     /// - Parameter peer: as above. Only needed if the call `isLimitedAfterDecoding`.
     /// - Returns: why the call is refused, or nil.
     package mutating func take(
-        _ operation: Operation, of exchange: Exchange, from peer: IPAddress?,
+        _ operation: Operation, of incoming: Incoming, from peer: IPAddress?,
         at now: MonotonicTime
     ) -> Problem? {
-        guard case .write(let write) = operation, let calls = exchange.endpoint.callClass else {
+        guard case .write(let write) = operation, let calls = incoming.endpoint.callClass else {
             return nil
         }
         if case .hold(let hold) = write {
-            let user = exchange.name(ofUser: hold.user)
+            let user = incoming.name(ofUser: hold.user)
             // A till may name the same user for all its buyers, so its holds count one by one.
-            if notes != nil, !exchange.isBySeller {
+            if notes != nil, !incoming.isBySeller {
                 let code = buckets.code(of: user, 0)
                 notes?[HoldID(beside: hold.event, bits: hold.holdBits), .user] = code
             }
             return take(charges(calls, by: .user, user), at: now)
         }
         if case .purchase(let payment) = write, case .token = payment.form, notes != nil {
-            return take(payment, of: exchange, from: peer, at: now)
+            return take(payment, of: incoming, from: peer, at: now)
         }
         guard case .feature(let command) = write, let name = command.traits.user else { return nil }
-        let user = exchange.name(ofUser: name)
-        let own = charges(calls, by: .user, user) + charges(calls, of: exchange, from: peer)
+        let user = incoming.name(ofUser: name)
+        let own = charges(calls, by: .user, user) + charges(calls, of: incoming, from: peer)
         return take(own + charges(calls.broad, by: .user, user), at: now)
     }
 
     /// A commit was answered with the order, so its latest attempt tested no card in vain.
-    package mutating func giveBackPayment(of exchange: Exchange) {
-        guard let hold = HoldID(exchange.parameter) else { return }
+    package mutating func giveBackPayment(of incoming: Incoming) {
+        guard let hold = HoldID(incoming.parameter) else { return }
         for (place, limit) in rules.limits.enumerated() where limit.calls == .payments {
             guard let quota = notes?[hold, .charge(limit: place)] else { continue }
             notes?[hold, .charge(limit: place)] = nil
@@ -79,7 +79,7 @@ package struct CallQuotas: Sendable {
 
     /// Repetitions are free, because a hold gets at most one payment for each idempotency key.
     private mutating func take(
-        _ payment: NewPayment, of exchange: Exchange, from peer: IPAddress?, at now: MonotonicTime
+        _ payment: NewPayment, of incoming: Incoming, from peer: IPAddress?, at now: MonotonicTime
     ) -> Problem? {
         let hold = payment.hold
         guard notes?[hold, .attempt(key: payment.key)] == nil else { return nil }
@@ -87,7 +87,7 @@ package struct CallQuotas: Sendable {
         let user = notes?[hold, .user].map { UInt128($0) } ?? hold.bits
         let charges =
             charges(.payments, by: .user, withUnsafeBytes(of: user) { Array($0) })
-            + charges(.payments, of: exchange, from: peer)
+            + charges(.payments, of: incoming, from: peer)
         if let problem = take(charges, at: now) { return problem }
         notes?[hold, .attempt(key: payment.key)] = 1
         for charge in charges { notes?[hold, .charge(limit: charge.limit)] = charge.quota }
@@ -126,25 +126,25 @@ package struct CallQuotas: Sendable {
     /// The charges for the call's key or address. A shop's token counts as a key of its user's own,
     /// and comes from the buyer's address.
     private func charges(
-        _ calls: CallClass, of exchange: Exchange, from peer: IPAddress?
+        _ calls: CallClass, of incoming: Incoming, from peer: IPAddress?
     ) -> [Charge] {
-        let own = sender(of: exchange, at: peer).map { charges(calls, by: $0, $1) } ?? []
-        guard let buyer = exchange.buyer, buyer.isSigned else { return own }
-        return own + charges(calls, by: .key, [0] + exchange.name(ofUser: buyer.user))
+        let own = sender(of: incoming, at: peer).map { charges(calls, by: $0, $1) } ?? []
+        guard let buyer = incoming.buyer, buyer.isSigned else { return own }
+        return own + charges(calls, by: .key, [0] + incoming.name(ofUser: buyer.user))
     }
 
-    private func sender(of exchange: Exchange, at peer: IPAddress?) -> (CallerKind, [UInt8])? {
-        switch exchange.caller {
+    private func sender(of incoming: Incoming, at peer: IPAddress?) -> (CallerKind, [UInt8])? {
+        switch incoming.caller {
         case .holder(let name): (.key, Array(name.utf8))
         case .anonymous:
             peer.map {
-                (.address, exchange.head.client(at: $0, trusting: rules.trustedProxies).subscriber)
+                (.address, incoming.head.client(at: $0, trusting: rules.trustedProxies).subscriber)
             }
         }
     }
 }
 
-extension Exchange {
+extension Incoming {
     /// Whether the call's address may still count once its body is decoded.
     package var isLimitedAfterDecoding: Bool {
         caller == .anonymous && endpoint.callClass != endpoint.callClass?.broad

@@ -34,8 +34,8 @@ package struct EventStream: Sendable {
 
     /// The first piece for a client: the last map, or everything since the state that it names,
     /// which may lie within a piece.
-    package mutating func beginning(for exchange: Exchange) -> [UInt8] {
-        beginning(after: exchange.lastEventID)
+    package mutating func beginning(for incoming: Incoming) -> [UInt8] {
+        beginning(after: incoming.lastEventID)
     }
 
     mutating func beginning(after known: EventVersion?) -> [UInt8] {
@@ -140,7 +140,7 @@ private struct SeatChanges: JSONEncodable {
     }
 }
 
-extension Exchange {
+extension Incoming {
     /// The state up to which the client has followed the event, or that of the map it has.
     var lastEventID: EventVersion? {
         head.fields.text("last-event-id").flatMap { EventVersion($0) }

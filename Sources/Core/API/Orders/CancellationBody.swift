@@ -52,12 +52,12 @@ extension Request {
     mutating func cancellation(_ draw: () -> UInt128) throws(Problem) -> Decision {
         let id: OrderID = try id(.order)
         // The request can be repeated without a key, but a key must be well formed.
-        _ = try exchange.idempotencyKey()
+        _ = try incoming.idempotencyKey()
         let all = CancellationBody(seatsMax: configuration.seatsPerRequestMax)
         let wanted = bytes.isEmpty ? all : try body(all)
         if !wanted.limits.isEmpty {
-            guard case .found(let order) = exchange.notes.order else {
-                exchange.notes.order = .awaited
+            guard case .found(let order) = incoming.notes.order else {
+                incoming.notes.order = .awaited
                 return .submit(.read(.order(id), .linearizable))
             }
             try wanted.limits.check(cancelling: wanted.seats, of: order)

@@ -20,7 +20,7 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let order: OrderID = try request.id(.order)
                 let change = try request.body(OrderChangeBody())
-                guard change.user == nil || request.exchange.isByOrganizer else {
+                guard change.user == nil || request.incoming.isByOrganizer else {
                     throw Problem(
                         .forbidden, field: "user_id", "requires a key with role organizer or admin")
                 }
@@ -42,8 +42,8 @@ extension RouteGroup {
                 query: [.limit(QueryParameters.orderCounts), .cursor],
                 answers: [.json(.ok, .orderPage)]
             ) { request, _ throws(Problem) in
-                try FieldRule.requireID(request.exchange.parameter, "user_id")
-                let user = try request.exchange.user(named: request.exchange.parameter)
+                try FieldRule.requireID(request.incoming.parameter, "user_id")
+                let user = try request.incoming.user(named: request.incoming.parameter)
                 let query = try request.query()
                 return try request.read(
                     .orders(
@@ -92,11 +92,11 @@ private struct OrderChangeBody: RequestBody {
 
 extension Request {
     fileprivate mutating func readEventOrders() throws(Problem) -> Decision {
-        try read(.eventOrders(try exchange.eventOrderQuery()), normally: .linearizable)
+        try read(.eventOrders(try incoming.eventOrderQuery()), normally: .linearizable)
     }
 }
 
-extension Exchange {
+extension Incoming {
     /// The requested page of the event's orders.
     func eventOrderQuery() throws(Problem) -> EventOrderQuery {
         let parameters = try QueryParameters.of(self)
@@ -145,20 +145,20 @@ extension NamedSchema {
 extension Rendering {
     func order(_ order: OrderView, _ replay: Replay) -> HTTPResponse {
         uncached(
-            exchange.endpoint == .purchase ? .purchasedOrder : .order, order,
+            incoming.endpoint == .purchase ? .purchasedOrder : .order, order,
             revision: order.event.revision, replay)
     }
 
     func orders(_ page: OrderPage) -> HTTPResponse {
-        let only = exchange.issued?.event
+        let only = incoming.issued?.event
         let orders = page.orders.filter { only == nil || $0.event.content.event.event == only }
         let next = page.next.map(OrderCursor.text)
-        return uncached(.orderPage, (orders, next), isForSeller: exchange.buyer == nil)
+        return uncached(.orderPage, (orders, next), isForSeller: incoming.buyer == nil)
     }
 
     func eventOrders(_ page: EventOrderPage) -> HTTPResponse {
         let next = page.next.map { EventOrderCursor.text(skipped: $0) }
-        return exchange.endpoint == .listEventPayments
+        return incoming.endpoint == .listEventPayments
             ? uncached(.ledgerPage, (page.orders.flatMap(\.ledgerRows), next), isForSeller: true)
             : uncached(.orderPage, (page.orders.map(\.order), next), isForSeller: true)
     }

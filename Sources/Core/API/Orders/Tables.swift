@@ -5,7 +5,7 @@ import Primitives
 
 // Lists as tables for spreadsheets.
 
-extension Exchange {
+extension Incoming {
     /// Whether the client wants a table for a spreadsheet, with all pages in one.
     package var wantsTable: Bool {
         guard endpoint == .listEventPayments || endpoint == .listEventOrders else { return false }

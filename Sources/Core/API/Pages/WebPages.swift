@@ -102,16 +102,16 @@ package struct WebPages: Sendable {
     private var hasForm: Bool { paymentForm.map { !$0.sources.isEmpty } ?? false }
 
     /// The answer to a request for a page, for one of its parts, or for the payment form.
-    package func response(to exchange: Exchange) -> HTTPResponse {
-        if exchange.endpoint == .readPaymentForm { return formResponse(to: exchange) }
-        let path = exchange.pagePath
-        let mayAsk = path == Self.membersPath && mayKnowMembers(exchange)
+    package func response(to incoming: Incoming) -> HTTPResponse {
+        if incoming.endpoint == .readPaymentForm { return formResponse(to: incoming) }
+        let path = incoming.pagePath
+        let mayAsk = path == Self.membersPath && mayKnowMembers(incoming)
         guard let page = mayAsk ? members : pages[path] else {
-            return exchange.problemResponse(Problem(.notFound, "There is nothing at this path."))
+            return incoming.problemResponse(Problem(.notFound, "There is nothing at this path."))
         }
         let isKnown =
-            page.tag?.isNamed(ifNoneMatch: exchange.head.fields.values("if-none-match")) ?? false
-        return exchange.response(isKnown ? .notModified : .ok, isKnown ? [] : page.bytes) {
+            page.tag?.isNamed(ifNoneMatch: incoming.head.fields.values("if-none-match")) ?? false
+        return incoming.response(isKnown ? .notModified : .ok, isKnown ? [] : page.bytes) {
             headers in
             if !isKnown { headers.add("Content-Type", page.type) }
             if let tag = page.tag { headers.add("ETag", tag.headerValue) }
@@ -131,23 +131,23 @@ package struct WebPages: Sendable {
         }
     }
 
-    private func formResponse(to exchange: Exchange) -> HTTPResponse {
+    private func formResponse(to incoming: Incoming) -> HTTPResponse {
         guard let paymentForm else {
-            return exchange.problemResponse(
+            return incoming.problemResponse(
                 Problem(.notReady, "The payment program has not reported its payment form yet.")
                     .with(.retryAfter(seconds: 1)))
         }
-        return exchange.json(.ok, .paymentForm, paymentForm.members) { headers in
+        return incoming.json(.ok, .paymentForm, paymentForm.members) { headers in
             headers.add("Cache-Control", configuration.cacheControl("max-age=60"))
         }
     }
 
-    private func mayKnowMembers(_ exchange: Exchange) -> Bool {
-        guard let text = exchange.head.fields.first("authorization")?.bearerToken else {
+    private func mayKnowMembers(_ incoming: Incoming) -> Bool {
+        guard let text = incoming.head.fields.first("authorization")?.bearerToken else {
             return false
         }
-        let role = exchange.role ?? configuration.key(text: text)?.role
-        return exchange.organization == nil && role?.permits(.monitoring) == true
+        let role = incoming.role ?? configuration.key(text: text)?.role
+        return incoming.organization == nil && role?.permits(.monitoring) == true
     }
 }
 
@@ -170,7 +170,7 @@ extension WebPages.Page {
     }
 }
 
-extension Exchange {
+extension Incoming {
     /// The requested file.
     fileprivate var pagePath: String {
         switch endpoint {

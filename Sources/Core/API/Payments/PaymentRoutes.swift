@@ -38,7 +38,7 @@ extension RouteGroup {
                 guard request.configuration.isOther(notice.subject.group) else {
                     return .write(.webhook(notice))
                 }
-                return .respond(request.exchange.receipt)
+                return .respond(request.incoming.receipt)
             },
         ],
         documents: [
@@ -91,19 +91,19 @@ extension NamedSchema {
     fileprivate static let receipt = ResponseBody<Void>("Receipt") { $1.always("received", true) }
 }
 
-extension Exchange {
+extension Incoming {
     var receipt: HTTPResponse { json(.ok, .receipt, ()) }
 }
 
 extension Rendering {
     var tokenMissing: HTTPResponse {
-        exchange.problemResponse(
+        incoming.problemResponse(
             .invalid("payment_token", "is missing; the payment provider requires one"))
     }
 
     /// - Parameter step: what the buyer or seller has to do, if anything.
     func underWay(_ order: OrderView, _ step: PaymentStep? = nil) -> HTTPResponse {
-        exchange.json(.accepted, .pendingOrder, (order, step)) { headers in
+        incoming.json(.accepted, .pendingOrder, (order, step)) { headers in
             headers.add("Cache-Control", "no-store")
             headers.addLocation("/orders/", order.id)
             headers.add("Retry-After", "1")

@@ -41,15 +41,15 @@ struct PurchaseBody: RequestBody {
         }
     }
 
-    func form(of exchange: Exchange) throws(Problem) -> PurchaseForm {
+    func form(of incoming: Incoming) throws(Problem) -> PurchaseForm {
         if let paid {
-            try exchange.requireSeller("paid")
+            try incoming.requireSeller("paid")
             return .paid(
                 method: paid.method, reference: paid.reference, amount: paid.amount,
                 currency: paid.currency)
         }
         if let paying {
-            try exchange.requireSeller("paying")
+            try incoming.requireSeller("paying")
             return .paying(seconds: paying.seconds)
         }
         return .token(token ?? "")
@@ -91,9 +91,9 @@ private struct PayingBody: RequestBody {
 extension Request {
     mutating func newPayment(_ draw: () -> UInt128) throws(Problem) -> WriteOperation {
         let hold: HoldID = try id(.hold)
-        let header = try exchange.idempotencyKey()
+        let header = try incoming.idempotencyKey()
         let purchase = try body(PurchaseBody())
-        let form = try purchase.form(of: exchange)
+        let form = try purchase.form(of: incoming)
         let (paymentBits, orderBits) = (draw(), draw())
         func operation(_ key: String) -> WriteOperation {
             var payment = NewPayment(

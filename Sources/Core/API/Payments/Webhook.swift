@@ -8,12 +8,12 @@ extension Request {
     /// A provider's message with a valid signature. Its content isn't judged here, because an
     /// unreadable message is stored and reported, never refused.
     func notice(_ draw: () -> UInt128) throws(Problem) -> ProviderNotice {
-        let provider = exchange.parameter
+        let provider = incoming.parameter
         let secrets = configuration.webhookSecrets.filter { $0.provider == provider }
         guard !secrets.isEmpty else {
             throw Problem(.notFound, "There is no payment provider with this name.")
         }
-        guard let header = exchange.head.fields.first("stripe-signature"),
+        guard let header = incoming.head.fields.first("stripe-signature"),
             let signature = WebhookSignature(header),
             secrets.contains(where: { signature.verifies(bytes, secret: $0.secret, at: now) })
         else {

@@ -2,7 +2,7 @@ import Inventory
 import NodeCore
 import Primitives
 
-extension Exchange {
+extension Incoming {
     /// The problem for a refusal by the rules.
     func problem(_ refusal: Refusal) -> Problem {
         switch refusal {

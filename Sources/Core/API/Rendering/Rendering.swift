@@ -5,7 +5,7 @@ import Primitives
 
 /// Renders the core's answer to one request.
 struct Rendering {
-    let exchange: Exchange
+    let incoming: Incoming
     let staleness: Milliseconds?
     let shared: Shared
     var configuration: APIConfiguration { shared.configuration }
@@ -24,7 +24,7 @@ struct Rendering {
 
     /// 503 if a local read's answer has become too old since the core gave it. Otherwise nil.
     var staleResponse: HTTPResponse? {
-        guard exchange.route.isRead, exchange.consistency == .local, let staleness,
+        guard incoming.route.isRead, incoming.consistency == .local, let staleness,
             staleness > configuration.stalenessMax
         else { return nil }
         return response(.unavailable(.stale(staleness, max: configuration.stalenessMax)))
@@ -48,13 +48,13 @@ struct Rendering {
         case .status(let status): self.status(status)
         case .holds(let holds): uncached(.holdList, holds)
         case .unknownSeats(let positions, let list):
-            exchange.problemResponse(exchange.unknownSeats(positions, list))
+            incoming.problemResponse(incoming.unknownSeats(positions, list))
         case .notLeader(let hint): redirect(hint)
-        case .transferFailed(let error): exchange.problemResponse(Problem(error))
-        case .membershipChangeFailed(let error): exchange.problemResponse(Problem(error))
-        case .unavailable(let unavailability): exchange.problemResponse(Problem(unavailability))
+        case .transferFailed(let error): incoming.problemResponse(Problem(error))
+        case .membershipChangeFailed(let error): incoming.problemResponse(Problem(error))
+        case .unavailable(let unavailability): incoming.problemResponse(Problem(unavailability))
         case .outcomeUnknown:
-            exchange.problemResponse(
+            incoming.problemResponse(
                 Problem(
                     .outcomeUnknown,
                     "The request may or may not have succeeded. Retry with the same key."))
@@ -64,20 +64,20 @@ struct Rendering {
     private func response(_ outcome: Outcome) -> HTTPResponse {
         // Providers repeat a webhook if the answer is an error. This one has arrived, whatever the
         // rules decide.
-        if exchange.endpoint == .webhook { return exchange.receipt }
+        if incoming.endpoint == .webhook { return incoming.receipt }
         switch outcome {
         case .done, .refundsDue: return done
         case .event(let event, let replay): return self.event(event, replay)
         case .blocked(let event, let revision):
-            return exchange.json(.ok, .blockResult, (event, revision))
+            return incoming.json(.ok, .blockResult, (event, revision))
         case .feature: return ofGroup(.outcome(outcome))
         case .hold(let hold, let replay): return self.hold(hold, replay)
-        case .released: return exchange.response(.noContent) { _ in }
+        case .released: return incoming.response(.noContent) { _ in }
         case .payment, .venue: unexpected(.outcome(outcome))
         case .order(let order, let replay): return self.order(order, replay)
         case .refused(let refusal):
             // "Not found" is also a read's answer, and can be just as stale.
-            var response = exchange.problemResponse(exchange.problem(refusal))
+            var response = incoming.problemResponse(incoming.problem(refusal))
             addRevision(nil, to: &response.headers)
             return response
         }
@@ -86,29 +86,29 @@ struct Rendering {
     /// The answer to an operator's call. A flush or a change of members is complete. A transfer or
     /// a snapshot has only begun.
     private var done: HTTPResponse {
-        switch exchange.endpoint {
+        switch incoming.endpoint {
         case .transferLeadership: begun("transferring", at: "/cluster/status")
         case .beginSnapshot: begun("copying", at: "/metrics")
-        case .payOutRefund: exchange.json(.ok, .paidOut, exchange.parameter)
-        case .resendTickets: exchange.json(.accepted, .resending, ())
-        default: exchange.response(.noContent) { _ in }
+        case .payOutRefund: incoming.json(.ok, .paidOut, incoming.parameter)
+        case .resendTickets: incoming.json(.accepted, .resending, ())
+        default: incoming.response(.noContent) { _ in }
         }
     }
 
     /// - Parameter location: where to see its progress.
     private func begun(_ status: String, at location: HTTPHeaderValue) -> HTTPResponse {
-        exchange.json(.accepted, .progress, status) { $0.add("Location", location) }
+        incoming.json(.accepted, .progress, status) { $0.add("Location", location) }
     }
 
     /// 307 to the leader, with the same path and query. 503 if that can't help.
     private func redirect(_ hint: LeaderHint) -> HTTPResponse {
-        let target = String(decoding: exchange.head.pathAndQuery, as: UTF8.self)
-        guard exchange.endpoint != .webhook, hint.leader != configuration.node,
+        let target = String(decoding: incoming.head.pathAndQuery, as: UTF8.self)
+        guard incoming.endpoint != .webhook, hint.leader != configuration.node,
             let leader = configuration.member(hint.leader),
             let location = HTTPHeaderValue(leader.httpURL + target),
             let name = HTTPHeaderValue("\(hint.leader);term=\(hint.term.rawValue)")
-        else { return exchange.problemResponse(Problem(.noLeader)) }
-        return exchange.response(.temporaryRedirect) { headers in
+        else { return incoming.problemResponse(Problem(.noLeader)) }
+        return incoming.response(.temporaryRedirect) { headers in
             headers.add("Location", location)
             headers.add("Holdfast-Leader", name)
             headers.add("Cache-Control", "no-store")
@@ -128,7 +128,7 @@ struct Rendering {
         _ body: ResponseBody<Subject>, _ subject: Subject, revision: Revision? = nil,
         _ replay: Replay = .first, isForSeller: Bool? = nil
     ) -> HTTPResponse {
-        exchange.json(.ok, body, subject, isForSeller: isForSeller) { headers in
+        incoming.json(.ok, body, subject, isForSeller: isForSeller) { headers in
             headers.add("Cache-Control", "no-store")
             addReplay(replay, to: &headers)
             addRevision(revision, to: &headers)
@@ -140,7 +140,7 @@ struct Rendering {
         // Leaves out the answer itself, because anyone who reads a hold's id in a log could act on
         // the hold.
         let kind = Mirror(reflecting: answer).children.first?.label ?? "nothing"
-        invariantFailure("INV-93: \(exchange.endpoint) is answered with \(kind)")
+        invariantFailure("INV-93: \(incoming.endpoint) is answered with \(kind)")
     }
 
     func addReplay(_ replay: Replay, to headers: inout HeaderBlock) {

@@ -34,17 +34,17 @@ package struct ResponseRenderer: Sendable {
     /// A cached seat map, which saves asking the core. Nil if there is none, or if the request is
     /// for something else.
     package mutating func cachedResponse(
-        to exchange: Exchange, at now: MonotonicTime
+        to incoming: Incoming, at now: MonotonicTime
     ) -> HTTPResponse? {
-        guard exchange.endpoint == .readSeatMap, exchange.consistency == .local,
-            let event = exchange.event, exchange.issued?.event ?? event == event,
+        guard incoming.endpoint == .readSeatMap, incoming.consistency == .local,
+            let event = incoming.event, incoming.issued?.event ?? event == event,
             let index = seatMaps.fresh(event, at: now),
-            largeDocument(of: seatMaps.entries[index].bodies.view, exchange) == nil,
+            largeDocument(of: seatMaps.entries[index].bodies.view, incoming) == nil,
             Owner.isVisible(
                 seatMaps.entries[index].bodies.view.event.content.event.owner,
-                to: exchange.organization)
+                to: incoming.organization)
         else { return nil }
-        return seatMap(index, exchange, at: now)
+        return seatMap(index, incoming, at: now)
     }
 
     /// The answer that replaces a local read that is too old. Nil if it isn't.
@@ -56,16 +56,16 @@ package struct ResponseRenderer: Sendable {
     }
 
     package mutating func respond(
-        to exchange: Exchange, with reply: Reply, at now: MonotonicTime
+        to incoming: Incoming, with reply: Reply, at now: MonotonicTime
     ) -> NextStep {
         guard case .seatMap(let view) = reply.answer else {
             let staleness = reply.freshAsOf.map { now.milliseconds(since: $0) }
-            let rendering = rendering(exchange, staleness)
+            let rendering = rendering(incoming, staleness)
             return .respond(
                 document(reply.answer, rendering) ?? rendering.responseUnlessStale(reply.answer))
         }
-        switch seatMaps.lookUp(view, reply.freshAsOf, exchange.consistency, at: now) {
-        case .ready(let index): return .respond(seatMap(index, exchange, at: now))
+        switch seatMaps.lookUp(view, reply.freshAsOf, incoming.consistency, at: now) {
+        case .ready(let index): return .respond(seatMap(index, incoming, at: now))
         case .wait(let until): return .wait(until: until)
         }
     }
@@ -73,7 +73,7 @@ package struct ResponseRenderer: Sendable {
     /// The response to an answer that uses the renderer's caches or buffers. Nil for other answers.
     private mutating func document(_ answer: Answer, _ rendering: Rendering) -> HTTPResponse? {
         switch answer {
-        case .outcome(.hold(let hold, let replay)) where rendering.exchange.endpoint == .hold:
+        case .outcome(.hold(let hold, let replay)) where rendering.incoming.endpoint == .hold:
             rendering.write(hold, replay, over: &lastHold)
             return lastHold
         case .layout(let layout):
@@ -91,24 +91,24 @@ package struct ResponseRenderer: Sendable {
             func document() -> [UInt8] {
                 documents.bytes(of: venue.documentKey) { .json(.venue, venue) }
             }
-            return rendering.exchange.endpoint == .readVenue
+            return rendering.incoming.endpoint == .readVenue
                 ? rendering.staleResponse ?? rendering.venue(venue, document)
                 : rendering.writtenVenue(venue, replay, document)
         default: return nil
         }
     }
 
-    private func rendering(_ exchange: Exchange, _ staleness: Milliseconds?) -> Rendering {
-        Rendering(exchange: exchange, staleness: staleness, shared: shared)
+    private func rendering(_ incoming: Incoming, _ staleness: Milliseconds?) -> Rendering {
+        Rendering(incoming: incoming, staleness: staleness, shared: shared)
     }
 
     private mutating func seatMap(
-        _ index: Int, _ exchange: Exchange, at now: MonotonicTime
+        _ index: Int, _ incoming: Incoming, at now: MonotonicTime
     ) -> HTTPResponse {
         let entry = seatMaps.entries[index]
-        let rendering = rendering(exchange, entry.staleness(at: now))
+        let rendering = rendering(incoming, entry.staleness(at: now))
         if let response = rendering.staleResponse { return response }
-        let form = exchange.seatMapForm
+        let form = incoming.seatMapForm
         let layout = entry.bodies.view.event.content.layout
         return rendering.conditional(
             entry.bodies.tag(form), revision: entry.bodies.view.event.revision,
@@ -146,11 +146,11 @@ package struct LargeDocument: Sendable {
 extension ResponseRenderer {
     /// A document to write and pass to `keep` before the core's answer is rendered. Usually nil.
     /// Only `mutating` because Swift would otherwise copy the renderer for the call.
-    package mutating func largeDocument(for exchange: Exchange, _ answer: Answer) -> LargeDocument?
+    package mutating func largeDocument(for incoming: Incoming, _ answer: Answer) -> LargeDocument?
     {
         switch answer {
         case .layout(let layout): missing(layout)
-        case .seatMap(let view): largeDocument(of: view, exchange)
+        case .seatMap(let view): largeDocument(of: view, incoming)
         case .outcome(.venue(let venue, _)):
             missing(
                 LargeDocument(venue.documentKey, of: venue.layout) { .json(.venue, venue) })
@@ -158,8 +158,8 @@ extension ResponseRenderer {
         }
     }
 
-    private func largeDocument(of view: SeatMapView, _ exchange: Exchange) -> LargeDocument? {
-        exchange.endpoint == .readSeatMap && exchange.seatMapForm == .full
+    private func largeDocument(of view: SeatMapView, _ incoming: Incoming) -> LargeDocument? {
+        incoming.endpoint == .readSeatMap && incoming.seatMapForm == .full
             ? missing(view.event.content.layout) : nil
     }
 

@@ -4,10 +4,10 @@ import NodeCore
 import Primitives
 
 extension QueryParameters {
-    static func of(_ exchange: Exchange) throws(Problem) -> QueryParameters {
+    static func of(_ incoming: Incoming) throws(Problem) -> QueryParameters {
         do {
             return try QueryParameters(
-                exchange.head.query, known: exchange.route.queryNames)
+                incoming.head.query, known: incoming.route.queryNames)
         } catch {
             throw Problem(error)
         }

@@ -9,24 +9,24 @@ package enum Decision: Sendable {
     /// Pass it to the core, and the core's answer to a `ResponseRenderer`.
     case submit(Operation)
     case respond(HTTPResponse)
-    /// Collect the metrics and answer with `Exchange.metrics(_:)` or `Exchange.lastDay(_:)`.
+    /// Collect the metrics and answer with `Incoming.metrics(_:)` or `Incoming.lastDay(_:)`.
     case metrics
     /// Answer with the `APIDescription`.
     case description
     /// Answer with the `WebPages`.
     case page
-    /// Post a report to the `HealthBoard`, or else answer with `Exchange.health(_:)`.
+    /// Post a report to the `HealthBoard`, or else answer with `Incoming.health(_:)`.
     case health(HealthReport?)
     /// End the process, as a crash would.
     case kill
-    /// Make a backup and answer with `Exchange.backup(_:of:)`, or else read a page of the log and
-    /// answer with `Exchange.log(_:)`.
+    /// Make a backup and answer with `Incoming.backup(_:of:)`, or else read a page of the log and
+    /// answer with `Incoming.log(_:)`.
     case backup(LogQuery?)
 }
 
 /// An admitted request whose body has arrived. Its route turns it into an operation.
 struct Request {
-    var exchange: Exchange
+    var incoming: Incoming
     let bytes: [UInt8]
     /// This machine's clock, for signatures.
     let now: WallTime
@@ -35,7 +35,7 @@ struct Request {
 
     /// The id in the path. If this cluster can't have created it, the answer is 404.
     func id<Kind>(_ missing: Missing) throws(Problem) -> ResourceID<Kind> {
-        try exchange.id(missing)
+        try incoming.id(missing)
     }
 
     /// The body with the client's values.
@@ -43,15 +43,15 @@ struct Request {
     mutating func body<Body: RequestBody>(_ empty: consuming Body) throws(Problem) -> Body {
         var body = consume empty
         var reader = BodyReader(
-            bytes, refusesMisspellings: exchange.endpoint.refusesMisspellings,
-            ignored: exchange.notes.ignored)
-        reader.hasBuyer = exchange.buyer != nil
-        defer { if !reader.ignored.isEmpty { exchange.notes.ignored = reader.ignored } }
-        try body.read(with: &reader, isStrict: exchange.head.fields.prefersStrictHandling)
+            bytes, refusesMisspellings: incoming.endpoint.refusesMisspellings,
+            ignored: incoming.notes.ignored)
+        reader.hasBuyer = incoming.buyer != nil
+        defer { if !reader.ignored.isEmpty { incoming.notes.ignored = reader.ignored } }
+        try body.read(with: &reader, isStrict: incoming.head.fields.prefersStrictHandling)
         return consume body
     }
 
-    func query() throws(Problem) -> QueryParameters { try QueryParameters.of(exchange) }
+    func query() throws(Problem) -> QueryParameters { try QueryParameters.of(incoming) }
 
     /// - Parameters:
     ///   - query: the request's, if it has been read.
@@ -61,8 +61,8 @@ struct Request {
         normally consistency: Consistency = .local
     ) throws(Problem) -> Decision {
         let query = if let query { query } else { try self.query() }
-        exchange.consistency = try query.consistency(default: consistency)
-        return .submit(.read(operation, exchange.consistency))
+        incoming.consistency = try query.consistency(default: consistency)
+        return .submit(.read(operation, incoming.consistency))
     }
 }
 
@@ -91,24 +91,24 @@ extension RequestDecoder {
     ///   - now: this machine's clock, for signatures.
     ///   - random: 128 bits that nobody can guess, different in each call.
     package func decode(
-        _ exchange: inout Exchange, body: [UInt8], at now: WallTime, random: () -> UInt128
+        _ incoming: inout Incoming, body: [UInt8], at now: WallTime, random: () -> UInt128
     ) -> Decision {
-        if exchange.hasUnconfirmedKey {
+        if incoming.hasUnconfirmedKey {
             return .submit(.read(.feature(.keys(.catchUp)), .linearizable))
         }
-        let route = exchange.route
-        var request = Request(exchange: exchange, bytes: body, now: now, decoder: self)
+        let route = incoming.route
+        var request = Request(incoming: incoming, bytes: body, now: now, decoder: self)
         do {
             let decision = try route.decide(&request, random)
-            exchange = request.exchange
+            incoming = request.incoming
             return decision
         } catch let error where error.code == .malformedRequest && route.request != nil {
             if let meant = normalizedJSON(body) {
-                return decode(&exchange, body: meant, at: now, random: random)
+                return decode(&incoming, body: meant, at: now, random: random)
             }
-            return .respond(exchange.problemResponse(error.placed(in: body)))
+            return .respond(incoming.problemResponse(error.placed(in: body)))
         } catch {
-            return .respond(request.exchange.problemResponse(error))
+            return .respond(request.incoming.problemResponse(error))
         }
     }
 }

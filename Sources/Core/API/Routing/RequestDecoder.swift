@@ -15,7 +15,7 @@ package final class RequestDecoder: Sendable {
     /// Whether a request is accepted, by its head.
     package enum Admission: Sendable {
         /// Read a body of at most this many bytes, then call `decode`.
-        case admitted(Exchange, bodyBytesMax: Int)
+        case admitted(Incoming, bodyBytesMax: Int)
         /// Send this answer. Then read the body, if one is coming, or close the connection.
         case refused(HTTPResponse)
     }
@@ -29,11 +29,11 @@ package final class RequestDecoder: Sendable {
     ) -> Admission {
         let requestID = RequestTag(of: head, random: random)
         do {
-            let exchange = try exchange(for: head, requestID, keys)
+            let incoming = try incoming(for: head, requestID, keys)
             let limit =
-                exchange.hasUnconfirmedKey
-                ? configuration.bodyBytesMax : bodyBytesMax(of: exchange.endpoint)
-            return .admitted(exchange, bodyBytesMax: limit)
+                incoming.hasUnconfirmedKey
+                ? configuration.bodyBytesMax : bodyBytesMax(of: incoming.endpoint)
+            return .admitted(incoming, bodyBytesMax: limit)
         } catch {
             // No endpoint has the method OPTIONS.
             if let response = preflight(head, requestID) { return .refused(response) }
@@ -103,11 +103,11 @@ package final class RequestDecoder: Sendable {
     /// - everything, if the leader isn't at the address in this node's configuration file. The
     ///   log's addresses are set with an operator's key, and a client that follows a redirect sends
     ///   its own key, a hold's id or a payment's token there.
-    package func shouldForward(_ exchange: Exchange, bodyBytes: Int, to hint: LeaderHint) -> Bool {
+    package func shouldForward(_ incoming: Incoming, bodyBytes: Int, to hint: LeaderHint) -> Bool {
         let concernsItself =
-            exchange.endpoint == .removeMember
-            && exchange.parameter == configuration.node.description
-        guard exchange.endpoint != .webhook, !concernsItself,
+            incoming.endpoint == .removeMember
+            && incoming.parameter == configuration.node.description
+        guard incoming.endpoint != .webhook, !concernsItself,
             let leader = configuration.member(hint.leader),
             hint.httpURL == nil || hint.httpURL == leader.httpURL
         else { return true }
@@ -115,7 +115,7 @@ package final class RequestDecoder: Sendable {
         case .redirect: false
         case .forward: true
         case .forwardKeyed:
-            (exchange.caller != .anonymous || exchange.buyer != nil || exchange.head.isByPage)
+            (incoming.caller != .anonymous || incoming.buyer != nil || incoming.head.isByPage)
                 && bodyBytes <= configuration.forwardedBytesMax
         }
     }
@@ -128,9 +128,9 @@ package final class RequestDecoder: Sendable {
         }
     }
 
-    private func exchange(
+    private func incoming(
         for head: RequestHead, _ requestID: RequestTag, _ keys: () -> KnownKeys?
-    ) throws(Problem) -> Exchange {
+    ) throws(Problem) -> Incoming {
         switch router.route(head.method, head.path) {
         case .found(let endpoint, let parameter):
             let route = endpoint.route
@@ -141,7 +141,7 @@ package final class RequestDecoder: Sendable {
             let credential = try credential(of: head, for: route, keys)
             if route.takesBody, !credential.isUnconfirmed { try checkCoding(of: head) }
             if route.isJSON, !credential.isUnconfirmed { try checkContentType(of: head) }
-            return Exchange(
+            return Incoming(
                 route: route, head: head, requestID: requestID, credential: credential,
                 parameter: parameter, sharing: configuration.sharing(of: route, with: head))
         case .noSuchPath:

@@ -12,7 +12,7 @@ extension RouteGroup {
                 [.id(EventID.self), .text().such(as: "STALLS-A-1")], for: .organizer,
                 "Read a seat's history", [.read, .long], answers: [.json(.ok, .seatHistory)]
             ) { request, _ throws(Problem) in
-                let (event, seat) = try request.exchange.eventAndName()
+                let (event, seat) = try request.incoming.eventAndName()
                 return try request.read(.seatHistory(seat: seat, of: event))
             }
         ],

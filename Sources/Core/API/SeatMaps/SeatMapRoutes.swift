@@ -33,7 +33,7 @@ extension RouteGroup {
                 answers: [.other("text/event-stream")], refusals: [.eventArchived]
             ) { request, _ throws(Problem) in
                 let event: EventID = try request.id(.event)
-                request.exchange.event = event
+                request.incoming.event = event
                 return try request.read(.followedSeats(event))
             },
         ],
@@ -80,10 +80,10 @@ extension Request {
         let query = try query()
         var wanted = SeatMapQuery(event: try id(.event))
         wanted.allotment = try query.allotment()
-        wanted.form = try query.seatMapForm(accept: exchange.head.fields.values("accept"))
+        wanted.form = try query.seatMapForm(accept: incoming.head.fields.values("accept"))
         // Only the core knows an allotment's code.
-        if wanted.allotment == nil { exchange.event = wanted.event }
-        exchange.seatMapForm = wanted.form
+        if wanted.allotment == nil { incoming.event = wanted.event }
+        incoming.seatMapForm = wanted.form
         return try read(.seatMap(wanted.event, wanted.allotment), query)
     }
 }

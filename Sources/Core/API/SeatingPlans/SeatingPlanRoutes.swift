@@ -12,7 +12,7 @@ extension RouteGroup {
                 refusals: [.limitExceeded]
             ) { request, _ throws(Problem) in
                 let file = try request.body(PlanText()).file()
-                return .respond(request.exchange.report(.seatingPlan, file))
+                return .respond(request.incoming.report(.seatingPlan, file))
             }
         ],
         documents: [.planText, .seatingPlan, .plannedVenue])

@@ -11,7 +11,7 @@ extension RouteGroup {
                 body: .json(.shopRequest), answers: [.json(.ok, .shop)], refusals: [.limitExceeded]
             ) { request, _ throws(Problem) in
                 var body = try request.body(ShopBody())
-                body.shop.organization = request.exchange.organization ?? ""
+                body.shop.organization = request.incoming.organization ?? ""
                 body.shop.requiresEmail = body.requiresEmail ?? false
                 return .write(.setShop(body.shop))
             },
@@ -36,8 +36,8 @@ extension RouteGroup {
         response: { answer, rendering in
             guard case .outcome(.feature(.shop(let shop))) = answer else { return nil }
             let age = rendering.configuration.cacheControl("max-age=30")
-            guard rendering.exchange.endpoint == .readShop else {
-                return rendering.exchange.json(.ok, .shop, shop)
+            guard rendering.incoming.endpoint == .readShop else {
+                return rendering.incoming.json(.ok, .shop, shop)
             }
             return rendering.conditional(
                 EntityTag(Hex.encode(shop.digest)), revision: nil, cacheControl: age

@@ -57,16 +57,16 @@ extension NamedSchema {
 extension Rendering {
     /// A million clients may request this each second. It needs no key, so caches can answer them.
     func queue(_ queue: QueueView) -> HTTPResponse {
-        exchange.json(.ok, .queue, (queue, exchange.endpoint == .setQueue)) { headers in
-            let isRead = exchange.endpoint == .readQueue
+        incoming.json(.ok, .queue, (queue, incoming.endpoint == .setQueue)) { headers in
+            let isRead = incoming.endpoint == .readQueue
             headers.add("Cache-Control", isRead ? "public, max-age=1" : "no-store")
             addRevision(nil, to: &headers)
         }
     }
 
     func ticket(_ ticket: TicketView, _ replay: Replay) -> HTTPResponse {
-        let isJoin = exchange.endpoint == .joinQueue
-        return exchange.json(isJoin ? .created : .ok, .ticket, ticket) { headers in
+        let isJoin = incoming.endpoint == .joinQueue
+        return incoming.json(isJoin ? .created : .ok, .ticket, ticket) { headers in
             headers.add("Cache-Control", "no-store")
             if isJoin {
                 let place = "/events/\(ticket.queue.event.text)/queue/\(ticket.ticket.text)"

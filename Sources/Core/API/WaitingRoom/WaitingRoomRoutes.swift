@@ -31,7 +31,7 @@ extension RouteGroup {
             ) { request, draw throws(Problem) in
                 let event: EventID = try request.id(.event)
                 let named = try request.body(UserBody()).user
-                let user = try request.exchange.user(named: named)
+                let user = try request.incoming.user(named: named)
                 return .write(
                     .joinQueue(JoinQueue(event: event, user: user, ticketBits: draw())))
             },
@@ -40,7 +40,7 @@ extension RouteGroup {
                 [.id(EventID.self), .id(TicketID.self)], for: .buyer, limit: .queue,
                 "Read a place in a waiting room", [.read], answers: [.json(.ok, .ticket)]
             ) { request, _ throws(Problem) in
-                let (event, name) = try request.exchange.eventAndName()
+                let (event, name) = try request.incoming.eventAndName()
                 guard let ticket = TicketID(name) else { throw .noTicket }
                 return try request.read(.ticket(ticket, of: event))
             },

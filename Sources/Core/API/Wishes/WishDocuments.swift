@@ -78,19 +78,19 @@ extension NamedSchema {
 
 extension Rendering {
     func wishList(_ list: WishListView) -> HTTPResponse {
-        exchange.json(.ok, .wishList, list) { headers in
-            let isRead = exchange.endpoint == .readWishes
+        incoming.json(.ok, .wishList, list) { headers in
+            let isRead = incoming.endpoint == .readWishes
             headers.add("Cache-Control", isRead ? "public, max-age=1" : "no-store")
             addRevision(nil, to: &headers)
         }
     }
 
     func wish(_ wish: WishView, _ replay: Replay) -> HTTPResponse {
-        let isNew = exchange.endpoint == .makeWish
+        let isNew = incoming.endpoint == .makeWish
         var shown = wish
         // An order leads to its wish's id, and may have been handed on.
-        shown.holder = exchange.isBySeller || isNew && replay == .first ? wish.holder : nil
-        return exchange.json(isNew ? .created : .ok, .wish, shown) { headers in
+        shown.holder = incoming.isBySeller || isNew && replay == .first ? wish.holder : nil
+        return incoming.json(isNew ? .created : .ok, .wish, shown) { headers in
             headers.add("Cache-Control", "no-store")
             if isNew {
                 let place = "/events/\(wish.event.event.event.text)/wishes/\(wish.id.text)"

@@ -32,7 +32,7 @@ extension RouteGroup {
                 let body = try request.body(
                     WishBody(seatsMax: request.configuration.seatsPerRequestMax))
                 var wish = body.command(at: event, bits: draw())
-                wish.user = try request.exchange.user(named: wish.user)
+                wish.user = try request.incoming.user(named: wish.user)
                 return .write(.feature(.wishes(.make(wish))))
             },
             Route(
@@ -40,7 +40,7 @@ extension RouteGroup {
                 [.id(EventID.self), .id(WishID.self)], for: .buyer, limit: .queue, "Read a wish",
                 [.read], answers: [.json(.ok, .wish)], refusals: [.eventArchived]
             ) { request, _ throws(Problem) in
-                let (event, wish) = try request.exchange.eventAndWish()
+                let (event, wish) = try request.incoming.eventAndWish()
                 return try request.read(.feature(.wishes(event, .wish(wish))))
             },
             Route(
@@ -49,7 +49,7 @@ extension RouteGroup {
                 "Withdraw a wish, or decline its offer", answers: [.empty],
                 refusals: [.eventArchived, .paymentPending, .holdCommitted]
             ) { request, _ throws(Problem) in
-                let (event, wish) = try request.exchange.eventAndWish()
+                let (event, wish) = try request.incoming.eventAndWish()
                 return .write(.feature(.wishes(.withdraw(WithdrawWish(event: event, wish: wish)))))
             },
             publicRead(
@@ -92,7 +92,7 @@ extension RouteGroup {
     }
 }
 
-extension Exchange {
+extension Incoming {
     fileprivate func eventAndWish() throws(Problem) -> (EventID, WishID) {
         let (event, name) = try eventAndName()
         guard let wish = WishID(name) else { throw WishRefusal.noWish.problem }

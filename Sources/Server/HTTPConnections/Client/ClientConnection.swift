@@ -2,7 +2,7 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// One of a client's connections. It carries one exchange at a time.
+/// One of a client's connections. It carries one round trip at a time.
 final class ClientConnection {
     enum Phase {
         /// Abandoned at the deadline. → idle, closed
@@ -10,7 +10,7 @@ final class ClientConnection {
         /// → exchanging, closed
         case idle
         /// A request is sent, or being sent. → idle, closed
-        case exchanging(Exchange)
+        case exchanging(RoundTrip)
         case closed
     }
 
@@ -27,7 +27,7 @@ final class ClientConnection {
     var body: [UInt8] = []
     /// The beginning of the current response, up to `statusBytes`.
     var firstBytes: [UInt8] = []
-    /// Whether an earlier exchange was completed on this connection.
+    /// Whether an earlier round trip was completed on this connection.
     var hasBeenUsed = false
 
     /// The length of `HTTP/1.1 200`.
@@ -73,7 +73,7 @@ final class ClientConnection {
         }
     }
 
-    /// Whether another exchange may follow: then nothing of this one is left to send or to read.
+    /// Whether another round trip may follow: then nothing of this one is left to send or to read.
     func isReusable(after head: ResponseHead) -> Bool {
         head.persistence == .keepAlive && parser.isIdle && output.isEmpty
     }

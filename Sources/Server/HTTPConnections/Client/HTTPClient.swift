@@ -31,7 +31,7 @@ package final class HTTPClient {
     /// Used last in, first out, so that surplus connections reach the server's idle timeout.
     private var idle: [ClientConnection] = []
     private(set) var connectingCount = 0
-    private var waiting = WaitingExchanges()
+    private var waiting = WaitingTrips()
     private var receiveBuffer = [UInt8](repeating: 0, count: 64 * 1_024)
     private var sweepTimer: TimerID?
 
@@ -94,13 +94,13 @@ package final class HTTPClient {
         _ request: HTTPRequest, timeout: Milliseconds, into stream: BodyStream? = nil,
         completion: @escaping (Result<ClientResponse, HTTPClientError>) -> Void
     ) {
-        let exchange = Exchange(
+        let trip = RoundTrip(
             request: request, timeout: timeout, deadline: loop.now + timeout, stream: stream,
             completion: completion)
         guard waiting.count < waitingMax else {
-            return failLater(exchange, .notSent(reason: "too many requests are waiting"))
+            return failLater(trip, .notSent(reason: "too many requests are waiting"))
         }
-        waiting.append(exchange)
+        waiting.append(trip)
         dispatch()
     }
 
@@ -114,7 +114,7 @@ package final class HTTPClient {
     private func dispatch() {
         while waiting.count > 0 {
             if let connection = takeIdle() {
-                if let exchange = waiting.popFirst() { start(exchange, on: connection) }
+                if let trip = waiting.popFirst() { start(trip, on: connection) }
                 continue
             }
             guard connections.count < connectionsMax, connectingCount < waiting.count else {
@@ -156,7 +156,7 @@ package final class HTTPClient {
     /// free for them.
     private func failWaiting(_ reason: String) {
         guard connections.isEmpty else { return }
-        for exchange in waiting.removeAll() { failLater(exchange, .notSent(reason: reason)) }
+        for trip in waiting.removeAll() { failLater(trip, .notSent(reason: reason)) }
     }
 
     /// Takes the most recently used connection. A server may close an idle connection before the
@@ -243,7 +243,7 @@ package final class HTTPClient {
         close(connection)
         if !connection.others.isEmpty, (try? connect(to: connection.others)) != nil { return }
         guard connections.isEmpty else { return }
-        for exchange in waiting.removeAll() { exchange.fail(.notSent(reason: reason)) }
+        for trip in waiting.removeAll() { trip.fail(.notSent(reason: reason)) }
     }
 
     private func release(_ connection: ClientConnection) {
@@ -270,14 +270,14 @@ package final class HTTPClient {
         loop.modify(registration, for: connection.output.isEmpty ? .read : [.read, .write])
     }
 
-    // MARK: exchanges
+    // MARK: trips
 
-    private func start(_ exchange: Exchange, on connection: ClientConnection) {
-        var exchange = exchange
-        exchange.deadline = loop.now + exchange.timeout
-        connection.phase = .exchanging(exchange)
+    private func start(_ trip: RoundTrip, on connection: ClientConnection) {
+        var trip = trip
+        trip.deadline = loop.now + trip.timeout
+        connection.phase = .exchanging(trip)
         connection.firstBytes = []
-        connection.output.append { exchange.request.append(to: &$0) }
+        connection.output.append { trip.request.append(to: &$0) }
         let requestBytes = connection.output.count
         do {
             _ = try connection.output.flush(to: connection.socket)
@@ -285,7 +285,7 @@ package final class HTTPClient {
         } catch {
             guard connection.output.count == requestBytes else { return stopSending(connection) }
             close(connection)
-            failLater(exchange, .notSent(reason: "\(error)"))
+            failLater(trip, .notSent(reason: "\(error)"))
         }
     }
 
@@ -330,16 +330,16 @@ package final class HTTPClient {
 
     /// Parses the response as far as it has arrived.
     private func read(_ connection: ClientConnection) {
-        while case .exchanging(let exchange) = connection.phase {
-            switch connection.parser.next(answering: exchange.request.method) {
+        while case .exchanging(let trip) = connection.phase {
+            switch connection.parser.next(answering: trip.request.method) {
             case .needsMoreBytes:
                 return
             case .head(let head):
                 connection.head = head
             case .bodyPart(let part):
-                take(part, connection, exchange)
+                take(part, connection, trip)
             case .end:
-                return finish(connection, exchange)
+                return finish(connection, trip)
             case .refused(let error):
                 if trustsStatusLine, connection.keepOnlyStatus() { continue }
                 return fail(connection, .unanswered(reason: "\(error.detail)"))
@@ -348,17 +348,17 @@ package final class HTTPClient {
     }
 
     private func take(
-        _ part: [UInt8], _ connection: ClientConnection, _ exchange: Exchange
+        _ part: [UInt8], _ connection: ClientConnection, _ trip: RoundTrip
     ) {
-        guard let stream = exchange.stream, let head = connection.head, head.statusCode == 200
+        guard let stream = trip.stream, let head = connection.head, head.statusCode == 200
         else { return connection.body.append(contentsOf: part) }
         stream.take(head, part)
-        var exchange = exchange
-        exchange.deadline = max(exchange.deadline, SystemClock.monotonicNow() + stream.silence)
-        connection.phase = .exchanging(exchange)
+        var trip = trip
+        trip.deadline = max(trip.deadline, SystemClock.monotonicNow() + stream.silence)
+        connection.phase = .exchanging(trip)
     }
 
-    private func finish(_ connection: ClientConnection, _ exchange: Exchange) {
+    private func finish(_ connection: ClientConnection, _ trip: RoundTrip) {
         guard let head = connection.head.take() else {
             invariantFailure("INV-53: a response ended before its head")
         }
@@ -370,31 +370,31 @@ package final class HTTPClient {
         } else {
             close(connection)
         }
-        exchange.completion(.success(response))
+        trip.completion(.success(response))
         dispatch()
     }
 
-    /// Does nothing if the exchange has ended.
+    /// Does nothing if the round trip has ended.
     private func fail(_ connection: ClientConnection, _ error: HTTPClientError) {
-        guard case .exchanging(let exchange) = connection.phase else { return }
+        guard case .exchanging(let trip) = connection.phase else { return }
         close(connection)
-        exchange.fail(error)
+        trip.fail(error)
         dispatch()
     }
 
     private func lose(_ connection: ClientConnection, reason: String) {
         guard resendsOnStaleConnection, connection.hasBeenUsed, connection.firstBytes.isEmpty,
-            case .exchanging(let exchange) = connection.phase
+            case .exchanging(let trip) = connection.phase
         else { return fail(connection, .unanswered(reason: reason)) }
         close(connection)
-        waiting.append(exchange)
+        waiting.append(trip)
         dispatch()
     }
 
     /// Fails in the next turn, because a completion that sends again must not run before `send` has
     /// returned.
-    private func failLater(_ exchange: Exchange, _ error: HTTPClientError) {
-        loop.schedule(after: .zero) { exchange.fail(error) }
+    private func failLater(_ trip: RoundTrip, _ error: HTTPClientError) {
+        loop.schedule(after: .zero) { trip.fail(error) }
     }
 
     // MARK: time
@@ -419,16 +419,16 @@ package final class HTTPClient {
             switch connection.phase {
             case .connecting(let deadline) where deadline <= loop.now:
                 giveUp(connection, reason: "no connection in time")
-            case .exchanging(let exchange) where exchange.deadline <= loop.now:
-                closeIdle(for: exchange.timeout)
+            case .exchanging(let trip) where trip.deadline <= loop.now:
+                closeIdle(for: trip.timeout)
                 fail(connection, .timedOut)
             case .connecting, .idle, .exchanging, .closed:
                 break
             }
         }
-        for exchange in waiting.removeAll(dueAt: loop.now) {
+        for trip in waiting.removeAll(dueAt: loop.now) {
             let isBusy = connections.count > connectingCount
-            exchange.fail(
+            trip.fail(
                 .notSent(reason: "no connection \(isBusy ? "became free " : "")in time"))
         }
         dispatch()

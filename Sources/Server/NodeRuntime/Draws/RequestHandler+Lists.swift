@@ -34,8 +34,8 @@ extension RequestHandler {
         else { return respond(to: request, with: .unavailable(.overloaded)) }
         var request = request
         if !request.isStreaming {
-            let response = request.exchange.listResponse
-            observe(response, of: request.exchange.endpoint, since: request.startedAt)
+            let response = request.incoming.listResponse
+            observe(response, of: request.incoming.endpoint, since: request.startedAt)
             guard server.begin(at: place, with: response) else { return }
             listReaderCount += 1
             request.isStreaming = true
@@ -61,7 +61,7 @@ extension RequestHandler {
             guard waiting <= Self.bytesAheadMax else {
                 return ask(rest, for: request, at: place, until: deadline)
             }
-            ask(.read(rest, request.exchange.consistency), for: request)
+            ask(.read(rest, request.incoming.consistency), for: request)
         }
     }
 

@@ -33,11 +33,11 @@ extension RequestHandler {
     /// - Returns: false if the answer can be sent now.
     func continuesWithKeys(_ request: PendingRequest, after answer: Answer) -> Bool {
         guard case .outcome = answer else { return false }
-        if request.exchange.hasUnconfirmedKey {
+        if request.incoming.hasUnconfirmedKey {
             admitAgain(request)
             return true
         }
-        let endpoint = request.exchange.endpoint
+        let endpoint = request.incoming.endpoint
         guard endpoint == .issueKey || endpoint == .revokeKey, !request.wasDelayed,
             !isEnding
         else { return false }
@@ -54,33 +54,33 @@ extension RequestHandler {
 
     /// A key may be revoked between a request's head and its body. The core doesn't check the keys
     /// of operators' calls.
-    func refusesLostKey(_ exchange: Exchange, from origin: Origin, since start: MonotonicTime)
+    func refusesLostKey(_ incoming: Incoming, from origin: Origin, since start: MonotonicTime)
         -> Bool
     {
-        guard let key = exchange.issued?.issuedKey,
+        guard let key = incoming.issued?.issuedKey,
             keys.keyring[key]?.isValid(at: loop.instant.wall) != true
         else { return false }
-        admitAgain(PendingRequest(exchange: exchange, origin: origin, body: [], startedAt: start))
+        admitAgain(PendingRequest(incoming: incoming, origin: origin, body: [], startedAt: start))
         return true
     }
 
     private func admitAgain(_ request: PendingRequest) {
         let known = knownKeys(areCurrent: true)
         switch decoder.admit(
-            request.exchange.head, random: { random.nextUInt128() }, keys: { known })
+            request.incoming.head, random: { random.nextUInt128() }, keys: { known })
         {
         case .refused(let response):
-            finish(response, request.exchange, request.origin, since: request.startedAt)
-        case .admitted(let exchange, _):
-            if let refusal = limiter?.refusal(of: exchange, from: nil, at: loop.now) {
-                return finish(refusal, exchange, request.origin, since: request.startedAt)
+            finish(response, request.incoming, request.origin, since: request.startedAt)
+        case .admitted(let incoming, _):
+            if let refusal = limiter?.refusal(of: incoming, from: nil, at: loop.now) {
+                return finish(refusal, incoming, request.origin, since: request.startedAt)
             }
-            take(exchange, request.body, from: request.origin, since: request.startedAt)
+            take(incoming, request.body, from: request.origin, since: request.startedAt)
         }
     }
 
-    func watchKey(ofStream place: ResponsePlace, _ exchange: Exchange) {
-        guard let key = exchange.issued?.issuedKey else { return }
+    func watchKey(ofStream place: ResponsePlace, _ incoming: Incoming) {
+        guard let key = incoming.issued?.issuedKey else { return }
         keys.streams[place.connection.slot] = (place, key)
         let end = keys.keyring[key].map { $0.content.expiresAt ?? WallTime(.max) } ?? .zero
         keys.checkAt = min(keys.checkAt, end)

@@ -25,49 +25,49 @@ final class CallLimiter: Sendable {
     /// The refusal of a call that exceeds the quota of its address or key. Nil if it is admitted.
     /// - Parameter peer: nil if another node forwarded the call.
     func refusal(
-        of exchange: Exchange, from peer: SocketAddress?, at now: MonotonicTime
+        of incoming: Incoming, from peer: SocketAddress?, at now: MonotonicTime
     ) -> HTTPResponse? {
-        let problem = quotas.withLock { $0.take(exchange, from: peer.map(IPAddress.init), at: now) }
-        return problem.map { response(to: exchange, $0) }
+        let problem = quotas.withLock { $0.take(incoming, from: peer.map(IPAddress.init), at: now) }
+        return problem.map { response(to: incoming, $0) }
     }
 
     /// The refusal of a call that exceeds a quota chosen by its body. Nil if it is admitted.
     /// - Parameter server: supplies the address, if the request came from a client.
     func refusal(
-        of operation: Operation, _ exchange: Exchange, from origin: Origin,
+        of operation: Operation, _ incoming: Incoming, from origin: Origin,
         on server: HTTPServer<RequestHandler>?, at now: MonotonicTime
     ) -> HTTPResponse? {
         var peer: IPAddress?
-        if case .client(let place) = origin, exchange.isLimitedAfterDecoding {
+        if case .client(let place) = origin, incoming.isLimitedAfterDecoding {
             // Clients that have hung up share one quota, or hanging up would escape the limit.
             peer = IPAddress(server?.clientAddress(of: place.connection) ?? .ipv4(0, port: 0))
         }
-        let problem = quotas.withLock { $0.take(operation, of: exchange, from: peer, at: now) }
-        return problem.map { response(to: exchange, $0) }
+        let problem = quotas.withLock { $0.take(operation, of: incoming, from: peer, at: now) }
+        return problem.map { response(to: incoming, $0) }
     }
 
     /// A payment that has succeeded doesn't count.
-    func note(_ response: HTTPResponse, to exchange: Exchange) {
-        guard exchange.endpoint == .purchase, response.status == .ok else { return }
-        quotas.withLock { $0.giveBackPayment(of: exchange) }
+    func note(_ response: HTTPResponse, to incoming: Incoming) {
+        guard incoming.endpoint == .purchase, response.status == .ok else { return }
+        quotas.withLock { $0.giveBackPayment(of: incoming) }
     }
 
-    private func response(to exchange: Exchange, _ problem: Problem) -> HTTPResponse {
+    private func response(to incoming: Incoming, _ problem: Problem) -> HTTPResponse {
         if case .limited(let limit, _) = problem.hint {
             metrics.limitedCalls[limit.calls.label].add()
         }
-        return exchange.problemResponse(problem)
+        return incoming.problemResponse(problem)
     }
 }
 
 extension RequestHandler {
     /// Whether the user may make this call. If not, sends the refusal.
-    func isTaken(_ decision: Decision, _ exchange: Exchange, _ origin: Origin) -> Bool {
+    func isTaken(_ decision: Decision, _ incoming: Incoming, _ origin: Origin) -> Bool {
         guard let limiter, case .submit(let operation) = decision,
             let refusal = limiter.refusal(
-                of: operation, exchange, from: origin, on: server, at: loop.now)
+                of: operation, incoming, from: origin, on: server, at: loop.now)
         else { return true }
-        finish(refusal, exchange, origin, since: loop.now)
+        finish(refusal, incoming, origin, since: loop.now)
         return false
     }
 }

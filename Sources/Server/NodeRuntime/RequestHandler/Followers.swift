@@ -11,7 +11,7 @@ final class Followers {
     private final class Audience {
         let event: EventID
         /// The first follower's request, which is used to query the core.
-        let exchange: Exchange
+        let incoming: Incoming
         /// The memory reserved for this audience.
         let bytes: Int
         var stream: EventStream
@@ -25,9 +25,9 @@ final class Followers {
         /// When the core last knew the seats.
         var knownAt: MonotonicTime
 
-        init(_ event: EventID, _ exchange: Exchange, _ view: SeatMapView, at now: MonotonicTime) {
+        init(_ event: EventID, _ incoming: Incoming, _ view: SeatMapView, at now: MonotonicTime) {
             self.event = event
-            self.exchange = exchange
+            self.incoming = incoming
             bytes = Followers.bytes(for: view)
             stream = EventStream(view)
             toldAt = now
@@ -36,9 +36,9 @@ final class Followers {
 
         var isEmpty: Bool { places.isEmpty && newcomers.isEmpty }
 
-        func beginning(for exchange: Exchange) -> LivePiece {
-            if exchange.isReconnect { return LivePiece(stream.beginning(for: exchange)) }
-            let piece = beginning ?? LivePiece(stream.beginning(for: exchange))
+        func beginning(for incoming: Incoming) -> LivePiece {
+            if incoming.isReconnect { return LivePiece(stream.beginning(for: incoming)) }
+            let piece = beginning ?? LivePiece(stream.beginning(for: incoming))
             beginning = piece
             return piece
         }
@@ -55,7 +55,7 @@ final class Followers {
 
     private let loop: EventLoop
     private let server: HTTPServer<RequestHandler>
-    private let ask: (EventID, Exchange) -> Void
+    private let ask: (EventID, Incoming) -> Void
     private var audiences: [EventID: Audience] = [:]
     /// The audiences in the order in which the core is queried, and the next one's index. An
     /// audience that has ended is removed when its turn comes.
@@ -80,7 +80,7 @@ final class Followers {
     /// - Parameter ask: queries the core for the event's seats, and leads to `tell` or `end`.
     init(
         _ loop: EventLoop, _ server: HTTPServer<RequestHandler>, bytesMax: Int,
-        ask: @escaping (EventID, Exchange) -> Void
+        ask: @escaping (EventID, Incoming) -> Void
     ) {
         self.loop = loop
         self.server = server
@@ -98,11 +98,11 @@ final class Followers {
     }
 
     /// Sends the seat map to a new subscriber, for which room is reserved.
-    func add(_ place: ResponsePlace, _ exchange: Exchange, _ event: EventID, _ view: SeatMapView) {
-        guard server.begin(at: place, with: exchange.streamResponse) else { return }
+    func add(_ place: ResponsePlace, _ incoming: Incoming, _ event: EventID, _ view: SeatMapView) {
+        guard server.begin(at: place, with: incoming.streamResponse) else { return }
         let audience =
-            audiences[event] ?? begin(Audience(event, exchange, view, at: loop.now))
-        guard send(audience.beginning(for: exchange), to: place) else { return }
+            audiences[event] ?? begin(Audience(event, incoming, view, at: loop.now))
+        guard send(audience.beginning(for: incoming), to: place) else { return }
         count += 1
         if case .telling = audience.round {
             audience.newcomers.append(place)
@@ -203,7 +203,7 @@ final class Followers {
             next += 1
             guard case .over = audience.round else { continue }
             audience.round = .asking
-            ask(audience.event, audience.exchange)
+            ask(audience.event, audience.incoming)
         }
         if !order.isEmpty { scheduleRound() }
     }

@@ -22,7 +22,7 @@ struct PendingRequest {
         case forLeader(NodeID, until: MonotonicTime)
     }
 
-    var exchange: Exchange
+    var incoming: Incoming
     var origin: Origin
     var body: [UInt8]
     var startedAt: MonotonicTime
@@ -40,7 +40,7 @@ struct PendingRequest {
 
     func attributed(_ operation: Operation) -> Operation {
         // An event's followers share one request, which must not depend on the first one's key.
-        if case .followers = origin { operation } else { exchange.attributed(operation) }
+        if case .followers = origin { operation } else { incoming.attributed(operation) }
     }
 }
 

@@ -7,12 +7,12 @@ import SystemIO
 
 /// A backup is created and read on other threads, and reaches its client through a pipe.
 extension RequestHandler {
-    func backUp(_ query: LogQuery?, _ exchange: Exchange, _ origin: Origin) {
+    func backUp(_ query: LogQuery?, _ incoming: Incoming, _ origin: Origin) {
         let request = PendingRequest(
-            exchange: exchange, origin: origin, body: [], startedAt: loop.now)
+            incoming: incoming, origin: origin, body: [], startedAt: loop.now)
         // Peers forward only what needs a leader, so this request isn't valid from them.
         if case .client = origin {
-            if query == nil, exchange.head.method == .head, let pipe = backups.pipe() {
+            if query == nil, incoming.head.method == .head, let pipe = backups.pipe() {
                 return begin(nil, pipe, request)
             }
             let id = pending.insert(request)
@@ -24,7 +24,7 @@ extension RequestHandler {
 
     func refuse(_ request: PendingRequest, _ refusal: BackupRefusal) {
         finish(
-            request.exchange.problemResponse(refusal), request.exchange, request.origin,
+            request.incoming.problemResponse(refusal), request.incoming, request.origin,
             since: request.startedAt)
     }
 
@@ -34,7 +34,7 @@ extension RequestHandler {
         case .archive(let view): begin(view, news.order.pipe, request)
         case .log(let page):
             finish(
-                request.exchange.log(page, at: loop.instant.wall), request.exchange, request.origin,
+                request.incoming.log(page, at: loop.instant.wall), request.incoming, request.origin,
                 since: request.startedAt)
         case .refused(let refusal): refuse(request, refusal)
         }
@@ -42,7 +42,7 @@ extension RequestHandler {
 
     private func begin(_ view: BackupView?, _ pipe: BytePipe, _ request: PendingRequest) {
         guard case .client(let place) = request.origin, let server else { return pipe.abandon() }
-        let response = request.exchange.backup(view, of: decoder.configuration.clusterID)
+        let response = request.incoming.backup(view, of: decoder.configuration.clusterID)
         observe(response, of: .backup, since: request.startedAt)
         server.respond(at: place, with: response, StreamedBody(from: pipe, bytes: view?.bytes))
     }

@@ -15,16 +15,16 @@ extension RequestHandler {
     func continuesPaging(_ request: PendingRequest, after answer: Answer) -> Bool {
         if continuesList(request, after: answer) { return true }
         if continuesWithKeys(request, after: answer) { return true }
-        if let exchange = request.exchange.reconsidered(after: answer) {
+        if let incoming = request.incoming.reconsidered(after: answer) {
             take(
-                exchange, request.body, from: request.origin, since: request.startedAt,
+                incoming, request.body, from: request.origin, since: request.startedAt,
                 isRepeated: true)
             return true
         }
         switch answer {
-        case .eventOrders(let page) where request.exchange.wantsTable:
+        case .eventOrders(let page) where request.incoming.wantsTable:
             var request = request
-            let rows = request.exchange.rows(of: page, isFirst: request.table.isEmpty)
+            let rows = request.incoming.rows(of: page, isFirst: request.table.isEmpty)
             // Twice the size, because the pages are joined at the end.
             guard let reservation = memory.reserve(2 * rows.count) else {
                 respond(to: request, with: .unavailable(.memoryFull))
@@ -32,7 +32,7 @@ extension RequestHandler {
             }
             request.table.append(rows)
             request.memory.append(reservation)
-            guard let next = request.exchange.operation(after: page) else {
+            guard let next = request.incoming.operation(after: page) else {
                 finish(request.table, for: request)
                 return true
             }
@@ -40,18 +40,18 @@ extension RequestHandler {
             return true
         case .changes(let page):
             let waited = loop.now.milliseconds(since: request.startedAt)
-            guard page.changes.isEmpty, waited < request.exchange.changesWait,
+            guard page.changes.isEmpty, waited < request.incoming.changesWait,
                 feedReaderCount < Self.feedReadersMax, case .serving = state
             else { return false }
             feedReaderCount += 1
             loop.schedule(after: Self.feedInterval) { [weak self] in
                 guard let self else { return }
                 feedReaderCount -= 1
-                ask(request.exchange.operation(after: page), for: request)
+                ask(request.incoming.operation(after: page), for: request)
             }
             return true
         case .unfinished(let read):
-            ask(.read(read, request.exchange.consistency), for: request)
+            ask(.read(read, request.incoming.consistency), for: request)
             return true
         default: return false
         }
@@ -60,8 +60,8 @@ extension RequestHandler {
     /// Sends the seat map to a new subscriber, or its changes to all subscribers.
     /// - Returns: false if the reply isn't for a subscription.
     func follows(_ request: PendingRequest, _ reply: Reply) -> Bool {
-        guard request.exchange.endpoint == .followEvent, case .seatMap(let view) = reply.answer,
-            let event = request.exchange.event, let followers
+        guard request.incoming.endpoint == .followEvent, case .seatMap(let view) = reply.answer,
+            let event = request.incoming.event, let followers
         else { return false }
         if let refusal = renderer.staleness(of: reply, at: loop.now) {
             respond(to: request, with: refusal)
@@ -75,12 +75,12 @@ extension RequestHandler {
         switch request.origin {
         case .followers: followers.tell(view, of: event)
         case .client(let place) where followers.reserveRoom(for: event, view):
-            observe(request.exchange.streamResponse, of: .followEvent, since: request.startedAt)
-            followers.add(place, request.exchange, event, view)
-            watchKey(ofStream: place, request.exchange)
+            observe(request.incoming.streamResponse, of: .followEvent, since: request.startedAt)
+            followers.add(place, request.incoming, event, view)
+            watchKey(ofStream: place, request.incoming)
         case .client, .peer:
             finish(
-                request.exchange.streamRefusal, request.exchange, request.origin,
+                request.incoming.streamRefusal, request.incoming, request.origin,
                 since: request.startedAt)
         }
         return true

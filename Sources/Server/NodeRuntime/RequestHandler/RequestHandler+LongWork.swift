@@ -18,10 +18,10 @@ extension RequestHandler {
     /// may name a million seats.
     /// - Returns: false if the body should be decoded at once.
     func decodesInBackground(
-        _ exchange: Exchange, _ body: [UInt8], from origin: Origin, at now: WallTime,
+        _ incoming: Incoming, _ body: [UInt8], from origin: Origin, at now: WallTime,
         isRepeated: Bool
     ) -> Bool {
-        let isHall = exchange.endpoint.takesHall
+        let isHall = incoming.endpoint.takesHall
         guard isHall || body.count > Self.ordinaryBodyBytesMax else { return false }
         var bytes = body.count * Self.bytesPerBodyByte
         // If memory is tight, one hall at a time gets all spare memory.
@@ -31,21 +31,21 @@ extension RequestHandler {
             )
         }
         guard let reservation = memory.reserve(bytes) else {
-            let refusal = exchange.problemResponse(Problem(Unavailability.memoryFull))
-            finish(refusal, exchange, origin, since: loop.now)
+            let refusal = incoming.problemResponse(Problem(Unavailability.memoryFull))
+            finish(refusal, incoming, origin, since: loop.now)
             return true
         }
         guard isHall || body.count >= Self.bodyBytesMin else { return false }
         let decoder = decoder
         bodies.start {
-            var exchange = exchange
+            var incoming = incoming
             var random = SecureRandom()
             let decision = decoder.decode(
-                &exchange, body: body, at: now, random: { random.nextUInt128() })
-            return DecodedBody(decision: decision, exchange: exchange)
+                &incoming, body: body, at: now, random: { random.nextUInt128() })
+            return DecodedBody(decision: decision, incoming: incoming)
         } then: { [weak self] decoded in
             self?.goOn(
-                with: decoded.decision, decoded.exchange, body, origin, isRepeated: isRepeated,
+                with: decoded.decision, decoded.incoming, body, origin, isRepeated: isRepeated,
                 keeping: reservation)
         }
         return true
@@ -87,7 +87,7 @@ extension RequestHandler {
 
     private func finish(_ request: PendingRequest, _ rows: [UInt8]) {
         finish(
-            request.exchange.table(rows), request.exchange, request.origin,
+            request.incoming.table(rows), request.incoming, request.origin,
             since: request.startedAt)
     }
 }
@@ -95,5 +95,5 @@ extension RequestHandler {
 /// The request handler's next step for a body that was decoded on another thread.
 struct DecodedBody: Sendable {
     var decision: Decision
-    var exchange: Exchange
+    var incoming: Incoming
 }

@@ -9,26 +9,26 @@ import SystemIO
 extension RequestHandler: HTTPService {
     package func screen(_ head: RequestHead, on connection: ConnectionID) -> Screening {
         switch decoder.admit(head, random: { random.nextUInt128() }, keys: { knownKeys() }) {
-        case .admitted(let exchange, let bodyBytesMax):
+        case .admitted(let incoming, let bodyBytesMax):
             if let refusal = limiter?.refusal(
-                of: exchange, from: server?.clientAddress(of: connection), at: loop.now)
+                of: incoming, from: server?.clientAddress(of: connection), at: loop.now)
             {
                 return .reject(counted(refusal, of: head))
             }
             while admitted.count <= connection.slot { admitted.append(nil) }
-            admitted[connection.slot] = exchange
+            admitted[connection.slot] = incoming
             return .accept(
-                bodyBytesMax: bodyBytesMax, alone: exchange.endpoint.mayHaveLargeResponse)
+                bodyBytesMax: bodyBytesMax, alone: incoming.endpoint.mayHaveLargeResponse)
         case .refused(let response):
             return .reject(counted(response, of: head))
         }
     }
 
     package func respond(to request: IncomingRequest, at place: ResponsePlace) {
-        guard let exchange = admitted[place.connection.slot].take() else {
+        guard let incoming = admitted[place.connection.slot].take() else {
             invariantFailure("INV-75: \(place) has a request that was not admitted")
         }
-        take(exchange, request.body, from: .client(place), since: loop.now)
+        take(incoming, request.body, from: .client(place), since: loop.now)
     }
 
     package func errorResponse(to error: RequestError, head: RequestHead?) -> HTTPResponse {

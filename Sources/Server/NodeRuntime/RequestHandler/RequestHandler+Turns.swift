@@ -19,14 +19,14 @@ extension ReadTurns {
     }
 }
 
-extension Exchange {
+extension Incoming {
     fileprivate var lane: Int { Int(endpoint.rawValue) * 2 + (consistency == .local ? 0 : 1) }
 }
 
 /// Many large reads at once must not keep the sale waiting.
 extension RequestHandler {
     func takeTurn(_ read: LongRead) {
-        let lane = read.request.exchange.lane
+        let lane = read.request.incoming.lane
         if turns.begin(in: lane, at: loop.now) { return begin(read) }
         if !turns.wait(read, in: lane, at: loop.now) { refuse(read) }
     }
@@ -59,7 +59,7 @@ extension RequestHandler {
     /// Ends a read's turn with `answer`, which makes the response.
     func endTurn(of request: consuming PendingRequest, _ answer: (PendingRequest) -> Void) {
         request.hasTurn = false
-        let (lane, start) = (request.exchange.lane, loop.exactNow)
+        let (lane, start) = (request.incoming.lane, loop.exactNow)
         answer(request)
         turns.spend(from: start, to: loop.exactNow, in: lane)
         turns.end(in: lane)
@@ -69,7 +69,7 @@ extension RequestHandler {
         var request = read.request
         guard let operation = read.operation else { return endTurn(of: request, sendMetrics) }
         request.hasTurn = true
-        let (lane, start) = (request.exchange.lane, loop.exactNow)
+        let (lane, start) = (request.incoming.lane, loop.exactNow)
         submit(operation, for: request)
         turns.spend(from: start, to: loop.exactNow, in: lane)
     }
@@ -79,11 +79,11 @@ extension RequestHandler {
     }
 
     private func sendMetrics(to request: PendingRequest) {
-        let exchange = request.exchange
-        if exchange.endpoint == .metrics { metrics.process.measure() }
+        let incoming = request.incoming
+        if incoming.endpoint == .metrics { metrics.process.measure() }
         let response =
-            exchange.endpoint == .metrics
-            ? exchange.metrics(metrics.prometheusText()) : exchange.lastDay(metrics.lastDay.json())
-        finish(response, exchange, request.origin, since: request.startedAt)
+            incoming.endpoint == .metrics
+            ? incoming.metrics(metrics.prometheusText()) : incoming.lastDay(metrics.lastDay.json())
+        finish(response, incoming, request.origin, since: request.startedAt)
     }
 }

@@ -38,7 +38,7 @@ package final class RequestHandler {
     var awaited: [DocumentKey: [(request: PendingRequest, reply: Reply)]] = [:]
     var backups: AwaitedBackups
     /// The screened heads of the requests whose bodies are being read, by connection slot.
-    @exclusivity(unchecked) var admitted: [Exchange?] = []
+    @exclusivity(unchecked) var admitted: [Incoming?] = []
     /// This handler's share of the gauge of connections.
     private var countedConnections = 0
     /// Requests that wait for the leader's answer. The sweep is idle if there are none.
@@ -122,12 +122,12 @@ package final class RequestHandler {
     package func serve(_ server: HTTPServer<RequestHandler>) {
         self.server = server
         followers = Followers(loop, server, bytesMax: decoder.configuration.followedBytesMax) {
-            [weak self] event, exchange in
+            [weak self] event, incoming in
             guard let self else { return }
             ask(
                 .read(.followedSeats(event), .local),
                 for: PendingRequest(
-                    exchange: exchange, origin: .followers(event), body: [], startedAt: loop.now))
+                    incoming: incoming, origin: .followers(event), body: [], startedAt: loop.now))
         }
     }
 
@@ -140,79 +140,79 @@ package final class RequestHandler {
     ///   - start: when the request arrived.
     ///   - isRepeated: the core has seen it before, and it already counts towards the quota.
     func take(
-        _ exchange: consuming Exchange, _ body: [UInt8], from origin: Origin,
+        _ incoming: consuming Incoming, _ body: [UInt8], from origin: Origin,
         since start: MonotonicTime, isRepeated: Bool = false
     ) {
-        if exchange.issued != nil, refusesLostKey(exchange, from: origin, since: start) { return }
+        if incoming.issued != nil, refusesLostKey(incoming, from: origin, since: start) { return }
         let now = loop.instant.wall
-        guard !decodesInBackground(exchange, body, from: origin, at: now, isRepeated: isRepeated)
+        guard !decodesInBackground(incoming, body, from: origin, at: now, isRepeated: isRepeated)
         else {
             return
         }
         let decision = decoder.decode(
-            &exchange, body: body, at: now,
+            &incoming, body: body, at: now,
             random: { random.nextUInt128() })
-        guard isRepeated || isTaken(decision, exchange, origin) else { return }
-        act(on: decision, exchange, body, origin, since: start)
+        guard isRepeated || isTaken(decision, incoming, origin) else { return }
+        act(on: decision, incoming, body, origin, since: start)
     }
 
     /// Continues after a body was decoded on another thread.
     func goOn(
-        with decision: Decision, _ exchange: Exchange, _ body: [UInt8], _ origin: Origin,
+        with decision: Decision, _ incoming: Incoming, _ body: [UInt8], _ origin: Origin,
         isRepeated: Bool, keeping memory: MemoryBudget.Reservation
     ) {
-        guard isRepeated || isTaken(decision, exchange, origin) else { return }
-        act(on: decision, exchange, body, origin, since: loop.now, keeping: [memory])
+        guard isRepeated || isTaken(decision, incoming, origin) else { return }
+        act(on: decision, incoming, body, origin, since: loop.now, keeping: [memory])
     }
 
     private func act(
-        on decision: Decision, _ exchange: Exchange, _ body: [UInt8], _ origin: Origin,
+        on decision: Decision, _ incoming: Incoming, _ body: [UInt8], _ origin: Origin,
         since start: MonotonicTime, keeping memory: [MemoryBudget.Reservation] = []
     ) {
         switch decision {
         case .respond(let response):
-            finish(response, exchange, origin, since: start)
+            finish(response, incoming, origin, since: start)
         case .metrics:
             let request = PendingRequest(
-                exchange: exchange, origin: origin, body: [], startedAt: start)
+                incoming: incoming, origin: origin, body: [], startedAt: start)
             takeTurn(LongRead(operation: nil, request: request))
         case .description:
-            finish(description.response(to: exchange), exchange, origin, since: start)
+            finish(description.response(to: incoming), incoming, origin, since: start)
         case .page:
-            finish(pages.response(to: exchange), exchange, origin, since: start)
+            finish(pages.response(to: incoming), incoming, origin, since: start)
         case .health(let report?):
             health.use { $0.post(report, isFirstHand: true, at: loop.instant) }
-            finish(exchange.reportTaken, exchange, origin, since: start)
+            finish(incoming.reportTaken, incoming, origin, since: start)
         case .health(nil):
             let problems = health.use { $0 }.problems(at: loop.now)
-            finish(exchange.health(problems), exchange, origin, since: start)
+            finish(incoming.health(problems), incoming, origin, since: start)
         case .kill:
             respond(
-                to: PendingRequest(exchange: exchange, origin: origin, body: [], startedAt: start),
+                to: PendingRequest(incoming: incoming, origin: origin, body: [], startedAt: start),
                 with: .outcome(.done))
             // In a later turn, because the answer is sent at the end of this one.
             loop.schedule(after: Milliseconds(1)) { killProcess() }
         case .backup(let query):
-            backUp(query, exchange, origin)
+            backUp(query, incoming, origin)
         case .submit(let operation):
-            if let response = renderer.cachedResponse(to: exchange, at: loop.now) {
+            if let response = renderer.cachedResponse(to: incoming, at: loop.now) {
                 metrics.seatMaps[.cache].add()
-                return finish(response, exchange, origin, since: start)
+                return finish(response, incoming, origin, since: start)
             }
-            if exchange.endpoint == .readiness, case .leaving = state {
-                return finish(exchange.leaving, exchange, origin, since: start)
+            if incoming.endpoint == .readiness, case .leaving = state {
+                return finish(incoming.leaving, incoming, origin, since: start)
             }
             ask(
                 operation,
                 for: PendingRequest(
-                    exchange: exchange, origin: origin, body: body, startedAt: start, memory: memory
+                    incoming: incoming, origin: origin, body: body, startedAt: start, memory: memory
                 ))
         }
     }
 
     func ask(_ operation: Operation, for request: PendingRequest) {
-        if case .read = operation, request.exchange.endpoint.waitsForTurn,
-            !request.exchange.hasUnconfirmedKey
+        if case .read = operation, request.incoming.endpoint.waitsForTurn,
+            !request.incoming.hasUnconfirmedKey
         {
             return takeTurn(LongRead(operation: operation, request: request))
         }
@@ -230,13 +230,13 @@ package final class RequestHandler {
 
     func respond(to request: PendingRequest, with reply: Reply) {
         if continuesPaging(request, after: reply.answer) || follows(request, reply) { return }
-        if let document = renderer.largeDocument(for: request.exchange, reply.answer) {
+        if let document = renderer.largeDocument(for: request.incoming, reply.answer) {
             return sendLargeDocument(document, for: request, reply)
         }
-        switch renderer.respond(to: request.exchange, with: reply, at: loop.now) {
+        switch renderer.respond(to: request.incoming, with: reply, at: loop.now) {
         case .respond(let response):
-            count(reply.answer, request.exchange.endpoint)
-            finish(response, request.exchange, request.origin, since: request.startedAt)
+            count(reply.answer, request.incoming.endpoint)
+            finish(response, request.incoming, request.origin, since: request.startedAt)
         case .wait(let until):
             let span = until.milliseconds(since: loop.now) + Milliseconds(1)
             loop.schedule(after: span) { [weak self] in
@@ -246,11 +246,11 @@ package final class RequestHandler {
     }
 
     func finish(
-        _ response: HTTPResponse, _ exchange: Exchange, _ origin: Origin,
+        _ response: HTTPResponse, _ incoming: Incoming, _ origin: Origin,
         since start: MonotonicTime
     ) {
-        limiter?.note(response, to: exchange)
-        observe(response, of: exchange.endpoint, since: start)
+        limiter?.note(response, to: incoming)
+        observe(response, of: incoming.endpoint, since: start)
         give(response, to: origin)
     }
 
@@ -297,7 +297,7 @@ package final class RequestHandler {
         let id = pending.insert(request)
         forwardedCount += 1
         node.forward(
-            ForwardRequest(request.exchange.head, body: request.body, id: id.rawValue),
+            ForwardRequest(request.incoming.head, body: request.body, id: id.rawValue),
             to: leader)
     }
 
@@ -305,7 +305,7 @@ package final class RequestHandler {
     private func resubmitLeaderless() {
         for request in leaderless.removeAll() {
             take(
-                request.exchange, request.body, from: request.origin, since: request.startedAt,
+                request.incoming, request.body, from: request.origin, since: request.startedAt,
                 isRepeated: true)
         }
     }
@@ -321,11 +321,11 @@ package final class RequestHandler {
         }
         switch decoder.admit(head, random: { random.nextUInt128() }, keys: { knownKeys() }) {
         case .refused(let response): give(counted(response, of: head), to: origin)
-        case .admitted(let exchange, _):
-            if let refusal = limiter?.refusal(of: exchange, from: nil, at: loop.now) {
-                return finish(refusal, exchange, origin, since: loop.now)
+        case .admitted(let incoming, _):
+            if let refusal = limiter?.refusal(of: incoming, from: nil, at: loop.now) {
+                return finish(refusal, incoming, origin, since: loop.now)
             }
-            take(exchange, body, from: origin, since: loop.now)
+            take(incoming, body, from: origin, since: loop.now)
         }
     }
 
@@ -384,7 +384,7 @@ extension RequestHandler: HandlerInterface {
             // At most one hop. Nothing was appended, so the forwarder retries.
             respond(to: request, with: .unavailable(.noLeader))
         case .client:
-            if decoder.shouldForward(request.exchange, bodyBytes: request.body.count, to: hint) {
+            if decoder.shouldForward(request.incoming, bodyBytes: request.body.count, to: hint) {
                 forward(request, to: hint.leader)
             } else {
                 respond(to: request, with: reply)
@@ -404,7 +404,7 @@ extension RequestHandler: HandlerInterface {
             if let leader, leader != former { leads(leader) }
             return
         }
-        finish(answer, request.exchange, request.origin, since: request.startedAt)
+        finish(answer, request.incoming, request.origin, since: request.startedAt)
     }
 
     func notForwarded(_ id: RequestID) { notForwarded(id, .noLeader) }
@@ -438,7 +438,7 @@ extension RequestHandler: HandlerInterface {
         forwardedCount = 0
         abandonWaitingReads()
         for request in pending.removeAll(where: { _ in true }) {
-            switch request.exchange.endpoint {
+            switch request.incoming.endpoint {
             case .backup, .readLog: refuse(request, .unavailable)
             case let endpoint where endpoint.method == .get:
                 respond(to: request, with: .unavailable(.noLeader))

@@ -5,8 +5,8 @@ package import Primitives
 
 /// One request: its endpoint, its caller, and the form of its answer. It is kept while the core
 /// works on the request, because rendering the answer needs it.
-package struct Exchange: Sendable {
-    /// The data from the head. A class, so that an exchange is cheap to copy.
+package struct Incoming: Sendable {
+    /// The data from the head. A class, so that a request is cheap to copy.
     private final class Call: Sendable {
         let route: Route
         let head: RequestHead

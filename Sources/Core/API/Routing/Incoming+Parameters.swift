@@ -3,7 +3,7 @@ import HTTPProtocol
 import Inventory
 import NodeCore
 
-extension Exchange {
+extension Incoming {
     /// The id in the path. If this cluster can't have created it, the answer is 404.
     func id<Kind>(_ missing: Missing) throws(Problem) -> ResourceID<Kind> {
         guard let id = ResourceID<Kind>(sharedParameter) else { throw Problem(missing) }

@@ -2,7 +2,7 @@ package import HTTPProtocol
 package import Primitives
 
 /// One request and its completion handler.
-struct Exchange {
+struct RoundTrip {
     let request: HTTPRequest
     /// Applies to the wait for a free connection, and again to the response.
     let timeout: Milliseconds
@@ -55,28 +55,28 @@ package enum HTTPClientError: Error, Hashable, Sendable {
 }
 
 /// Exchanges that wait for a connection, oldest first.
-struct WaitingExchanges {
-    private var exchanges = Ring<Exchange>()
-    /// A lower bound on all deadlines. It may belong to an exchange that was already removed.
+struct WaitingTrips {
+    private var trips = Ring<RoundTrip>()
+    /// A lower bound on all deadlines. It may belong to a round trip that was already removed.
     private var firstDeadline: MonotonicTime?
 
-    var count: Int { exchanges.count }
+    var count: Int { trips.count }
 
-    mutating func append(_ exchange: Exchange) {
-        exchanges.append(exchange)
-        firstDeadline = min(firstDeadline ?? exchange.deadline, exchange.deadline)
+    mutating func append(_ trip: RoundTrip) {
+        trips.append(trip)
+        firstDeadline = min(firstDeadline ?? trip.deadline, trip.deadline)
     }
 
-    mutating func popFirst() -> Exchange? { exchanges.popFirst() }
+    mutating func popFirst() -> RoundTrip? { trips.popFirst() }
 
-    /// Removes the exchanges whose deadline has passed, or all of them when `now` is nil.
-    mutating func removeAll(dueAt now: MonotonicTime? = nil) -> [Exchange] {
+    /// Removes the trips whose deadline has passed, or all of them when `now` is nil.
+    mutating func removeAll(dueAt now: MonotonicTime? = nil) -> [RoundTrip] {
         guard let firstDeadline else { return [] }
         if let now, firstDeadline > now { return [] }
-        var due: [Exchange] = []
+        var due: [RoundTrip] = []
         self.firstDeadline = nil
-        for exchange in exchanges.popAll() {
-            if let now, exchange.deadline > now { append(exchange) } else { due.append(exchange) }
+        for trip in trips.popAll() {
+            if let now, trip.deadline > now { append(trip) } else { due.append(trip) }
         }
         return due
     }
