@@ -23,7 +23,7 @@ import Testing
             Issue.record("the sample creates no venue")
             return
         }
-        other.bodyHash = 99
+        other.content.bodyHash = 99
         #expect(cluster.answer(to: .createVenue(other)).word == "key reused")
     }
 
@@ -33,8 +33,8 @@ import Testing
             Issue.record("the sample creates no venue")
             return
         }
-        venue.venue = VenueID.derived(owner: "organizer", key: "other", in: .first)
-        venue.layoutHash = 5
+        venue.content.venue = VenueID.derived(owner: "organizer", key: "other", in: .first)
+        venue.content.layoutHash = 5
         #expect(cluster.answer(to: .createVenue(venue)).word == "layout incomplete")
     }
 
@@ -44,12 +44,12 @@ import Testing
             Issue.record("the sample creates no venue")
             return
         }
-        venue.layoutHash = 5
+        venue.content.layoutHash = 5
         for number in 0..<32 {
-            venue.venue = VenueID.derived(owner: "organizer", key: "bad \(number)", in: .first)
+            venue.content.venue = VenueID.derived(owner: "organizer", key: "bad \(number)", in: .first)
             #expect(cluster.answer(to: .createVenue(venue)).word == "layout incomplete")
         }
-        venue.venue = VenueID.derived(owner: "organizer", key: "one more", in: .first)
+        venue.content.venue = VenueID.derived(owner: "organizer", key: "one more", in: .first)
         #expect(cluster.answer(to: .createVenue(venue)).word == "limit exceeded")
     }
 

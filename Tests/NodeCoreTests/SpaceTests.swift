@@ -123,7 +123,7 @@ import Testing
             Issue.record("no leader, or no venue")
             return
         }
-        venue.venue = VenueID.derived(owner: "organizer", key: "another", in: .first)
+        venue.content.venue = VenueID.derived(owner: "organizer", key: "another", in: .first)
         let before = cluster.core(leader).raft.lastPosition
         #expect(cluster.answer(to: .createVenue(venue)).word == "storageFull")
         cluster.run(for: .seconds(1))

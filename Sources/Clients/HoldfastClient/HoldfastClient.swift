@@ -32,7 +32,7 @@ public struct HoldfastClient: Sendable {
     ) {
         self.init(
             nodes: [node] + others, key: key, timeLimit: timeLimit, strict: strict,
-            transport: WebExchange.send)
+            transport: WebRoundTrip.send)
     }
 
     init(

@@ -90,7 +90,7 @@ func invalidEventPatchIsRefused(_ body: String, _ status: Int, _ field: String) 
 @Test func aCancellationIsScheduledAndTakenBack() throws {
     #expect(try change(#"{"cancel_at":"1970-01-01T00:00:01Z"}"#)?.cancelAt == WallTime(1_000))
     #expect(try change(#"{"cancel_at":null}"#)?.cancelAt == .some(nil))
-    #expect(try change(#"{"cancel_at":null,"status":"cancelled"}"#)?.kind == .amendEvent)
+    #expect(try change(#"{"cancel_at":null,"status":"cancelled"}"#)?.kindInLog == .amendEvent)
 }
 
 @Test(arguments: [
@@ -98,7 +98,7 @@ func invalidEventPatchIsRefused(_ body: String, _ status: Int, _ field: String) 
     #""cancel_at":"2999-01-01T00:00:00Z","status":"cancelled""#,
 ])
 func cancelAtThatDoesNotFitIsIgnoredUnlessHandlingIsStrict(fields: String) throws {
-    #expect(try change("{\(fields)}")?.kind == .amendEvent)
+    #expect(try change("{\(fields)}")?.kindInLog == .amendEvent)
     let warning = try OpenCall.eventChange.answer(fields)["holdfast-warning"]
     #expect(warning?.hasPrefix(#"ignored field "cancel_at""#) == true)
     let strict = try OpenCall.eventChange.answer(fields, prefer: ["handling=strict"])

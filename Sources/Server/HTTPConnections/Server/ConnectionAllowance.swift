@@ -27,7 +27,7 @@ package final class ConnectionAllowance: Sendable {
     func askForRoom() { isRoomWanted.store(true, ordering: .relaxed) }
 
     /// Whether another server has asked since the last call.
-    func mustMakeRoom() -> Bool { isRoomWanted.trip(false, ordering: .relaxed) }
+    func mustMakeRoom() -> Bool { isRoomWanted.exchange(false, ordering: .relaxed) }
 
     /// Reserves a slot for a live response. Returns false if there is none.
     func takeLive() -> Bool { live.take() }

@@ -70,7 +70,7 @@ extension Problem {
 
 /// One request over its own connection. Foundation hangs if a server closes a reused connection
 /// instead of answering (Swift 6.3), as a killed node does.
-final class WebExchange: NSObject, URLSessionDataDelegate {
+final class WebRoundTrip: NSObject, URLSessionDataDelegate {
     private let state: Mutex<(body: Data, waiter: CheckedContinuation<WebAnswer?, Never>?)>
 
     private init(_ waiter: CheckedContinuation<WebAnswer?, Never>) {
@@ -82,7 +82,7 @@ final class WebExchange: NSObject, URLSessionDataDelegate {
         try Task.checkCancellation()
         return await withCheckedContinuation { waiter in
             let session = URLSession(
-                configuration: .ephemeral, delegate: WebExchange(waiter), delegateQueue: nil)
+                configuration: .ephemeral, delegate: WebRoundTrip(waiter), delegateQueue: nil)
             session.dataTask(with: request).resume()
             session.finishTasksAndInvalidate()
         }
