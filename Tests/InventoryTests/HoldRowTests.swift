@@ -63,17 +63,18 @@ import Testing
     @Test func timerKeepsItsFields() {
         let due = ShardTimer(
             time: WallTime(1_800_000_000_123), kind: .paymentDeadline, number: 1 << 40 + 7,
-            slot: 4_000_000_000)
+            slot: HoldSlot(position: 4_000_000_000))
         #expect(due.time == WallTime(1_800_000_000_123))
         #expect(due.kind == .paymentDeadline)
         #expect(due.number == 1 << 40 + 7)
-        #expect(due.slot == 4_000_000_000)
+        #expect(due.slot.position == 4_000_000_000)
     }
 
     @Test func timersAreOrderedByTimeKindAndNumber() {
         func due(_ time: Int64, _ kind: ShardTimer.Kind, _ number: UInt64, slot: Int) -> ShardTimer
         {
-            ShardTimer(time: WallTime(time), kind: kind, number: number, slot: slot)
+            ShardTimer(
+                time: WallTime(time), kind: kind, number: number, slot: HoldSlot(position: slot))
         }
         let inOrder = [
             due(1, .paymentDeadline, 9, slot: 9), due(2, .holdExpiry, 8, slot: 8),
