@@ -103,7 +103,7 @@ private let callers: [String?] = [
         for endpoint in endpoints {
             for (caller, expected) in zip(callers, statuses) {
                 client.key = caller
-                let opened = endpoint.access == .buyer ? 200 : expected
+                let opened = endpoint.route.access == .buyer ? 200 : expected
                 #expect(try status(client, endpoint) == opened, "\(endpoint) \(caller ?? "-")")
             }
         }

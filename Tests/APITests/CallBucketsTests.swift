@@ -14,7 +14,8 @@ private struct Callers {
 
     /// How long the caller has to wait, in milliseconds, or nil if the call is allowed.
     mutating func call(_ caller: String, at time: Int64, place: Int = 0) -> Int64? {
-        buckets.take(limit, at: place, from: caller.utf8, at: .zero + Milliseconds(time))?.rawValue
+        let code = buckets.code(of: caller.utf8, place)
+        return buckets.take(limit, from: code, at: .zero + Milliseconds(time))?.rawValue
     }
 }
 

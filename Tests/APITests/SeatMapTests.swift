@@ -255,7 +255,7 @@ private struct MapClient {
 }
 
 @Test func differentBytesHaveDifferentTags() throws {
-    func layout() -> [UInt8] { Sample.seatMapView().event.content.layout.document }
+    func layout() -> [UInt8] { .json(.layout, Sample.seatMapView().event.content.layout) }
     var bodies = SeatMapBodies(of: Sample.seatMapView())
     for form in SeatMapForm.allCases {
         let body = bodies.body(form, layout: layout)

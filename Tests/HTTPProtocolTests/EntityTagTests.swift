@@ -15,15 +15,12 @@ struct EntityTagTests {
             (["*, \"abc\""], false), (["junk, \"abc\""], false), (["\"a bc\""], false),
         ] as [([String], Bool)])
     func ifNoneMatchComparesWeakly(values: [String], isNamed: Bool) throws {
-        for strength in [EntityTag.Strength.strong, .weak] {
-            let tag = try #require(EntityTag("abc", strength))
-            #expect(tag.isNamed(ifNoneMatch: values.map { utf8($0)[...] }) == isNamed)
-        }
+        let tag = try #require(EntityTag("abc"))
+        #expect(tag.isNamed(ifNoneMatch: values.map { utf8($0)[...] }) == isNamed)
     }
 
     @Test func tagsAreQuoted() throws {
         #expect(try #require(EntityTag("r-17")).headerValue == "\"r-17\"")
-        #expect(try #require(EntityTag("r-17", .weak)).headerValue == "W/\"r-17\"")
         #expect(try #require(EntityTag("")).headerValue == "\"\"")
     }
 

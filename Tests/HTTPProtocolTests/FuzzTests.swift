@@ -48,7 +48,7 @@ struct FuzzTests {
             let cut = events(ofRequests: pieces, limits: Self.limits)
             #expect(cut == whole, "seed \(seed), round \(round): \(bytes)")
             for case .head(let head) in whole {
-                #expect(head.fields.count <= Self.limits.fieldCountMax)
+                #expect(head.fields.all.count <= Self.limits.fieldCountMax)
                 #expect(head.path.count <= Self.limits.targetBytesMax)
             }
             for case .body(let body) in whole {

@@ -9,7 +9,7 @@ struct HTTPFieldsTests {
 
     @Test func namesAreCaseInsensitiveAndValuesAreTrimmed() throws {
         let fields = try #require(fields)
-        #expect(fields.count == 10)
+        #expect(fields.all.count == 10)
         #expect(fields.text("x-request-id") == "r 1")
         #expect(fields.first("x-request-id").map(Array.init) == utf8("r 1"))
         #expect(fields.text("empty") == "")

@@ -41,7 +41,10 @@ struct JSONPathTests {
                 while try reader.nextElement() {
                     var id: Int64?
                     try reader.beginObject()
-                    while try reader.nextKey() != nil { try reader.read(into: &id) }
+                    while try reader.nextKey() != nil {
+                        try reader.refuseDuplicate(id)
+                        id = try reader.integer()
+                    }
                     _ = try reader.required(id, "id")
                 }
             }

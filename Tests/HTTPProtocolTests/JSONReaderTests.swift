@@ -24,8 +24,12 @@ struct JSONReaderTests {
             case "client_reservation_id": try reader.read(into: &key)
             case "user_id": try reader.read(into: &user)
             case "seat_ids": try reader.read(into: &seats, countMax: 3)
-            case "ttl_seconds": try reader.read(into: &ttl, in: 1...900)
-            case "test": try reader.read(into: &isTest)
+            case "ttl_seconds":
+                try reader.refuseDuplicate(ttl)
+                ttl = try reader.integer(in: 1...900)
+            case "test":
+                try reader.refuseDuplicate(isTest)
+                isTest = try reader.boolean()
             default: try reader.skipValue()
             }
         }

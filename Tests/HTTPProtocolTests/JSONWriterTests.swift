@@ -21,7 +21,7 @@ struct JSONWriterTests {
                 hold.object("inner") { inner in
                     inner.object("empty") { _ in }
                     inner.array("nested") { nested in
-                        nested.array { $0.element(1) }
+                        nested.element(JSONValue.array([.integer(1)]))
                         nested.object { $0.field("a", true) }
                         nested.element(false)
                     }

@@ -70,7 +70,7 @@ enum RequestProperties {
     private static func check(
         _ head: RequestHead, _ limits: HTTPLimits
     ) throws(BrokenProperty) {
-        try require(head.fields.count <= limits.fieldCountMax, "fields keep to their limit")
+        try require(head.fields.all.count <= limits.fieldCountMax, "fields keep to their limit")
         try require(head.pathAndQuery.count <= limits.targetBytesMax + 1, "so does the target")
         try require(head.framing != .untilClose, "a request's end never is the connection's")
         let isAsterisk = head.path.elementsEqual("*".utf8)

@@ -80,7 +80,7 @@ enum ResponseProperties {
         _ head: ResponseHead, _ body: [UInt8], _ limits: HTTPLimits, _ method: HTTPMethod
     ) throws(BrokenProperty) {
         try require(200...999 ~= head.statusCode, "a final status")
-        try require(head.fields.count <= limits.fieldCountMax, "fields keep to their limit")
+        try require(head.fields.all.count <= limits.fieldCountMax, "fields keep to their limit")
         switch head.framing {
         case .empty: try require(body.isEmpty, "no body where none is")
         case .length(let count): try require(body.count == count, "the declared length")

@@ -70,14 +70,13 @@ enum TextProperties {
 
     private static func checkTag(_ input: [UInt8]) throws(BrokenProperty) -> Bool {
         guard let text = String(validating: input, as: UTF8.self) else { return false }
-        guard let tag = EntityTag(text, .weak), let strong = EntityTag(text) else {
+        guard let tag = EntityTag(text) else {
             // Input that is not a tag may be a list of tags.
             if let other = EntityTag("x") { _ = other.isNamed(ifNoneMatch: [input[...]]) }
             return false
         }
         let value = Array("\"other\", \"\(text)\"".utf8)
         try require(tag.isNamed(ifNoneMatch: [value[...]]), "a tag is found in a list of tags")
-        try require(strong.isNamed(ifNoneMatch: [value[...]]), "whatever its strength")
         return false
     }
 

@@ -12,7 +12,7 @@ enum ForwardProperties {
         try require(
             head.pathAndQuery.elementsEqual(request.target.utf8), "and its target")
         try require(
-            head.fields.count == request.headers.count + 1, "a header is one header")
+            head.fields.all.count == request.headers.count + 1, "a header is one header")
         try require(body == request.body, "a forward's body is the request's")
     }
 

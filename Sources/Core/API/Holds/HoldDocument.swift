@@ -22,7 +22,9 @@ extension NamedSchema {
 extension BodyWriter {
     /// A function, so that the response to a new hold can inline it and needn't copy the hold.
     @inline(__always) fileprivate mutating func hold(_ hold: HoldView?) {
-        let (content, terms) = (hold?.event.content, hold?.terms)
+        let content = hold?.event.content
+        // Nil for most holds, because they have no terms.
+        let fares = hold?.terms?.fares
         always("hold_id", hold?.id)
         always("event_id", content?.event.event)
         // A `String` for each of these would be allocated.
@@ -37,7 +39,7 @@ extension BodyWriter {
         custom(PricedSeats.fields) { json in
             guard let content, let number = hold?.number else { return }
             hold?.withSeats {
-                PricedSeats(seats: $0, event: content, hold: number, own: terms?.fares ?? [])
+                PricedSeats(seats: $0, event: content, hold: number, own: fares ?? [])
                     .appendFields(to: &json)
             }
         }
@@ -49,9 +51,9 @@ extension BodyWriter {
         always("currency", content?.event.currency, as: .currency)
         always("revision", hold?.event.revision.rawValue)
         when(hold?.status == .booked) { $0.maybe("order_id", hold?.order) }
-        when(terms != nil) {
-            $0.maybe("allotment", terms?.allotment)
-            $0.terms(terms, content?.layout)
+        when(fares != nil) {
+            $0.maybe("allotment", hold?.terms?.allotment)
+            $0.terms(hold?.terms, content?.layout)
         }
     }
 

@@ -32,19 +32,8 @@ package struct CallBuckets: Sendable {
         buckets = Array(repeating: Bucket(), count: capacity)
     }
 
-    /// Takes one call from a caller's quota.
-    /// - Parameters:
-    ///   - place: the limit's index. Each limit has quotas of its own.
-    ///   - caller: the caller's name, in bytes.
+    /// Takes one call from the quota that `code` names.
     /// - Returns: nil if the call is allowed. Otherwise how long to wait, and nothing is taken.
-    package mutating func take(
-        _ limit: CallLimit, at place: Int, from caller: some Sequence<UInt8>,
-        at now: MonotonicTime
-    ) -> Milliseconds? {
-        take(limit, from: code(of: caller, place), at: now)
-    }
-
-    /// The same for a caller's `code`.
     mutating func take(
         _ limit: CallLimit, from code: UInt64, at now: MonotonicTime
     ) -> Milliseconds? {

@@ -35,7 +35,6 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     package var path: StaticString { route.path }
     /// The method. HEAD is answered wherever GET is.
     package var method: HTTPMethod { route.method }
-    package var access: Access { route.access }
     /// Whether an answer may have megabytes. A connection gets only one of these at a time.
     package var mayHaveLargeResponse: Bool { route.traits.contains(.long) }
     /// Whether its requests take turns with each other and with the sale.

@@ -66,19 +66,19 @@ struct PricedSeats {
 
     /// - Parameter name: where `bytes` has the seat's name already.
     private func append(_ seat: SeatIndex, named name: Range<Int>, to bytes: inout [UInt8]) {
-        let (before, after): (StaticString, StaticString) = (#"{"seat_id":"#, #","amount":"#)
+        let before: StaticString = #"{"seat_id":"#
         let gap = bytes.count + before.utf8CodeUnitCount
-        let count = before.utf8CodeUnitCount + name.count + after.utf8CodeUnitCount
-        bytes.appendText(count: count) { text in
-            text.put(before, at: 0)
-            text.put(after, at: count - after.utf8CodeUnitCount)
+        let fare = hold.map { event.fare(of: seat, atHold: $0, own: own) }
+        bytes.appendText(countMax: name.count + 64) { text in
+            text.put(before)
+            _ = text.next(name.count)
+            text.put(#","amount":"#)
+            if let fare { text.put(decimal: fare.amount) }
         }
         bytes.withUnsafeMutableBufferPointer { all in
             all.put(UnsafeBufferPointer(rebasing: all[name]), at: gap)
         }
-        guard let hold else { return bytes.appendLiteral(#"null,"ticket_type":null}"#) }
-        let fare = event.fare(of: seat, atHold: hold, own: own)
-        bytes.appendDecimal(fare.amount)
+        guard let fare else { return bytes.appendLiteral(#"null,"ticket_type":null}"#) }
         if let rebate = rebates.first(where: { $0.seat == seat }) {
             bytes.appendLiteral(#","refunded":"#)
             bytes.appendDecimal(rebate.amount)

@@ -1,29 +1,17 @@
-/// An entity tag (RFC 9110 §8.8.3).
+/// A strong entity tag (RFC 9110 §8.8.3).
 package struct EntityTag: Hashable, Sendable {
-    /// Whether equal tags mean equal bytes (strong) or only the same content (weak).
-    package enum Strength: Hashable, Sendable {
-        case strong
-        case weak
-    }
-
     /// The text between the quotes.
     package let opaque: String
-    package let strength: Strength
     /// For an `ETag` header.
     package let headerValue: HTTPHeaderValue
 
     /// Nil if the text has a character that no tag may have: a blank, a quote or a control
     /// character.
-    package init?(_ opaque: String, _ strength: Strength = .strong) {
+    package init?(_ opaque: String) {
         var text = opaque
         guard text.withUTF8({ $0.allSatisfy(EntityTag.isAllowed) }) else { return nil }
         self.opaque = opaque
-        self.strength = strength
-        headerValue =
-            switch strength {
-            case .strong: HTTPHeaderValue(validated: "\"\(opaque)\"")
-            case .weak: HTTPHeaderValue(validated: "W/\"\(opaque)\"")
-            }
+        headerValue = HTTPHeaderValue(validated: "\"\(opaque)\"")
     }
 
     /// Whether an `If-None-Match` names this tag by weak comparison or is `*`, so that the client

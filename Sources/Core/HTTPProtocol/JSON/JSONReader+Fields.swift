@@ -8,20 +8,6 @@ extension JSONReader {
         field = try string()
     }
 
-    /// The same for an integer.
-    package mutating func read(
-        into field: inout Int64?, in range: ClosedRange<Int64> = .min ... .max
-    ) throws(JSONError) {
-        guard field == nil else { throw duplicate() }
-        field = try integer(in: range)
-    }
-
-    /// The same for a Boolean.
-    package mutating func read(into field: inout Bool?) throws(JSONError) {
-        guard field == nil else { throw duplicate() }
-        field = try boolean()
-    }
-
     /// The same for an array of strings. If there are more than the limit, the array has the error
     /// `tooManyElements`.
     package mutating func read(

@@ -78,7 +78,7 @@ package struct JSONObjectWriter {
 package struct JSONArrayWriter {
     fileprivate(set) var bytes: [UInt8]
 
-    /// An element. Objects and arrays have calls of their own.
+    /// An element. Objects have a call of their own.
     package mutating func element(_ value: some JSONEncodable) {
         bytes.appendJSONSeparator()
         value.appendJSON(to: &bytes)
@@ -88,12 +88,6 @@ package struct JSONArrayWriter {
     package mutating func object(_ write: (inout JSONObjectWriter) -> Void) {
         bytes.appendJSONSeparator()
         bytes.appendJSONObject(write)
-    }
-
-    /// An element that is an array.
-    package mutating func array(_ write: (inout JSONArrayWriter) -> Void) {
-        bytes.appendJSONSeparator()
-        bytes.appendJSONArray(write)
     }
 }
 

@@ -12,9 +12,6 @@ package struct HTTPFields: Hashable, Sendable {
     let bytes: [UInt8]
     let lines: [Line]
 
-    /// The number of field lines, including repeated names.
-    package var count: Int { lines.count }
-
     /// The value of the first field with this name, without spaces around it. Nil if there is none.
     /// `name` may only have lower-case letters, digits and hyphens.
     package func first(_ name: StaticString) -> ArraySlice<UInt8>? {
