@@ -46,7 +46,8 @@ import Testing
         }
         venue.content.layoutHash = 5
         for number in 0..<32 {
-            venue.content.venue = VenueID.derived(owner: "organizer", key: "bad \(number)", in: .first)
+            venue.content.venue = VenueID.derived(
+                owner: "organizer", key: "bad \(number)", in: .first)
             #expect(cluster.answer(to: .createVenue(venue)).word == "layout incomplete")
         }
         venue.content.venue = VenueID.derived(owner: "organizer", key: "one more", in: .first)

@@ -67,9 +67,14 @@ extension WriteOperation {
         case .setBlocked(let event, _, _, _):
             .init(.event(event), .backOffice, eventKeys: .refused, sellers: .anySale)
         case .feature(let command):
-            .init(
-                .event(command.traits.event), command.traits.isUrgent ? .payment : .backOffice,
-                eventKeys: .ownEvent, sellers: .anySale)
+            switch command {
+            case .allotments, .certificate, .resend, .door(.admit), .door(.letOut),
+                .waitingRoom(.set), .waitingRoom(.join), .waitingRoom(.admit), .wishes(.set),
+                .wishes(.make), .wishes(.withdraw):
+                .init(
+                    .event(command.traits.event), command.traits.isUrgent ? .payment : .backOffice,
+                    eventKeys: .ownEvent, sellers: .anySale)
+            }
         // With prices of its own, an exchange could refund any order in full.
         case .hold(let hold):
             .init(
