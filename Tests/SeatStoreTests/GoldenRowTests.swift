@@ -22,6 +22,7 @@ private func goldenText(_ name: String, path: String = #filePath) throws -> Stri
         let golden = Dictionary(uniqueKeysWithValues: parts.map { ($0[0], $0[1]) })
         for sample in RowSample.all {
             let text = try sample.text()
+            #expect(!text.contains("hash 0000000000000000"), "\(sample.name) is inconsistent")
             #expect(golden[sample.name] == text, "\n\(sample.name)\n\(text)\n")
         }
         #expect(Set(golden.keys) == Set(RowSample.all.map(\.name)))

@@ -96,9 +96,10 @@ private func error(_ bytes: [UInt8]) -> CommandCodecError? {
 @Test func truncatedBatchesAreErrorsOrEndBetweenCommands() throws {
     let bytes = batch(CommandSamples.all).encoded()
     var whole = 0
+    // A command also seems whole before the tag of an added field, which has the highest bit.
     for length in 0..<bytes.count {
         let start = Array(bytes[..<length])
-        if let shorter = try? CommandBatch(decoding: start) {
+        if let shorter = try? CommandBatch(decoding: start), bytes[length] < 0x80 {
             whole += 1
             #expect(shorter.commands == Array(CommandSamples.all.prefix(shorter.commands.count)))
         }

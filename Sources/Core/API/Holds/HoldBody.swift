@@ -117,7 +117,7 @@ extension Request {
             hold.tickets = nil
         }
         if hold.amounts != nil { try incoming.requireSeller("amounts") }
-        if hold.incoming != nil { try incoming.requireSeller("exchange") }
+        if hold.exchange != nil { try incoming.requireSeller("exchange") }
         var new = NewHold(
             event: event, user: try incoming.user(named: hold.user), key: hold.key,
             seats: hold.seats ?? InlineTexts(),
