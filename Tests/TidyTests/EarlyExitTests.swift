@@ -65,7 +65,8 @@ private struct Outline {
     }
 
     var pythonExits: [Int] {
-        let exit = /(^|: )(return|continue)\b/
+        // A line that ends with a semicolon is JavaScript in a string.
+        let exit = /(^|: )(return|continue)\b(?!.*;$)/
         return lines.indices.filter { begins($0, "def test", "async def test") }
             .flatMap { test in
                 let body = statement(at: test).dropFirst()
