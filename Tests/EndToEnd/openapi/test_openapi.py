@@ -68,8 +68,13 @@ def sell_in_go(folder, programs, url, key):
 
 
 def sell_in_swift(folder, url, key, event):
-    """By a clone, because a package is had from a repository."""
-    run("git", "clone", "-q", ROOT, folder / "holdfast")
+    """SwiftPM needs a repository, and the sources may come from an archive."""
+    for part in ("Sources", "Tests"):
+        shutil.copytree(ROOT / part, folder / "holdfast" / part)
+    shutil.copy(ROOT / "Package.swift", folder / "holdfast")
+    git = ["git", "-c", "user.name=Test", "-c", "user.email=test@example.org"]
+    for words in (["init"], ["add", "."], ["commit", "--no-gpg-sign", "-m", "Add the package"]):
+        run(*git, *words, cwd=folder / "holdfast")
     revision = run("git", "rev-parse", "HEAD", cwd=folder / "holdfast").strip()
     shutil.copytree(PARTS / "buyer", folder / "buyer")
     environment = os.environ | {
