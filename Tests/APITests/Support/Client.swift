@@ -80,6 +80,13 @@ struct Client {
     var drawn: UInt128 = 100
     var now = Sample.now
 
+    /// Building a decoder's routes takes longer than a request, so most clients share a decoder.
+    private static let usualDecoder = RequestDecoder(Client.configuration)
+    private var decoder: RequestDecoder {
+        configuration == Self.usualDecoder.configuration
+            ? Self.usualDecoder : RequestDecoder(configuration)
+    }
+
     init() {}
 
     static func head(
@@ -99,7 +106,7 @@ struct Client {
     ) throws -> RequestDecoder.Admission {
         let authorization = key.map { [("Authorization", "Bearer \($0)")] } ?? []
         let head = try Client.head(method, target, headers: authorization + headers)
-        return RequestDecoder(configuration).admit(head) { drawn }
+        return decoder.admit(head) { drawn }
     }
 
     func exchange(
@@ -117,7 +124,7 @@ struct Client {
         body: [UInt8]
     ) throws -> (Exchange, Decision) {
         var exchange = try exchange(method, target, headers: headers)
-        let decision = RequestDecoder(configuration).decode(&exchange, body: body, at: now) {
+        let decision = decoder.decode(&exchange, body: body, at: now) {
             drawn += 1
             return drawn
         }

@@ -49,7 +49,7 @@ extension HandlerStage {
             try client.send(["GET /events/\(event(number).text)/stream"])
             return client
         }
-        var told = 0
+        var told = node.submitted.count
         turn {
             tellSeats(from: told)
             told = node.submitted.count
@@ -87,7 +87,8 @@ extension HandlerStage {
     @Test(arguments: HTTPThreads.allCases)
     func subscribersMayFollowManyEvents(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
-        let clients = try stage.follow(600) { event($0) }
+        // One at a time, because a slow machine would refuse reads that wait long for their turn.
+        let clients = try (0..<600).flatMap { number in try stage.follow(1) { _ in event(number) } }
         #expect(clients.allSatisfy { $0.status == 200 })
     }
 

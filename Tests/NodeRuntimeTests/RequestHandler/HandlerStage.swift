@@ -25,6 +25,11 @@ enum HTTPThreads: CaseIterable {
 /// Real request handlers, and a fake node on the test's own thread. The node only records requests,
 /// and the test supplies the answers.
 final class HandlerStage {
+    /// Building these takes longer than most tests, so stages without settings share them.
+    private static let documents = Result {
+        FixedDocuments(try sampleConfiguration(["open_sales": "true"]))
+    }
+
     let node = ScriptedNode()
     let address: SocketAddress
     let metrics: NodeMetrics
@@ -51,7 +56,8 @@ final class HandlerStage {
         address = listener.address
         let limiter = CallLimiter(configuration.callRules, metrics)
         handler = RequestHandler(
-            number: 0, loop: loop, configuration: configuration, metrics: metrics,
+            number: 0, loop: loop, configuration: configuration,
+            fixed: settings.isEmpty ? try Self.documents.get() : nil, metrics: metrics,
             limiter: limiter, memory: mailboxes.memory, node: node)
         handler.serve(node)
         handlers = [handler]
