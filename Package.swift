@@ -155,7 +155,14 @@ func library(
     .target(
         name: name(of: folder), dependencies: targets(imports), path: folder,
         exclude: files, resources: words(pages).map { .embedInCode("Pages/\($0)") },
-        swiftSettings: settings())
+        swiftSettings: settings() + optimisation(of: folder))
+}
+
+/// The quick build optimises only the targets whose tests gain more time than the optimiser takes.
+func optimisation(of folder: String) -> [SwiftSetting] {
+    let isQuick = Context.environment["HOLDFAST_QUICK"] != nil
+    let isWorthIt = ["Primitives", "Raft"].contains(name(of: folder))
+    return isQuick && !isWorthIt ? [.unsafeFlags(["-Onone"])] : []
 }
 
 func program(
@@ -163,7 +170,8 @@ func program(
 ) -> Target {
     .executableTarget(
         name: title ?? name(of: folder), dependencies: targets(imports), path: folder,
-        swiftSettings: settings(), linkerSettings: flags.isEmpty ? [] : [.unsafeFlags(flags)])
+        swiftSettings: settings() + optimisation(of: folder),
+        linkerSettings: flags.isEmpty ? [] : [.unsafeFlags(flags)])
 }
 
 /// Test code is never optimised, because most of it runs only once.
