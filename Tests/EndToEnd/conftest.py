@@ -7,12 +7,22 @@ from cluster import Cluster
 
 LOG_LINES_SHOWN = 30
 # These parts start first, so that no worker is left alone with a long one at the end.
-LONGEST_FIRST = ["package", "edge", "pages"]
+LONGEST_FIRST = ["package", "test_monitoring.py", "test_backup_folder.py", "edge", "pages"]
 
 
 def pytest_collection_modifyitems(items):
-    places = {folder: place for place, folder in enumerate(LONGEST_FIRST)}
-    items.sort(key=lambda item: places.get(item.path.parent.name, len(places)))
+    places = {part: place for place, part in enumerate(LONGEST_FIRST)}
+    items.sort(
+        key=lambda item: places.get(item.nodeid.split("::")[0].split("/")[0], len(places)))
+
+
+def pytest_terminal_summary(terminalreporter):
+    """Names each skipped test for scripts/parts/skips. pytest would only give a line number."""
+    for report in terminalreporter.stats.get("skipped", []):
+        reason = report.longrepr[2].removeprefix("Skipped: ")
+        terminalreporter.write_line(f"SKIPPED {report.nodeid}: {reason}")
+    for report in terminalreporter.stats.get("xfailed", []):
+        terminalreporter.write_line(f"SKIPPED {report.nodeid}: {report.wasxfail}")
 
 
 @pytest.fixture(scope="module")
