@@ -19,7 +19,7 @@ def test_ci_accepts_a_listed_skip():
 
 @pytest.mark.parametrize("skip", [
     '➜ Test theatreRunsForManyYears() skipped: "another reason"\n',
-    "➜ Test withoutAReason() skipped.\n",
+    "\x1b[90m➜\x1b[0m Test withoutAReason() skipped.\n",
     "➜ Test givesUp() was cancelled after 0.001 seconds.\n",
     "SKIPPED full-disk: needs root\n" * 2,
 ], ids=["other-reason", "no-reason", "cancelled", "chaos"])
