@@ -16,7 +16,7 @@ private func status(
             appliedIndex: LogIndex(99), members: members, digest: 0xAB,
             incarnation: Incarnation(0x4D),
             bootstrapNode: NodeInstance(NodeID(1), Incarnation(0xF)),
-            featureLevel: .released, impairments: impairments))
+            featureLevel: .third, impairments: impairments))
 }
 
 @Test func clusterStatusIsRendered() throws {
