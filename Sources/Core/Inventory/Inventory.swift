@@ -159,8 +159,9 @@ package struct Inventory: Sendable {
             let index = shardIndex(shard)
             let scope = EntryScope(
                 index: lastIndex.next, level: level, venues: system.venues)
-            let outcome = eventShards[index].judge(
-                command, at: max(eventShards[index].clock, now), scope)
+            let outcome = eventShards[index].ask(by: level) {
+                $0.judge(command, at: max($0.clock, now), scope)
+            }
             guard case .event(let event, let replay)? = outcome else { return outcome }
             return .event(withPlace(event), replay)
         }
@@ -302,8 +303,7 @@ package struct Inventory: Sendable {
         _ shard: ShardID, for step: ExpireDue, by level: FeatureLevel
     ) -> WallTime? {
         if shard.isSystem { return system.nextDue() }
-        eventShards[shardIndex(shard)].level = level
-        return eventShards[shardIndex(shard)].nextDue(for: step)
+        return eventShards[shardIndex(shard)].ask(by: level) { $0.nextDue(for: step) }
     }
 
     /// The shard's position in `eventShards`. The id must belong to an event shard of this cluster.

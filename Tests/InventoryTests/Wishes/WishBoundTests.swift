@@ -16,6 +16,32 @@ struct WishBoundTests {
         return (world, event)
     }
 
+    /// The leader judges commands by the members' level while it applies older entries.
+    @Test func judgingInsideAnEntryDoesNotChangeItsOffers() throws {
+        var (world, event) = list(.ninth)
+        let start = world.now + .seconds(600)
+        world.change(event) { $0.startsAt = start }
+        let count = try #require(world.inventory.event(event)).content.layout.seatCount
+        var block = SetBlocked(
+            event: event, seats: (0..<count).map { SeatIndex(UInt32($0)) }, target: .blocked)
+        world.apply(.shard(event.shard, .setBlocked(block)))
+        _ = try world.wished(event, "ann", SeatPick(quantity: 1))
+        block.target = .available
+        let command = Command.shard(event.shard, .setBlocked(block))
+        let ends = [false, true].map { isLeader in
+            var inventory = world.inventory
+            inventory.beginEntry(world.index.next, stamp: world.now, level: .ninth)
+            _ = inventory.apply(command)
+            if isLeader {
+                _ = inventory.judge(command, at: world.now, by: .current)
+                _ = inventory.nextDue(event.shard, for: ExpireDue(limit: 1), by: .current)
+            }
+            inventory.endEntry()
+            return inventory.takeDelta(of: event.shard, idle: .skip)?.changes.holds.last?.expiresAt
+        }
+        #expect(ends == Array(repeating: world.now + .seconds(3_600), count: 2))
+    }
+
     @Test(arguments: levels)
     func offerEndsWhenItsShowStarts(level: FeatureLevel) throws {
         var (world, event) = list(level)

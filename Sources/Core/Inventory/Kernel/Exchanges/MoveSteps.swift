@@ -73,8 +73,7 @@ extension Inventory {
         -> MoveStep?
     {
         guard level.pledgesForLatePayments, let place = place(id.shard) else { return nil }
-        eventShards[place].level = level
-        return read(id.shard) { shard in
+        return eventShards[place].ask(by: level) { shard in
             guard let index = shard.paymentIndex(id),
                 let slot = shard.orders[shard.orderIndex(ofPayment: index)].holdSlot,
                 !shard.holds[slot].row.status.isLive,

@@ -73,7 +73,7 @@ struct EventShard: Sendable {
     var timers = BinaryHeap<ShardTimer>()
 
     /// The level of the command that is being judged or applied. Rules have no other source of it.
-    var level = FeatureLevel.first
+    private(set) var level = FeatureLevel.first
     /// The key that asked for the current command, if the command is signed.
     var signer: String?
     var journal = Journal()
@@ -87,8 +87,7 @@ struct EventShard: Sendable {
     mutating func judge(
         _ command: ShardCommand, at now: WallTime, _ scope: EntryScope
     ) -> Outcome? {
-        level = scope.level
-        return switch command {
+        switch command {
         case .createEvent(let command): decideCreation(command, scope).answer
         case .amendEvent(let command): decideEventChange(command, at: now).answer
         case .setBlocked(let command): decideBlocking(command, at: now).answer
@@ -175,6 +174,18 @@ struct EventShard: Sendable {
         case .purgeEvent(let step):
             perform(decidePurge(step, at: now)) { $0.performPurge(step, $1) }
         }
+    }
+
+    /// Asks the rules of another level. The leader may do that inside an entry, which must end by
+    /// its own level, as it does on the followers.
+    @inline(__always)
+    mutating func ask<Answer>(
+        by other: FeatureLevel, _ question: (inout EventShard) -> Answer
+    ) -> Answer {
+        let own = level
+        level = other
+        defer { level = own }
+        return question(&self)
     }
 
     mutating func begin(_ scope: EntryScope) {
