@@ -86,7 +86,7 @@ extension OrderView {
     }
 
     fileprivate var namedTickets: [(seat: SeatName, code: TicketCode)] {
-        tickets.map { (SeatName(seat: $0, layout: event.content.layout), $1) }
+        validSeats.map { (SeatName(seat: $0, layout: event.content.layout), code(of: $0)) }
     }
 
     /// Usually all payments are shown, and then they aren't copied.

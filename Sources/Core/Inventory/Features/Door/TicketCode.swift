@@ -68,8 +68,15 @@ package struct TicketCode: Hashable, Sendable {
 extension OrderView {
     /// The tickets that admit somebody.
     package var tickets: [(seat: SeatIndex, code: TicketCode)] {
-        guard status == .confirmed, event.content.status != .cancelled else { return [] }
-        return seats.map { ($0, TicketCode(order: id, number: number, seat: $0)) }
+        validSeats.map { ($0, code(of: $0)) }
+    }
+
+    package var validSeats: [SeatIndex] {
+        status == .confirmed && event.content.status != .cancelled ? seats : []
+    }
+
+    package func code(of seat: SeatIndex) -> TicketCode {
+        TicketCode(order: id, number: number, seat: seat)
     }
 }
 
