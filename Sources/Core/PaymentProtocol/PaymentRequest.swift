@@ -40,6 +40,8 @@ package struct PaymentTerms: Hashable, Sendable {
     package var beganAt: WallTime?
     /// The purchase that it pays for. Nil if the node doesn't say.
     package var purpose: PaymentPurpose?
+    /// Set if the program may also confirm the payment. This is not one of the terms.
+    package var earlyConfirmation: EarlyConfirmation?
     package init(
         id: String, amount: Int64, currency: String, token: String, beganAt: WallTime? = nil,
         purpose: PaymentPurpose? = nil
@@ -50,6 +52,30 @@ package struct PaymentTerms: Hashable, Sendable {
         self.token = token
         self.beganAt = beganAt
         self.purpose = purpose
+    }
+}
+
+/// Lets a program confirm a payment in the call that creates it, which saves the node a call. It
+/// travels in headers, so the body under a key never changes, and any program can ignore it.
+package struct EarlyConfirmation: Hashable, Sendable {
+    /// The `Idempotency-Key` that a separate call would have.
+    package var key: String
+    package var receiptAddress: String?
+    package init(key: String, receiptAddress: String? = nil) {
+        self.key = key
+        self.receiptAddress = receiptAddress
+    }
+}
+
+extension PaymentTerms {
+    /// The confirmation that follows at once when this payment has been created or found, if any.
+    package func confirmation(of payment: ProviderPayment) -> PaymentConfirmation? {
+        guard let earlyConfirmation, payment.status == .requiresConfirmation, payment.id == id,
+            payment.amount == amount, payment.currency == currency
+        else { return nil }
+        return PaymentConfirmation(
+            reference: payment.reference, id: id, token: token,
+            receiptAddress: earlyConfirmation.receiptAddress)
     }
 }
 
@@ -146,7 +172,7 @@ extension PaymentRequest {
     package func http(to host: HTTPHost, serial: String) -> HTTPRequest {
         switch self {
         case .create(let terms):
-            return Self.post("/v1/payments", host, key: "\(terms.id):create") { body in
+            var request = Self.post("/v1/payments", host, key: "\(terms.id):create") { body in
                 body.field("attempt_id", terms.id)
                 body.field("amount", terms.amount)
                 body.field("currency", terms.currency)
@@ -160,6 +186,12 @@ extension PaymentRequest {
                 body.field("event_id", purpose.event)
                 if !purpose.reference.isEmpty { body.field("reference", purpose.reference) }
             }
+            guard let early = terms.earlyConfirmation else { return request }
+            request.headers.add("Holdfast-Confirm") { $0 += early.key.utf8 }
+            if let address = early.receiptAddress {
+                request.headers.add("Holdfast-Receipt-Email") { $0 += percentEncoded(address).utf8 }
+            }
+            return request
         case .fetch(let id, let reference):
             let known = reference.map { "&payment_id=\(percentEncoded($0))" } ?? ""
             return HTTPRequest(
@@ -232,12 +264,17 @@ extension PaymentRequest {
         switch (path.segment(1, is: "payments"), path.count) {
         case (true, 2) where head.method == .post:
             let body = try BodyFields(body)
-            self = .create(
-                PaymentTerms(
-                    id: try body.text("attempt_id", bytes: 1...128), amount: try body.amount(),
-                    currency: try body.text("currency", bytes: 3...3),
-                    token: try body.text("token", bytes: 0...128),
-                    beganAt: body.optionalTime("created"), purpose: try body.purpose()))
+            var terms = PaymentTerms(
+                id: try body.text("attempt_id", bytes: 1...128), amount: try body.amount(),
+                currency: try body.text("currency", bytes: 3...3),
+                token: try body.text("token", bytes: 0...128),
+                beganAt: body.optionalTime("created"), purpose: try body.purpose())
+            if let key = head.fields.text("holdfast-confirm"), !key.isEmpty {
+                let address = head.fields.first("holdfast-receipt-email")
+                terms.earlyConfirmation = EarlyConfirmation(
+                    key: key, receiptAddress: address.flatMap { try? percentDecoded($0, .plus) })
+            }
+            self = .create(terms)
         case (true, 2):
             try head.require(.get, .head, .post)
             guard let id = try head.parameter("attempt_id") else {

@@ -14,7 +14,7 @@ package enum PlusSign: Sendable {
 }
 
 /// Decodes percent-encoded UTF-8 (RFC 3986 §2.1), strictly.
-func percentDecoded(
+package func percentDecoded(
     _ text: ArraySlice<UInt8>, _ plus: PlusSign
 ) throws(PercentCodingError) -> String {
     let isPlain = text.allSatisfy { $0 != ASCII.percent && $0 != UInt8(ascii: "+") }

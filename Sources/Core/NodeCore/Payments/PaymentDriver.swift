@@ -287,7 +287,12 @@ package struct PaymentDriver: Sendable {
             return nil
         }
         conversations[id]?.state = .calling(request)
-        return ProviderCall(id: call, request: request, proof: conversations[id]?.proof.take())
+        var asked = ProviderCall(id: call, request: request, proof: conversations[id]?.proof.take())
+        if case .create(let payment) = request {
+            // After a lost answer or another leader's call, we first want to see what exists.
+            asked.confirmsAtOnce = conversation.isUnheardOf && payment.status != .cancelling
+        }
+        return asked
     }
 
     /// The request for a step, given the payment's current state. Nil if the payment has ended.

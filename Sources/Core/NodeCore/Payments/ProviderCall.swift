@@ -36,6 +36,8 @@ package struct ProviderCall: Sendable {
     package var request: Request
     /// For a `confirm`, the proof that the buyer has brought from the provider's window.
     package var proof: PaymentProof?
+    /// For a `create`, whether the program may also confirm the payment.
+    package var confirmsAtOnce = false
     /// For a `refund` of a restored cluster, the payment's refunds that the provider has confirmed.
     package var settledRefunds: [SettledRefund]?
     package init(

@@ -143,6 +143,11 @@ extension ProviderCall {
             confirmation.proof = proof
             asked = .confirm(confirmation)
         }
+        if confirmsAtOnce, case .create(var terms) = asked, case .create(let payment) = request {
+            terms.earlyConfirmation = EarlyConfirmation(
+                key: "\(terms.id):confirm:\(serial)", receiptAddress: payment.receiptAddress)
+            asked = .create(terms)
+        }
         return asked.http(to: host, serial: serial)
     }
 }
