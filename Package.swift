@@ -5,7 +5,8 @@ import PackageDescription
 
 let sources: [Target] = [
     // Pure: no clock, thread, file, socket, lock or randomness.
-    library("Sources/Core/Primitives"),
+    .target(name: "CSHA256", path: "Sources/Core/CSHA256"),
+    library("Sources/Core/Primitives", "CSHA256"),
     library("Sources/Core/Raft", "Primitives", exclude: ["README.md"]),
     library("Sources/Core/Inventory", "Primitives", exclude: ["README.md"]),
     library("Sources/Core/Wire", "Raft Inventory"),

@@ -1,5 +1,6 @@
-import Primitives
 import Testing
+
+@testable import Primitives
 
 /// NIST's examples for FIPS 180-4, and the empty message.
 @Test(arguments: [
@@ -63,4 +64,17 @@ func sha256MatchesThePublishedVectors(message: String, expected: String) {
     #expect(
         digest.bytes == Array(repeating: 0, count: 15) + [1] + Array(repeating: 0, count: 15) + [2])
     #expect(digest != Digest256(high: 2, low: 1))
+}
+
+/// The other tests only reach the code that this machine's processor selects.
+@Test func sha256IsTheSameWithoutTheProcessorsInstructions() {
+    var (selected, portable) = (SIMD8<UInt32>(), SIMD8<UInt32>())
+    for offset in 0..<100 {
+        [UInt8](0...255).withUnsafeBytes { bytes in
+            let block = bytes.baseAddress.unsafelyUnwrapped + offset
+            SHA256.compress(block, into: &selected)
+            SHA256.compressPortably(block, into: &portable)
+        }
+        #expect(selected == portable)
+    }
 }

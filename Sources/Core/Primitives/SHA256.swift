@@ -1,3 +1,5 @@
+import CSHA256
+
 /// A 256-bit digest as two big-endian halves, so that it compares, hashes and stores without an
 /// allocation.
 package struct Digest256: Hashable, Sendable {
@@ -51,28 +53,36 @@ package struct SHA256: Sendable {
     package mutating func update(_ bytes: UnsafeRawBufferPointer) {
         guard let start = bytes.baseAddress else { return }
         var offset = 0
-        var filled = Int(byteCount % 64)
+        let filled = Int(byteCount % 64)
         byteCount += UInt64(bytes.count)
         if filled > 0 {
-            while filled < 64, offset < bytes.count {
-                pending[filled] = bytes[offset]
-                filled += 1
-                offset += 1
-            }
-            guard filled == 64 else { return }
+            offset = min(64 - filled, bytes.count)
+            keep(start, count: offset, at: filled)
+            guard filled + offset == 64 else { return }
             compressPending()
         }
         while bytes.count - offset >= 64 {
             Self.compress(start + offset, into: &state)
             offset += 64
         }
-        for (slot, index) in (offset..<bytes.count).enumerated() { pending[slot] = bytes[index] }
+        keep(start + offset, count: bytes.count - offset, at: 0)
+    }
+
+    private mutating func keep(_ bytes: UnsafeRawPointer, count: Int, at place: Int) {
+        withUnsafeMutableBytes(of: &pending) {
+            $0.baseAddress?.advanced(by: place).copyMemory(from: bytes, byteCount: count)
+        }
     }
 
     package mutating func update(_ bytes: [UInt8]) { bytes.withUnsafeBytes { update($0) } }
 
     package mutating func update(_ bytes: ArraySlice<UInt8>) {
         bytes.withUnsafeBytes { update($0) }
+    }
+
+    package mutating func update(_ text: String) {
+        var text = text
+        text.withUTF8 { update(UnsafeRawBufferPointer($0)) }
     }
 
     /// The digest of everything so far. More bytes may follow.
@@ -122,9 +132,17 @@ package struct SHA256: Sendable {
         }
     }
 
-    /// Processes one block of 64 bytes (§6.2.2). Each step does eight rounds, so the working
-    /// variables can change names instead of moving their values.
-    private static func compress(_ block: UnsafeRawPointer, into state: inout SIMD8<UInt32>) {
+    private static let hasInstructions = holdfast_has_sha256_instructions()
+
+    /// Processes one block of 64 bytes (§6.2.2).
+    static func compress(_ block: UnsafeRawPointer, into state: inout SIMD8<UInt32>) {
+        guard hasInstructions else { return compressPortably(block, into: &state) }
+        holdfast_sha256_compress(&state, block, roundConstants)
+    }
+
+    /// Each step does eight rounds, so the working variables can change names instead of moving
+    /// their values.
+    static func compressPortably(_ block: UnsafeRawPointer, into state: inout SIMD8<UInt32>) {
         var (a, b, c, d) = (state[0], state[1], state[2], state[3])
         var (e, f, g, h) = (state[4], state[5], state[6], state[7])
         withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 64) { words in

@@ -80,8 +80,11 @@ enum KeyDigest {
     static func of(_ domain: Domain, _ first: String, _ second: String = "") -> UInt128 {
         invariant(first.utf8.count < 1 << 24, "a text of \(first.utf8.count) bytes")
         let head = UInt64(domain.rawValue) << 56 | UInt64(first.utf8.count)
-        let bytes = withUnsafeBytes(of: head.bigEndian) { Array($0) } + first.utf8 + second.utf8
-        return SHA256.first128(bytes)
+        var hash = SHA256()
+        withUnsafeBytes(of: head.bigEndian) { hash.update($0) }
+        hash.update(first)
+        hash.update(second)
+        return hash.finish().high
     }
 
     /// Amendments with the same digest are equal.
