@@ -20,21 +20,35 @@ package enum Base64 {
     /// Nil if the text isn't Base 64. The padding may be missing.
     package static func decode(_ text: some Collection<UInt8>) -> [UInt8]? {
         // Called from another module, a generic loop allocates for each byte.
-        let text = Array(text)
-        let unpadded = text.prefix { $0 != UInt8(ascii: "=") }
-        let padding = text.dropFirst(unpadded.count)
-        guard unpadded.count % 4 != 1, padding.allSatisfy({ $0 == UInt8(ascii: "=") }) else {
-            return nil
+        decode(Array(text)[...], values)
+    }
+
+    /// The same, but also takes the alphabet for URLs (§5).
+    package static func decodeURL(_ text: ArraySlice<UInt8>) -> [UInt8]? { decode(text, urlValues) }
+
+    /// The value of each character. It is above 63 if the character isn't a digit.
+    private static let values = (0...UInt8.max).map { UInt8(digits.firstIndex(of: $0) ?? 64) }
+    private static let urlValues = zip(0...UInt8.max, values).map { character, value -> UInt8 in
+        character == UInt8(ascii: "-") ? 62 : character == UInt8(ascii: "_") ? 63 : value
+    }
+
+    private static func decode(_ padded: ArraySlice<UInt8>, _ values: [UInt8]) -> [UInt8]? {
+        var text = padded
+        while text.last == UInt8(ascii: "=") { text = text.dropLast() }
+        var union: UInt8 = 0
+        let bytes = [UInt8](unsafeUninitializedCapacity: text.count) { bytes, written in
+            var (bits, count, place) = (0, 0, 0)
+            for character in text {
+                let digit = values[Int(character)]
+                union |= digit
+                (bits, count) = (bits &<< 6 | Int(digit), count &+ 6)
+                guard count >= 8 else { continue }
+                count &-= 8
+                bytes[place] = UInt8(truncatingIfNeeded: bits &>> count)
+                place &+= 1
+            }
+            written = place
         }
-        var bytes: [UInt8] = []
-        var (bits, count) = (0, 0)
-        for character in unpadded {
-            guard let digit = digits.firstIndex(of: character) else { return nil }
-            (bits, count) = ((bits << 6 | digit) & 0xFFFF, count + 6)
-            guard count >= 8 else { continue }
-            count -= 8
-            bytes.append(UInt8(truncatingIfNeeded: bits >> count))
-        }
-        return bytes
+        return union < 64 && text.count % 4 != 1 ? bytes : nil
     }
 }

@@ -3,95 +3,46 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// A secret with which a shop signs tokens for its buyers.
-package struct TokenSecret: Hashable, Sendable {
-    /// The `kid` in the tokens' headers.
-    package var id: String
-    package var secret: [UInt8]
-    package var organization: String?
-    package init(id: String, secret: [UInt8], organization: String? = nil) {
-        self.id = id
-        self.secret = secret
-        self.organization = organization
-    }
-
-    /// Whether the text can be a `kid` or an organization.
-    package static func isName(_ text: String) -> Bool {
-        text.isPrintable(bytesMax: FieldRule.idBytesMax)
-    }
-}
-
-/// A JSON Web Token (RFC 7519), checked as RFC 8725 advises. The token never chooses the algorithm,
-/// and its claims aren't read before its signature is found right.
-struct SignedToken {
-    private let parts: [ArraySlice<UInt8>]
+/// A buyer's token whose signature is right, and its claims.
+final class SignedToken {
+    let text: [UInt8]
+    private let validFrom: WallTime
+    private let validUntil: WallTime
+    private let buyer: Buyer
+    /// Nil for most tokens, because holds without a requester are cheaper.
+    @Rare private var requester: Requester?
 
     /// A shop's clock may be ahead of this node's.
     private static let leeway = Milliseconds.seconds(60)
 
-    /// Nil if the text doesn't have the three parts of a token.
-    init?(_ text: ArraySlice<UInt8>) {
-        parts = text.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-        guard parts.count == 3 else { return nil }
-    }
-
-    func credential(_ secrets: [TokenSecret], at now: WallTime) throws(Problem) -> Credential {
-        let secret = try signer(among: secrets)
-        guard let claims = Self.object(in: parts[1]), let end = Self.time(claims["exp"]) else {
-            throw Self.invalid("has no exp")
-        }
-        guard now < end else { throw Self.invalid("has expired") }
-        if let claim = claims["nbf"], Self.time(claim).map({ $0 <= now + Self.leeway }) != true {
-            throw Self.invalid("is not valid yet")
-        }
-        guard let user = claims["sub"]?.text ?? claims["sub"]?.integer.map({ "\($0)" }),
+    init(
+        _ text: ArraySlice<UInt8>, claims: ArraySlice<UInt8>, signedWith secret: TokenSecret
+    ) throws(Problem) {
+        guard let claims = try? Claims(Base64.decodeURL(claims) ?? []),
+            let end = Self.time(claims.expiry)
+        else { throw .invalidToken("has no exp") }
+        guard let user = claims.subject?.text ?? claims.subject?.integer.map({ "\($0)" }),
             user.isPrintable(bytesMax: FieldRule.idBytesMax),
             !Session.isUserID(ArraySlice(user.utf8))
-        else { throw Self.invalid("has no sub that can be a user_id") }
-        let event = claims["event"]?.text.flatMap { EventID($0) }
-        guard event != nil || claims["event"] == nil else {
-            throw Self.invalid("has an event that is not an event's id")
+        else { throw .invalidToken("has no sub that can be a user_id") }
+        let event = claims.event?.text.flatMap { EventID($0) }
+        guard event != nil || claims.event == nil else {
+            throw .invalidToken("has an event that is not an event's id")
         }
-        var credential = Credential(role: .buyer, buyer: Buyer(user: user, isSigned: true))
-        // Other holds go to the core without a requester, which is cheaper.
-        if secret.organization != nil || event != nil {
-            credential.issued = Requester(
-                name: secret.id, organization: secret.organization, event: event, maySell: false,
-                mayOrganize: false)
-        }
-        return credential
+        self.text = Array(text)
+        validFrom = claims.notBefore.map { Self.time($0) ?? WallTime(.max) } ?? .zero
+        validUntil = end
+        buyer = Buyer(user: user, isSigned: true)
+        guard secret.organization != nil || event != nil else { return }
+        requester = Requester(
+            name: secret.id, organization: secret.organization, event: event, maySell: false,
+            mayOrganize: false)
     }
 
-    private func signer(among secrets: [TokenSecret]) throws(Problem) -> TokenSecret {
-        // `crit` names extensions that must be understood (RFC 7515 §4.1.11).
-        guard let header = Self.object(in: parts[0]), header["alg"]?.text == "HS256",
-            header["crit"] == nil
-        else { throw Self.invalid("must be signed with HS256") }
-        let named = secrets.filter { $0.id == header["kid"]?.text }
-        guard !named.isEmpty else { throw Self.invalid("has no kid that is in buyer_tokens") }
-        let signed = Array(parts[0]) + ".".utf8 + parts[1]
-        let signature = Self.bytes(in: parts[2]) ?? []
-        let found = named.first {
-            constantTimeEqual(HMACSHA256.authenticate(signed, key: $0.secret), signature)
-        }
-        guard let found else { throw Self.invalid("has a wrong signature") }
-        return found
-    }
-
-    /// Base 64 with the alphabet for URLs (RFC 4648 §5).
-    private static func bytes(in part: ArraySlice<UInt8>) -> [UInt8]? {
-        Base64.decode(
-            part.map { (byte: UInt8) -> UInt8 in
-                switch byte {
-                case UInt8(ascii: "-"): UInt8(ascii: "+")
-                case UInt8(ascii: "_"): UInt8(ascii: "/")
-                default: byte
-                }
-            })
-    }
-
-    private static func object(in part: ArraySlice<UInt8>) -> JSONValue? {
-        bytes(in: part).flatMap { try? JSONValue(parsing: $0) }
+    func credential(at now: WallTime) throws(Problem) -> Credential {
+        guard now < validUntil else { throw .invalidToken("has expired") }
+        guard validFrom <= now + Self.leeway else { throw .invalidToken("is not valid yet") }
+        return Credential(role: .buyer, issued: requester, buyer: buyer)
     }
 
     /// Seconds, which may have a fraction.
@@ -104,8 +55,29 @@ struct SignedToken {
         }
         return seconds.map { WallTime(min(max($0, 0), 1 << 40) * 1_000) }
     }
+}
 
-    private static func invalid(_ reason: String) -> Problem {
+private struct Claims {
+    var subject, expiry, notBefore, event: JSONValue?
+
+    init(_ bytes: [UInt8]) throws(JSONError) {
+        var reader = JSONReader(bytes)
+        try reader.beginObject()
+        while let key = try reader.nextKey() {
+            switch key {
+            case "sub": try reader.read(into: &subject)
+            case "exp": try reader.read(into: &expiry)
+            case "nbf": try reader.read(into: &notBefore)
+            case "event": try reader.read(into: &event)
+            default: try reader.skipValue()
+            }
+        }
+        try reader.finish()
+    }
+}
+
+extension Problem {
+    static func invalidToken(_ reason: String) -> Problem {
         Problem(.unauthenticated, "The token \(reason).").with(.authenticate)
     }
 }

@@ -4,13 +4,17 @@ package import NodeCore
 package import Primitives
 
 /// The issued keys that a request handler knows.
-package struct KnownKeys: Sendable {
+package struct KnownKeys {
     let keyring: Keyring
+    let tokens: TokenVerifier
     let now: WallTime
     /// Whether they include every key that was issued before the request arrived.
     let areCurrent: Bool
 
-    package init(_ keyring: Keyring, at now: WallTime, areCurrent: Bool = false) {
+    package init(
+        _ keyring: Keyring, _ tokens: TokenVerifier, at now: WallTime, areCurrent: Bool = false
+    ) {
+        self.tokens = tokens
         self.keyring = keyring
         self.now = now
         self.areCurrent = areCurrent

@@ -165,10 +165,10 @@ package final class RequestDecoder: Sendable {
             throw Problem(.unauthenticated, "This call requires a key: Authorization: Bearer KEY.")
                 .with(.authenticate)
         }
+        let text = authorization.bearerToken ?? []
         let found: Credential
         if route.endpoint == .listProblems {
             // A key only adds details. It mustn't need a leader, whose absence may be the problem.
-            let text = authorization.bearerToken ?? []
             guard let key = configuration.key(text: text) else {
                 return (try? keys()?.credential(of: text)) ?? Credential()
             }
@@ -176,21 +176,22 @@ package final class RequestDecoder: Sendable {
         } else if isPublic {
             // Anybody may call, but an organization's key gets only the organization's answers.
             // One of the pages' files names the members, to keys that may know them.
-            guard let text = authorization.bearerToken, KnownKeys.mayHaveIssued(text),
+            guard KnownKeys.mayHaveIssued(text),
                 let issued = try? keys()?.credential(of: text),
                 route.endpoint == .readPageFile
                     || route.endpoint.scope != .common && issued.issued?.organization != nil
             else { return Credential() }
             found = issued
-        } else if let text = authorization.bearerToken, let key = configuration.key(text: text) {
+        } else if !configuration.tokenSecrets.isEmpty, let keys = keys(),
+            let token = keys.tokens.remembered(text)
+        {
+            return try permit(token.credential(at: keys.now), toCall: route)
+        } else if !text.isEmpty, let key = configuration.key(text: text) {
             found = Credential(caller: .holder(of: key.name), role: key.role)
-        } else if let token = try tokenCredential(authorization.bearerToken ?? [], keys) {
-            guard route.access == .buyer || route.traits.contains(.forOwnUser) else {
-                throw Problem(.forbidden, "A buyer's token doesn't permit this call.")
-            }
-            return token
+        } else if let token = try tokenCredential(text, keys) {
+            return try permit(token, toCall: route)
         } else {
-            found = try issuedCredential(authorization.bearerToken ?? [], of: head, keys())
+            found = try issuedCredential(text, of: head, keys())
             if found.isUnconfirmed { return found }
         }
         guard !needsKey || found.role.map(route.isOpen) == true else {
@@ -202,6 +203,13 @@ package final class RequestDecoder: Sendable {
         return found
     }
 
+    private func permit(_ token: Credential, toCall route: Route) throws(Problem) -> Credential {
+        guard route.access == .buyer || route.traits.contains(.forOwnUser) else {
+            throw Problem(.forbidden, "A buyer's token doesn't permit this call.")
+        }
+        return token
+    }
+
     /// Nil if the text is not a token.
     private func tokenCredential(
         _ text: ArraySlice<UInt8>, _ keys: () -> KnownKeys?
@@ -209,10 +217,8 @@ package final class RequestDecoder: Sendable {
         if configuration.openSales, Session.isToken(text) {
             return Credential(buyer: Buyer(user: Session.user(of: text), isSigned: false))
         }
-        guard !configuration.tokenSecrets.isEmpty, let token = SignedToken(text),
-            let now = keys()?.now
-        else { return nil }
-        return try token.credential(configuration.tokenSecrets, at: now)
+        guard !configuration.tokenSecrets.isEmpty, let keys = keys() else { return nil }
+        return try keys.tokens.verify(text)?.credential(at: keys.now)
     }
 
     private func issuedCredential(

@@ -8,6 +8,12 @@ extension JSONReader {
         field = try string()
     }
 
+    /// The same for a value of any type.
+    package mutating func read(into field: inout JSONValue?) throws(JSONError) {
+        guard case nil = field else { throw duplicate() }
+        field = try value()
+    }
+
     /// The same for an array of strings. If there are more than the limit, the array has the error
     /// `tooManyElements`.
     package mutating func read(

@@ -20,7 +20,7 @@ extension RequestHandler {
     private static let keyChangeDelay = Milliseconds(250)
 
     func knownKeys(areCurrent: Bool = false) -> KnownKeys {
-        KnownKeys(keys.keyring, at: loop.instant.wall, areCurrent: areCurrent)
+        KnownKeys(keys.keyring, tokens, at: loop.instant.wall, areCurrent: areCurrent)
     }
 
     package func learn(_ keyring: Keyring) {

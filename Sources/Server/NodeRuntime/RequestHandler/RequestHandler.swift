@@ -32,6 +32,7 @@ package final class RequestHandler {
     /// Whether a timer will end the loop's wait, for the reads in `turns`.
     var isWakeupScheduled = false
     var keys = HandlerKeys()
+    let tokens: TokenVerifier
     let bodies: BackgroundWorkers<DecodedBody>
     let documents: BackgroundWorkers<[UInt8]>
     /// The requests that wait for each large document being rendered.
@@ -90,6 +91,7 @@ package final class RequestHandler {
     ) {
         self.loop = loop
         decoder = RequestDecoder(configuration.api)
+        tokens = TokenVerifier(configuration.api.tokenSecrets)
         renderer = ResponseRenderer(configuration.api)
         let fixed = fixed ?? FixedDocuments(configuration)
         (description, pages) = (fixed.description, fixed.pages)
