@@ -120,7 +120,7 @@ private let strict = ["handling=strict"]
         guard case .submit(.write(.hold(let hold))) = try OpenCall.hold.decode(more).1 else {
             throw UnreadableResponse()
         }
-        #expect(hold.options?.annotations == Annotations(reference: "r"))
+        #expect(hold.annotations == Annotations(reference: "r"))
         #expect(hold.options?.tickets == [:])
     }
 

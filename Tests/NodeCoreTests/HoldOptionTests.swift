@@ -99,7 +99,7 @@ import Testing
             var hold = NewHold(
                 event: cluster.openSale().event, user: "u", key: "k", seats: ["A-1"],
                 ttlSeconds: nil, options: NewHoldOptions(), holdBits: 1)
-            hold.options?.annotations = Annotations(reference: "Order 17")
+            hold.annotations = Annotations(reference: "Order 17")
             let answer = cluster.answer(to: .hold(hold))
             #expect(
                 answer.word == "held" && answer?.hold?.terms?.annotations.reference == reference)

@@ -16,7 +16,6 @@ extension Attempt {
     static let detailedHolds = [
         current("annotated, at a seller's price") { show, sale in
             var options = HoldOptions()
-            options.annotations = person
             options.fares = [FareChoice(seat: spare(1)[0], amount: 70)]
             let bits = sale.bits()
             return [
@@ -25,7 +24,7 @@ extension Attempt {
                         event: show.event,
                         hold: HoldID(group: Sale.group, shard: Sale.shard, bits: bits),
                         user: "guest", key: "\(bits)", seats: spare(2), ttlSeconds: nil,
-                        ticketBits: show.tickets["guest"], options: options))
+                        ticketBits: show.tickets["guest"], options: options, annotations: person))
             ]
         }
     ]

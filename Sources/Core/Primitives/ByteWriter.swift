@@ -62,9 +62,9 @@
 
     /// The number of UTF-8 bytes as a varint, then the bytes.
     @inlinable package mutating func string(_ text: String) {
-        let utf8 = text.utf8
-        varint(UInt64(utf8.count))
-        storage.append(contentsOf: utf8)
+        var text = text
+        varint(UInt64(text.utf8.count))
+        text.withUTF8 { storage.append(contentsOf: $0) }
     }
 
     /// Only the bytes. The reader must know how many there are.

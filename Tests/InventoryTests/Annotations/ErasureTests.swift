@@ -14,11 +14,9 @@ struct ErasureTests {
     private mutating func hold(_ seat: UInt32, user: String = "u", _ annotations: Annotations = all)
         -> Outcome
     {
-        var options = HoldOptions()
-        options.annotations = annotations
         let command = HoldSeats(
             event: event, hold: HoldID(beside: event, bits: world.bits()), user: user,
-            key: "\(seat)", seats: [SeatIndex(seat)], ttlSeconds: nil, options: options)
+            key: "\(seat)", seats: [SeatIndex(seat)], ttlSeconds: nil, annotations: annotations)
         return world.apply(.shard(event.shard, .hold(command)))
     }
 
@@ -112,12 +110,10 @@ struct ErasureTests {
 
     @Test mutating func erasingManyHoldsTakesSeveralSteps() throws {
         for number in 0..<501 {
-            var options = HoldOptions()
-            options.annotations = Self.all
             let id = HoldID(beside: event, bits: world.bits())
             let command = HoldSeats(
                 event: event, hold: id, user: "till", key: "\(number)", seats: [SeatIndex(0)],
-                ttlSeconds: nil, options: options)
+                ttlSeconds: nil, annotations: Self.all)
             world.apply(.shard(event.shard, .hold(command)))
             _ = world.release(id)
         }

@@ -7,20 +7,20 @@ struct ReceiptTests {
     @Test func anOpenPaymentHasTheEmailUntilItIsErased() throws {
         let (start, event) = World.withEvent()
         var world = start
-        var options = HoldOptions()
-        options.annotations = Annotations(
+        let annotations = Annotations(
             reference: "basket-7", holder: TicketHolder(email: "ann@example.com"))
         let command = HoldSeats(
             event: event, hold: HoldID(beside: event, bits: world.bits()), user: "ann",
-            key: "once", seats: [SeatIndex(0)], ttlSeconds: nil, options: options)
+            key: "once", seats: [SeatIndex(0)], ttlSeconds: nil, annotations: annotations)
         let hold = try #require(world.apply(.shard(event.shard, .hold(command))).hold)
-        let payment = try world.begun(hold.id)
+        let id = try world.begun(hold.id).id
+        let payment = try #require(world.inventory.annotatedPayment(id))
         #expect(payment.shopReference == "basket-7")
         #expect(payment.receiptAddress == "ann@example.com")
         while let step = try world.restored().nextStep(of: ErasePersonalData(user: "ann")) {
             world.apply(step)
         }
-        let later = try #require(world.inventory.payment(payment.id))
+        let later = try #require(world.inventory.annotatedPayment(id))
         #expect(later.shopReference == "basket-7")
         #expect(later.receiptAddress == nil)
     }

@@ -20,7 +20,7 @@ extension CommandSamples {
             },
             "with a reference and a pick": {
                 $0.options = HoldOptions(pick: SeatPick(quantity: 4))
-                $0.options?.annotations = Annotations(reference: "r")
+                $0.annotations = Annotations(reference: "r")
             },
         ]),
     ]

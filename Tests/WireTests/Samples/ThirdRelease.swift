@@ -33,14 +33,13 @@ extension CommandSamples {
                 $0.options = HoldOptions(exchange: exchange)
             },
             "with a reference": {
-                $0.options = HoldOptions()
-                $0.options?.annotations = Annotations(reference: "Bestellung 17")
+                $0.annotations = Annotations(reference: "Bestellung 17")
             },
             "with a reference, that takes another's seats": {
                 var exchange = Release.exchange
                 exchange.changesHands = true
                 $0.options = HoldOptions(exchange: exchange)
-                $0.options?.annotations = Annotations(reference: "é")
+                $0.annotations = Annotations(reference: "é")
             },
         ]),
         forms(

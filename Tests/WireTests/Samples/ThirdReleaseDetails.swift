@@ -29,7 +29,7 @@ extension CommandSamples {
         var hold = Release.hold
         hold.options = HoldOptions()
         hold.options?.fares = fares
-        hold.options?.annotations = person
+        hold.annotations = person
         hold.options?.inherited = Annotations(reference: "16")
         hold.options?.move = MoveSource(
             order: otherOrder, seats: [SeatIndex(1)], names: ["A-2"], worth: 900, holder: "u")

@@ -45,7 +45,7 @@ private struct ReferenceKind: FieldKind {
     var schema: Schema { .text(bytesMin: 0) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
-        guard case .integer(let number) = try body.peek() else {
+        guard try !body.json.isAtString(), case .integer(let number) = try body.peek() else {
             return try IDKind.idOrEmpty.read(&body)
         }
         try body.json.skipValue()
@@ -58,7 +58,7 @@ private struct HolderKind: FieldKind {
     var schema: Schema { .named(.holder) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> HolderBody {
-        guard case .string = try body.peek() else {
+        guard try body.json.isAtString() else {
             return try ObjectKind(empty: HolderBody(), name: .holder).read(&body)
         }
         return HolderBody(name: try HolderNameKind().read(&body))
@@ -84,8 +84,11 @@ private struct LanguageKind: FieldKind {
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
         let tag = try body.json.string()
-        let isPlain = tag.allSatisfy {
-            $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0))
+        let isPlain = tag.unicodeScalars.allSatisfy {
+            switch $0 {
+            case "a"..."z", "A"..."Z", "0"..."9", "-", "_": true
+            default: false
+            }
         }
         if !isPlain || !(2...Self.bytesMax ~= tag.utf8.count) {
             body.note(.invalid("holder.language", "must be a language tag, such as de or de-CH"))
@@ -150,10 +153,11 @@ private struct HolderBody: RequestBody {
 
     /// RFC 5321 §4.5.3.1.3, less the angle brackets.
     private static let emailBytesMax = 254
+    private static let emailSchema = Schema.text(bytesMin: 0, bytesMax: emailBytesMax)
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("name", &name, HolderNameKind())
-        fields.nullable("email", &email, .text(.text(bytesMin: 0, bytesMax: Self.emailBytesMax)))
+        fields.nullable("email", &email, .text(Self.emailSchema))
         fields.added { $0.nullable("language", &language, LanguageKind()) }
     }
 
@@ -164,16 +168,25 @@ private struct HolderBody: RequestBody {
 
     /// Payment providers reject a payment whose receipt would go to a malformed address.
     func check() throws(Problem) {
-        guard let email = holder.email else { return }
-        let parts = email.utf8.split(separator: UInt8(ascii: "@"), omittingEmptySubsequences: false)
-        let labels = parts.last?.split(
-            separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-        guard email.isPrintable(bytesMax: Self.emailBytesMax), parts.count == 2, !parts[0].isEmpty,
-            let labels, labels.count > 1, !labels.contains(where: \.isEmpty),
-            !email.utf8.contains(where: " <>,;".utf8.contains)
-        else {
+        guard var email = email?.normalized.nilIfEmpty else { return }
+        guard email.isPrintable(bytesMax: Self.emailBytesMax), email.withUTF8(Self.isAddress) else {
             throw .invalid("holder.email", "must be an email address, such as name@example.com")
         }
+    }
+
+    /// A name, one `@`, and two or more labels between dots.
+    private static func isAddress(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
+        var (isInDomain, hasDot, isPartEmpty) = (false, false, true)
+        for byte in text {
+            switch Unicode.Scalar(byte) {
+            case "@" where !isInDomain, "." where isInDomain:
+                if isPartEmpty { return false }
+                (hasDot, isInDomain, isPartEmpty) = (isInDomain, true, true)
+            case "@", " ", "<", ">", ",", ";": return false
+            default: isPartEmpty = false
+            }
+        }
+        return hasDot && !isPartEmpty
     }
 }
 

@@ -72,10 +72,7 @@ struct HoldBody: RequestBody {
     /// Nil for most holds, which only ask for seats by name.
     /// - Parameter mayChangeHands: whether one user's seats may be exchanged for another's.
     func options(mayChangeHands: Bool) -> NewHoldOptions? {
-        guard
-            pick != nil || exchange != nil || allotment.name != nil || tickets != nil
-                || annotations.areGiven
-        else {
+        guard pick != nil || exchange != nil || allotment.name != nil || tickets != nil else {
             return nil
         }
         var options = NewHoldOptions()
@@ -87,7 +84,6 @@ struct HoldBody: RequestBody {
         }
         options.mayChangeHands = mayChangeHands
         options.tickets = tickets ?? [:]
-        options.annotations = annotations.additions
         return options
     }
 }
@@ -125,6 +121,7 @@ extension Request {
             options: hold.options(mayChangeHands: incoming.isByOrganizer), holdBits: draw())
         if let order = new.options?.exchange?.order { try configuration.requireOwn(order.group) }
         new.ticket = try incoming.ticket(inBody: hold.ticket, for: event)
+        if hold.annotations.areGiven { new.annotations = hold.annotations.additions }
         new.isBySeller = incoming.isBySeller
         return .hold(new)
     }

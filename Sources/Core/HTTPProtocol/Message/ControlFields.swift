@@ -20,6 +20,11 @@ struct ControlFields {
             case 6 where fields.isNamed(line, "expect"):
                 expect = line
             case 10 where fields.isNamed(line, "connection"):
+                // Every browser sends this.
+                if equalsIgnoringCase(fields.value(line), "keep-alive") {
+                    saysKeepAlive = true
+                    continue
+                }
                 for option in ControlFields.elements(fields.value(line)) {
                     saysClose = saysClose || equalsIgnoringCase(option, "close")
                     saysKeepAlive = saysKeepAlive || equalsIgnoringCase(option, "keep-alive")

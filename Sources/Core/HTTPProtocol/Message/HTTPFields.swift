@@ -21,7 +21,8 @@ package struct HTTPFields: Hashable, Sendable {
 
     /// The first field's value as text. Nil if there is none or it isn't UTF-8.
     package func text(_ name: StaticString) -> String? {
-        first(name).flatMap { String(validating: $0, as: UTF8.self) }
+        guard let value = first(name) else { return nil }
+        do { return String(copying: try UTF8Span(validating: value.span)) } catch { return nil }
     }
 
     /// The values of all fields with this name, in order, for headers that are lists.

@@ -330,6 +330,7 @@ package struct PaymentDetails: Hashable, Sendable {
     package var event: EventID?
     package var eventName = ""
     /// The order's `reference` and its holder's email. Both can change while the payment is open.
+    /// Only `Inventory.annotatedPayment` sets them.
     package var shopReference: String?
     package var receiptAddress: String?
     package init(

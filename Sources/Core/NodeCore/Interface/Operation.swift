@@ -100,6 +100,7 @@ package struct NewHold: Sendable {
     /// The ticket of the user's place in the event's waiting room.
     package var ticket: TicketID?
     @Rare package var options: NewHoldOptions?
+    @Rare package var annotations: Annotations?
     /// Random bits for the hold's id.
     package var holdBits: UInt128
     package var isBySeller = false
@@ -118,13 +119,14 @@ package struct NewHold: Sendable {
     package init(
         event: EventID, user: String, key: String, seats: [String], ttlSeconds: UInt32?,
         amounts: [String: Int64]? = nil, ticket: TicketID? = nil, options: NewHoldOptions? = nil,
-        holdBits: UInt128
+        annotations: Annotations? = nil, holdBits: UInt128
     ) {
         self.init(
             event: event, user: SharedText(wrappedValue: user), key: SharedText(wrappedValue: key),
             seats: InlineTexts(wrappedValue: seats), ttlSeconds: ttlSeconds, amounts: amounts,
             options: options, holdBits: holdBits)
         self.ticket = ticket
+        self.annotations = annotations
     }
 }
 

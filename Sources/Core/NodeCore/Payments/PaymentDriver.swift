@@ -299,7 +299,9 @@ package struct PaymentDriver: Sendable {
     private static func request(
         _ step: Step, of id: PaymentID, _ finding: Finding, in inventory: Inventory
     ) -> ProviderCall.Request? {
-        guard var payment = inventory.payment(id), payment.status.isOpen else { return nil }
+        guard var payment = inventory.annotatedPayment(id), payment.status.isOpen else {
+            return nil
+        }
         payment.reference = finding.reference
         // The provider has had the token since the buyer was asked to act.
         if payment.deadlineRule == .cancelOnceMoved, step == .confirm { payment.token = "" }

@@ -10,7 +10,6 @@ package struct NewHoldOptions: Sendable {
     package var exchange: (order: OrderID, seats: [String])?
     /// Ticket types by seat.
     package var tickets: [String: String] = [:]
-    package var annotations: Annotations?
     /// Whether the requester may exchange one user's seats for another user's.
     package var mayChangeHands = false
     package init() {}
@@ -22,7 +21,6 @@ extension NodeCore {
         _ options: NewHoldOptions, of hold: NewHold, in layout: Layout
     ) throws(Unresolved) -> HoldOptions {
         var resolved = HoldOptions(pick: options.pick, allotment: options.allotment)
-        resolved.annotations = readable(options.annotations)
         // The rules need to know which prices are the seller's own, because the others depend on
         // ticket types.
         let hasTypes =

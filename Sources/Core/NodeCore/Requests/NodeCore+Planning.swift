@@ -107,6 +107,7 @@ extension NodeCore {
                 event: hold.event, hold: HoldID(beside: hold.event, bits: hold.holdBits),
                 details, ttlSeconds: hold.ttlSeconds, amounts: amounts(of: details, in: hold),
                 options: options)
+            if let annotations = hold.annotations { command.annotations = readable(annotations) }
             addClaims(of: hold, to: &command)
             let plan = Plan.propose(.shard(hold.event.shard, .hold(command)))
             if members.featureLevel == .current { return plan }

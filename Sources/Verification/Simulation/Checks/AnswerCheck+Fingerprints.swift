@@ -224,14 +224,15 @@ extension Command {
     /// Matches `WriteOperation.command`, which lacks what a leader adds from its state. The log has
     /// annotations only if all members could read them at that moment.
     var asAsked: Command {
-        guard case .shard(let shard, .hold(var hold)) = unsigned, var options = hold.options
-        else { return unsigned }
-        if let move = options.move {
-            options.exchange = SeatExchange(order: move.order.id, seats: move.seats)
+        guard case .shard(let shard, .hold(var hold)) = unsigned else { return unsigned }
+        hold.annotations = nil
+        if var options = hold.options {
+            if let move = options.move {
+                options.exchange = SeatExchange(order: move.order.id, seats: move.seats)
+            }
+            (options.move, options.inherited, options.exchangedTypes) = (nil, nil, [])
+            hold.options = options
         }
-        (options.annotations, options.inherited) = (nil, nil)
-        (options.move, options.exchangedTypes) = (nil, [])
-        hold.options = options
         return .shard(shard, .hold(hold))
     }
 }

@@ -58,7 +58,6 @@ struct BoxOffice: Participant {
         var options = NewHoldOptions()
         options.pick = SeatPick(
             quantity: UInt32(random.next(in: 1...4)), isTogether: random.next(below: 4) > 0)
-        if options.pick?.quantity == 4 { options.annotations = Annotations(reference: "for four") }
         if random.next(below: 3) == 0 {
             options.allotment = AllotmentKey(
                 name: Self.allotments.pick(&random),
@@ -82,11 +81,13 @@ struct BoxOffice: Participant {
         _ sale: NodeSale, _ options: NewHoldOptions, _ cluster: inout NodeCluster,
         by user: String? = nil
     ) {
+        let annotations = options.pick?.quantity == 4 ? Annotations(reference: "for four") : nil
         submit(
             .hold(
                 NewHold(
                     event: sale.event, user: user ?? "w\(lastBits % 5)", key: "w\(lastBits)",
-                    seats: [], ttlSeconds: 1, options: options, holdBits: bits)), &cluster)
+                    seats: [], ttlSeconds: 1, options: options, annotations: annotations,
+                    holdBits: bits)), &cluster)
     }
 
     private mutating func pay(_ hold: HoldView, _ cluster: inout NodeCluster) {

@@ -41,10 +41,13 @@ struct Agency: Participant {
             return .settlePayment(SettlePayment(payment: payment, isPaid: true, reference: "late"))
         default:
             var options = NewHoldOptions()
-            options.annotations = Annotations(holder: TicketHolder(name: "Guest \(step)"))
+            let guest = Annotations(holder: TicketHolder(name: "Guest \(step)"))
             let seats = seats(count: random.next(in: 1...3))
             options.tickets[seats[0]] = [nil, "child"].pick(&random)
-            return signed(hold(seats, at: sale, for: anyUser(), options))
+            return signed(
+                hold(
+                    seats, at: sale, for: anyUser(), options.tickets.isEmpty ? nil : options, guest)
+            )
         }
     }
 
@@ -122,12 +125,13 @@ struct Agency: Participant {
     }
 
     private func hold(
-        _ seats: [String], at sale: NodeSale, for user: String, _ options: NewHoldOptions
+        _ seats: [String], at sale: NodeSale, for user: String, _ options: NewHoldOptions?,
+        _ annotations: Annotations? = nil
     ) -> WriteOperation {
         .hold(
             NewHold(
                 event: sale.event, user: user, key: "a\(step)", seats: seats, ttlSeconds: 1,
-                options: options, holdBits: bits))
+                options: options, annotations: annotations, holdBits: bits))
     }
 
     private mutating func seats(count: Int) -> [String] {

@@ -40,7 +40,7 @@ struct ShopCheck {
             if case .order(let order, _)? = outcome { orders.append(order.id) }
         case (.by(_, .hold(let hold)), let outcome):
             holds.append(HoldID(beside: hold.event, bits: hold.holdBits))
-            guard outcome != nil, let name = hold.options?.annotations?.holder?.name else { break }
+            guard outcome != nil, let name = hold.annotations?.holder?.name else { break }
             named[name] = call.endedAt
         case (.keys(.revoke(let revocation)), _?):
             revoked[revocation.key] = revoked[revocation.key] ?? call.endedAt

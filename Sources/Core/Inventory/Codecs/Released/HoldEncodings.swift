@@ -2,6 +2,9 @@ import Primitives
 
 extension HoldSeats: CommandRecord {
     package var kindInLog: CommandKind {
+        if annotations != nil, options?.exchangedTypes.isEmpty != false {
+            return .createHoldWithDetails
+        }
         if let options { return options.kindInLog }
         return ticketBits != nil ? .admittedHold : amounts == nil ? .hold : .pricedHold
     }
@@ -62,7 +65,7 @@ extension HoldOptions {
     /// The kind of a hold with these options.
     package var kindInLog: CommandKind {
         if !exchangedTypes.isEmpty { return .typedExchange }
-        if annotations != nil || move != nil || !fares.isEmpty || pick?.accessibleCount != nil {
+        if move != nil || !fares.isEmpty || pick?.accessibleCount != nil {
             return .createHoldWithDetails
         }
         return exchange?.changesHands == true ? .handoverHold : .holdWithOptions
@@ -125,7 +128,7 @@ extension HoldSeats {
             try visitor.field("", &options.move)
             try visitor.field("", &options.inherited)
             try visitor.field("fares", &options.fares)
-            try visitor.field("", &options.annotations)
+            try visitor.field("", &annotations)
             try visitor.require(
                 options.move == nil ? options.inherited == nil : options.exchange == nil)
             if var pick = options.pick {
@@ -137,7 +140,10 @@ extension HoldSeats {
         }
         try visitor.require(options.exchange != nil || !changesHands)
         options.exchange?.changesHands = changesHands
-        self.options = options
+        let isOnlyAnnotated =
+            parts.isDisjoint(with: [.pick, .allotment, .exchange]) && options.move == nil
+            && options.fares.isEmpty && options.exchangedTypes.isEmpty && annotations != nil
+        if !isOnlyAnnotated { self.options = options }
     }
 }
 
@@ -149,12 +155,15 @@ extension TicketHolder: FieldValue {
         try visitor.field("name", &name)
         // Released commands and rows have no field for the language, so it follows the address
         // after a tab, which no address can have.
-        var both = language.map { "\(email ?? "")\t\($0)" } ?? email
+        let packed = language.map { "\(email ?? "")\t\($0)" } ?? email
+        var both = packed
         try visitor.field("email", &both)
-        guard let bytes = both?.utf8, let tab = bytes.firstIndex(of: UInt8(ascii: "\t")) else {
-            return (email, language) = (both, nil)
+        guard both != packed else { return }
+        (email, language) = (both, nil)
+        both?.withUTF8 { bytes in
+            guard let tab = bytes.firstIndex(of: UInt8(ascii: "\t")) else { return }
+            email = tab == 0 ? nil : String(decoding: bytes[..<tab], as: UTF8.self)
+            language = String(decoding: bytes[(tab + 1)...], as: UTF8.self)
         }
-        email = tab == bytes.startIndex ? nil : String(bytes[..<tab])
-        language = String(bytes[tab...].dropFirst())
     }
 }

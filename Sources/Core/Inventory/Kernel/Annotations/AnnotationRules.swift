@@ -3,7 +3,7 @@ import Primitives
 /// Attaching a shop's facts to holds and orders.
 extension EventShard {
     func annotations(ofHold number: UInt64) -> Annotations {
-        holdTerms.isEmpty ? Annotations() : holdTerms[number]?.annotations ?? Annotations()
+        holdTerms.annotations(ofHold: number) ?? Annotations()
     }
 
     /// Whether the change would make a difference. Digests are compared, because the result of `==`
@@ -40,7 +40,7 @@ extension EventShard {
         guard !holdTerms.isEmpty, let first = holdTerms[hold.number]?.firstAnnotations else {
             return true
         }
-        let asked = command.options?.annotations
+        let asked = command.annotations
         return first == asked?.fieldsDigest
             || first == asked?.readable(at: .ninth).fieldsDigest
     }

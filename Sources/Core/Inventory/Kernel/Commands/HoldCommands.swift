@@ -19,6 +19,7 @@ package struct HoldSeats: Hashable, Sendable {
     package var isBySeller = false
     /// Requests that few holds make besides named seats.
     @Rare package var options: HoldOptions?
+    @Rare package var annotations: Annotations?
 
     package init(
         event: EventID, hold: HoldID, _ details: HoldDetails, ttlSeconds: UInt32?,
@@ -35,12 +36,13 @@ package struct HoldSeats: Hashable, Sendable {
     package init(
         event: EventID, hold: HoldID, user: String, key: String, seats: [SeatIndex],
         ttlSeconds: UInt32?, amounts: [Int64]? = nil, ticketBits: UInt128? = nil,
-        options: HoldOptions? = nil
+        options: HoldOptions? = nil, annotations: Annotations? = nil
     ) {
         self.init(
             event: event, hold: hold, HoldDetails(user: user, key: key, seats: seats),
             ttlSeconds: ttlSeconds, amounts: amounts, options: options)
         self.ticketBits = ticketBits
+        self.annotations = annotations
     }
 
     package var user: String {

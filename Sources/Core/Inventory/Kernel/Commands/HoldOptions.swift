@@ -31,8 +31,7 @@ package struct HoldOptions: Hashable, Sendable {
     package var move: MoveSource?
     /// By rising seat.
     package var fares: [FareChoice] = []
-    package var annotations: Annotations?
-    /// Those of the order that `move` names. The request's own replace them.
+    /// The annotations of the order that `move` names. The request's own replace them.
     package var inherited: Annotations?
     /// The ticket type of each seat that is given back. Empty if none of them has one.
     package var exchangedTypes: [String] = []

@@ -50,13 +50,12 @@ extension EventShard {
         of row: OrderRow, for reissue: Reissue, at now: WallTime
     ) -> HoldSlot {
         let event = row.eventIndex
-        var options = HoldOptions(exchange: SeatExchange(order: row.id, seats: row.seats))
-        options.annotations = reissue.annotations
+        let options = HoldOptions(exchange: SeatExchange(order: row.id, seats: row.seats))
         // A client's key can't have a control character. The keys of moved payments have a tab.
         let command = HoldSeats(
             event: events[event].row.content.event, hold: reissue.hold,
             user: reissue.user ?? row.holder, key: "\n\(row.number)", seats: row.seats,
-            ttlSeconds: nil, options: options)
+            ttlSeconds: nil, options: options, annotations: reissue.annotations)
         var terms = OptionTerms(options)
         terms.fares = fares(of: row.seats, ofHold: row.holdNumber, event: event)
         (terms.exchangedOrder, terms.exchangedSeats) = (row.number, row.seats)

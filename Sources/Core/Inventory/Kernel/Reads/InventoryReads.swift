@@ -87,6 +87,12 @@ extension Inventory {
         read(id.shard) { shard in shard.paymentIndex(id).map { shard.view(ofPayment: $0) } }
     }
 
+    /// The same with the shop's reference and the holder's address, which only providers need.
+    package func annotatedPayment(_ id: PaymentID) -> PaymentDetails? {
+        read(id.shard) { shard in shard.paymentIndex(id).map { shard.annotatedView(ofPayment: $0) }
+        }
+    }
+
     /// The open payment that was started by a purchase with this key.
     package func openPayment(ofHold id: HoldID, key: String) -> PaymentID? {
         read(id.shard) { shard in

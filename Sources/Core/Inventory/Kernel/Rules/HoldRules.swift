@@ -118,7 +118,9 @@ extension EventShard {
         if !notes.isEmpty { row.amendments = notes }
         if let amounts = command.amounts { setPrices(amounts, of: row) }
         let slot = holds.insert(HoldRecord(row: row), key: plan.keyHash)
-        if let terms = plan.terms { setTerms(terms, of: row, in: slot) }
+        if plan.terms != nil || command.annotations != nil {
+            setTerms(plan.terms, command.annotations, of: row, in: slot)
+        }
         holds.openCount += 1
         noteHold(slot)
         noteClaims(of: slot)

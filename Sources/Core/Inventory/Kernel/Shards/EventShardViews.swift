@@ -215,7 +215,12 @@ extension EventShard {
         view.cause = row.cause
         view.event = event.event
         view.eventName = event.name
-        let annotations = annotations(ofHold: order.holdNumber)
+        return view
+    }
+
+    func annotatedView(ofPayment index: PaymentIndex) -> PaymentDetails {
+        var view = view(ofPayment: index)
+        let annotations = annotations(ofHold: orders[orderIndex(ofPayment: index)].row.holdNumber)
         view.shopReference = annotations.reference
         view.receiptAddress = annotations.holder?.email
         return view

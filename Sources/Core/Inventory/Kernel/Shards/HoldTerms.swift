@@ -20,12 +20,11 @@ struct OptionTerms {
     var formerHolder: UInt128?
     var moveSource: MoveSource?
     var fares: [Fare] = []
-    /// Those of the request, and those of the order whose seats are given back.
-    let annotations: Annotations?
+    /// The annotations of the order whose seats are given back.
     var inherited: Annotations?
 
     init(_ options: HoldOptions) {
-        (digest, annotations, inherited) = (options.digest, options.annotations, options.inherited)
+        (digest, inherited) = (options.digest, options.inherited)
         (moveSource, amountGivenBack) = (options.move, options.move?.worth ?? 0)
         exchangedTypes = options.exchangedTypes
     }
@@ -42,7 +41,7 @@ struct OptionTerms {
     }
 }
 
-/// Details that few holds have besides their seats.
+/// A hold's details besides its seats.
 package struct HoldTermsView: Hashable, Sendable {
     package var allotment: String?
     package var exchange: SeatExchange?
@@ -69,19 +68,24 @@ package struct MoveView: Hashable, Sendable {
 }
 
 extension EventShard {
-    /// Stores nothing for most holds, because they have no terms.
-    mutating func setTerms(_ terms: OptionTerms, of hold: HoldRow, in slot: HoldSlot) {
-        guard
-            terms.allotment > 0 || terms.exchangedOrder > 0 || terms.moveSource != nil
-                || terms.annotations != nil || terms.inherited != nil || !terms.fares.isEmpty
-        else { return }
+    /// Stores nothing for a hold without terms and annotations.
+    mutating func setTerms(
+        _ terms: OptionTerms?, _ annotations: Annotations?, of hold: HoldRow, in slot: HoldSlot
+    ) {
         var row = HoldTermsRow(
-            holdNumber: hold.number, allotment: terms.allotment,
-            exchangedOrder: terms.exchangedOrder, exchangedSeats: terms.exchangedSeats)
-        (row.moveSource, row.fares) = (terms.moveSource, terms.fares)
-        row.exchangedTypes = terms.exchangedTypes
-        row.annotations = (terms.inherited ?? Annotations()).changed(by: terms.annotations)
-        row.firstAnnotations = terms.annotations?.fieldsDigest
+            holdNumber: hold.number, allotment: 0, exchangedOrder: 0, exchangedSeats: [])
+        if let terms {
+            guard
+                terms.allotment > 0 || terms.exchangedOrder > 0 || terms.moveSource != nil
+                    || annotations != nil || terms.inherited != nil || !terms.fares.isEmpty
+            else { return }
+            (row.allotment, row.exchangedOrder) = (terms.allotment, terms.exchangedOrder)
+            (row.exchangedSeats, row.exchangedTypes) = (terms.exchangedSeats, terms.exchangedTypes)
+            (row.moveSource, row.fares) = (terms.moveSource, terms.fares)
+            row.annotations = terms.inherited ?? Annotations()
+        }
+        row.annotations = row.annotations.changed(by: annotations)
+        row.firstAnnotations = annotations?.fieldsDigest
         if row.annotations.arePersonal {
             row.subjects = DataSubjects(
                 eventNumber: hold.eventNumber, users: [KeyDigest.of(.holder, hold.user)])
@@ -139,10 +143,14 @@ extension EventShard {
         ofHold number: UInt64, of holder: @autoclosure () -> String, event index: EventIndex
     ) -> HoldTermsView? {
         if holdTerms.isEmpty, holdPrices.isEmpty { return nil }
-        guard let row = holdTerms[number] else {
+        guard let row = holdTerms[forRules: number] else {
             var view = HoldTermsView(allotment: nil, exchange: nil)
             view.fares = ownFares(ofHold: number)
-            return view.fares.isEmpty ? nil : view
+            guard let annotations = holdTerms.annotations(ofHold: number) else {
+                return view.fares.isEmpty ? nil : view
+            }
+            view.annotations = annotations
+            return view
         }
         let order = OrderIndex(number: row.exchangedOrder)
         var view = HoldTermsView(

@@ -2,20 +2,35 @@ import Primitives
 
 /// A shard's terms by hold number.
 struct HoldTermsTable: Sendable {
-    /// Rows are boxed. A dictionary doubles in one allocation, which for rows of 216 bytes would be
-    /// larger than a node's reserve of memory.
     private enum Box {
         /// Only a reference, a name and an address. This takes one allocation instead of five.
         case plain([UInt8])
         indirect case other(HoldTermsRow)
     }
 
-    private var boxes: [UInt64: Box] = [:]
+    /// By the hold's number divided by 64. A new hold finds its chunk in the processor's cache.
+    private var chunks: [UInt64: SparseChunk<Box>] = [:]
 
-    var isEmpty: Bool { boxes.isEmpty }
+    var isEmpty: Bool { chunks.isEmpty }
+
+    private func box(ofHold number: UInt64) -> Box? {
+        let place = Int(number % 64)
+        guard !isEmpty, let chunk = chunks[number / 64], chunk.contains(place) else { return nil }
+        return chunk.records[chunk.offset(of: place)]
+    }
+
+    func annotations(ofHold number: UInt64) -> Annotations? {
+        switch box(ofHold: number) {
+        case .plain(let bytes)?:
+            var reader = ByteReader(bytes)
+            return try? Annotations(plain: &reader)
+        case .other(let row)?: return row.annotations
+        case nil: return nil
+        }
+    }
 
     subscript(number: UInt64) -> HoldTermsRow? {
-        switch boxes[number] {
+        switch box(ofHold: number) {
         case .plain(let bytes)?: try? HoldTermsRow(holdNumber: number, plain: bytes)
         case .other(let row)?: row
         case nil: nil
@@ -24,13 +39,13 @@ struct HoldTermsTable: Sendable {
 
     /// Faster than the plain subscript, but may be nil for a row that only has annotations.
     subscript(forRules number: UInt64) -> HoldTermsRow? {
-        guard !boxes.isEmpty, case .other(let row)? = boxes[number] else { return nil }
+        guard case .other(let row)? = box(ofHold: number) else { return nil }
         return row
     }
 
     /// About the memory that the hold's terms take.
     func bytes(ofHold number: UInt64) -> Int {
-        switch boxes[number] {
+        switch box(ofHold: number) {
         case .plain(let bytes)?: bytes.count
         case .other(let row)?: MemoryLayout<HoldTermsRow>.size + row.annotations.bytes
         case nil: 0
@@ -38,15 +53,15 @@ struct HoldTermsTable: Sendable {
     }
 
     mutating func set(_ row: HoldTermsRow) {
-        let bytes = row.plainBytes
-        let isPlain = (try? HoldTermsRow(holdNumber: row.holdNumber, plain: bytes)) == row
-        boxes[row.holdNumber] = isPlain ? .plain(bytes) : .other(row)
+        let box = row.isPlain ? Box.plain(row.plainBytes) : .other(row)
+        chunks[row.holdNumber / 64, default: SparseChunk()].set(box, at: Int(row.holdNumber % 64))
     }
 
     mutating func removeValue(forKey number: UInt64) -> HoldTermsRow? {
-        guard !boxes.isEmpty, let row = self[number] else { return nil }
-        boxes[number] = nil
-        boxes.shrinkIfSparse()
+        guard let row = self[number] else { return nil }
+        chunks[number / 64]?.remove(at: Int(number % 64))
+        if chunks[number / 64]?.present == 0 { chunks[number / 64] = nil }
+        chunks.shrinkIfSparse()
         return row
     }
 }
@@ -55,6 +70,16 @@ extension Annotations {
     /// A string's value, and the header of its allocation.
     private static let bytesPerText = 56
 
+    fileprivate init(plain reader: inout ByteReader) throws(ByteReaderError) {
+        func text() throws(ByteReaderError) -> String? {
+            let text = try reader.string(max: .max)
+            return text.isEmpty ? nil : text
+        }
+        let reference = try text()
+        let holder = TicketHolder(name: try text(), email: try text(), language: try text())
+        self.init(reference: reference, holder: holder == .blank ? nil : holder)
+    }
+
     fileprivate var bytes: Int {
         func bytes(_ text: String?) -> Int { text.map { Self.bytesPerText + $0.utf8.count } ?? 0 }
         let names = bytes(reference) + bytes(holder?.name) + bytes(holder?.email)
@@ -62,12 +87,39 @@ extension Annotations {
     }
 }
 
+private struct AddedFieldCount: AddedFieldVisitor {
+    typealias Fault = Never
+    var count = 0
+
+    mutating func added<Value: FieldValue>(
+        _: StaticString, _ value: inout Value?, since _: FeatureLevel
+    ) { if value != nil { count += 1 } }
+}
+
 extension HoldTermsRow {
+    /// Whether `plainBytes` has the whole row. Fields are counted, so a new one can't get lost.
+    fileprivate var isPlain: Bool {
+        var (row, others) = (self, AddedFieldCount())
+        row.visitAddedFields(&others)
+        if annotations.reference?.isEmpty == false { others.count -= 1 }
+        if let holder = annotations.holder, holder != .blank, holder.name != "", holder.email != "",
+            holder.language != ""
+        {
+            others.count -= 1
+        }
+        if firstAnnotations ?? 0 != 0 { others.count -= 1 }
+        if subjects?.users.count == 1 { others.count -= 1 }
+        return others.count == 0 && allotment == 0 && exchangedOrder == 0 && exchangedSeats.isEmpty
+    }
+
     fileprivate var plainBytes: [UInt8] {
         let holder = annotations.holder
-        let texts = [annotations.reference, holder?.name, holder?.email, holder?.language]
-        var writer = ByteWriter(capacity: texts.reduce(32) { $0 + ($1?.utf8.count ?? 0) })
-        for text in texts { writer.string(text ?? "") }
+        let texts: InlineArray<4, String> = [
+            annotations.reference ?? "", holder?.name ?? "", holder?.email ?? "",
+            holder?.language ?? "",
+        ]
+        var writer = ByteWriter(capacity: texts.indices.reduce(32) { $0 + texts[$1].utf8.count })
+        for place in texts.indices { writer.string(texts[place]) }
         writer.u64(firstAnnotations ?? 0)
         if let subjects, let user = subjects.users.first {
             writer.u32(subjects.eventNumber)
@@ -79,13 +131,7 @@ extension HoldTermsRow {
     fileprivate init(holdNumber: UInt64, plain bytes: [UInt8]) throws(ByteReaderError) {
         self.init(holdNumber: holdNumber, allotment: 0, exchangedOrder: 0, exchangedSeats: [])
         var reader = ByteReader(bytes)
-        func text() throws(ByteReaderError) -> String? {
-            let text = try reader.string(max: .max)
-            return text.isEmpty ? nil : text
-        }
-        annotations.reference = try text()
-        let holder = TicketHolder(name: try text(), email: try text(), language: try text())
-        annotations.holder = holder == .blank ? nil : holder
+        annotations = try Annotations(plain: &reader)
         let digest = try reader.u64()
         firstAnnotations = digest == 0 ? nil : digest
         guard reader.offset < bytes.count else { return }

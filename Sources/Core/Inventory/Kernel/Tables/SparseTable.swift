@@ -1,19 +1,39 @@
 import Primitives
 
+/// The records at 64 neighbouring positions. Only a position's lowest six bits count.
+struct SparseChunk<Record> {
+    /// A bit for each position that has a record.
+    private(set) var present: UInt64 = 0
+    var records: [Record] = []
+
+    func contains(_ place: Int) -> Bool { present & Self.bit(place) != 0 }
+
+    /// The number of records before the position.
+    func offset(of place: Int) -> Int { (present & (Self.bit(place) &- 1)).nonzeroBitCount }
+
+    mutating func set(_ record: consuming Record, at place: Int) {
+        if contains(place) {
+            records[offset(of: place)] = record
+        } else {
+            records.insert(record, at: offset(of: place))
+            present |= Self.bit(place)
+        }
+    }
+
+    mutating func remove(at place: Int) {
+        invariant(contains(place), "there is no record at \(place)")
+        records.remove(at: offset(of: place))
+        present &= ~Self.bit(place)
+        if records.count <= records.capacity / 4 { records = records.map(\.self) }
+    }
+
+    private static func bit(_ place: Int) -> UInt64 { 1 &<< UInt64(truncatingIfNeeded: place) }
+}
+
 /// Records whose positions never change and are never reused, and of which any may be missing. A
 /// missing record takes two bits, because orders of past events lie between those of live ones.
 struct SparseTable<Index: TableIndex, Record> {
-    /// 64 positions.
-    fileprivate struct Chunk {
-        /// A bit for each position that has a record.
-        var present: UInt64 = 0
-        var records: [Record] = []
-
-        /// The number of records before the position.
-        func offset(of place: Int) -> Int { (present & (Self.bit(place) &- 1)).nonzeroBitCount }
-
-        static func bit(_ place: Int) -> UInt64 { 1 &<< UInt64(truncatingIfNeeded: place) }
-    }
+    private typealias Chunk = SparseChunk<Record>
 
     private var chunks: [Chunk] = []
     /// The number of positions, including those without a record.
@@ -31,8 +51,7 @@ struct SparseTable<Index: TableIndex, Record> {
 
     func contains(_ index: Index) -> Bool {
         let place = index.position
-        return place >= 0 && place >> 6 < chunks.count
-            && chunks[place >> 6].present & Chunk.bit(place) != 0
+        return place >= 0 && place >> 6 < chunks.count && chunks[place >> 6].contains(place)
     }
 
     /// The position must have a record. A getter would copy all of it to read one field.
@@ -56,26 +75,19 @@ struct SparseTable<Index: TableIndex, Record> {
         let place = index.position
         invariant(!contains(index), "there is a record at \(place)")
         while chunks.count <= place >> 6 { chunks.append(Chunk()) }
-        let offset = chunks[place >> 6].offset(of: place)
-        chunks[place >> 6].records.insert(record, at: offset)
-        chunks[place >> 6].present |= Chunk.bit(place)
+        chunks[place >> 6].set(record, at: place)
         skip(to: place + 1)
         presentCount += 1
     }
 
     mutating func remove(at index: Index) {
-        let (chunk, offset) = (index.position >> 6, offset(ofPresent: index))
-        chunks[chunk].records.remove(at: offset)
-        chunks[chunk].present &= ~Chunk.bit(index.position)
+        chunks[index.position >> 6].remove(at: index.position)
         presentCount -= 1
-        if chunks[chunk].records.count <= chunks[chunk].records.capacity / 4 {
-            chunks[chunk].records = chunks[chunk].records.map(\.self)
-        }
     }
 
     /// Makes sure that there are this many positions.
     mutating func skip(to place: Int) { count = max(count, place) }
 }
 
-extension SparseTable.Chunk: Sendable where Record: Sendable {}
+extension SparseChunk: Sendable where Record: Sendable {}
 extension SparseTable: Sendable where Record: Sendable {}
