@@ -8,9 +8,12 @@ package protocol ExtensibleRow: Sendable {
     var rowKey: RowKey { get }
     mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor) throws(Visitor.Fault)
+    /// A requirement only so that other modules call a specialised version.
+    func writeAddedFields(to json: inout FieldsJSON)
 }
 
 extension ExtensibleRow {
+    package func writeAddedFields(to json: inout FieldsJSON) { json.writeRow(self) }
     package mutating func visitAddedFields(_: inout some AddedFieldVisitor) {}
 }
 

@@ -11,7 +11,7 @@ final class Statement {
     private var readCount: Int32 = 0
     /// Holds bound strings until the end of the run, so that SQLite allocates nothing for them.
     private let strings: UnsafeMutableRawBufferPointer
-    private static let textBytesPerParameter = 16
+    private static let textBytesPerParameter = 96
     private var textBytes = 0
 
     init(_ handle: OpaquePointer, of connection: Connection) {

@@ -141,15 +141,14 @@ private struct FieldsWriter: RowsVisitor {
     }
 
     func visit<Row: ExtensibleRow>(_ rows: [Row]) throws(StoreError) {
-        for var row in rows {
-            var (fields, text) = (FieldObject(), TextBytes([]))
-            row.visitAddedFields(&fields)
-            guard !fields.members.isEmpty else {
-                if fields.hasVisitedAny { try delete.run(with: Row.table, row.rowKey) }
-                continue
+        var json = FieldsJSON()
+        for row in rows {
+            row.writeAddedFields(to: &json)
+            if !json.text.isEmpty {
+                try insert.run(with: Row.table, row.rowKey, TextBytes(json.text))
+            } else if json.hasVisitedAny {
+                try delete.run(with: Row.table, row.rowKey)
             }
-            JSONValue.object(fields.members).appendJSON(to: &text.bytes)
-            try insert.run(with: Row.table, row.rowKey, text)
         }
     }
 

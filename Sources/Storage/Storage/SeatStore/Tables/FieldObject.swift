@@ -8,15 +8,14 @@ struct FieldFault: Error {
     let name: String
 }
 
-/// Fields of a record as members of a JSON object. A value of several fields is an object of its
-/// own, and a nil field has no member.
-struct FieldObject: AddedFieldVisitor, FieldVisitor {
-    typealias Fault = Never
-    private(set) var members: [JSONValue.Member] = []
-    /// False for a row whose type has no added fields yet.
-    private(set) var hasVisitedAny = false
+extension FieldsJSON {
+    init() { self.init { $0.appendJSON(to: &$1) } }
+}
 
-    init() {}
+/// Fields of a record as members of a JSON object.
+struct FieldObject {
+    private let members: [JSONValue.Member]
+
     init(_ members: [JSONValue.Member]) { self.members = members }
 
     /// Sets the row's added fields. All members must be among them.
@@ -28,9 +27,9 @@ struct FieldObject: AddedFieldVisitor, FieldVisitor {
 
     /// A whole record of several fields, as JSON.
     static func text(of record: some FieldValue) -> [UInt8] {
-        var text: [UInt8] = []
-        value("", record).appendJSON(to: &text)
-        return text
+        var json = FieldsJSON()
+        json.appendValue("", record)
+        return json.text
     }
 
     /// Nil unless the text has exactly the record's fields.
@@ -39,61 +38,9 @@ struct FieldObject: AddedFieldVisitor, FieldVisitor {
         let reader = FieldObjectReader([])
         do throws(FieldFault) { return try reader.value("", json) as Record } catch { return nil }
     }
-
-    /// A value on its own, or the object of its fields.
-    private static func value<Value: FieldValue>(_ name: StaticString, _ value: Value) -> JSONValue
-    {
-        var (value, object) = (value, FieldObject())
-        value.visit(name, &object)
-        let isAlone = object.members.count == 1 && object.members[0].key == "\(name)"
-        return isAlone ? object.members[0].value : .object(object.members)
-    }
-
-    private mutating func add(_ name: StaticString, _ value: JSONValue) {
-        members.append(JSONValue.Member("\(name)", value))
-    }
-
-    mutating func added<Value: FieldValue>(
-        _ name: StaticString, _ value: inout Value?, since _: FeatureLevel
-    ) {
-        hasVisitedAny = true
-        optional(name, &value)
-    }
-    mutating func optional<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {
-        if let value { add(name, Self.value(name, value)) }
-    }
-    mutating func list<Value: FieldValue>(
-        _ name: StaticString, _ values: inout [Value], count _: Int?
-    ) { add(name, .array(values.map { Self.value(name, $0) })) }
-
-    mutating func number<Number: FixedWidthInteger>(_ name: StaticString, _ value: inout Number) {
-        let integer = Int64(exactly: value)
-        add(name, integer.map { .integer($0) } ?? .string("\(value)"))
-    }
-    mutating func flag(_ name: StaticString, _ value: inout Bool) { add(name, .boolean(value)) }
-    mutating func time(_ name: StaticString, _ value: inout WallTime) {
-        add(name, .integer(value.rawValue))
-    }
-    mutating func text(_ name: StaticString, _ value: inout String) { add(name, .string(value)) }
-    mutating func bytes(_ name: StaticString, _ value: inout [UInt8]) {
-        add(name, .string(Hex.encode(value)))
-    }
-    mutating func digest(_ name: StaticString, _ value: inout Digest256) {
-        add(name, .string(Hex.encode(value.bytes)))
-    }
-    mutating func id<Kind>(_ name: StaticString, _ value: inout ResourceID<Kind>) {
-        add(name, .string(value.text))
-    }
-    mutating func seats(_ name: StaticString, _ value: inout [SeatIndex]) {
-        add(name, .array(value.map { .integer(Int64($0.rawValue)) }))
-    }
-    mutating func word<Word: RawRepresentable<UInt8>>(_ name: StaticString, _ value: inout Word) {
-        add(name, .integer(Int64(value.rawValue)))
-    }
-    mutating func require(_: Bool) {}
 }
 
-/// Reads what `FieldObject` writes.
+/// Reads what `FieldsJSON` writes.
 private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
     typealias Fault = FieldFault
     /// Members that no field has asked for yet.
