@@ -68,12 +68,30 @@ package enum PaymentEvent: Hashable, Sendable {
     /// Nil if the body reports nothing final, for example a pending refund. A refund needs only its
     /// ids and its amount, because an operator may have typed it.
     package init?(_ body: [UInt8]) {
-        guard let data = try? JSONValue(parsing: body)["data"] else { return nil }
-        switch data["object"]?.text {
+        var reader = JSONReader(body)
+        var found: PaymentEvent?
+        do throws(JSONError) {
+            try reader.beginObject()
+            while try reader.skip(toMember: "data") {
+                guard found == nil, let event = try Self(data: &reader) else { return nil }
+                found = event
+            }
+            try reader.finish()
+        } catch { return nil }
+        guard let found else { return nil }
+        self = found
+    }
+
+    private init?(data reader: inout JSONReader) throws(JSONError) {
+        var ahead = reader
+        try ahead.beginObject()
+        guard try ahead.skip(toMember: "object") else { return nil }
+        switch try ahead.string() {
         case "payment":
-            guard let payment = ProviderPayment(data) else { return nil }
+            guard let payment = try ProviderPayment(from: &reader) else { return nil }
             self = .payment(payment)
         case "refund":
+            let data = try reader.value()
             guard let status = data["status"]?.text.flatMap(ProviderRefund.Status.init(rawValue:)),
                 status != .pending, let reference = data["refund_id"]?.text,
                 let id = data["holdfast_refund_id"]?.text, let amount = data["amount"]?.integer
@@ -84,7 +102,7 @@ package enum PaymentEvent: Hashable, Sendable {
             self = .refund(
                 refund, of: data["attempt_id"]?.text ?? "", currency: data["currency"]?.text ?? "")
         case "dispute":
-            guard let dispute = ProviderDispute(data) else { return nil }
+            guard let dispute = ProviderDispute(try reader.value()) else { return nil }
             self = .dispute(dispute)
         default:
             return nil

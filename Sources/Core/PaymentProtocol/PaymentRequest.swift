@@ -187,9 +187,11 @@ extension PaymentRequest {
                 if !purpose.reference.isEmpty { body.field("reference", purpose.reference) }
             }
             guard let early = terms.earlyConfirmation else { return request }
-            request.headers.add("Holdfast-Confirm") { $0 += early.key.utf8 }
+            request.headers.add("Holdfast-Confirm") { $0.appendUTF8(of: early.key) }
             if let address = early.receiptAddress {
-                request.headers.add("Holdfast-Receipt-Email") { $0 += percentEncoded(address).utf8 }
+                request.headers.add("Holdfast-Receipt-Email") {
+                    $0.appendUTF8(of: percentEncoded(address))
+                }
             }
             return request
         case .fetch(let id, let reference):
@@ -240,8 +242,9 @@ extension PaymentRequest {
     ) -> HTTPRequest {
         var headers = HeaderBlock()
         headers.add("Content-Type", "application/json")
-        headers.add("Idempotency-Key") { $0 += key.utf8 }
+        headers.add("Idempotency-Key") { $0.appendUTF8(of: key) }
         var body: [UInt8] = []
+        body.reserveCapacity(384)
         body.appendJSONObject(write)
         return HTTPRequest(.post, target(path), host: host, headers: headers, body: body)
     }

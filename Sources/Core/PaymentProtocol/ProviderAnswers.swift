@@ -64,18 +64,46 @@ package struct ProviderPayment: Hashable, Sendable {
 
     /// Nil if a member is missing or invalid. Only `amount_refunded`, `action` and `reason` are
     /// optional.
-    package init?(_ value: JSONValue) {
-        guard let reference = value["payment_id"]?.text, !reference.isEmpty,
-            let id = value["attempt_id"]?.text,
-            let status = value["status"]?.text.flatMap(Status.init(rawValue:)),
-            let amount = value["amount"]?.integer, amount >= 0,
-            let currency = value["currency"]?.text
+    init?(from reader: inout JSONReader) throws(JSONError) {
+        var reference: String?, id: String?, status: String?, currency: String?
+        var amount: JSONValue?, refunded: JSONValue?, action: JSONValue?, reason: JSONValue?
+        try reader.beginObject()
+        while let key = try reader.nextKey() {
+            switch key {
+            case "payment_id": try reader.read(into: &reference)
+            case "attempt_id": try reader.read(into: &id)
+            case "status": try reader.read(into: &status)
+            case "amount": try reader.read(into: &amount)
+            case "currency": try reader.read(into: &currency)
+            case "amount_refunded": try reader.read(into: &refunded)
+            case "action": try reader.read(into: &action)
+            case "reason": try reader.read(into: &reason)
+            default: try reader.skipValue()
+            }
+        }
+        guard let reference, !reference.isEmpty, let id, let currency,
+            let status = status.flatMap(Status.init(rawValue:)),
+            let amount = amount?.integer, amount >= 0
         else { return nil }
         self.init(
             id: id, reference: reference, status: status, amount: amount, currency: currency,
-            amountRefunded: value["amount_refunded"]?.integer ?? 0,
-            action: value["action"].flatMap(PaymentAction.init),
-            reason: value["reason"]?.text.map { DeclineReason(rawValue: $0) ?? .declined })
+            amountRefunded: refunded?.integer ?? 0, action: action.flatMap(PaymentAction.init),
+            reason: reason?.text.map { DeclineReason(rawValue: $0) ?? .declined })
+    }
+
+    package init?(parsing body: [UInt8]) {
+        var reader = JSONReader(body)
+        guard let payment = try? Self(from: &reader), (try? reader.finish()) != nil else {
+            return nil
+        }
+        self = payment
+    }
+
+    /// For a payment inside a document that was read as a tree.
+    package init?(_ value: JSONValue) {
+        var text: [UInt8] = []
+        value.appendJSON(to: &text)
+        self.init(parsing: text)
     }
 }
 
@@ -218,6 +246,7 @@ extension HTTPResponse {
         var headers = HeaderBlock()
         headers.add("Content-Type", type)
         var body: [UInt8] = []
+        body.reserveCapacity(256)
         body.appendJSONObject(write)
         return HTTPResponse(status, headers: headers, body: body)
     }

@@ -53,6 +53,15 @@ extension JSONReader {
         return JSONError(path: object.appending(name), reason: .missing, offset: position)
     }
 
+    /// Skips members up to the value of this one. Returns false if the object ends first.
+    package mutating func skip(toMember name: StaticString) throws(JSONError) -> Bool {
+        while let key = try nextKey() {
+            if name ~= key { return true }
+            try skipValue()
+        }
+        return false
+    }
+
     /// Skips the value of an unknown key. A key that is similar to a known one is an error, because
     /// it is probably misspelt, and ignoring it would lose data.
     package mutating func skipValue(

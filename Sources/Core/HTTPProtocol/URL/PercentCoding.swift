@@ -55,6 +55,7 @@ private func unescaped(
 package func percentEncoded(_ text: String) -> String {
     let digits: StaticString = "0123456789ABCDEF"
     var bytes: [UInt8] = []
+    bytes.reserveCapacity(text.utf8.count + 8)
     for byte in text.utf8 {
         if ASCIISet.unreserved.contains(byte) {
             bytes.append(byte)

@@ -102,7 +102,9 @@ extension NodeCore {
             return
         }
         effects.events.append(.paymentSettled(payment.id, payment.status))
-        if let found = observation.captured, !found.isAsked(by: payment) {
+        let isAsked =
+            observation.amount == payment.amount && observation.currency == payment.currency
+        if !isAsked, let found = observation.captured {
             effects.events.append(.paymentMismatched(payment.id, found: found))
         }
         noteRefund(observation.refund, &effects)

@@ -138,6 +138,7 @@ extension ProviderCall {
     private var serial: String { "\(history.rawValue).\(term.rawValue).\(id.rawValue)" }
 
     fileprivate func http(to host: HTTPHost) -> HTTPRequest {
+        let serial = serial
         var asked = request.asked
         if case .confirm(var confirmation) = asked {
             confirmation.proof = proof
@@ -198,10 +199,10 @@ extension ProviderCall.Request {
         case .failure(.timedOut): return .unknown(reason: "no response in time")
         case .success(let success): response = success
         }
-        let body = try? JSONValue(parsing: response.body)
         if response.status == 200 {
-            return body.flatMap { success($0, terms) } ?? .unknown(reason: "unexpected response")
+            return success(response.body, terms) ?? .unknown(reason: "unexpected response")
         }
+        let body = try? JSONValue(parsing: response.body)
         let (isProvidersWord, detail) = ProviderProblem.read(body, status: response.status)
         let reason = "status \(response.status): \(detail.prefix(200))"
         if response.status == 429 { return .notTaken(reason: reason) }
@@ -218,12 +219,12 @@ extension ProviderCall.Request {
     }
 
     /// Nil unless the body is about the requested payment, or the whole refund.
-    private func success(_ body: JSONValue, _ terms: RefundTerms?) -> ProviderResult? {
+    private func success(_ body: [UInt8], _ terms: RefundTerms?) -> ProviderResult? {
         switch self {
         case .create, .confirm, .cancel, .fetch:
-            ProviderPayment(body).flatMap { $0.id == subject ? .payment($0) : nil }
+            ProviderPayment(parsing: body).flatMap { $0.id == subject ? .payment($0) : nil }
         case .refund(let view):
-            ProviderRefund(body).flatMap { refund in
+            (try? JSONValue(parsing: body)).flatMap(ProviderRefund.init).flatMap { refund in
                 let asked = terms ?? RefundTerms(view)
                 guard refund.id == asked.id, refund.amount == asked.amount else { return nil }
                 return switch refund.status {

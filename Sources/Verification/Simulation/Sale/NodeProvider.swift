@@ -36,8 +36,10 @@ package struct NodeProvider: Sendable {
     package private(set) var charges: [PaymentID] = []
     /// While true, every call is lost.
     package var isDown = false
+    /// False for a program that waits for a separate confirmation.
+    package var confirmsAtOnce: Bool
 
-    package init() {}
+    package init(confirmsAtOnce: Bool = false) { self.confirmsAtOnce = confirmsAtOnce }
 
     /// Answers a call that arrives at `now`, in nanoseconds.
     package mutating func perform(_ call: ProviderCall, at now: UInt64) -> ProviderResult {
@@ -49,6 +51,7 @@ package struct NodeProvider: Sendable {
             guard let known = payments[payment.id], known.amount == payment.amount,
                 known.currency == payment.currency
             else { return .refused(reason: "the key was used with another amount") }
+            if confirmsAtOnce, call.confirmsAtOnce { confirm(payment.id, at: now) }
             return found(payment.id, at: now)
         case .confirm(let payment):
             guard knows(payment) else { return .absent }
