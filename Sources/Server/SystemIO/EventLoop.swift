@@ -100,6 +100,11 @@ package final class EventLoop {
     /// The time since the last wait ended.
     package var nanosecondsInTurn: UInt64 { clock.monotonicNow.nanoseconds - now.nanoseconds }
 
+    private var probe: (count: Int, sentAt: MonotonicTime)?
+    private var measuredBacklog = (count: 0, wait: Milliseconds.zero)
+    /// About how many ready descriptors wait for a turn, and for how long.
+    package var backlog: (count: Int, wait: Milliseconds) { measuredBacklog }
+
     /// The number of registered descriptors, excluding the wakeup.
     package private(set) var registrationCount = 0
 
@@ -183,7 +188,12 @@ package final class EventLoop {
         let count = wait(atMost: timeout)
         for index in 0..<count {
             let event = events[index]
-            guard event.data.u64 != Self.wakeupData else { continue }
+            guard event.data.u64 != Self.wakeupData else {
+                if let probe = probe.take() {
+                    measuredBacklog = (probe.count + index, now.milliseconds(since: probe.sentAt))
+                }
+                continue
+            }
             let slot = slots[Int(truncatingIfNeeded: event.data.u64 & 0xFFFF_FFFF)]
             // An earlier handler of this turn may have closed the descriptor, and its number may
             // already belong to another. In that case, the generations differ.
@@ -192,9 +202,22 @@ package final class EventLoop {
             else { continue }
             handler(Readiness(rawValue: event.events))
         }
+        probeBacklog(afterServing: count)
         // Timers that these actions schedule wait for the next turn, even with no delay.
         let limit = timers.nextSequence
         while let action = timers.popDue(at: now, before: limit) { action() }
+    }
+
+    /// The kernel reports descriptors in the order in which they became ready. So the wakeup waits
+    /// for as long as a request that arrives at the same time.
+    private func probeBacklog(afterServing count: Int) {
+        guard count == Self.eventsPerTurnMax else {
+            return (probe, measuredBacklog) = (nil, (0, .zero))
+        }
+        probe?.count += count
+        guard probe == nil else { return }
+        probe = (0, now)
+        wakeup.makeReady()
     }
 
     /// Turns until the condition holds, which is checked after each turn.

@@ -27,9 +27,12 @@ import Synchronization
 
     /// Makes the receiver check its mailboxes. It sees all of the sender's earlier writes.
     @usableFromInline package func signal() {
-        guard receiver.exchange(.signalled, ordering: .acquiringAndReleasing) == .asleep else {
-            return
+        if receiver.exchange(.signalled, ordering: .acquiringAndReleasing) == .asleep {
+            makeReady()
         }
+    }
+
+    func makeReady() {
         let result = uninterrupted { eventfd_write(descriptor.rawValue, 1) }
         // EAGAIN means that the counter is at its maximum, which also wakes the receiver.
         invariant(result == 0 || errno == EAGAIN, "eventfd write failed: errno \(errno)")

@@ -37,14 +37,18 @@ package final class RequestDecoder: Sendable {
         } catch {
             // No endpoint has the method OPTIONS.
             if let response = preflight(head, requestID) { return .refused(response) }
-            let path = String(decoding: head.path, as: UTF8.self)
-            var response = error.response(requestID, instance: path)
-            if let endpoint = endpoint(of: head) {
-                configuration.sharing(of: endpoint.route, with: head)?.addSharingHeaders(
-                    to: &response.headers)
-            }
-            return .refused(response)
+            return .refused(refusal(error, of: head, requestID))
         }
+    }
+
+    private func refusal(_ problem: Problem, of head: RequestHead, _ id: RequestTag) -> HTTPResponse
+    {
+        var response = problem.response(id, instance: String(decoding: head.path, as: UTF8.self))
+        if let endpoint = endpoint(of: head) {
+            configuration.sharing(of: endpoint.route, with: head)?.addSharingHeaders(
+                to: &response.headers)
+        }
+        return response
     }
 
     /// The answer to a browser that asks whether a page of another origin may make a call (Fetch
@@ -64,15 +68,14 @@ package final class RequestDecoder: Sendable {
         return HTTPResponse(.noContent, headers: headers)
     }
 
-    /// The answer to a request that could not be read, because its head is malformed, or its body
-    /// is too large or too slow. The connection is then closed.
+    /// The answer to a request that isn't read, because its head is malformed, its body is too
+    /// large or too slow, or the node is overloaded.
     /// - Parameter head: nil if it is malformed.
     package func problemResponse(
         _ problem: Problem, of head: RequestHead?, random: () -> UInt128
     ) -> HTTPResponse {
         guard let head else { return problem.response(RequestTag(random: random()), instance: nil) }
-        let path = String(decoding: head.path, as: UTF8.self)
-        return problem.response(RequestTag(of: head, random: random), instance: path)
+        return refusal(problem, of: head, RequestTag(of: head, random: random))
     }
 
     /// The same for a parser's error.

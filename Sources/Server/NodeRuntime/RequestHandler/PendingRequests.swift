@@ -54,7 +54,8 @@ struct PendingRequests {
 
     init(handler: Int) { self.handler = handler }
 
-    var isEmpty: Bool { free.count == slots.count }
+    var count: Int { slots.count - free.count }
+    var isEmpty: Bool { count == 0 }
 
     mutating func insert(_ request: PendingRequest) -> RequestID {
         if let slot = free.popLast() {

@@ -5,9 +5,11 @@ import NodeCore
 import PaymentProtocol
 import Primitives
 import SystemIO
+import Telemetry
 
 extension RequestHandler: HTTPService {
     package func screen(_ head: RequestHead, on connection: ConnectionID) -> Screening {
+        if let refusal = refusalUnderOverload(of: head) { return .reject(refusal) }
         switch decoder.admit(head, random: { random.nextUInt128() }, keys: { knownKeys() }) {
         case .admitted(let incoming, let bodyBytesMax):
             if let refusal = limiter?.refusal(
@@ -50,4 +52,25 @@ extension RequestHandler: HTTPService {
 
 extension RequestHandler {
     func learn(_ form: PaymentForm) { pages.paymentForm = form }
+
+    /// This comes before a hold's token and body are read, so that a refusal costs little.
+    func refusalUnderOverload(of head: RequestHead) -> HTTPResponse? {
+        guard gate.isClosed(requestsUnderWay: pending.count + loop.backlog.count, at: loop.now),
+            decoder.endpoint(of: head) == .hold
+        else { return nil }
+        metrics.holds[.unavailable].add()
+        let response = decoder.problemResponse(
+            Problem(Unavailability.overloaded), of: head, random: { random.nextUInt128() })
+        observe(response, of: .hold, since: loop.now)
+        return response
+    }
+
+    func noteDelay(of endpoint: Endpoint, _ status: HTTPStatus, since start: MonotonicTime) {
+        var delay: Milliseconds { loop.now.milliseconds(since: start) + loop.backlog.wait }
+        if endpoint == .hold, status == .created || status == .conflict {
+            gate.noteHoldAnswered(after: delay, at: loop.now)
+        } else if endpoint == .purchase, status == .ok {
+            gate.notePurchaseConfirmed(after: delay, at: loop.now)
+        }
+    }
 }

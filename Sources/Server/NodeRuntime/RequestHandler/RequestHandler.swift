@@ -28,6 +28,7 @@ package final class RequestHandler {
     private weak var peers: (any ForwardingPeers)?
     @exclusivity(unchecked) var random = SecureRandom()
     @exclusivity(unchecked) var pending: PendingRequests
+    @exclusivity(unchecked) var gate = HoldGate()
     @exclusivity(unchecked) var turns = ReadTurns<LongRead>.forEndpoints
     /// Whether a timer will end the loop's wait, for the reads in `turns`.
     var isWakeupScheduled = false
@@ -146,6 +147,7 @@ package final class RequestHandler {
         since start: MonotonicTime, isRepeated: Bool = false
     ) {
         if incoming.issued != nil, refusesLostKey(incoming, from: origin, since: start) { return }
+        if incoming.endpoint == .purchase { gate.notePurchase(at: loop.now) }
         let now = loop.instant.wall
         guard !decodesInBackground(incoming, body, from: origin, at: now, isRepeated: isRepeated)
         else {
@@ -252,6 +254,7 @@ package final class RequestHandler {
         since start: MonotonicTime
     ) {
         limiter?.note(response, to: incoming)
+        noteDelay(of: incoming.endpoint, response.status, since: start)
         observe(response, of: incoming.endpoint, since: start)
         give(response, to: origin)
     }
@@ -321,6 +324,7 @@ package final class RequestHandler {
                 random: { random.nextUInt128() })
             return give(counted(refusal, of: nil), to: origin)
         }
+        if let refusal = refusalUnderOverload(of: head) { return give(refusal, to: origin) }
         switch decoder.admit(head, random: { random.nextUInt128() }, keys: { knownKeys() }) {
         case .refused(let response): give(counted(response, of: head), to: origin)
         case .admitted(let incoming, _):

@@ -56,6 +56,7 @@ package struct SimulationRun {
             log: scenario.log, files: files
         ) { scenario.limits.configure(&$0, seed: scenario.seed) }
         cluster.timings = scenario.timings
+        cluster.provider.confirmsAtOnce = scenario.seed % 2 == 1
         // Separate generators, so that a fault's draws don't affect the clients.
         var random = PRNG(seed: ~scenario.seed)
         faults = FaultRun(scenario.plan, scenario.timings, PRNG(seed: random.next()))
