@@ -40,12 +40,13 @@ final class ProviderFixture {
     /// Sends a request and doesn't wait for its reply.
     func send(
         _ method: HTTPMethod, _ path: String, _ body: String = "",
-        completion: @escaping (Reply) -> Void = { _ in }
+        headers: HeaderBlock = HeaderBlock(), completion: @escaping (Reply) -> Void = { _ in }
     ) throws {
         guard let target = RequestTarget(path), let host = HTTPHost("\(address)") else {
             throw NeverHappened()
         }
-        let request = HTTPRequest(method, target, host: host, body: Array(body.utf8))
+        let request = HTTPRequest(
+            method, target, host: host, headers: headers, body: Array(body.utf8))
         client.send(request, timeout: waitLimit) { result in
             switch result {
             case .success(let response):

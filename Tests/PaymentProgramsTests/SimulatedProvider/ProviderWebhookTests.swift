@@ -30,55 +30,34 @@ struct ProviderWebhookTests {
 
     private var types: [String?] { node.requests.map { $0.json?["type"]?.text } }
 
-    @Test func everySettlementAndRefundSendsAWebhook() throws {
-        let paid = try provider.createID("pay_1", amount: 700)
-        _ = try provider.confirm(paid)
-        try hear(1)
+    /// Makes a payment that succeeds after its call has been read.
+    private func payLate(_ id: String) throws {
+        _ = try provider.confirm(try provider.createID(id, token: "tok_slow_0"))
+    }
+
+    @Test func onlyALatePaymentSendsAWebhook() throws {
+        _ = try provider.confirm(try provider.createID("pay_1"))
         _ = try provider.confirm(try provider.createID("pay_2", token: "tok_declined"))
-        try hear(2)
         _ = try provider.cancel(try provider.createID("pay_3"))
-        try hear(3)
-        _ = try provider.refund("ref_1", of: paid, amount: 700)
-        try hear(4)
-        let late = try provider.createID("pay_4", token: "tok_slow_20")
-        try provider.send(.post, "/v1/payments/\(late)/confirm")
-        try provider.turn { (try? provider.fetch("pay_4"))?["status"]?.text == "processing" }
-        provider.clock.advance(by: Milliseconds(20))
-        try hear(5)
-        #expect(
-            types == [
-                "payment.succeeded", "payment.declined", "payment.cancelled", "refund.succeeded",
-                "payment.succeeded",
-            ])
-        #expect(node.requests[0].json?["data"]?["attempt_id"]?.text == "pay_1")
-        #expect(node.requests[4].json?["data"]?["attempt_id"]?.text == "pay_4")
-    }
-
-    /// Only the reconciler's poll settles such a payment.
-    @Test func anUnansweredSuccessSendsNoWebhook() throws {
-        _ = try provider.confirm(try provider.createID("pay_1", token: "tok_unknown"))
-        _ = try provider.fetch("pay_1")
-        _ = try provider.confirm(try provider.createID("pay_2"))
+        _ = try provider.confirm(try provider.createID("pay_4", token: "tok_unknown"))
+        try payLate("pay_5")
         try hear(1)
-        #expect(node.requests.map { $0.json?["data"]?["attempt_id"]?.text } == ["pay_2"])
+        #expect(types == ["payment.succeeded"])
+        #expect(node.requests[0].json?["data"]?["attempt_id"]?.text == "pay_5")
     }
 
-    @Test func aRepeatedRequestSendsNoWebhook() throws {
+    @Test func aRepeatedRefundSendsOneWebhook() throws {
         let id = try provider.createID("pay_1")
-        for _ in 0..<3 { _ = try provider.confirm(id) }
-        _ = try provider.cancel(id)
+        _ = try provider.confirm(id)
         for _ in 0..<3 { _ = try provider.refund("ref_1", of: id, amount: 1) }
-        _ = try provider.confirm(try provider.createID("pay_2"))
-        try hear(3)
-        #expect(types == ["payment.succeeded", "refund.succeeded", "payment.succeeded"])
+        try payLate("pay_2")
+        try hear(2)
+        #expect(types == ["refund.succeeded", "payment.succeeded"])
     }
 
     /// The node's loop is stalled, so it accepts connections and never answers.
     @Test func aNodeThatHangsDoesNotHoldUpPayments() throws {
-        for number in 1...50 {
-            let id = try provider.createID("pay_\(number)")
-            #expect(try provider.confirm(id)["status"]?.text == "succeeded")
-        }
+        for number in 1...50 { try payLate("pay_\(number)") }
         #expect(try provider.charges().count == 50)
         #expect(node.requests.isEmpty)
         try hear(50)

@@ -164,7 +164,9 @@ package final class ProviderService {
             let new = ProviderPayment(
                 id: terms.id, reference: newID("pi"), status: .requiresConfirmation,
                 amount: terms.amount, currency: terms.currency)
-            return try provider.create(new, token: terms.token, at: loop.instant)
+            let payment = try provider.create(new, token: terms.token, at: loop.instant)
+            guard terms.confirmation(of: payment) != nil else { return .payment(payment) }
+            return try provider.confirm(payment.reference, page: page, at: loop.instant)
         case .fetch(let id, _):
             return try provider.find(id: id, page: page)
         case .confirm(let confirmation):

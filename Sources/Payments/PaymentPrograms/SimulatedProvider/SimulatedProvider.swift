@@ -50,7 +50,8 @@ struct SimulatedProvider<Store: Disk> {
 
     /// Makes all changes since the last call durable. No answer may be sent before that. After an
     /// error, the process must end.
-    /// - Returns: the events to send besides the answers, in order.
+    /// - Returns: the events to send besides the answers, in order. A payment that ends within a
+    ///   call has none, because the answer reports it.
     mutating func commit() throws(ProviderError) -> [PaymentEvent] {
         try ledger.commit()
         defer { events.removeAll(keepingCapacity: true) }
@@ -60,17 +61,17 @@ struct SimulatedProvider<Store: Disk> {
     /// - Parameter new: the payment to create, unless one with its id exists.
     mutating func create(
         _ new: ProviderPayment, token: String, at now: Instant
-    ) throws(ProviderProblem) -> ProviderAnswer {
+    ) throws(ProviderProblem) -> ProviderPayment {
         if let known = book.payment(id: new.id)?.shown {
             guard known.amount == new.amount, known.currency == new.currency else {
                 throw ProviderProblem(
                     .unprocessableContent,
                     "this payment id was used for \(known.amount) \(known.currency)")
             }
-            return .payment(known)
+            return known
         }
         persistRecord(.created(ProviderBook.Payment(shown: new, token: token, createdAt: now.wall)))
-        return .payment(new)
+        return new
     }
 
     /// - Parameter page: the public URL where buyers act. The payment's reference is appended.
@@ -117,7 +118,11 @@ struct SimulatedProvider<Store: Disk> {
     /// Exactly one of success and cancellation wins, because a final status never changes.
     mutating func cancel(_ reference: String) throws(ProviderProblem) -> ProviderAnswer {
         let payment = try payment(reference).shown
-        return .payment(payment.status.isFinal ? payment : settle(reference, .cancelled))
+        guard !payment.status.isFinal else { return .payment(payment) }
+        let cancelled = settle(reference, .cancelled)
+        // The event also answers the confirms that wait for a late payment.
+        if payment.status == .processing { events.append(.payment(cancelled)) }
+        return .payment(cancelled)
     }
 
     /// - Parameter reference: the provider's id for the refund, if it is new.
@@ -197,7 +202,7 @@ struct SimulatedProvider<Store: Disk> {
             switch next.subject {
             case .payment:
                 if book.payment(reference: next.id)?.shown.status == .processing {
-                    _ = settle(next.id, .succeeded)
+                    events.append(.payment(settle(next.id, .succeeded)))
                 }
             case .refund: settleRefund(next.id)
             }
@@ -248,7 +253,6 @@ struct SimulatedProvider<Store: Disk> {
         guard let payment = book.payment(reference: reference)?.shown else {
             invariantFailure("INV-60: payment \(reference) vanished from the provider's book")
         }
-        events.append(.payment(payment))
         return payment
     }
 
