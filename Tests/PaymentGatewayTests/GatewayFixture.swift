@@ -16,10 +16,10 @@ final class GatewayFixture {
     let nodes: [StubServer]
     let gateway: PaymentGateway
     private let client: HTTPClient
+    private var replies: [Reply] = []
 
-    /// - Parameter loop: must use the real clock, because Foundation has no other.
     init(
-        provider: SocketAddress, loop: EventLoop,
+        provider: SocketAddress, loop: EventLoop, adapter: (any ProviderAdapter)? = nil,
         _ adjust: (inout CallLimits) -> Void = { _ in }
     ) throws {
         self.loop = loop
@@ -32,9 +32,10 @@ final class GatewayFixture {
         }
         var configuration = GatewayConfiguration(
             listen: [.loopback],
-            adapter: StripeAdapter(
-                key: "sk_test_1", webhookSecrets: [Array("whsec_1".utf8)],
-                returnURL: "http://shop.example/back", publishableKey: "pk_test_1"),
+            adapter: adapter
+                ?? StripeAdapter(
+                    key: "sk_test_1", webhookSecrets: [Array("whsec_1".utf8)],
+                    returnURL: "http://shop.example/back", publishableKey: "pk_test_1"),
             providerURL: "http://\(provider)", nodes: urls,
             nodeSecret: SavedSecret(file: Array("secret".utf8)))
         configuration.limits.pauseMin = Milliseconds(1)
@@ -87,6 +88,29 @@ final class GatewayFixture {
             .post, "/v1/payments",
             #"{"attempt_id":"\#(id)","amount":4500,"currency":"EUR","token":"\#(token)"}"#)
     }
+
+    /// Sends a create that lets the gateway confirm. `outcome` returns its answer.
+    func purchase(token: String = "pm_1", address: String? = nil, age: Int64 = 0) throws {
+        var headers = HeaderBlock()
+        headers.add("Holdfast-Confirm", fixed: "pay_1:confirm:1")
+        if let address { headers.add("Holdfast-Receipt-Email") { $0 += address.utf8 } }
+        let body =
+            #"{"attempt_id":"pay_1","amount":4500,"currency":"EUR","token":"\#(token)","#
+            + #""created":\#(loop.instant.wall.rawValue / 1_000 - age)}"#
+        try send(.post, "/v1/payments", body, headers: headers) { [unowned self] in
+            replies.append($0)
+        }
+    }
+
+    /// Waits for the purchase's answer, and returns the payment's status or the HTTP status.
+    func outcome() throws -> String {
+        try turn { !replies.isEmpty }
+        let reply = replies.removeFirst()
+        return reply.body?["status"]?.text ?? "\(reply.status)"
+    }
+
+    /// The statuses in the notices that the nodes have received.
+    var notices: [String?] { nodes.flatMap(\.requests).map { $0.json?["data"]?["status"]?.text } }
 
     func metrics() throws -> String {
         let response = gateway.metrics.response

@@ -32,7 +32,7 @@ struct StandInTests {
             webhookURL: webhookURL)
     }
 
-    @Test func moneyIsTakenOnceAndTheWebhookReportsIt() throws {
+    @Test func moneyIsTakenOnceAlthoughAnAnswerIsLost() throws {
         var standIn: StandInService? = try stripe()
         let address = try #require(standIn?.address)
         let fixture = try GatewayFixture(provider: address, loop: loop)
@@ -62,9 +62,7 @@ struct StandInTests {
             .post, "/v1/payments/\(reference)/confirm",
             #"{"attempt_id":"pay_1","token":"pm_card_visa"}"#)
         #expect(confirmed?["status"]?.text == "succeeded")
-        try turn { fixture.nodes.contains { !$0.requests.isEmpty } }
-        let notice = fixture.nodes.flatMap(\.requests).first?.json
-        #expect(notice?["data"]?["payment_id"]?.text == reference)
-        #expect(notice?["data"]?["status"]?.text == "succeeded")
+        try turn { (try? fixture.metrics())?.contains(#"{outcome="known"} 1"#) == true }
+        #expect(fixture.notices.isEmpty)
     }
 }

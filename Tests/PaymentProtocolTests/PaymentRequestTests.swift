@@ -81,6 +81,29 @@ struct PaymentRequestTests {
         #expect(text.hasSuffix("\r\n\r\n\(body)"))
     }
 
+    @Test(arguments: [nil, "a+b@example.com", "ü\r\n%@example.com"])
+    func anEarlyConfirmationTravelsInHeadersOnly(address: String?) throws {
+        var terms = PaymentTerms(id: "pay_1", amount: 4_500, currency: "EUR", token: "t")
+        let plain = try sent(.create(terms)).text
+        terms.earlyConfirmation = EarlyConfirmation(key: "pay_1:confirm:7", receiptAddress: address)
+        let (text, read) = try sent(.create(terms))
+        #expect(read == .create(terms))
+        #expect(text.contains("\r\nHoldfast-Confirm: pay_1:confirm:7\r\n"))
+        #expect(text.drop { $0 != "{" } == plain.drop { $0 != "{" })
+    }
+
+    @Test func aPaymentWithOtherTermsIsNotConfirmedEarly() {
+        var terms = PaymentTerms(id: "pay_1", amount: 4_500, currency: "EUR", token: "t")
+        var found = ProviderPayment(
+            id: "pay_1", reference: "pi_1", status: .requiresConfirmation, amount: 4_500,
+            currency: "EUR")
+        #expect(terms.confirmation(of: found) == nil)
+        terms.earlyConfirmation = EarlyConfirmation(key: "k")
+        #expect(terms.confirmation(of: found)?.reference == "pi_1")
+        found.amount = 1
+        #expect(terms.confirmation(of: found) == nil)
+    }
+
     @Test func aFetchHasNoKey() throws {
         let (text, read) = try sent(.fetch(id: "pay_1", reference: nil))
         #expect(read == .fetch(id: "pay_1", reference: nil))

@@ -98,6 +98,8 @@ enum NoticeOutcome: Int, MetricLabel {
 /// The result of handling a provider's webhook.
 enum WebhookOutcome: Int, MetricLabel {
     case told
+    /// A node already has the payment's result.
+    case known
     case irrelevant
     case forged
     /// Answered with 503, so that the provider sends it again.

@@ -35,34 +35,33 @@ package struct GatewayConfiguration: Sendable {
 /// provider's on the other. Its state is only a cache, so it may be killed at any time, and several
 /// may run at once.
 package final class PaymentGateway {
-    private let loop: EventLoop
-    private let adapter: any ProviderAdapter
+    let loop: EventLoop
+    let adapter: any ProviderAdapter
     let runner: ConversationRunner
     let metrics = GatewayMetrics()
-    private let notices: PaymentNotifier
-    private let logger: Logger
+    let notices: PaymentNotifier
+    let logger: Logger
     private let errorLog: ThrottledErrorLog
     private var server: HTTPServer<PaymentGateway>?
     private var reviewer: Reviewer?
     /// By our id.
-    private(set) var creates = OpenCalls<ResponsePlace>()
+    var creates = OpenCalls<ResponsePlace>()
     /// By the provider's id.
-    private var confirms = OpenCalls<ResponsePlace>()
+    var confirms = OpenCalls<ConfirmWaiter>()
     /// By our id of the refund.
     private(set) var refunds = OpenCalls<ResponsePlace>()
-    private var recent = RecentPayments()
-    private var served = ServedGroups()
+    /// Webhooks that have overtaken the answer to a confirm, by the provider's id.
+    var earlyNews = OpenCalls<() -> Void>()
+    var recent = RecentPayments()
+    private(set) var served = ServedGroups()
     private var refundPauses = RefundPauses()
-    private var receipts = ReceiptAddresses()
+    var receipts = ReceiptAddresses()
     private let providerURL: String
     /// Nil until it is known whether the provider is a stand-in.
     private var form: PaymentForm?
 
     /// A node waits for three seconds.
-    private static let answerTimeout = Milliseconds(2_500)
-    /// Razorpay waits for five seconds, and disables an endpoint that fails for a day
-    /// (razorpay.com/docs/webhooks/best-practices).
-    private static let webhookTimeout = Milliseconds(4_000)
+    static let answerTimeout = Milliseconds(2_500)
     /// A provider's event embeds a whole object.
     private static let webhookBytesMax = 512 * 1_024
 
@@ -94,7 +93,7 @@ package final class PaymentGateway {
         reviewer = Reviewer(
             loop: loop, adapter: adapter, runner: runner, nodeCount: configuration.nodes.count
         ) {
-            [unowned self] event, completion in tell(event, completion: completion)
+            [unowned self] lookup, completion in relay(lookup, completion: completion)
         }
     }
 
@@ -125,12 +124,13 @@ package final class PaymentGateway {
         case .create(let terms):
             served.note(payment: terms.id)
             reviewer?.noteTraffic()
-            create(terms, request, key, place)
+            create(terms, key, place)
         case .fetch(let id, nil) where creates.isUnderWay(id): joinCall(id, in: \.creates, place)
         case .fetch(let id, let reference):
             let known = reference ?? recent.reference(of: id)
             look(at: known, .fetch(id: id, reference: known), key, place)
-        case .confirm(let confirmation): confirm(confirmation, key, place)
+        case .confirm(let confirmation):
+            confirm(confirmation, key, ConfirmWaiter(place: place), within: Self.answerTimeout)
         case .cancel(_, let reference)
         where confirms.isUnderWay(reference) && !adapter.canCancelDuringConfirm:
             respond(
@@ -154,18 +154,6 @@ package final class PaymentGateway {
             return respond(awaitingConfirm(.payment(payment)), at: place)
         }
         hold(request, key, place)
-    }
-
-    /// Runs in parallel with the payment's creation, so it adds no delay. If it is late, there is
-    /// no receipt.
-    private func readReceiptAddress(for terms: PaymentTerms) {
-        guard receipts[terms.token] == nil, let call = adapter.receiptCall(for: terms) else {
-            return
-        }
-        runner.make(call) { [weak self] response in
-            guard let self, let address = response.flatMap(adapter.receiptAddress) else { return }
-            receipts.add(address, for: terms.token)
-        }
     }
 
     /// Runs a conversation for a waiting node.
@@ -203,23 +191,7 @@ package final class PaymentGateway {
         }
     }
 
-    private func create(
-        _ terms: PaymentTerms, _ request: PaymentRequest, _ key: String, _ place: ResponsePlace
-    ) {
-        let id = terms.id
-        let isFirst = !creates.isUnderWay(id)
-        joinCall(id, in: \.creates, place)
-        guard isFirst else { return }
-        runner.begin(adapter.conversation(for: request, key: key, at: loop.instant.wall)) {
-            [weak self] finding in
-            guard let self else { return }
-            note(finding)
-            for place in creates.end(id) { respond(awaitingConfirm(finding), at: place) }
-        }
-        readReceiptAddress(for: terms)
-    }
-
-    private func joinCall(
+    func joinCall(
         _ id: String,
         in calls: ReferenceWritableKeyPath<PaymentGateway, OpenCalls<ResponsePlace>>,
         _ place: ResponsePlace
@@ -231,53 +203,10 @@ package final class PaymentGateway {
         }
     }
 
-    private static let isSlow = ProviderProblem(
+    static let isSlow = ProviderProblem(
         .serviceUnavailable, "the provider has not responded yet")
 
-    /// A payment that is being confirmed must not be confirmed again because of a stale status.
-    private func awaitingConfirm(_ finding: Finding) -> Finding {
-        guard case .payment(var payment) = finding, payment.status == .requiresConfirmation,
-            confirms.isUnderWay(payment.reference)
-        else { return finding }
-        payment.status = .processing
-        return .payment(payment)
-    }
-
-    private func confirm(
-        _ confirmation: PaymentConfirmation, _ key: String, _ place: ResponsePlace
-    ) {
-        let reference = confirmation.reference
-        let token = confirmation.token
-        var confirmation = confirmation
-        confirmation.receiptAddress = confirmation.receiptAddress ?? receipts[token]
-        let isFirst = !confirms.isUnderWay(reference)
-        let ticket = confirms.add(place, for: reference)
-        loop.schedule(after: Self.answerTimeout) { [weak self] in
-            guard let self, let place = confirms.remove(ticket) else { return }
-            respond(isProcessing(reference), at: place)
-        }
-        guard isFirst else { return }
-        let conversation = adapter.conversation(
-            for: .confirm(confirmation), key: key, at: loop.instant.wall)
-        runner.begin(conversation) { [weak self] finding in
-            guard let self else { return }
-            note(finding)
-            if case .payment = finding { receipts.remove(token) }
-            let waiting = confirms.end(reference)
-            for place in waiting { respond(finding, at: place) }
-            // The node was told that this takes longer. A notice saves it from polling.
-            if waiting.isEmpty, let event = finding.event { tell(event) { _ in } }
-        }
-    }
-
-    private func isProcessing(_ reference: String) -> Finding {
-        guard var payment = recent[reference] else { return .problem(Self.isSlow) }
-        payment.status = .processing
-        payment.action = nil
-        return .payment(payment)
-    }
-
-    private func note(_ finding: Finding) {
+    func note(_ finding: Finding) {
         switch finding {
         case .payment(let payment): recent.note(payment, at: loop.now)
         case .refund(let refund) where refund.lacksFunds: errorLog.noteLowBalance(at: loop.now)
@@ -286,16 +215,20 @@ package final class PaymentGateway {
         }
     }
 
-    private func respond(_ finding: Finding, at place: ResponsePlace) {
+    func respond(_ finding: Finding, at place: ResponsePlace) {
         switch finding {
-        case .payment(let payment): respond(payment.response, at: place)
+        case .payment(let payment):
+            // If a cancel and a confirm can both win, another copy of this program may have told
+            // the nodes that the payment is cancelled. Then only a notice is sure to reach them.
+            if adapter.canCancelDuringConfirm { recent.noteAnswer(payment) }
+            respond(payment.response, at: place)
         case .refund(let refund): respond(.json { refund.writeProviderRefund(to: &$0) }, at: place)
         case .dispute(let dispute): respond(.json { dispute.writeDispute(to: &$0) }, at: place)
         case .problem(let problem): respond(problem.response, at: place)
         }
     }
 
-    private func respond(_ response: HTTPResponse, at place: ResponsePlace) {
+    func respond(_ response: HTTPResponse, at place: ResponsePlace) {
         server?.respond(at: place, with: response)
     }
 
@@ -320,60 +253,6 @@ package final class PaymentGateway {
         var response = response
         response.headers.add("Holdfast-Problem", value)
         return response
-    }
-
-    // MARK: the provider's webhooks, and notices
-
-    /// A webhook is acknowledged only after a node has accepted its notice.
-    private func take(_ webhook: IncomingRequest, at place: ResponsePlace) {
-        var headers = WebHeaders()
-        for (name, value) in webhook.head.fields.all {
-            headers[String(decoding: name, as: UTF8.self)] = String(decoding: value, as: UTF8.self)
-        }
-        switch adapter.read(webhook: webhook.body, headers, at: loop.instant.wall) {
-        case .forged:
-            logger.warn("rejected a webhook without a valid signature")
-            end(.forged, place)
-        case .irrelevant: end(.irrelevant, place)
-        case .relevant where served.areStrangers(to: webhook.body): end(.irrelevant, place)
-        case .relevant(let conversation):
-            let reply = Reply(loop, timeout: Self.webhookTimeout) { [weak self] in
-                self?.end(.postponed, place)
-            }
-            let finish = { [weak self] (end: WebhookOutcome) in
-                if reply.end() { self?.end(end, place) }
-            }
-            runner.begin(conversation) { [weak self] finding in
-                guard let self else { return }
-                note(finding)
-                if case .problem = finding { return finish(.postponed) }
-                guard let event = awaitingConfirm(finding).event else {
-                    return finish(.irrelevant)
-                }
-                tell(event) { finish($0 ? .told : .postponed) }
-            }
-        }
-    }
-
-    private func end(_ end: WebhookOutcome, _ place: ResponsePlace) {
-        metrics.webhooks[end].add()
-        switch end {
-        case .told, .irrelevant: respond(.json { $0.field("received", true) }, at: place)
-        case .forged:
-            respond(ProviderProblem(.badRequest, "the signature is wrong").response, at: place)
-        case .postponed:
-            respond(
-                ProviderProblem(
-                    .serviceUnavailable, "can't process this webhook now; send it again later"
-                ).response, at: place)
-        }
-    }
-
-    private func tell(_ event: PaymentEvent, completion: @escaping (Bool) -> Void) {
-        notices.announce(event) { [weak self] end in
-            self?.metrics.notices[end == .taken ? .taken : .untaken].add()
-            completion(end == .taken)
-        }
     }
 }
 
@@ -416,26 +295,5 @@ extension PaymentGateway: HTTPService {
         case .tooSlow:
             ProviderProblem(.requestTimeout, "The request took too long to arrive.").response
         }
-    }
-}
-
-/// An answer that is owed to a node. The finding or the timeout sends it, whichever comes first.
-private final class Reply {
-    private let loop: EventLoop
-    private var timer: TimerID?
-
-    init(_ loop: EventLoop, timeout: Milliseconds, timedOut: @escaping () -> Void) {
-        self.loop = loop
-        timer = loop.schedule(after: timeout) { [weak self] in
-            guard let self, timer.take() != nil else { return }
-            timedOut()
-        }
-    }
-
-    /// Claims the answer. Returns false if it was already claimed.
-    func end() -> Bool {
-        guard let timer = timer.take() else { return false }
-        loop.cancel(timer)
-        return true
     }
 }

@@ -63,11 +63,7 @@ struct ProviderAnswer {
         self.call = call
         switch result {
         case .success(let answer):
-            var headers = WebHeaders()
-            for (name, value) in answer.head.fields.all {
-                headers[String(decoding: name, as: UTF8.self)] = String(
-                    decoding: value, as: UTF8.self)
-            }
+            let headers = WebHeaders(answer.head.fields)
             response = WebResponse(Int(answer.status), headers: headers, body: answer.body)
         case .failure(let error):
             response = nil

@@ -99,6 +99,8 @@ struct RefundPauses {
 /// The addresses that buyers typed into the provider's form, by the form's token, until they pay.
 struct ReceiptAddresses {
     private var addresses: [String: String] = [:]
+    /// The tokens whose addresses are being fetched.
+    var pending: Set<String> = []
     private static let countMax = 8_192
 
     mutating func add(_ address: String, for token: String) {

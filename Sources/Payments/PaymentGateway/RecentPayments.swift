@@ -8,6 +8,10 @@ struct RecentPayments {
         /// When it was first and last seen with this status.
         var since: MonotonicTime
         var seenAt: MonotonicTime
+        /// Whether the payment had already ended in another way, or under another reference.
+        let isRevised: Bool
+        /// Whether the nodes have this status, or will ask until they have it.
+        var isReported: Bool
     }
 
     private struct Generation {
@@ -22,6 +26,9 @@ struct RecentPayments {
 
     /// The limit for each of the two generations.
     private static let countMax = 8_192
+    /// Longer than the pause between two reviews. Later events are passed on again, because the
+    /// cluster may have been restored from a backup that lacks the payment.
+    private static let resultLifetime = Milliseconds.seconds(120)
 
     /// Only `processing` needs the cached terms, because a node accepts that status only with the
     /// right amount.
@@ -44,15 +51,40 @@ struct RecentPayments {
         current.references[id] ?? former.references[id]
     }
 
+    /// The payment, if it has ended a moment ago.
+    func result(
+        of reference: String, at now: MonotonicTime
+    ) -> (payment: ProviderPayment, isReported: Bool)? {
+        guard let entry = entry(reference), entry.payment.status.isFinal,
+            now < entry.since + Self.resultLifetime
+        else { return nil }
+        return (entry.payment, entry.isReported)
+    }
+
     mutating func note(_ payment: ProviderPayment, at now: MonotonicTime) {
-        let former = entry(payment.reference)
-        let since = former?.payment.status == payment.status ? former?.since : nil
+        let same = entry(payment.reference).flatMap {
+            $0.payment.status == payment.status ? $0 : nil
+        }
+        let last = reference(of: payment.id).flatMap(entry)
+        let hadEnded = last.map { $0.isRevised || $0.payment.status.isFinal } ?? false
         if current.payments.count >= Self.countMax {
-            self.former = current
+            former = current
             current = Generation()
         }
         current.payments[payment.reference] = Entry(
-            payment: payment, since: since ?? now, seenAt: now)
+            payment: payment, since: same?.since ?? now, seenAt: now,
+            isRevised: same?.isRevised ?? hadEnded, isReported: same?.isReported ?? false)
         if !payment.id.isEmpty { current.references[payment.id] = payment.reference }
+    }
+
+    /// Records an answer to a node. If the answer is lost, the node asks again, but only about a
+    /// payment that it considers open.
+    mutating func noteAnswer(_ payment: ProviderPayment) {
+        if entry(payment.reference)?.isRevised == false { noteReported(payment) }
+    }
+
+    mutating func noteReported(_ payment: ProviderPayment) {
+        guard self[payment.reference]?.status == payment.status else { return }
+        current.payments[payment.reference]?.isReported = true
     }
 }

@@ -8,12 +8,13 @@ import SystemIO
 /// While nobody pays, it polls less and less often. It doesn't repeat a notice that a node has
 /// accepted, as long as it remembers it. Its calls also show whether the account works.
 final class Reviewer {
-    typealias Tell = (PaymentEvent, _ completion: @escaping (Bool) -> Void) -> Void
+    /// Looks up the subject of an event, and notifies the nodes.
+    typealias Relay = (any Conversation, _ completion: @escaping (RelayOutcome) -> Void) -> Void
 
     private let loop: EventLoop
     private let adapter: any ProviderAdapter
     private let runner: ConversationRunner
-    private let tell: Tell
+    private let relay: Relay
     private var timer: TimerID?
     private var pause = Reviewer.pauseMin
     /// Whether there were payments since the last review began.
@@ -36,14 +37,14 @@ final class Reviewer {
 
     init(
         loop: EventLoop, adapter: any ProviderAdapter, runner: ConversationRunner,
-        nodeCount: Int, tell: @escaping Tell
+        nodeCount: Int, relay: @escaping Relay
     ) {
         pauseMax = min(
             adapter.reviewPauseMax, .seconds(Self.idlePausePerNode * Int64(max(1, nodeCount))))
         self.loop = loop
         self.adapter = adapter
         self.runner = runner
-        self.tell = tell
+        self.relay = relay
         schedule(after: Self.firstPause)
     }
 
@@ -118,20 +119,15 @@ final class Reviewer {
         _ items: ArraySlice<ReviewPage.Item>, completion: @escaping (Bool) -> Void
     ) {
         guard let item = items.first else { return completion(true) }
-        runner.begin(item.conversation) { [weak self] finding in
+        relay(item.conversation) { [weak self] outcome in
             guard let self else { return }
-            let goOn = { [weak self] (isTaken: Bool) in
-                guard let self, isTaken else { return completion(false) }
-                remember(item.id)
-                tell(items.dropFirst(), completion: completion)
+            switch outcome {
+            case .told, .known, .irrelevant: remember(item.id)
+            // A person has to resolve this item, and the others must not wait for that.
+            case .failed(let problem) where problem.status == .badGateway: break
+            case .failed, .untaken: return completion(false)
             }
-            if case .problem(let problem) = finding {
-                // A person has to resolve this item, and the others must not wait for that.
-                guard problem.status == .badGateway else { return completion(false) }
-                return tell(items.dropFirst(), completion: completion)
-            }
-            guard let event = finding.event else { return goOn(true) }
-            tell(event, goOn)
+            tell(items.dropFirst(), completion: completion)
         }
     }
 

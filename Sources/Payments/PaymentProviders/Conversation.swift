@@ -15,10 +15,22 @@ package protocol Conversation: Sendable {
     /// Why the provider rejected our request (as opposed to the buyer's card). A person has to
     /// correct something. Read it at the end.
     var rejection: ProviderRejection? { get }
+    /// For a conversation about a provider's event, the payment that the event concerns. Nil for
+    /// refunds and disputes.
+    var news: PaymentNews? { get }
 }
 
 extension Conversation {
     package var rejection: ProviderRejection? { nil }
+    package var news: PaymentNews? { nil }
+}
+
+/// What a provider's event says about a payment, before any lookup.
+package struct PaymentNews: Sendable {
+    /// The provider's id of the payment.
+    package let reference: String
+    /// False if a success would have an event of its own.
+    package let mayBeSuccess: Bool
 }
 
 /// The provider's error code for a mistake of ours, and the parameter. It omits the message, which
@@ -204,6 +216,12 @@ extension PaymentForm {
 /// A conversation that is over before its first call.
 struct SettledConversation: Conversation {
     let finding: Finding
+
+    var news: PaymentNews? {
+        guard case .payment(let payment) = finding else { return nil }
+        return PaymentNews(reference: payment.reference, mayBeSuccess: payment.status == .succeeded)
+    }
+
     func begin() -> ConversationStep { .end(finding) }
     func takeResponse(_: WebResponse?) -> ConversationStep { .end(finding) }
 }

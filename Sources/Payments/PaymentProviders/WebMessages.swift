@@ -1,3 +1,5 @@
+package import HTTPProtocol
+
 /// A request to a payment provider. The same value goes over TLS to the real provider, or to a
 /// test's stand-in.
 package struct WebRequest: Hashable, Sendable {
@@ -40,6 +42,12 @@ package struct WebHeaders: Hashable, Sendable, ExpressibleByDictionaryLiteral {
     }
 
     package init() {}
+
+    package init(_ received: HTTPFields) {
+        for (name, value) in received.all {
+            self[String(decoding: name, as: UTF8.self)] = String(decoding: value, as: UTF8.self)
+        }
+    }
 
     package init(dictionaryLiteral elements: (String, String)...) {
         for (name, value) in elements { self[name] = value }

@@ -131,11 +131,7 @@ extension WebRequest {
         let head = request.head
         self.init(
             "\(head.method.name)", String(decoding: head.pathAndQuery, as: UTF8.self),
-            body: request.body)
-        for field in head.fields.all {
-            headers[String(decoding: field.name, as: UTF8.self)] = String(
-                decoding: field.value, as: UTF8.self)
-        }
+            headers: WebHeaders(head.fields), body: request.body)
     }
 }
 

@@ -83,6 +83,8 @@ struct RazorpayPayment: Conversation {
         aim = .look
     }
 
+    var news: PaymentNews? { PaymentNews(reference: reference, mayBeSuccess: true) }
+
     mutating func begin() -> ConversationStep {
         switch aim {
         case .create(let terms):

@@ -52,6 +52,11 @@ struct StripePayment: Conversation {
         self.now = now
     }
 
+    var news: PaymentNews? {
+        guard case .fetch(_, let reference?) = request else { return nil }
+        return PaymentNews(reference: reference, mayBeSuccess: false)
+    }
+
     mutating func begin() -> ConversationStep {
         switch request {
         case .create(let terms):
