@@ -32,6 +32,9 @@ enum LoadCommand {
           --seats N         seats per hold, 1…10; default 2
           --pick            let the cluster choose the seats; with --count, until none are left
           --named           give each hold a name, an email address and a reference
+          --browser FILE    hold and pay as browsers do: with Chrome's headers, UUIDs, a holder,
+                            and a new buyer's token for each hold. FILE has the secret that the
+                            nodes' `buyer_tokens` list with the kid "\(Browsers.keyID)"
           --cash            pay at the till, without a provider
           --ttl N           seconds that a hold lasts, 1…900; default 600
           --event-seats N   approximate seats per event, 1000…1000000; default 80000
@@ -90,6 +93,7 @@ enum LoadCommand {
             case "--seats": options.offer.seatsPerHold = try arguments.integer(in: 1...10)
             case "--pick": options.offer.arePicked = true
             case "--named": options.offer.areNamed = true
+            case "--browser": options.tokenSecretFile = try arguments.value()
             case "--cash": options.paysCash = true
             case "--ttl": options.ttlSeconds = try arguments.integer(in: 1...900)
             case "--event-seats":

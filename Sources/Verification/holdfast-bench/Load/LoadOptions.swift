@@ -34,6 +34,8 @@ struct LoadOptions: Hashable, Sendable {
     var spans = 1
     var pace = Pace.asAnswered
     var offer = Offer()
+    /// The file with the secret for buyers' tokens, if requests are to be those of browsers.
+    var tokenSecretFile: String?
     var paysCash = false
     /// How long holds last.
     var ttlSeconds = 600

@@ -28,11 +28,16 @@ struct LoadSetup {
 
     /// Creates everything that the load needs, and returns the load.
     func prepare() throws(BenchError) -> any Workload {
+        let browsers = try options.tokenSecretFile.map { file throws(BenchError) in
+            Browsers(
+                secret: Array(try AdminKey.read(file).text.utf8), run: run,
+                now: SystemClock.wallNow())
+        }
         let events = try createEvents(
             count: options.kind.takesSeats
                 ? options.offer.eventsNeeded(holds: options.holdsMax)
                 : options.offer.eventsAtOnce)
-        let holds = HoldWorkload(options, eventIDs: events, run: run)
+        let holds = HoldWorkload(options, eventIDs: events, run: run, browsers: browsers)
         let load: any Workload =
             switch options.kind {
             case .holds: holds

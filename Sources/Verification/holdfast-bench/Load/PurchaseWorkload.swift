@@ -6,6 +6,8 @@ final class PurchaseWorkload: Workload {
     private let holds: HoldWorkload
     /// By connection: the hold to pay for next.
     private var unpaid: [Int: (id: String, amount: Int64)] = [:]
+    /// By connection: the buyer who uses it.
+    private var buyers: [Int: Int] = [:]
     private let till: AdminKey?
 
     /// - Parameter till: the key of a seller who takes cash. If nil, buyers pay by card.
@@ -13,7 +15,12 @@ final class PurchaseWorkload: Workload {
 
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
         guard let (holdID, amount) = unpaid[connection] else {
+            buyers[connection] = holds.nextBuyer
             return holds.next(on: connection, to: &bytes)
+        }
+        if let browsers = holds.browsers, let buyer = buyers[connection], till == nil {
+            browsers.appendCommit(of: holdID, buyer: buyer, to: &bytes)
+            return .leader
         }
         var body: [UInt8] = []
         body.appendJSONObject { object in

@@ -70,16 +70,20 @@ struct SeatSupply: Sendable {
 /// Writes hold requests. The parts that are constant for an event are built once.
 struct HoldWriter {
     private let heads: [[UInt8]]
+    private let paths: [String]
+    private let browsers: Browsers?
     private let run: [UInt8]
     private let offer: Offer
     private var body: [UInt8] = []
 
     /// - Parameter run: makes this run's keys unique.
-    init(_ offer: Offer, eventIDs: [String], run: String) {
-        heads = eventIDs.map { id in
+    init(_ offer: Offer, eventIDs: [String], run: String, browsers: Browsers? = nil) {
+        self.browsers = browsers
+        paths = eventIDs.map { "/events/\($0)/reservations" }
+        heads = paths.map { path in
             Array(
                 """
-                POST /events/\(id)/reservations HTTP/1.1\r
+                POST \(path) HTTP/1.1\r
                 Host: holdfast\r
                 Content-Type: application/json\r
                 Content-Length:\u{20}
@@ -93,28 +97,40 @@ struct HoldWriter {
     mutating func append(number: Int, event: Int, seat: SeatNumber, to bytes: inout [UInt8]) {
         body.removeAll(keepingCapacity: true)
         body.append("{\"client_reservation_id\":\"")
-        appendName(number)
-        body.append("\",\"user_id\":\"")
-        appendName(number)
+        if let browsers {
+            // The token names the user.
+            browsers.appendHoldKey(of: number, to: &body)
+        } else {
+            appendName(number)
+            body.append("\",\"user_id\":\"")
+            appendName(number)
+        }
         if offer.areNamed {
-            body.append("\",\"holder\":{\"name\":\"Alexandra Buyer ")
+            body.append("\",\"reference\":\"order-")
+            appendName(number)
+        }
+        body.append("\"")
+        if offer.areNamed || browsers != nil {
+            body.append(",\"holder\":{\"name\":\"Alexandra Buyer ")
             body.appendDecimal(number)
             body.append("\",\"email\":\"buyer")
             body.appendDecimal(number)
-            body.append("@example.com\"},\"reference\":\"order-")
-            appendName(number)
+            body.append("@example.com\"}")
         }
         if offer.arePicked {
-            body.append("\",\"pick\":{\"quantity\":")
+            body.append(",\"pick\":{\"quantity\":")
             body.appendDecimal(offer.seatsPerHold)
             body.append("}}")
         } else {
-            body.append("\",\"seat_ids\":[\"")
+            body.append(",\"seat_ids\":[\"")
             for place in 0..<offer.seatsPerHold {
                 if place > 0 { body.append("\",\"") }
                 offer.stadium.appendName(of: SeatNumber(seat.rawValue + place), to: &body)
             }
             body.append("\"]}")
+        }
+        if let browsers {
+            return browsers.appendPost(paths[event], buyer: number, body: body, to: &bytes)
         }
         bytes.append(contentsOf: heads[event])
         bytes.appendDecimal(body.count)

@@ -44,15 +44,20 @@ final class HoldWorkload: Workload {
     private var supply: SeatSupply
     private var writer: HoldWriter
     private let holdsMax: Int
+    let browsers: Browsers?
 
-    init(_ options: LoadOptions, eventIDs: [String], run: String) {
+    /// The number of the buyer who sends the next request.
+    var nextBuyer: Int { supply.taken }
+
+    init(_ options: LoadOptions, eventIDs: [String], run: String, browsers: Browsers? = nil) {
+        self.browsers = browsers
         supply = SeatSupply(options.offer, eventCount: eventIDs.count)
-        writer = HoldWriter(options.offer, eventIDs: eventIDs, run: run)
+        writer = HoldWriter(options.offer, eventIDs: eventIDs, run: run, browsers: browsers)
         holdsMax = options.holdsMax
     }
 
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
-        let number = supply.taken
+        let number = nextBuyer
         guard number < holdsMax, let next = supply.next() else { return nil }
         writer.append(number: number, event: next.event, seat: next.seat, to: &bytes)
         return .leader
