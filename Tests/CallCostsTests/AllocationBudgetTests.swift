@@ -18,9 +18,16 @@ struct AllocationBudgetTests {
         #expect(allocations == 5)
     }
 
+    /// Each buyer has a new token, and a name.
+    @Test func browsersHoldStaysWithinItsAllocationBudget() throws {
+        let sale = try CountedSale(fromBrowsers: true)
+        let allocations = try sale.allocationsOfEach { try sale.hold($0).allocations }
+        #expect(allocations == 0)
+    }
+
     /// Includes the simulated provider, which runs on the same thread.
-    @Test func cardPurchaseStaysWithinItsAllocationBudget() throws {
-        let sale = try CountedSale()
+    @Test func browsersCardPurchaseStaysWithinItsAllocationBudget() throws {
+        let sale = try CountedSale(fromBrowsers: true)
         let allocations = try sale.allocationsOfEach { try sale.pay(for: sale.hold($0).bodies) }
         #expect(allocations == 95)
     }
@@ -30,15 +37,18 @@ struct AllocationBudgetTests {
 private final class CountedSale {
     private final class Buyer {
         let socket: StreamSocket
+        var headers = ""
         init(_ address: SocketAddress) throws { socket = try .connect(to: address) }
     }
 
     private let stage: NodeStage
     private let buyers: [Buyer]
+    private let fromBrowsers: Bool
     private var holdCount = 0
     private static let (few, many) = (8, 24)
 
-    init() throws {
+    init(fromBrowsers: Bool = false) throws {
+        self.fromBrowsers = fromBrowsers
         let fixture = Fixture(.small, shardCount: NodeStage.shardCount, at: NodeStage.start)
         stage = try NodeStage(fixture.inventory, hasLimits: false)
         buyers = try (0..<Self.many).map { [stage] _ in try Buyer(stage.address) }
@@ -58,11 +68,15 @@ private final class CountedSale {
 
     func hold(_ count: Int) throws -> (allocations: Int, bodies: [JSONValue]) {
         let path = "/events/\(Show.plain.id(NodeStage.shardCount).text)/reservations"
-        let requests = (0..<count).map { _ in
+        let requests = buyers.prefix(count).map { buyer in
             holdCount += 1
             let (id, seat) = (Self.uuid(holdCount), 50_000 + 2 * holdCount)
+            if fromBrowsers { buyer.headers = Self.browserHeaders(user: id) }
+            let holder =
+                #"{"name": "Zoë Müller-Lee", "email": "zoe@example.com", "language": "de"}"#
+            let user = fromBrowsers ? #""holder": \#(holder)"# : #""user_id": "\#(id)""#
             let body = """
-                {"client_reservation_id": "\(id)", "user_id": "\(id)",
+                {"client_reservation_id": "\(id)", \(user),
                  "seat_ids": ["S-A-\(seat)", "S-A-\(seat + 1)"]}
                 """
             return (path, body)
@@ -79,6 +93,18 @@ private final class CountedSale {
         return allocations
     }
 
+    private static func browserHeaders(user: String) -> String {
+        let signed = [#"{"alg":"HS256","kid":"shop"}"#, #"{"sub":"\#(user)","exp":4000000000}"#]
+            .map { Base64.encode(Array($0.utf8)) }.joined(separator: ".")
+        let code = HMACSHA256.authenticate(
+            Array(signed.utf8), key: Array(NodeStage.tokenSecret.utf8))
+        return [
+            "Authorization: Bearer \(signed).\(Base64.encode(code))", "Connection: keep-alive",
+            "Content-Type: application/json", "Origin: https://tickets.example.com",
+            "Prefer: handling=strict", "Sec-Fetch-Site: same-origin", "Accept-Encoding: gzip, br",
+        ].map { $0 + "\r\n" }.joined()
+    }
+
     private static func uuid(_ number: Int) -> String {
         "8b1f3c0e-8f7e-4a59-9c57-\(100_000_000_000 + number)"
     }
@@ -89,7 +115,7 @@ private final class CountedSale {
         for (buyer, (path, body)) in zip(buyers, requests) {
             let head = "POST \(path) HTTP/1.1\r\nHost: a\r\nContent-Length: \(body.utf8.count)"
             var output = OutputBuffer(byteLimit: .max)
-            output.append(Array("\(head)\r\n\r\n\(body)".utf8))
+            output.append(Array("\(head)\r\n\(buyer.headers)\r\n\(body)".utf8))
             _ = try output.flush(to: buyer.socket)
         }
         let before = holdfast_allocation_count()

@@ -15,14 +15,14 @@ import Testing
         var inventory: Inventory
         let id: PaymentID
 
-        init(cancelling: Bool = false) {
+        init(cancelling: Bool = false, isNew: Bool = false) {
             var checkout = Checkout { if cancelling { $0.paymentDeadline = .seconds(1) } }
             checkout.cluster.provider.isDown = true
             _ = checkout.beginPurchase()
             checkout.cluster.run(for: .seconds(cancelling ? 3 : 1))
             inventory = checkout.inventory
             id = checkout.sale.paymentID(2)
-            driver.drive(.payment(id), at: now)
+            driver.drive(.payment(id), isNew: isNew, at: now)
         }
 
         /// The next call after `span` has passed, or nil if none is due by then.
@@ -72,6 +72,21 @@ import Testing
                 Self.shown(.requiresConfirmation), Self.shown(.processing),
                 Self.shown(.processing),
             ]) == ["create", "confirm", "fetch", "fetch"])
+    }
+
+    @Test func onlyTheFirstCallForAPaymentInTimeMayAlsoConfirmIt() throws {
+        var drive = Drive(isNew: true)
+        var permissions: [Bool] = []
+        for answer in [.notTaken(reason: "busy"), Self.silence, .absent, Self.silence] {
+            let call = try drive.nextCall()
+            if call.word == "create" { permissions.append(call.confirmsAtOnce) }
+            _ = drive.driver.resolve(call.id, answer, in: drive.inventory, at: drive.now)
+        }
+        #expect(permissions == [true, true, false])
+        for var other in [Drive(), Drive(cancelling: true, isNew: true)] {
+            let call = try other.nextCall()
+            #expect(!call.confirmsAtOnce)
+        }
     }
 
     @Test func theCallsCarryTheProvidersReference() throws {

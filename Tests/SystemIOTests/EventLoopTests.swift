@@ -142,6 +142,24 @@ import Testing
         }
     }
 
+    @Test func backlogTellsHowLongReadyDescriptorsWait() throws {
+        let clock = ManualClock()
+        let loop = try makeLoop(.manual(clock))
+        let pairs = try (0..<300).map { _ in try DescriptorPair() }
+        for pair in pairs {
+            pair.sendByte()
+            _ = try loop.register(pair.near, for: .read) { _ in }
+        }
+        for _ in 0..<3 {
+            loop.turn(waitingAtMost: .zero)
+            clock.advance(by: Milliseconds(20))
+        }
+        #expect(loop.backlog == (300, Milliseconds(40)))
+        for pair in pairs { _ = pair.receiveAll() }
+        withExtendedLifetime(pairs) { loop.turn(waitingAtMost: .zero) }
+        #expect(loop.backlog == (0, .zero))
+    }
+
     @Test func aTurnLastsUntilItsTimeoutWhenNothingHappens() throws {
         let loop = try makeLoop()
         let start = SystemClock.monotonicNow()

@@ -40,6 +40,7 @@ package final class NodeStage {
     package static let isOptimised = !_isDebugAssertConfiguration()
     /// The secret of the cluster, and of its payment provider.
     private static let secret = "sixteen bytes ok"
+    package static let tokenSecret = "a secret with thirty-two letters"
     // All stages share these, because they take longer to create than everything else.
     private static let metrics = NodeMetrics(shards: [], program: .running)
     private static let documents = Result {
@@ -98,12 +99,15 @@ package final class NodeStage {
             "cluster_secret": "\(secret)", "shards": \(shardCount),
             "payment_provider": {"kind": "simulated", "url": "http://127.0.0.1:10100",
             "webhook_secret_file": "hook"},
+            "buyer_tokens": [{"kid": "shop", "secret_file": "tokens"}],
             "open_sales": true, "trusted_proxies": ["127.0.0.1"], "limits": [\(limits)],
             "seats_per_hold_max": 100, "api_keys": [{"name": "\(owner)", "role": "admin",
             "sha256": "\(Hex.encode(SHA256.digest(Array(key.utf8)).bytes))"}]}
             """
         return try NodeConfiguration(file: "node.json") { path in
-            Array((path.hasSuffix("hook") ? secret : text).utf8)
+            Array(
+                (path.hasSuffix("hook") ? secret : path.hasSuffix("tokens") ? tokenSecret : text)
+                    .utf8)
         }
     }
 

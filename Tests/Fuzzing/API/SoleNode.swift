@@ -14,7 +14,7 @@ final class SoleNode: NodeInterface {
     /// Everything that a copy of the node needs to continue from here.
     struct State: Sendable {
         var core: NodeCore
-        var provider = NodeProvider()
+        var provider = NodeProvider(confirmsAtOnce: true)
         /// The rows that the core has handed over.
         var deltas: [ShardDelta] = []
         /// Only what shelving has written.

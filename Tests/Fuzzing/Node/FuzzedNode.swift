@@ -18,7 +18,7 @@ struct FuzzedNode {
 
     private(set) var core: NodeCore
     private(set) var replies: [Reply] = []
-    private var provider = NodeProvider(confirmsAtOnce: true)
+    private var provider = NodeProvider()
     private var replica = Inventory(shardCount: shardCount)
     private var files: [RowTables]
     private var lastIndex = LogIndex.zero

@@ -43,14 +43,16 @@ final class HandlerStage {
     private var arrivals: [NodeRequest] = []
 
     /// - Parameter settings: keys of the sample configuration that differ, with values as JSON.
-    init(_ threads: HTTPThreads, _ settings: [String: String] = [:]) throws {
+    init(_ threads: HTTPThreads, _ settings: [String: String] = [:], clock: LoopClock = .system)
+        throws
+    {
         var keys = settings
         keys["open_sales"] = "true"
         keys["http_loops"] = "\(threads.loopCount)"
         let configuration = try sampleConfiguration(keys)
         mailboxes = try NodeMailboxes(
             requestsMax: configuration.core.queueDepthMax, loopCount: threads.loopCount)
-        loop = try EventLoop(wakeup: mailboxes.wakeup)
+        loop = try EventLoop(wakeup: mailboxes.wakeup, clock: clock)
         metrics = NodeMetrics(shards: [], program: .running)
         let listener = try ListeningSocket(at: .ipv4(0x7F00_0001, port: 0))
         address = listener.address

@@ -1,0 +1,80 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+import Primitives
+import SystemIO
+import Testing
+
+@testable import NodeRuntime
+
+@Suite struct HoldGateTests {
+    private var gate = HoldGate()
+    private var now = MonotonicTime.zero + .seconds(60)
+
+    /// Answers a hold every 60 ms.
+    private mutating func answerHolds(after delays: Int64...) {
+        for delay in delays {
+            now = now + Milliseconds(60)
+            gate.noteHoldAnswered(after: Milliseconds(delay), at: now)
+        }
+    }
+
+    private var isClosed: Bool { gate.isClosed(requestsUnderWay: 1_000, at: now) }
+
+    @Test mutating func holdsAreRefusedOnlyWhileTheirDelayLasts() {
+        gate.notePurchase(at: now)
+        answerHolds(after: 900, 900, 10, 900, 900)
+        #expect(!isClosed)
+        answerHolds(after: 900)
+        #expect(isClosed)
+        #expect(!gate.isClosed(requestsUnderWay: 50, at: now), "a slow disk is no overload")
+        #expect(!gate.isClosed(requestsUnderWay: 1_000, at: now + .seconds(1)))
+        answerHolds(after: 10)
+        #expect(!isClosed)
+    }
+
+    @Test mutating func lateHoldsAreNotRefusedIfNobodyPays() {
+        answerHolds(after: 900, 900, 900)
+        #expect(!isClosed)
+    }
+
+    @Test mutating func holdsAreRefusedWhilePurchasesQueueForThePaymentProgram() {
+        gate.notePurchase(at: now)
+        for _ in 0..<3 {
+            answerHolds(after: 1)
+            gate.notePurchaseConfirmed(after: .seconds(1), at: now)
+        }
+        #expect(isClosed)
+        #expect(!gate.isClosed(requestsUnderWay: 256, at: now), "a slow bank is no overload")
+    }
+
+    @Test func overloadedNodeRefusesHoldsButTakesPurchases() throws {
+        let clock = ManualClock()
+        let stage = try HandlerStage(.onTheNodesThread, ["limits": "[]"], clock: .manual(clock))
+        let hold = """
+            POST /events/evt_001g0000000000000000000000004/reservations
+            {"client_reservation_id": "k", "user_id": "u", "seat_ids": ["A-1"]}
+            """
+        let purchase = """
+            POST /reservations/hold_001g0000000000000000000000006/commit
+            {"idempotency_key": "k", "payment_token": "tok_visa"}
+            """
+        var clients: [WireClient] = []
+        func submit(_ request: String) throws {
+            clients.append(try WireClient(stage))
+            try clients.last?.send([request])
+            stage.turn { stage.node.submitted.count == clients.count }
+        }
+        for _ in 0..<140 { try submit(hold) }
+        for number in 0..<2 {
+            clock.advance(by: Milliseconds(200))
+            try submit(purchase)
+            stage.answer(number, .outcome(.refused(.saleClosed(.paused))))
+        }
+        let latecomer = try WireClient(stage)
+        try latecomer.send([hold])
+        let refusal = try #require(latecomer.await(1).first)
+        #expect(refusal.body?["code"]?.text == "overloaded" && refusal.retryAfter == "1")
+        try submit(purchase)
+    }
+}
