@@ -57,6 +57,17 @@ struct ResponseScanTests {
         #expect(Array(bytes[response.headBytes...]) == Array("{\"a\":1}".utf8))
     }
 
+    @Test func aChunkedResponseEndsAfterItsEmptyChunk() {
+        let head = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
+        let bytes = Array((head + "a\r\n12345\r\n0\r\n\r\n1\r\nx\r\n0\r\n\r\n").utf8)
+        for count in bytes.indices { #expect(scan(Array(bytes[..<count])) == .incomplete) }
+        guard case .whole(let response) = scan(bytes + bytes) else {
+            Issue.record("not whole")
+            return
+        }
+        #expect(response.byteCount == bytes.count)
+    }
+
     @Test func aScanStopsAtTheEndOfTheResponse() {
         let one = "HTTP/1.1 204 No Content\r\n\r\n"
         guard case .whole(let response) = scan(one + one) else {
@@ -72,7 +83,8 @@ struct ResponseScanTests {
         "HTTP/1.1 200 OK\r\nContent-Length: five\r\n\r\n",
         "HTTP/1.1 200 OK\r\nContent-Length: \r\n\r\n",
         "HTTP/1.1 200 OK\r\nContent-Length: 12345678901234\r\n\r\n",
-        "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n", "\r\n",
+        "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nx\r\n\r\n",
+        "HTTP/1.1 200 OK\r\nTransfer-Encoding: gzip\r\n\r\n", "\r\n",
     ])
     func aResponseWithoutAValidLengthIsMalformed(text: String) {
         #expect(scan(text) == .malformed)

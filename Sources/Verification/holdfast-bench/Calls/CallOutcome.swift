@@ -7,6 +7,9 @@ enum TryResult: Hashable, Sendable {
     case unreachable
     /// The request was sent but not answered, so its outcome is unknown.
     case lost
+
+    /// Whether this is how an overloaded node or edge answers.
+    var isBusy: Bool { self == .status(429) || self == .status(503) || self == .status(504) }
 }
 
 /// The next step after an attempt. Every call is idempotent or has an idempotency key, so it is

@@ -50,6 +50,8 @@ final class Caller {
 
     /// Set before the first call.
     var handler: Handler = { _, _ in }
+    /// If false, the handler also gets the answers of an overloaded cluster.
+    var retriesWhenBusy = true
     /// When the call began.
     private(set) var startedAt = MonotonicTime.zero
 
@@ -231,7 +233,7 @@ final class Caller {
         case .close: disconnect()
         }
         let result = TryResult.status(response.status)
-        let outcome = CallOutcome(result)
+        let outcome = result.isBusy && !retriesWhenBusy ? .definite : CallOutcome(result)
         switch outcome {
         case .definite, .again: break
         case .redirected:

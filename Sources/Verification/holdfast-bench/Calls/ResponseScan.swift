@@ -3,7 +3,7 @@
 enum ResponseScan: Hashable {
     /// More bytes are needed.
     case incomplete
-    /// Not a response with a stated length, so the connection is unusable.
+    /// Not a response with a stated length or chunks, so the connection is unusable.
     case malformed
     case whole(ScannedResponse)
 
@@ -19,7 +19,7 @@ enum ResponseScan: Hashable {
                 }
                 response.status = status
             } else if end - cursor <= 1 {
-                self = response.finished(headBytes: end + 1, of: bytes.count)
+                self = response.finished(headBytes: end + 1, of: bytes)
                 return
             } else if !response.take(line: cursor..<end, of: bytes) {
                 self = .malformed
@@ -30,7 +30,7 @@ enum ResponseScan: Hashable {
         self = .incomplete
     }
 
-    private static func lineFeed(in bytes: Span<UInt8>, from start: Int) -> Int? {
+    fileprivate static func lineFeed(in bytes: Span<UInt8>, from start: Int) -> Int? {
         var index = start
         while index < bytes.count {
             if bytes[index] == UInt8(ascii: "\n") { return index }
@@ -57,7 +57,9 @@ enum ResponseScan: Hashable {
 struct ScannedResponse: Hashable {
     var status: UInt16 = 0
     var headBytes = 0
+    /// Includes the framing of chunks. Only compressed answers have chunks, and no load reads them.
     var bodyBytes = 0
+    private var isChunked = false
     /// The value of `Location`, if there is one.
     var location: Range<Int>?
     var ending = Ending.keepAlive
@@ -71,10 +73,23 @@ struct ScannedResponse: Hashable {
     /// The bytes of the whole response.
     var byteCount: Int { headBytes + bodyBytes }
 
-    fileprivate func finished(headBytes: Int, of available: Int) -> ResponseScan {
+    fileprivate func finished(headBytes: Int, of bytes: Span<UInt8>) -> ResponseScan {
         var whole = self
         whole.headBytes = headBytes
-        return whole.byteCount <= available ? .whole(whole) : .incomplete
+        while isChunked {
+            let start = whole.byteCount
+            guard let end = ResponseScan.lineFeed(in: bytes, from: start) else {
+                return .incomplete
+            }
+            let line = [UInt8](copying: bytes.extracting(start..<end)).dropLast()
+            guard let size = UInt32(String(decoding: line, as: UTF8.self), radix: 16) else {
+                return .malformed
+            }
+            // The line with the size, the data, and the line break after it.
+            whole.bodyBytes += (end + 1 - start) + Int(size) + 2
+            if size == 0 { break }
+        }
+        return whole.byteCount <= bytes.count ? .whole(whole) : .incomplete
     }
 
     /// Records a header field. Returns false if the field makes the length unknown.
@@ -93,7 +108,9 @@ struct ScannedResponse: Hashable {
         case UInt8(ascii: "l"):
             location = fieldValue(line, of: bytes, named: "location") ?? location
         case UInt8(ascii: "t"):
-            return fieldValue(line, of: bytes, named: "transfer-encoding") == nil
+            guard let value = fieldValue(line, of: bytes, named: "transfer-encoding") else { break }
+            isChunked = equals(value, of: bytes, "chunked")
+            return isChunked
         default:
             break
         }

@@ -9,6 +9,7 @@ enum BenchProgram {
 
         COMMANDS
         \(WorkloadKind.allCases.map { $0.line }.joined(separator: "\n"))
+          peak        hold, pay and browse at fixed rates, as browsers do
           follow      follow the seats of an event on many connections
           crowd       fill a waiting room, then sell a stadium to the people it admits
           sale        sell out a stadium, then verify every acknowledged result
@@ -28,6 +29,7 @@ enum BenchProgram {
                 return answer(LoadCommand.help(kind))
             }
             switch arguments.first {
+            case "peak": return answer(PeakCommand.help)
             case "follow": return answer(FollowCommand.help)
             case "crowd": return answer(CrowdCommand.help)
             case "sale": return answer(SaleCommand.help)
@@ -39,6 +41,7 @@ enum BenchProgram {
                 return exitCode(try LoadCommand.run(kind, rest))
             }
             switch arguments.first {
+            case "peak": return exitCode(try PeakCommand.run(rest))
             case "follow": return exitCode(try FollowCommand.run(rest))
             case "crowd": return exitCode(try CrowdCommand.run(rest))
             case "sale": return exitCode(try SaleCommand.run(rest))

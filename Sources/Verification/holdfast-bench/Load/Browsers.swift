@@ -28,7 +28,7 @@ struct Browsers {
     }
 
     /// The header fields of every `fetch`, apart from `Host` and `Accept`.
-    static var commonFields: StaticString {
+    private static var commonFields: StaticString {
         """
         Connection: keep-alive\r
         Cache-Control: max-age=0\r
@@ -47,6 +47,26 @@ struct Browsers {
         """
     }
 
+    static func appendListRead(to bytes: inout [UInt8]) {
+        bytes.append("GET /events?limit=20")
+        finishRead(accepting: "*/*", in: &bytes)
+    }
+
+    static func appendSeatMapRead(of eventID: String, to bytes: inout [UInt8]) {
+        bytes.append("GET /events/")
+        bytes.append(contentsOf: eventID.utf8)
+        bytes.append("/seatmap?include=availability")
+        finishRead(accepting: "application/octet-stream", in: &bytes)
+    }
+
+    private static func finishRead(accepting type: StaticString, in bytes: inout [UInt8]) {
+        bytes.append(" HTTP/1.1\r\nHost: tickets.example.com\r\nAccept: ")
+        bytes.append(type)
+        bytes.append("\r\n")
+        bytes.append(commonFields)
+        bytes.append("\r\n")
+    }
+
     func appendPost(_ path: String, buyer: Int, body: [UInt8], to bytes: inout [UInt8]) {
         bytes.append("POST ")
         bytes.append(contentsOf: path.utf8)
@@ -61,9 +81,10 @@ struct Browsers {
         bytes.append(contentsOf: body)
     }
 
-    /// Appends a payment by card.
+    /// Appends a payment by card, with the kind of token that Stripe's form returns. An older
+    /// `tok_` would cost one more call to Stripe.
     func appendCommit(of holdID: String, buyer: Int, to bytes: inout [UInt8]) {
-        let body = #"{"payment_token":"tok_visa","idempotency_key":"pay-\#(holdID)-0"}"#
+        let body = #"{"payment_token":"ctoken_visa","idempotency_key":"pay-\#(holdID)-0"}"#
         appendPost(
             "/reservations/\(holdID)/commit", buyer: buyer, body: Array(body.utf8), to: &bytes)
     }

@@ -47,6 +47,13 @@ struct LoadOptions: Hashable, Sendable {
     /// The rate that seats are prepared for. It exceeds what the development machine reaches.
     static var holdsPerSecondMax: Int { 60_000 }
 
+    /// Reads the secret for tokens. Nil if requests are to be bare.
+    func browsers(run: String) throws(BenchError) -> Browsers? {
+        guard let tokenSecretFile else { return nil }
+        let secret = try AdminKey.read(tokenSecretFile).text
+        return Browsers(secret: Array(secret.utf8), run: run, now: SystemClock.wallNow())
+    }
+
     /// The number of holds to prepare seats for.
     var holdsMax: Int {
         switch (length, pace) {

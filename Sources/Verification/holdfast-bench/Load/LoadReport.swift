@@ -50,6 +50,12 @@ struct LoadFigures: Sendable {
 
     var errorCount: Int { errors.values.reduce(0, +) }
     var answers: Int { good + refused + errorCount }
+
+    /// Such as `3  400: 1  500: 2`.
+    var errorsText: String {
+        errors.sorted { $0.key < $1.key }
+            .reduce(grouped(errorCount)) { $0 + "  \($1.key): \(grouped($1.value))" }
+    }
 }
 
 /// The report that a load command prints.
@@ -98,20 +104,18 @@ struct LoadReport: Sendable {
 
     /// For people.
     var text: String {
-        let errors = figures.errors.sorted { $0.key < $1.key }
-            .map { "  \($0.key): \(grouped($0.value))" }.joined()
-        return """
-            \(goal.padded(to: 16)) \(grouped(figures.good)) in \(span.secondsText) s: \
-            \(grouped(perSecond)) a second, \(connections) connections
-            refused          \(grouped(figures.refused))
-            errors           \(grouped(figures.errorCount))\(errors)
-            unanswered       \(grouped(figures.unanswered)), \
-            never asked \(grouped(figures.unasked)), answered late \(grouped(figures.late))
-            latency (ms)     \(latency.text)
-            generator CPU    \(generatorCPUPerRequest.oneDecimal) microseconds a request
-            retries          \(tally.text)
-            \(watchedText)
-            """
+        """
+        \(goal.padded(to: 16)) \(grouped(figures.good)) in \(span.secondsText) s: \
+        \(grouped(perSecond)) a second, \(connections) connections
+        refused          \(grouped(figures.refused))
+        errors           \(figures.errorsText)
+        unanswered       \(grouped(figures.unanswered)), \
+        never asked \(grouped(figures.unasked)), answered late \(grouped(figures.late))
+        latency (ms)     \(latency.text)
+        generator CPU    \(generatorCPUPerRequest.oneDecimal) microseconds a request
+        retries          \(tally.text)
+        \(watchedText)
+        """
     }
 
     /// For programs: one line.
@@ -147,7 +151,7 @@ struct LoadReport: Sendable {
 }
 
 extension String {
-    fileprivate func padded(to width: Int) -> String {
+    func padded(to width: Int) -> String {
         self + String(repeating: " ", count: max(width - count, 0))
     }
 }

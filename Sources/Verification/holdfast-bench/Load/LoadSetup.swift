@@ -28,15 +28,8 @@ struct LoadSetup {
 
     /// Creates everything that the load needs, and returns the load.
     func prepare() throws(BenchError) -> any Workload {
-        let browsers = try options.tokenSecretFile.map { file throws(BenchError) in
-            Browsers(
-                secret: Array(try AdminKey.read(file).text.utf8), run: run,
-                now: SystemClock.wallNow())
-        }
-        let events = try createEvents(
-            count: options.kind.takesSeats
-                ? options.offer.eventsNeeded(holds: options.holdsMax)
-                : options.offer.eventsAtOnce)
+        let browsers = try options.browsers(run: run)
+        let events = try createEvents()
         let holds = HoldWorkload(options, eventIDs: events, run: run, browsers: browsers)
         let load: any Workload =
             switch options.kind {
@@ -52,14 +45,18 @@ struct LoadSetup {
                     (6, ReadWorkload.knownSeatMaps(eventID: events[0], nodes: nodes)),
                     (3, ReadWorkload.browsing(nodes: nodes)), (1, holds))
             }
-        // Waits for their rows to be written, so that this work doesn't distort the measurement.
+        try flush()
+        return load
+    }
+
+    /// Waits for the events' rows to be written, so that this work doesn't distort the measurement.
+    func flush() throws(BenchError) {
         progress.show("writing their rows")
         for place in nodes.places where answers(place) {
             _ = try client.perform("POST /cluster/flush", .node(place)) {
                 $0.appendRequest("POST", inGroup("/cluster/flush"), key: key, body: [])
             }
         }
-        return load
     }
 
     private func inGroup(_ path: String) -> String {
@@ -79,7 +76,10 @@ struct LoadSetup {
     }
 
     /// Creates events of free seats and returns their ids.
-    private func createEvents(count: Int) throws(BenchError) -> [String] {
+    func createEvents() throws(BenchError) -> [String] {
+        let count =
+            options.kind.takesSeats
+            ? options.offer.eventsNeeded(holds: options.holdsMax) : options.offer.eventsAtOnce
         let stadium = options.offer.stadium
         let venue = try client.create(
             inGroup("/venues"), "venue_id", key: key, idempotencyKey: "\(run)-venue",

@@ -41,10 +41,8 @@ final class PurchaseWorkload: Workload {
         if unpaid.removeValue(forKey: connection) != nil {
             return status == 200 ? .good : status == 402 ? .refused : .wrong
         }
-        guard status == 201, let hold = try? JSONValue(parsing: [UInt8](copying: body)),
-            let id = hold["hold_id"]?.text
-        else { return .wrong }
-        unpaid[connection] = (id, hold["amount"]?.integer ?? 0)
+        guard status == 201, let hold = HoldAnswer(body) else { return .wrong }
+        unpaid[connection] = (hold.id, hold.amount)
         return .preparation
     }
 }

@@ -44,13 +44,16 @@ final class HoldWorkload: Workload {
     private var supply: SeatSupply
     private var writer: HoldWriter
     private let holdsMax: Int
+    private let eventIDs: [String]
+    private var lastEvent = 0
     let browsers: Browsers?
 
     /// The number of the buyer who sends the next request.
     var nextBuyer: Int { supply.taken }
+    var eventOnSale: String { eventIDs[lastEvent] }
 
     init(_ options: LoadOptions, eventIDs: [String], run: String, browsers: Browsers? = nil) {
-        self.browsers = browsers
+        (self.eventIDs, self.browsers) = (eventIDs, browsers)
         supply = SeatSupply(options.offer, eventCount: eventIDs.count)
         writer = HoldWriter(options.offer, eventIDs: eventIDs, run: run, browsers: browsers)
         holdsMax = options.holdsMax
@@ -59,6 +62,7 @@ final class HoldWorkload: Workload {
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
         let number = nextBuyer
         guard number < holdsMax, let next = supply.next() else { return nil }
+        lastEvent = next.event
         writer.append(number: number, event: next.event, seat: next.seat, to: &bytes)
         return .leader
     }

@@ -9,4 +9,9 @@ struct ProcessNumber: Hashable, Sendable {
     var processorTime: Nanoseconds? {
         ProcessStat(of: "\(rawValue)").map { Nanoseconds($0.processorNanoseconds) }
     }
+
+    /// The same for its first thread, which in a node does most of the work.
+    var mainThreadTime: Nanoseconds? {
+        ProcessStat(of: "\(rawValue)/task/\(rawValue)").map { Nanoseconds($0.processorNanoseconds) }
+    }
 }

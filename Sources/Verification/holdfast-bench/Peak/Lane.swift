@@ -1,0 +1,59 @@
+import Primitives
+import SystemIO
+
+/// The connections for one kind of request. Each kind has its own, because real buyers don't wait
+/// for each other's connections.
+final class Lane<Job> {
+    private var callers: [Caller] = []
+    /// By connection: the job whose answer it waits for.
+    private var jobs: [Job?]
+    /// The last one is used first, so a connection opens only when all open ones are busy.
+    private var idle: [Int]
+    private var waiting: ArraySlice<Job> = []
+    private let send: (Job, Caller) -> Void
+
+    /// - Parameters:
+    ///   - send: begins the job's call.
+    ///   - answered: gets every answer apart from redirects.
+    init(
+        loop: EventLoop, nodes: ClusterNodes, connections: Int,
+        send: @escaping (Job, Caller) -> Void,
+        answered: @escaping (Job, _ status: UInt16, _ body: Span<UInt8>) -> Void
+    ) {
+        self.send = send
+        jobs = Array(repeating: nil, count: connections)
+        idle = Array(0..<connections)
+        callers = idle.map { number in
+            let caller = Caller(loop: loop, nodes: nodes, timeout: .seconds(30))
+            caller.retriesWhenBusy = false
+            caller.handler = { [unowned self] status, body in
+                guard let job = jobs[number].take() else { return }
+                idle.append(number)
+                answered(job, status, body)
+                sendWaiting()
+            }
+            return caller
+        }
+    }
+
+    var isIdle: Bool { idle.count == callers.count }
+
+    func add(_ job: Job) {
+        waiting.append(job)
+        sendWaiting()
+    }
+
+    /// Closes the connections, and returns the jobs that have no answer.
+    func abandon() -> [Job] {
+        for caller in callers { caller.abandon() }
+        return jobs.compactMap { $0 } + waiting
+    }
+
+    private func sendWaiting() {
+        while !waiting.isEmpty, let number = idle.popLast() {
+            let job = waiting.removeFirst()
+            jobs[number] = job
+            send(job, callers[number])
+        }
+    }
+}

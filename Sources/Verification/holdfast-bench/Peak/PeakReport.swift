@@ -1,0 +1,95 @@
+import HTTPProtocol
+import Primitives
+
+/// The counts from a peak, by kind of request.
+struct PeakFigures: Sendable {
+    var holds = LoadFigures()
+    /// Timed from the hold's answer to the order.
+    var payments = LoadFigures()
+    /// The same purchases, timed from when the hold was due to the order.
+    var checkouts = LoadFigures()
+    var reads = LoadFigures()
+}
+
+/// The report that `holdfast-bench peak` prints.
+struct PeakReport: Sendable {
+    let mix: PeakMix
+    let figures: PeakFigures
+    let span: Nanoseconds
+    var processorTimes: [(name: String, time: Nanoseconds)] = []
+
+    static var latencyMax: Milliseconds { .seconds(2) }
+    static var refusedPercentMax: Int { 1 }
+    /// In a short run, a backlog can grow all the time without reaching the limit on latency.
+    static var completedPercentMin: Int { 95 }
+
+    private var kinds: [(name: String, offered: Int, figures: LoadFigures)] {
+        [
+            ("holds", mix.holdsPerSecond, figures.holds),
+            ("checkouts", mix.purchasesPerSecond, figures.checkouts),
+            ("payments", mix.purchasesPerSecond, figures.payments),
+            ("reads", mix.readsPerSecond, figures.reads),
+        ]
+    }
+
+    /// Whether no answer was wrong. An overloaded cluster may refuse requests, or be late.
+    var isClean: Bool { kinds.allSatisfy { $0.figures.errors.isEmpty } }
+
+    /// `carried`, or the first reason why the load wasn't.
+    var verdict: String {
+        guard isClean else { return "wrong answers" }
+        for (name, offered, figures) in kinds {
+            let all = figures.answers + figures.late + figures.unanswered
+            if figures.refused * 100 > all * Self.refusedPercentMax { return "\(name) refused" }
+            let p99 = figures.latency.quantile(perMille: 990)
+            if p99.microseconds >= Self.latencyMax.rawValue * 1_000 { return "\(name) too slow" }
+            if rate(figures.good * 100, in: span) < offered * Self.completedPercentMin {
+                return "\(name) fall behind"
+            }
+        }
+        return "carried"
+    }
+
+    private func millicores(_ time: Nanoseconds) -> Int {
+        rate(time.microseconds, in: span) / 1_000
+    }
+
+    /// For people.
+    var text: String {
+        var text = "\(mix.percent) % of the peak for \(span.secondsText) s: \(verdict)\n"
+        for (name, offered, figures) in kinds {
+            text += """
+                \(name.padded(to: 16)) \(grouped(rate(figures.good, in: span))) of \
+                \(grouped(offered)) a second; refused \(grouped(figures.refused)), \
+                unanswered \(grouped(figures.unanswered)), errors \(figures.errorsText)
+                  latency (ms)   \(LatencySummary(figures.latency).text)
+
+                """
+        }
+        for (name, time) in processorTimes {
+            text += "\(name) used \(decimal(millicores(time), unit: 1_000, places: 2)) cores\n"
+        }
+        return text
+    }
+
+    /// For programs: one line, in which no two fields have the same name.
+    var json: String {
+        var bytes: [UInt8] = []
+        bytes.appendJSONObject { report in
+            report.field("percent", mix.percent)
+            report.field("verdict", verdict)
+            for (name, _, figures) in kinds {
+                let p99 = figures.latency.quantile(perMille: 990)
+                report.field(key: "\(name)_per_second", rate(figures.good, in: span))
+                report.field(key: "\(name)_refused", figures.refused)
+                report.field(key: "\(name)_unanswered", figures.unanswered)
+                report.field(key: "\(name)_errors", figures.errorCount)
+                report.field(key: "\(name)_p99_us", p99.microseconds)
+            }
+            for (name, time) in processorTimes {
+                report.field(key: "\(name)_millicores", millicores(time))
+            }
+        }
+        return String(decoding: bytes, as: UTF8.self) + "\n"
+    }
+}
