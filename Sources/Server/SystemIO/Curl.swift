@@ -20,6 +20,7 @@ struct Curl: Sendable {
     typealias Transfer =
         @convention(c) (Handle, UnsafeMutableRawPointer, Int, UnsafeMutablePointer<Int>) -> Int32
 
+    static let unverifiedPeer: Int32 = 60
     static let again: Int32 = 81
     static let http11 = 2
     static let errorBytes = 256
@@ -32,6 +33,7 @@ struct Curl: Sendable {
 
     let open: @convention(c) () -> Handle?
     let perform: @convention(c) (Handle) -> Int32
+    let reset: @convention(c) (Handle) -> Void
     let close: @convention(c) (Handle) -> Void
     let send: Transfer
     let receive: Transfer
@@ -50,6 +52,7 @@ struct Curl: Sendable {
         _ = start(Self.globalDefault)
         open = function("curl_easy_init")
         perform = function("curl_easy_perform")
+        reset = function("curl_easy_reset")
         close = function("curl_easy_cleanup")
         send = function("curl_easy_send")
         receive = function("curl_easy_recv")

@@ -61,17 +61,28 @@ package enum Tunnel {
             curl.close(handle)
             reason.deallocate()
         }
-        curl.set(.errorBuffer, of: handle, toText: reason)
-        curl.set(.url, of: handle, toText: origin)
-        curl.set(.httpVersion, of: handle, to: Curl.http11)
-        curl.set(.connectTimeoutMilliseconds, of: handle, to: Int(timeout.rawValue))
-        for flag in [Curl.Option.connectOnly, .proxyTunnel, .noSignal] {
-            curl.set(flag, of: handle, to: 1)
+        func connect(authorities: () -> Void) -> Int32 {
+            curl.reset(handle)
+            curl.set(.errorBuffer, of: handle, toText: reason)
+            curl.set(.url, of: handle, toText: origin)
+            curl.set(.httpVersion, of: handle, to: Curl.http11)
+            curl.set(.connectTimeoutMilliseconds, of: handle, to: Int(timeout.rawValue))
+            for flag in [Curl.Option.connectOnly, .proxyTunnel, .noSignal] {
+                curl.set(flag, of: handle, to: 1)
+            }
+            authorities()
+            return curl.perform(handle)
         }
+        var code: Int32
         if let file = secure_getenv("SSL_CERT_FILE"), file.pointee != 0 {
-            curl.set(.certificateFile, of: handle, toText: file)
+            code = connect { curl.set(.certificateFile, of: handle, toText: file) }
+        } else {
+            // Parsing the system's file of all authorities takes about 50 ms. Debian's libcurl also
+            // has a folder of them, from which it reads only the one that it needs.
+            code = connect { curl.set(.certificateFile, of: handle, to: 0) }
+            if code == Curl.unverifiedPeer { code = connect {} }
         }
-        guard curl.perform(handle) == 0 else {
+        guard code == 0 else {
             _ = write(reason, strlen(reason), to: local)
             return
         }
