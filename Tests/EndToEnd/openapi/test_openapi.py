@@ -137,6 +137,11 @@ def test_the_description_is_valid_openapi(folder):
     run("openapi-spec-validator", folder / "openapi.json")
 
 
+def test_no_schema_has_the_name_of_a_constructor_in_go(folder):
+    names = json.loads((folder / "openapi.json").read_text())["components"]["schemas"]
+    assert [name for name in names if f"New{name}" in names] == []
+
+
 def test_answers_to_random_requests_match_the_description(folder, cluster, sold):
     draw_requests(folder, cluster.url, cluster.key, sold,
                   "--phases", "examples,fuzzing", "--max-examples", 5)

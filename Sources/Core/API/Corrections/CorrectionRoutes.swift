@@ -64,6 +64,6 @@ extension NamedSchema {
     ) { _ in ReissueBody().schema }
 
     fileprivate static let goodwill = NamedSchema(
-        "NewRefund", examples: [("restricted_view", #"{"amount": 500}"#)]
+        "RefundRequest", examples: [("restricted_view", #"{"amount": 500}"#)]
     ) { _ in GoodwillBody().schema }
 }

@@ -29,8 +29,7 @@ package enum LayoutCodec {
         case markedLabels = 3
     }
 
-    /// Whether an encoded layout, or its first part, can only be read at feature level
-    /// `chosenSeats` or above.
+    /// Whether an encoded layout, or its first part, can only be read at feature level 8 or above.
     package static func hasMarks(_ bytes: [UInt8]) -> Bool { bytes.first == versionWithMarks }
 
     /// The layout's bytes. Equal sections have equal bytes, and so equal hashes.
