@@ -20,10 +20,7 @@ package struct HTTPFields: Hashable, Sendable {
     }
 
     /// The first field's value as text. Nil if there is none or it isn't UTF-8.
-    package func text(_ name: StaticString) -> String? {
-        guard let value = first(name) else { return nil }
-        do { return String(copying: try UTF8Span(validating: value.span)) } catch { return nil }
-    }
+    package func text(_ name: StaticString) -> String? { first(name).flatMap(Self.text) }
 
     /// The values of all fields with this name, in order, for headers that are lists.
     package func values(_ name: StaticString) -> [ArraySlice<UInt8>] {
@@ -32,9 +29,28 @@ package struct HTTPFields: Hashable, Sendable {
         return values
     }
 
-    /// Every field line's name and value in order, as sent, for forwarding a request.
+    /// Every field line's name and value in order, as sent.
     package var all: [(name: ArraySlice<UInt8>, value: ArraySlice<UInt8>)] {
         lines.map { (bytes[Int($0.nameStart)..<Int($0.nameEnd)], value($0)) }
+    }
+
+    /// Passes on the other fields whose values are UTF-8, in order, with names in lower case.
+    package func forEachText(except names: [StaticString], _ use: (String, String) -> Void) {
+        for line in lines where !names.contains(where: { isNamed(line, $0) }) {
+            guard let text = Self.text(value(line)) else { continue }
+            let name = bytes[Int(line.nameStart)..<Int(line.nameEnd)]
+            let lowercase = String(unsafeUninitializedCapacity: name.count) { room in
+                for (place, byte) in name.enumerated() {
+                    room[place] = byte &- UInt8(ascii: "A") < 26 ? byte | 0x20 : byte
+                }
+                return name.count
+            }
+            use(lowercase, text)
+        }
+    }
+
+    private static func text(_ value: ArraySlice<UInt8>) -> String? {
+        do { return String(copying: try UTF8Span(validating: value.span)) } catch { return nil }
     }
 
     func value(_ line: Line) -> ArraySlice<UInt8> {

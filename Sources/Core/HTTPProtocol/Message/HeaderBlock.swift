@@ -101,6 +101,7 @@ extension HeaderBlock {
     package var lines: [(name: String, value: String)] {
         var text = bytes[...]
         var lines: [(name: String, value: String)] = []
+        lines.reserveCapacity(8)
         while let end = text.firstIndex(of: ASCII.carriageReturn) {
             let line = text[..<end]
             if let colon = line.firstIndex(of: ASCII.colon) {
@@ -121,15 +122,16 @@ extension HeaderBlock {
     /// Appends a line that another process sent. Returns false, and appends nothing, if the name
     /// isn't a token, the value has a control character, or the line would frame the message.
     package mutating func add(received name: String, _ value: String) -> Bool {
-        guard !name.isEmpty, name.utf8.allSatisfy(ASCIISet.token.contains),
-            !equalsIgnoringCase(name.utf8, "content-length"),
-            !equalsIgnoringCase(name.utf8, "transfer-encoding"),
-            let value = HTTPHeaderValue(value)
-        else { return false }
-        bytes.append(contentsOf: name.utf8)
-        bytes.append(ASCII.colon)
-        bytes.append(ASCII.space)
-        bytes.append(contentsOf: value.text.utf8)
+        var name = name
+        let isAllowed = name.withUTF8 {
+            !$0.isEmpty && $0.allSatisfy(ASCIISet.token.contains)
+                && !equalsIgnoringCase($0, "content-length")
+                && !equalsIgnoringCase($0, "transfer-encoding")
+        }
+        guard isAllowed, value.isFieldContent else { return false }
+        bytes.appendUTF8(of: name)
+        bytes.append(": ")
+        bytes.appendUTF8(of: value)
         bytes.appendLineEnd()
         return true
     }

@@ -26,9 +26,9 @@ package struct HTTPRequest: Hashable, Sendable {
     package func append(to output: inout [UInt8]) {
         output.append(method.name)
         output.append(ASCII.space)
-        output.append(contentsOf: target.text.utf8)
+        output.appendUTF8(of: target.text)
         output.append(" HTTP/1.1\r\nHost: ")
-        output.append(contentsOf: host.text.utf8)
+        output.appendUTF8(of: host.text)
         output.appendLineEnd()
         output.append(contentsOf: headers.bytes)
         if !body.isEmpty || method.hasBodyMeaning {

@@ -2,17 +2,13 @@ package import HTTPProtocol
 package import Wire
 
 extension ForwardRequest {
-    /// Converts a client's request for the leader. Drops the hop-by-hop headers, because the
-    /// forwarder frames the body again. Also drops values that aren't UTF-8, which mean nothing to
-    /// the API.
+    /// Converts a client's request for the leader. Drops values that aren't UTF-8, which mean
+    /// nothing to the API.
     package init(_ head: RequestHead, body: [UInt8], id: UInt64) {
         var headers: [ForwardHeader] = []
-        for field in head.fields.all {
-            let name = String(decoding: field.name, as: UTF8.self).lowercased()
-            guard !Self.hopHeaders.contains(name),
-                let value = String(validating: field.value, as: UTF8.self)
-            else { continue }
-            headers.append(ForwardHeader(name: name, value: value))
+        headers.reserveCapacity(12)
+        head.fields.forEachText(except: Self.droppedHeaders) {
+            headers.append(ForwardHeader(name: $0, value: $1))
         }
         // The leader parses HTTP/1.1, which requires this header.
         if head.fields.first("host") == nil {
@@ -24,10 +20,13 @@ extension ForwardRequest {
             body: body)
     }
 
-    /// RFC 9110 §7.6.1, plus the headers that frame the body.
-    private static let hopHeaders = [
+    private static let droppedHeaders: [StaticString] = [
+        // RFC 9110 §7.6.1, plus the headers that frame the body.
         "connection", "keep-alive", "transfer-encoding", "content-length", "te", "trailer",
         "upgrade", "expect", "proxy-connection",
+        // These are most of a browser's request, and no node reads them.
+        "accept-encoding", "accept-language", "cache-control", "cookie", "priority", "referer",
+        "sec-ch-ua", "sec-ch-ua-mobile", "sec-ch-ua-platform", "sec-fetch-dest", "user-agent",
     ]
 
     /// Runs the request through this node's own parser, which rejects what it would reject from a
