@@ -75,6 +75,8 @@ import Testing
         try latecomer.send([hold])
         let refusal = try #require(latecomer.await(1).first)
         #expect(refusal.body?["code"]?.text == "overloaded" && refusal.retryAfter == "1")
+        try latecomer.send([hold], headers: "X-Forwarded-For: 192.0.2.1\r\n")
+        #expect(latecomer.await(2).last?.status == 429, "an edge would repeat a 503")
         try submit(purchase)
     }
 }

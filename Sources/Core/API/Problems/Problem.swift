@@ -112,6 +112,16 @@ extension Problem {
 }
 
 extension Problem {
+    /// An edge takes a 503 for a node's failure, and tries all other nodes. That would multiply the
+    /// load, so its requests get the answer that it gives at its own limits.
+    package static func tooManyHolds(for head: RequestHead) -> Problem {
+        let isFromEdge = head.fields.first("x-forwarded-for") != nil
+        return Problem(
+            isFromEdge ? .rateLimited : .overloaded,
+            "Buyers who have seats are served first. Nothing was done."
+        ).with(.retryAfter(seconds: 1))
+    }
+
     /// The caller's quota is used up for this long.
     package init(_ limit: CallLimit, wait: Milliseconds) {
         let seconds = Int((wait.rawValue + 999) / 1_000)

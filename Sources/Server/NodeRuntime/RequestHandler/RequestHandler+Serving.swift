@@ -60,7 +60,7 @@ extension RequestHandler {
         else { return nil }
         metrics.holds[.unavailable].add()
         let response = decoder.problemResponse(
-            Problem(Unavailability.overloaded), of: head, random: { random.nextUInt128() })
+            Problem.tooManyHolds(for: head), of: head, random: { random.nextUInt128() })
         observe(response, of: .hold, since: loop.now)
         return response
     }

@@ -11,7 +11,7 @@ struct NodePlace: Hashable, Sendable {
 final class ClusterNodes {
     let addresses: [SocketAddress]
     /// Where writes go now.
-    private(set) var leader = NodePlace(0)
+    var leader = NodePlace(0)
     /// The leader according to the latest `Location`, if it isn't in `addresses`.
     private(set) var unknownLeader: SocketAddress?
     /// Counts the attempts that had to be retried.

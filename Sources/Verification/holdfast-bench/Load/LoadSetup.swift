@@ -56,6 +56,10 @@ struct LoadSetup {
             _ = try client.perform("POST /cluster/flush", .node(place)) {
                 $0.appendRequest("POST", inGroup("/cluster/flush"), key: key, body: [])
             }
+            // Followers forward a request with a token, so no redirect would lead to the leader.
+            if nodes.places.count > 1, answers(place, "/leaderz", within: Milliseconds(200)) {
+                nodes.leader = place
+            }
         }
     }
 
@@ -64,12 +68,14 @@ struct LoadSetup {
     }
 
     /// A cluster can sell even if some of its nodes are down.
-    private func answers(_ node: NodePlace) -> Bool {
+    private func answers(
+        _ node: NodePlace, _ path: String = "/healthz", within limit: Milliseconds = .seconds(2)
+    ) -> Bool {
         do throws(BenchError) {
-            _ = try client.perform("GET /healthz", .node(node), within: .seconds(2)) {
-                $0.appendRequest("GET", "/healthz")
+            let answer = try client.perform("GET \(path)", .node(node), within: limit) {
+                $0.appendRequest("GET", path)
             }
-            return true
+            return answer.status == 200
         } catch {
             return false
         }
