@@ -111,7 +111,7 @@
     /// The character for five bits.
     private static func character(of value: UInt8) -> UInt8 { alphabet.utf8Start[Int(value & 31)] }
 
-    private static let alphabet: StaticString = "0123456789abcdefghjkmnpqrstvwxyz"
+    private static var alphabet: StaticString { "0123456789abcdefghjkmnpqrstvwxyz" }
 
     /// The five bits of a character; nil if it is not one of the 32.
     @inlinable static func fiveBits(of character: UInt8) -> UInt8? {

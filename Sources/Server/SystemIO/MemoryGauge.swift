@@ -75,8 +75,8 @@ private struct Taken {
     let data: Int
 
     init?() {
-        let text = String(decoding: (try? readFile("/proc/self/statm")) ?? [], as: UTF8.self)
-        let bytes = text.split(separator: " ").compactMap { Int($0) }
+        let bytes = ((try? readFile("/proc/self/statm")) ?? []).split(separator: UInt8(ascii: " "))
+            .compactMap { Int(String(decoding: $0, as: UTF8.self)) }
             .map { $0 * sysconf(Int32(_SC_PAGESIZE)) }
         guard bytes.count > 5 else { return nil }
         (mapped, resident, shared, data) = (bytes[0], bytes[1], bytes[2], bytes[5])

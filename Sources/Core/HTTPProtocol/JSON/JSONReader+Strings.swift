@@ -101,7 +101,7 @@ extension JSONReader {
 
     /// Where the closing quote is. A control character right after a backslash passes, because
     /// `unescaped` refuses that escape.
-    private func endOfString(from start: Int) throws(JSONError) -> (end: Int, Content) {
+    private mutating func endOfString(from start: Int) throws(JSONError) -> (end: Int, Content) {
         let span = bytes.span
         var index = start
         var hasEscape = false

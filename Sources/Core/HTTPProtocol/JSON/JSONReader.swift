@@ -117,7 +117,7 @@ package struct JSONReader {
     /// because the text is read again.
     package var path: String { JSONPath(in: bytes, upTo: position).text }
 
-    func peek() throws(JSONError) -> UInt8 {
+    @inline(__always) mutating func peek() throws(JSONError) -> UInt8 {
         guard position < bytes.count else { throw malformed(.unexpectedEnd) }
         return bytes[position]
     }

@@ -63,11 +63,14 @@ package typealias TicketID = ResourceID<TicketKind>
 extension ResourceID {
     /// The id as clients see it, such as `evt_…`.
     package var text: String {
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(40)
-        append(to: &bytes)
-        return String(decoding: bytes, as: UTF8.self)
+        String(unsafeUninitializedCapacity: Self.textLength) {
+            writeID(to: $0.extracting(..<Self.textLength))
+            return Self.textLength
+        }
     }
+
+    /// The bits are random, so there is no need to hash more.
+    @inlinable package func hash(into hasher: inout Hasher) { hasher.combine(high ^ low) }
 
     /// The beginning of `text`, for logs. It is enough to find the row in the node's files, or with
     /// `grep` in the output of `holdfast log dump`, but useless to a client. Anyone who knows a

@@ -10,7 +10,7 @@ extension PaymentDriver {
         /// The call is made once leadership is confirmed. → `calling`, or `resting` if it is not
         case due(Step)
         /// Waits for the provider's answer. → `reported` if it is final, otherwise `resting`
-        indirect case calling(ProviderCall.Request)
+        case calling(ProviderCall.Request)
         /// The final answer is on its way into the log, which ends the conversation. → `resting` if
         /// the payment is still open afterwards
         case reported(next: Step)

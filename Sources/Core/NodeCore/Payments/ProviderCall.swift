@@ -15,7 +15,7 @@ package struct ProviderCallID: Hashable, Comparable, Sendable {
 /// our own ids. So if this leader or a later one repeats a call, it finds the result of the first.
 package struct ProviderCall: Sendable {
     /// A request to the provider.
-    package enum Request: Sendable {
+    package indirect enum Request: Sendable {
         /// Idempotent: creates the payment, or finds it in its current state.
         case create(PaymentDetails)
         /// Charges the created payment.

@@ -273,10 +273,9 @@ package final class HTTPClient {
     // MARK: trips
 
     private func start(_ trip: RoundTrip, on connection: ClientConnection) {
-        var trip = trip
         trip.deadline = loop.now + trip.timeout
         connection.phase = .exchanging(trip)
-        connection.firstBytes = []
+        connection.firstBytes.removeAll(keepingCapacity: true)
         connection.output.append { trip.request.append(to: &$0) }
         let requestBytes = connection.output.count
         do {
@@ -353,9 +352,7 @@ package final class HTTPClient {
         guard let stream = trip.stream, let head = connection.head, head.statusCode == 200
         else { return connection.body.append(contentsOf: part) }
         stream.take(head, part)
-        var trip = trip
         trip.deadline = max(trip.deadline, SystemClock.monotonicNow() + stream.silence)
-        connection.phase = .exchanging(trip)
     }
 
     private func finish(_ connection: ClientConnection, _ trip: RoundTrip) {

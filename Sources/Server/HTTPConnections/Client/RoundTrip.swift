@@ -2,13 +2,21 @@ package import HTTPProtocol
 package import Primitives
 
 /// One request and its completion handler.
-struct RoundTrip {
+final class RoundTrip {
     let request: HTTPRequest
     /// Applies to the wait for a free connection, and again to the response.
     let timeout: Milliseconds
     var deadline: MonotonicTime
     let stream: BodyStream?
     let completion: (Result<ClientResponse, HTTPClientError>) -> Void
+
+    init(
+        request: HTTPRequest, timeout: Milliseconds, deadline: MonotonicTime, stream: BodyStream?,
+        completion: @escaping (Result<ClientResponse, HTTPClientError>) -> Void
+    ) {
+        (self.request, self.timeout, self.deadline) = (request, timeout, deadline)
+        (self.stream, self.completion) = (stream, completion)
+    }
 
     func fail(_ error: HTTPClientError) { completion(.failure(error)) }
 }

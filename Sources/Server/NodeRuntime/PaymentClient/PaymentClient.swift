@@ -135,19 +135,32 @@ extension PaymentForm {
 }
 
 extension ProviderCall {
-    private var serial: String { "\(history.rawValue).\(term.rawValue).\(id.rawValue)" }
-
     fileprivate func http(to host: HTTPHost) -> HTTPRequest {
-        let serial = serial
-        var asked = request.asked
-        if case .confirm(var confirmation) = asked {
-            confirmation.proof = proof
-            asked = .confirm(confirmation)
-        }
-        if confirmsAtOnce, case .create(var terms) = asked, case .create(let payment) = request {
-            terms.earlyConfirmation = EarlyConfirmation(
-                key: "\(terms.id):confirm:\(serial)", receiptAddress: payment.receiptAddress)
+        let (subject, serial) = (
+            request.subject, "\(history.rawValue).\(term.rawValue).\(id.rawValue)"
+        )
+        let asked: PaymentRequest
+        switch request {
+        case .create(let payment):
+            var terms = PaymentTerms(
+                id: subject, amount: payment.amount, currency: payment.currency,
+                token: payment.token, beganAt: payment.createdAt == .zero ? nil : payment.createdAt,
+                purpose: payment.purpose)
+            if confirmsAtOnce {
+                terms.earlyConfirmation = EarlyConfirmation(
+                    key: "\(subject):confirm:\(serial)", receiptAddress: payment.receiptAddress)
+            }
             asked = .create(terms)
+        case .fetch(let payment):
+            asked = .fetch(
+                id: subject, reference: payment.reference.isEmpty ? nil : payment.reference)
+        case .confirm(let payment):
+            asked = .confirm(
+                PaymentConfirmation(
+                    reference: payment.reference, id: subject, token: payment.token, proof: proof,
+                    receiptAddress: payment.receiptAddress))
+        case .cancel(let payment): asked = .cancel(id: subject, reference: payment.reference)
+        case .refund(let refund): asked = .refund(RefundTerms(refund))
         }
         return asked.http(to: host, serial: serial)
     }
@@ -155,34 +168,12 @@ extension ProviderCall {
 
 extension ProviderCall.Request {
     /// Our id of the payment or the refund.
-    private var subject: String {
+    fileprivate var subject: String {
         switch self {
         case .create(let payment), .confirm(let payment), .cancel(let payment),
             .fetch(let payment):
             payment.id.text
         case .refund(let refund): refund.id.text
-        }
-    }
-
-    fileprivate var asked: PaymentRequest {
-        switch self {
-        case .create(let payment):
-            .create(
-                PaymentTerms(
-                    id: subject, amount: payment.amount, currency: payment.currency,
-                    token: payment.token,
-                    beganAt: payment.createdAt == .zero ? nil : payment.createdAt,
-                    purpose: payment.purpose))
-        case .fetch(let payment):
-            .fetch(
-                id: subject, reference: payment.reference.isEmpty ? nil : payment.reference)
-        case .confirm(let payment):
-            .confirm(
-                PaymentConfirmation(
-                    reference: payment.reference, id: subject, token: payment.token,
-                    receiptAddress: payment.receiptAddress))
-        case .cancel(let payment): .cancel(id: subject, reference: payment.reference)
-        case .refund(let refund): .refund(RefundTerms(refund))
         }
     }
 

@@ -2,7 +2,7 @@ import Primitives
 
 extension HoldSeats: CommandRecord {
     package var kindInLog: CommandKind {
-        if annotations != nil, options?.exchangedTypes.isEmpty != false {
+        if isAnnotated, options?.exchangedTypes.isEmpty != false {
             return .createHoldWithDetails
         }
         if let options { return options.kindInLog }
@@ -142,7 +142,7 @@ extension HoldSeats {
         options.exchange?.changesHands = changesHands
         let isOnlyAnnotated =
             parts.isDisjoint(with: [.pick, .allotment, .exchange]) && options.move == nil
-            && options.fares.isEmpty && options.exchangedTypes.isEmpty && annotations != nil
+            && options.fares.isEmpty && options.exchangedTypes.isEmpty && isAnnotated
         if !isOnlyAnnotated { self.options = options }
     }
 }

@@ -45,6 +45,9 @@ package struct HoldSeats: Hashable, Sendable {
         self.annotations = annotations
     }
 
+    /// Comparing `annotations` with nil would copy them.
+    var isAnnotated: Bool { if case .present = _annotations { true } else { false } }
+
     package var user: String {
         get { details.user }
         set { details.fields.user = newValue }

@@ -62,12 +62,6 @@ extension EventShard {
             || Mutant.exchangedTwice.isPlanted
     }
 
-    /// Seats that the hold names on both sides of its exchange. They stay booked by the old order
-    /// until the hold is booked, so the hold doesn't claim them before.
-    func keptSeats(of hold: HoldRow) -> [SeatIndex] {
-        hold.status == .booked ? [] : holdTerms[forRules: hold.number]?.exchangedSeats ?? []
-    }
-
     /// The slots of the event's unbooked exchanges. One may claim no seat, so the event's seats
     /// don't lead to all of them.
     func openExchanges(ofEvent index: EventIndex) -> [HoldSlot] {
@@ -180,5 +174,13 @@ extension EventShard {
         note(
             isOver ? .orderCancelled : .orderChanged, ofOrder: index,
             subject: level.retainsOrderHistory ? mark.subject : 0, at: now)
+    }
+}
+
+extension HoldTermsTable {
+    /// Seats that the hold names on both sides of its exchange. They stay booked by the old order
+    /// until the hold is booked, so the hold doesn't claim them before.
+    func keptSeats(of hold: HoldRow) -> [SeatIndex] {
+        hold.status == .booked ? [] : self[forRules: hold.number]?.exchangedSeats ?? []
     }
 }

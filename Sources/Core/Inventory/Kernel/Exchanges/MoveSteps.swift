@@ -60,11 +60,11 @@ extension Inventory {
     /// The step that must come before the hold is paid for. Nil if the hold isn't a move, or
     /// is no longer held.
     package func pledge(for id: HoldID) -> MoveStep? {
-        guard let place = place(id.shard), !eventShards[place].holdTerms.isEmpty,
-            let slot = eventShards[place].holdPlace(id)
-        else { return nil }
-        let hold = eventShards[place].holds.row(at: slot)
-        return hold.status == .held ? eventShards[place].pledge(for: hold) : nil
+        read(id.shard) { shard in
+            guard !shard.holdTerms.isEmpty, let slot = shard.holdPlace(id) else { return nil }
+            let hold = shard.holds.row(at: slot)
+            return hold.status == .held ? shard.pledge(for: hold) : nil
+        }
     }
 
     /// The step that must come before a payment can book a hold that has ended. Nil if the hold

@@ -129,7 +129,7 @@ extension EventShard {
         try checkTurn(
             toAdd: seats, to: row, having: plan.seats, isBySeller: command.isBySeller, at: now)
         let allotment = allotment(ofHold: row.number)
-        let kept = level.keepsSeatsInExchanges ? keptSeats(of: row) : []
+        let kept = level.keepsSeatsInExchanges ? holdTerms.keptSeats(of: row) : []
         try checkWishes(
             before: seats.filter { !kept.contains($0) }, for: allotment, ofEvent: index, at: now)
         if let refusal = refusal(
@@ -156,7 +156,7 @@ extension EventShard {
         let index = holds[slot].row.eventIndex
         let added = plan.seats.filter { !holds[slot].row.seats.contains($0) }
         free(holds[slot].row.seats.filter { !plan.seats.contains($0) }, ofHold: slot, event: index)
-        let kept = keptSeats(of: holds[slot].row)
+        let kept = holdTerms.keptSeats(of: holds[slot].row)
         for seat in added where !kept.contains(seat) {
             freeLapsed(seat, ofEvent: index, at: now)
             setSeat(seat, ofEvent: index, to: .held, claim: slot)

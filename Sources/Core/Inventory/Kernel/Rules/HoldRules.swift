@@ -118,7 +118,7 @@ extension EventShard {
         if !notes.isEmpty { row.amendments = notes }
         if let amounts = command.amounts { setPrices(amounts, of: row) }
         let slot = holds.insert(HoldRecord(row: row), key: plan.keyHash)
-        if plan.terms != nil || command.annotations != nil {
+        if plan.terms != nil || command.isAnnotated {
             setTerms(plan.terms, command.annotations, of: row, in: slot)
         }
         holds.openCount += 1

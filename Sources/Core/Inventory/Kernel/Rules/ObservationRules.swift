@@ -66,7 +66,7 @@ extension EventShard {
         }
         let event = hold.eventIndex
         let allotment = allotment(ofHold: hold.number)
-        let kept = keptSeats(of: hold)
+        let kept = holdTerms.keptSeats(of: hold)
         let canHave = hold.seats.allSatisfy { seat in
             events[event].claim(of: seat) == slot || kept.contains(seat)
                 || conflict(at: seat, ofEvent: event, for: allotment, at: now) == nil

@@ -163,7 +163,7 @@ extension EventShard {
     /// Sets the state of all the hold's seats. Each must be free or already belong to the hold.
     mutating func claimSeats(ofHold slot: HoldSlot, as state: SeatState) {
         let index = holds[slot].row.eventIndex
-        let kept = keptSeats(of: holds[slot].row)
+        let kept = holdTerms.keptSeats(of: holds[slot].row)
         for seat in holds[slot].row.seats where !kept.contains(seat) {
             let claim = events[index].claim(of: seat)
             invariant(

@@ -68,15 +68,15 @@ extension EventShard {
 
     func money(ofOrder index: OrderIndex) -> EventMoney {
         var money = EventMoney()
-        let order = orders[index].row
-        let credits = order.terms?.credits ?? []
-        if order.status == .confirmed {
-            money.sold = order.amount
+        let (terms, amount) = (orders[index].row.terms, orders[index].row.amount)
+        let credits = terms?.credits ?? []
+        if orders[index].row.status == .confirmed {
+            money.sold = amount
             // Each payment needs its own refund: the order's own, and those of other orders.
-            let own = credits.reduce(order.amount) { $0 - $1.amount }
+            let own = credits.reduce(amount) { $0 - $1.amount }
             money.refunds.expected = credits.count + (own > 0 ? 1 : 0)
         }
-        if let terms = order.terms {
+        if let terms {
             let moved = terms.moves.flatMap(\.funds)
             money.carried =
                 (credits + moved).filter { !isOwn($0, ofOrder: index) }.total - terms.lent
@@ -84,10 +84,9 @@ extension EventShard {
             money.retained = terms.retained
         }
         for place in orders[index].payments {
-            let payment = payments[place]
             // If money did not pay for the order, the refund has the amount that was captured.
             var surplus: Int64?
-            for place in payment.refunds {
+            for place in payments[place].refunds {
                 let refund = refunds[place].row
                 if refund.isSurplus { surplus = refund.amount }
                 let amount = needsPassingOn(refund) ? 0 : refund.amount
@@ -101,12 +100,12 @@ extension EventShard {
                     money.refunds.done += 1
                 }
             }
-            if payment.row.isMoved {
-                money.moved += payment.row.amount
+            if payments[place].row.isMoved {
+                money.moved += payments[place].row.amount
                 continue
             }
-            let isPaid = payment.row.status == .succeeded
-            money.captured += surplus ?? (isPaid ? payment.row.amount : 0)
+            let isPaid = payments[place].row.status == .succeeded
+            money.captured += surplus ?? (isPaid ? payments[place].row.amount : 0)
         }
         return money
     }

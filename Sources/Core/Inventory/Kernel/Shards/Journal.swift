@@ -194,10 +194,10 @@ extension EventShard {
     }
 
     mutating func notePayment(_ index: PaymentIndex) {
-        let row = payments[index].row
-        digest &+= RowHash.payment(row)
+        digest &+= RowHash.payment(payments[index].row)
         noteAwaited(
-            row.status.isOpen ? openPayments.insert(index) : openPayments.remove(index),
+            payments[index].row.status.isOpen
+                ? openPayments.insert(index) : openPayments.remove(index),
             payment: index)
         noteToken(of: index)
         guard !payments[index].isDirty else { return }
@@ -207,9 +207,8 @@ extension EventShard {
 
     /// The token of a settled payment is no longer needed.
     mutating func noteToken(of index: PaymentIndex) {
-        let row = payments[index].row
         _ =
-            row.status.isOpen || row.token.isEmpty
+            payments[index].row.status.isOpen || payments[index].row.token.isEmpty
             ? spentTokens.remove(index) : spentTokens.insert(index)
     }
 

@@ -183,7 +183,8 @@ extension EventShard {
             if events[event].isArchived { continue }
             for seat in row.seats
             where seat.rawValue >= events[event].row.seatCount
-                || events[event].claim(of: seat) != slot && !keptSeats(of: row).contains(seat)
+                || events[event].claim(of: seat) != slot
+                    && !holdTerms.keptSeats(of: row).contains(seat)
             {
                 throw .inconsistent("hold \(row.number) lacks seat \(seat.rawValue)")
             }
