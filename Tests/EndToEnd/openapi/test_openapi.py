@@ -96,6 +96,9 @@ def configuration(sold):
     # An empty answer would wait for so long.
     lines += ["[[operations]]", "include-path = '/changes'",
               "parameters = { \"query.wait_seconds\" = 0 }"]
+    # Generated reports of problems make it answer 503, as described.
+    lines += ["[[operations]]", "include-path = '/health'",
+              "checks.not_a_server_error.expected-statuses = ['2xx', '4xx', '503']"]
     return "\n".join(lines) + "\n"
 
 
