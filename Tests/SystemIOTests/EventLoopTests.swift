@@ -132,7 +132,9 @@ import Testing
         let pairs = try (0..<300).map { _ in try DescriptorPair() }
         for (index, pair) in pairs.enumerated() {
             pair.sendByte()
-            _ = try loop.register(pair.near, for: .read) { _ in calls[index, default: 0] += 1 }
+            _ = try loop.register(pair.near, for: .read, mayWait: true) { _ in
+                calls[index, default: 0] += 1
+            }
         }
         withExtendedLifetime(pairs) {
             loop.turn(waitingAtMost: .zero)
@@ -142,13 +144,27 @@ import Testing
         }
     }
 
+    @Test func peerIsServedInEveryTurnHoweverManyClientsWait() throws {
+        let loop = try makeLoop()
+        let pairs = try (0..<300).map { _ in try DescriptorPair() }
+        var served: [Int] = []
+        for (index, pair) in pairs.enumerated() {
+            pair.sendByte()
+            _ = try loop.register(pair.near, for: .read, mayWait: index < 299) { _ in
+                served.append(index)
+            }
+        }
+        withExtendedLifetime(pairs) { loop.turn(waitingAtMost: .zero) }
+        #expect(served == Array(0..<256) + [299])
+    }
+
     @Test func backlogTellsHowLongReadyDescriptorsWait() throws {
         let clock = ManualClock()
         let loop = try makeLoop(.manual(clock))
         let pairs = try (0..<300).map { _ in try DescriptorPair() }
         for pair in pairs {
             pair.sendByte()
-            _ = try loop.register(pair.near, for: .read) { _ in }
+            _ = try loop.register(pair.near, for: .read, mayWait: true) { _ in }
         }
         for _ in 0..<3 {
             loop.turn(waitingAtMost: .zero)

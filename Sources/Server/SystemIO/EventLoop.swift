@@ -52,6 +52,7 @@ package final class EventLoop {
         var generation: UInt32 = 0
         var interest: Interest = []
         var handler: Handler?
+        var mayWait = false
     }
 
     private enum Phase {
@@ -65,6 +66,8 @@ package final class EventLoop {
     private static let wakeupData = UInt64.max
 
     private let epoll: Descriptor
+    /// Has the descriptors that may not wait once more. It is asked only after a full turn.
+    private let urgent: Descriptor
     /// Ends this loop's wait when signalled.
     package let wakeup: Wakeup
     /// By descriptor number. The kernel assigns the lowest free one, so the array stays dense.
@@ -114,21 +117,26 @@ package final class EventLoop {
     package init(wakeup: Wakeup, clock: LoopClock = .system) throws(SystemError) {
         epoll = Descriptor(
             owning: try checked("epoll_create1") { epoll_create1(Int32(EPOLL_CLOEXEC)) })
+        urgent = Descriptor(
+            owning: try checked("epoll_create1") { epoll_create1(Int32(EPOLL_CLOEXEC)) })
         self.wakeup = wakeup
         self.clock = clock
         turnStart = clock.now
         // Edge-triggered, so the eventfd needn't be read. Each write is a new edge.
         try control(
             EPOLL_CTL_ADD, wakeup.descriptor.rawValue,
-            events: EPOLLIN.rawValue | EPOLLET.rawValue, data: Self.wakeupData)
+            events: EPOLLIN.rawValue | EPOLLET.rawValue, data: Self.wakeupData, mayWait: true)
     }
 
     /// Calls `handler` in each turn in which the descriptor is ready for something of `interest`,
     /// until `deregister`, which must come before the descriptor is closed. The loop keeps the
     /// handler, so it must capture the descriptor's owner weakly or unowned. Throws when the
     /// kernel's limit of watches is reached.
+    /// - Parameter mayWait: true for clients' connections. Other descriptors don't queue behind
+    ///   thousands of these, because a purchase needs several messages from peers and the provider.
     package func register(
-        _ descriptor: borrowing Descriptor, for interest: Interest, _ handler: @escaping Handler
+        _ descriptor: borrowing Descriptor, for interest: Interest, mayWait: Bool = false,
+        _ handler: @escaping Handler
     ) throws(SystemError) -> Registration {
         let number = descriptor.rawValue
         while slots.count <= Int(number) { slots.append(Slot()) }
@@ -138,9 +146,10 @@ package final class EventLoop {
         lastGeneration &+= 1
         let registration = Registration(descriptor: number, generation: lastGeneration)
         try control(
-            EPOLL_CTL_ADD, number, events: interest.rawValue, data: Self.data(registration))
+            EPOLL_CTL_ADD, number, events: interest.rawValue, data: Self.data(registration),
+            mayWait: mayWait)
         slots[Int(number)] = Slot(
-            generation: lastGeneration, interest: interest, handler: handler)
+            generation: lastGeneration, interest: interest, handler: handler, mayWait: mayWait)
         registrationCount += 1
         return registration
     }
@@ -158,9 +167,9 @@ package final class EventLoop {
     /// Removes the handler. It is not called again, not even for an event already received.
     package func deregister(_ registration: Registration) {
         let index = liveIndex(of: registration)
+        mustControl(EPOLL_CTL_DEL, registration.descriptor, events: 0, data: 0)
         slots[index] = Slot()
         registrationCount -= 1
-        mustControl(EPOLL_CTL_DEL, registration.descriptor, events: 0, data: 0)
     }
 
     /// Runs `action` once, in the first turn at `delay` or more after `now`.
@@ -179,13 +188,24 @@ package final class EventLoop {
 
     /// Waits once, until a descriptor is ready, a timer is due, the wakeup is signalled or
     /// `timeout` has passed. Calls the handlers of all ready descriptors, then the actions of all
-    /// due timers, and returns. It may return early, with nothing done. At most 256 descriptors are
-    /// served in a turn. In the next turn, the kernel reports the others first.
+    /// due timers, and returns. It may return early, with nothing done. At most 256 descriptors that
+    /// may wait are served in a turn. In the next turn, the kernel reports the others first.
     package func turn(waitingAtMost timeout: Milliseconds) {
         invariant(phase == .between, "turn was called from a handler")
         phase = .inTurn
         defer { phase = .between }
         let count = wait(atMost: timeout)
+        serve(count)
+        probeBacklog(afterServing: count)
+        if count == Self.eventsPerTurnMax {
+            serve(Int(max(0, epoll_wait(urgent.rawValue, &events, Int32(events.count), 0))))
+        }
+        // Timers that these actions schedule wait for the next turn, even with no delay.
+        let limit = timers.nextSequence
+        while let action = timers.popDue(at: now, before: limit) { action() }
+    }
+
+    private func serve(_ count: Int) {
         for index in 0..<count {
             let event = events[index]
             guard event.data.u64 != Self.wakeupData else {
@@ -202,10 +222,6 @@ package final class EventLoop {
             else { continue }
             handler(Readiness(rawValue: event.events))
         }
-        probeBacklog(afterServing: count)
-        // Timers that these actions schedule wait for the next turn, even with no delay.
-        let limit = timers.nextSequence
-        while let action = timers.popDue(at: now, before: limit) { action() }
     }
 
     /// The kernel reports descriptors in the order in which they became ready. So the wakeup waits
@@ -262,10 +278,12 @@ package final class EventLoop {
     }
 
     private func control(
-        _ operation: Int32, _ descriptor: Int32, events: UInt32, data: UInt64
+        _ operation: Int32, _ descriptor: Int32, events: UInt32, data: UInt64, mayWait: Bool
     ) throws(SystemError) {
         var event = epoll_event(events: events, data: epoll_data_t(u64: data))
         try checked("epoll_ctl") { epoll_ctl(epoll.rawValue, operation, descriptor, &event) }
+        if mayWait { return }
+        try checked("epoll_ctl") { epoll_ctl(urgent.rawValue, operation, descriptor, &event) }
     }
 
     /// For changes to a registration, which fail only if the program has a bug.
@@ -273,7 +291,9 @@ package final class EventLoop {
         _ operation: Int32, _ descriptor: Int32, events: UInt32, data: UInt64
     ) {
         do {
-            try control(operation, descriptor, events: events, data: data)
+            try control(
+                operation, descriptor, events: events, data: data,
+                mayWait: slots[Int(descriptor)].mayWait)
         } catch {
             invariantFailure("descriptor \(descriptor): \(error)")
         }

@@ -81,7 +81,8 @@ extension HTTPServer {
         if connection.pipeline.isFinished { linger(connection) }
         connection.wasUsed = true
         countBytes(of: connection)
-        setInterest(connection)
+        // `flush` comes back here, and by then there is usually nothing left to send.
+        if !connection.isDirty { setInterest(connection) }
         let wait = connection.pipeline.wait
         if wait != connection.wait { begin(wait, connection) }
     }

@@ -318,7 +318,7 @@ package final class HTTPServer<Service: HTTPService> {
             id: ConnectionID(slot: slot, generation: lastGeneration), socket: socket,
             limits: limits)
         connection.registration = try loop.register(
-            connection.socket.descriptor, for: .read
+            connection.socket.descriptor, for: .read, mayWait: true
         ) { [unowned self, unowned connection] readiness in
             handle(readiness, connection)
         }
