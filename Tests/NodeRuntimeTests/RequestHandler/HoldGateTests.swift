@@ -67,7 +67,7 @@ import Testing
         }
         for _ in 0..<140 { try submit(hold) }
         for number in 0..<2 {
-            clock.advance(by: Milliseconds(200))
+            clock.advance(by: Milliseconds(300))
             try submit(purchase)
             stage.answer(number, .outcome(.refused(.saleClosed(.paused))))
         }

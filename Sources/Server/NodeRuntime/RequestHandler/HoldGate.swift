@@ -27,10 +27,10 @@ struct HoldGate {
         }
     }
 
-    /// A purchase waits about three times as long as a hold.
-    private var holds = Delay(limit: Milliseconds(150), requestsMin: 128)
+    /// A purchase waits up to three times as long as a hold, and should take less than 2 s.
+    private var holds = Delay(limit: Milliseconds(250), requestsMin: 128)
     /// Twice as many as the connections to the payment program.
-    private var purchases = Delay(limit: Milliseconds(600), requestsMin: 512)
+    private var purchases = Delay(limit: Milliseconds(750), requestsMin: 512)
     /// If nobody pays, holds may as well wait.
     private var hasBuyersUntil = MonotonicTime.zero
 

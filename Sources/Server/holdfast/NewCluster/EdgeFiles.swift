@@ -39,7 +39,7 @@ struct EdgeFiles {
         """
         upstream holdfast_\(name) {
             zone holdfast_\(name) \(64 + 2 * servers.count)k;
-        \(servers.map { "    server \($0);\n" }.joined())    keepalive 64;
+        \(servers.map { "    server \($0);\n" }.joined())    keepalive 512;
         }
 
         """
