@@ -62,6 +62,20 @@ struct StripePaymentTests {
         #expect(driver.charges.isEmpty)
     }
 
+    @Test mutating func replayedFailureToMakeAMethodCancelsThePayment() throws {
+        let confirmation = PaymentConfirmation(reference: "pi_1", id: "pay_1", token: "tok_visa")
+        var conversation = driver.adapter.conversation(
+            for: .confirm(confirmation), key: "k", at: driver.now)
+        _ = conversation.begin()
+        var failure = WebResponse(500)
+        failure.headers["Idempotent-Replayed"] = "true"
+        var target: String?
+        if case .call(let call) = conversation.takeResponse(failure) {
+            target = call.request.target
+        }
+        #expect(target == "/v1/payment_intents/pi_1/cancel")
+    }
+
     @Test mutating func aBuyerWhoMustAuthenticateGetsThePage() throws {
         let (reference, confirmed) = driver.pay(token: "ctoken_threeDSecure2Required")
         #expect(confirmed.status == .requiresAction)

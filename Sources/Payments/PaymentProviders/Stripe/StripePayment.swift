@@ -248,6 +248,10 @@ struct StripePayment: Conversation {
             declineReason = reason
             return cancel([:], "")
         case .refused(let rejection, _): return fetch(.fetchingRefused(rejection))
+        // Stripe would replay this failure until the payment's deadline.
+        case .failed(isReplay: true):
+            declineReason = .tryAgain
+            return cancel([:], "")
         case .keyTaken, .movedOn, .busy, .misconfigured, .failed, .unknown: return reply.problem
         }
     }
