@@ -19,7 +19,7 @@ import Testing
         }
     }
 
-    private var isClosed: Bool { gate.isClosed(requestsUnderWay: 1_000, at: now) }
+    private var isClosed: Bool { gate.isClosed(requests: 1_000, calls: 600, at: now) }
 
     @Test mutating func holdsAreRefusedOnlyWhileTheirDelayLasts() {
         gate.notePurchase(at: now)
@@ -27,8 +27,8 @@ import Testing
         #expect(!isClosed)
         answerHolds(after: 900)
         #expect(isClosed)
-        #expect(!gate.isClosed(requestsUnderWay: 50, at: now), "a slow disk is no overload")
-        #expect(!gate.isClosed(requestsUnderWay: 1_000, at: now + .seconds(1)))
+        #expect(!gate.isClosed(requests: 50, calls: 0, at: now), "a slow disk is no overload")
+        #expect(!gate.isClosed(requests: 1_000, calls: 0, at: now + .seconds(1)))
         answerHolds(after: 10)
         #expect(!isClosed)
     }
@@ -45,7 +45,7 @@ import Testing
             gate.notePurchaseConfirmed(after: .seconds(1), at: now)
         }
         #expect(isClosed)
-        #expect(!gate.isClosed(requestsUnderWay: 256, at: now), "a slow bank is no overload")
+        #expect(!gate.isClosed(requests: 1_000, calls: 256, at: now), "a slow bank is no overload")
     }
 
     @Test func overloadedNodeRefusesHoldsButTakesPurchases() throws {

@@ -118,7 +118,7 @@ extension Problem {
         let isFromEdge = head.fields.first("x-forwarded-for") != nil
         return Problem(
             isFromEdge ? .rateLimited : .overloaded,
-            "Buyers who have seats are served first. Nothing was done."
+            "Buyers who have seats are served first. Repeat the request with the same key."
         ).with(.retryAfter(seconds: 1))
     }
 

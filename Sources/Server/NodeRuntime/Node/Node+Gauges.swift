@@ -27,7 +27,6 @@ extension Node {
         metrics.events[.archived].set(Int64(events.archived))
         metrics.queueDepth[.nodeMailbox].set(Int64(core.requestsUnderWay))
         metrics.queueDepth[.logWriter].set(Int64(logInbox.count))
-        metrics.queueDepth[.payments].set(Int64(callsUnderWay))
         if let mesh { metrics.peers.show(mesh) }
         if isMember {
             day.observe(leader: core.raft.leader, confirmedAt: core.freshAsOf, at: loop.instant)

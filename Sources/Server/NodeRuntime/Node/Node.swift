@@ -79,7 +79,6 @@ final class Node {
     /// Whether the core has had input since its last turn. Sending answers may uncover requests.
     private var hasNewInput = false
     private var backlogRows = 0
-    private(set) var callsUnderWay = 0
     /// When the money gauges were last set.
     var moneyCountedAt = MonotonicTime.zero
     @exclusivity(unchecked) var day: DayRecorder
@@ -354,9 +353,9 @@ final class Node {
         }
         if let provider {
             for call in effects.providerCalls {
-                callsUnderWay += 1
+                metrics.queueDepth[.payments].add(1)
                 provider.client.perform(call) { [unowned self] id, result in
-                    callsUnderWay -= 1
+                    metrics.queueDepth[.payments].add(-1)
                     metrics.paymentCalls[result.isUsable ? .answered : .unanswered].add()
                     handle(.provider(id, result))
                 }

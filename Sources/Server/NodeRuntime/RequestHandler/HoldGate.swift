@@ -44,8 +44,9 @@ struct HoldGate {
         purchases.note(delay, at: now)
     }
 
-    func isClosed(requestsUnderWay count: Int, at now: MonotonicTime) -> Bool {
+    /// - Parameter calls: to the payment program. Requests would count a repeated purchase twice.
+    func isClosed(requests: Int, calls: Int, at now: MonotonicTime) -> Bool {
         now < hasBuyersUntil
-            && (holds.lasts(with: count, at: now) || purchases.lasts(with: count, at: now))
+            && (holds.lasts(with: requests, at: now) || purchases.lasts(with: calls, at: now))
     }
 }

@@ -55,7 +55,9 @@ extension RequestHandler {
 
     /// This comes before a hold's token and body are read, so that a refusal costs little.
     func refusalUnderOverload(of head: RequestHead) -> HTTPResponse? {
-        guard gate.isClosed(requestsUnderWay: pending.count + loop.backlog.count, at: loop.now),
+        let calls = Int(metrics.queueDepth[.payments].value)
+        guard
+            gate.isClosed(requests: pending.count + loop.backlog.count, calls: calls, at: loop.now),
             decoder.endpoint(of: head) == .hold
         else { return nil }
         metrics.holds[.unavailable].add()
