@@ -63,6 +63,7 @@ func invalidHoldOptionsAreRefused(_ more: String, _ status: Int, _ field: String
 @Test func shopsKeepFieldsOfTheirOwn() throws {
     let own = #""seat_ids":["P-A-1"],"preference":"aisle","references":[1]"#
     #expect(try hold(own)?.options == nil)
+    #expect(try hold(own)?.annotations == nil)
     #expect(
         try hold(own + #","reference":"Order 17""#)?.annotations?.reference == "Order 17")
 }

@@ -121,7 +121,7 @@ private let strict = ["handling=strict"]
             throw UnreadableResponse()
         }
         #expect(hold.annotations == Annotations(reference: "r"))
-        #expect(hold.options?.tickets == [:])
+        #expect(hold.options == nil)
     }
 
     @Test func changeWithOnlyAnInvalidValueIsRefusedForThatValue() throws {

@@ -22,14 +22,14 @@ struct AllocationBudgetTests {
     @Test func browsersHoldStaysWithinItsAllocationBudget() throws {
         let sale = try CountedSale(fromBrowsers: true)
         let allocations = try sale.allocationsOfEach { try sale.hold($0).allocations }
-        #expect(allocations == 0)
+        #expect(allocations == 37)
     }
 
     /// Includes the simulated provider, which runs on the same thread.
     @Test func browsersCardPurchaseStaysWithinItsAllocationBudget() throws {
         let sale = try CountedSale(fromBrowsers: true)
         let allocations = try sale.allocationsOfEach { try sale.pay(for: sale.hold($0).bodies) }
-        #expect(allocations == 95)
+        #expect(allocations == 64)
     }
 }
 

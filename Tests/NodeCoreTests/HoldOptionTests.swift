@@ -104,7 +104,7 @@ import Testing
             #expect(
                 answer.word == "held" && answer?.hold?.terms?.annotations.reference == reference)
             #expect(cluster.answer(to: .hold(hold)).word == "held again")
-            hold.options = nil
+            hold.annotations = nil
             let word = reference == nil ? "held again" : "key reused"
             #expect(cluster.answer(to: .hold(hold)).word == word)
         }

@@ -188,8 +188,8 @@ package final class EventLoop {
 
     /// Waits once, until a descriptor is ready, a timer is due, the wakeup is signalled or
     /// `timeout` has passed. Calls the handlers of all ready descriptors, then the actions of all
-    /// due timers, and returns. It may return early, with nothing done. At most 256 descriptors that
-    /// may wait are served in a turn. In the next turn, the kernel reports the others first.
+    /// due timers, and returns. It may return early, with nothing done. At most 256 descriptors
+    /// that may wait are served in a turn. In the next turn, the kernel reports the others first.
     package func turn(waitingAtMost timeout: Milliseconds) {
         invariant(phase == .between, "turn was called from a handler")
         phase = .inTurn

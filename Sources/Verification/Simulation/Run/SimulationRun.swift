@@ -56,7 +56,8 @@ package struct SimulationRun {
             log: scenario.log, files: files
         ) { scenario.limits.configure(&$0, seed: scenario.seed) }
         cluster.timings = scenario.timings
-        cluster.provider.confirmsAtOnce = scenario.seed % 2 == 1
+        // In blocks of seeds, so that the seeds which catch planted bugs share one kind.
+        cluster.provider.confirmsAtOnce = scenario.seed / 1_024 % 2 == 1
         // Separate generators, so that a fault's draws don't affect the clients.
         var random = PRNG(seed: ~scenario.seed)
         faults = FaultRun(scenario.plan, scenario.timings, PRNG(seed: random.next()))

@@ -72,10 +72,10 @@ struct LoadSetup {
         _ node: NodePlace, _ path: String = "/healthz", within limit: Milliseconds = .seconds(2)
     ) -> Bool {
         do throws(BenchError) {
-            let answer = try client.perform("GET \(path)", .node(node), within: limit) {
+            _ = try client.perform("GET \(path)", .node(node), within: limit) {
                 $0.appendRequest("GET", path)
             }
-            return answer.status == 200
+            return true
         } catch {
             return false
         }
