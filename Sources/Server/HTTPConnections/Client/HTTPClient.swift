@@ -138,7 +138,7 @@ package final class HTTPClient {
         do {
             switch route {
             case nil: break
-            case .addresses(let known): addresses = known
+            case .addresses(let known): addresses = known.latest(at: loop.now)
             case .name(let name): addresses = try SocketAddress.resolve(name)
             case .tunnel(let origin):
                 try openTunnel(to: origin)

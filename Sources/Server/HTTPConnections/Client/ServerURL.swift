@@ -4,7 +4,7 @@ import SystemIO
 /// A URL, and the way to connect to its server.
 package struct ServerURL: Sendable {
     enum Route {
-        case addresses([SocketAddress])
+        case addresses(KnownAddresses)
         /// A `host:port` that the client resolves for each connection, which blocks its loop.
         case name(String)
         /// The origin for a `Tunnel`, which resolves it on its own thread.
@@ -29,7 +29,9 @@ package struct ServerURL: Sendable {
         if url.scheme == .https {
             self.init(tunnellingTo: url)
         } else {
-            guard let found = try? SocketAddress.resolve(url.hostAndPort) else { return nil }
+            let name = url.hostAndPort
+            let found = KnownAddresses { try? SocketAddress.resolve(name) }
+            guard let found else { return nil }
             self.init(url, .addresses(found))
         }
     }
