@@ -25,7 +25,7 @@ import Testing
         process.environment = [
             "PATH": "/usr/bin:/bin", "FIRST_MEMBERS": "3", "PAYMENTS": "simulated",
             "CLUSTER_ID": "c1", "ADMIN_KEY_SHA256": "a", "SHOP_KEY_SHA256": "b",
-            "MEMORY": "1073741824",
+            "MEMORY": "1073741824", "CLUSTER_SECRET": "s",
         ].merging(values) { $1 }
         let output = Pipe()
         process.standardOutput = output

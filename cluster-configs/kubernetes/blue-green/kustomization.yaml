@@ -7,10 +7,8 @@ resources:
   - ../base/network
   - blue
   - green
-images:
-  - name: holdfast
-    newName: registry.example/holdfast
-    newTag: "1"
+components:
+  - ../settings
 patches:
   - target:
       kind: Service

@@ -7,9 +7,5 @@ resources:
   - ../base/edge
   - ../base/payments
   - ../base/network
-images:
-  - name: holdfast
-    newName: registry.example/holdfast
-    newTag: "1"
-  - name: nginx
-    newTag: "1.30"
+components:
+  - ../settings

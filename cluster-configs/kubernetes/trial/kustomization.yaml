@@ -10,8 +10,6 @@ resources:
 images:
   - name: holdfast
     newTag: trial
-  - name: nginx
-    newTag: "1.30"
 configMapGenerator:
   - name: holdfast-edge
     behavior: merge
@@ -24,6 +22,6 @@ patches:
   - target:
       kind: HorizontalPodAutoscaler
     patch: |-
-      - op: replace
-        path: /spec/minReplicas
-        value: 1
+      - op: add
+        path: /spec/maxReplicas
+        value: 2

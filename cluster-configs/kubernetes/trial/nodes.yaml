@@ -6,6 +6,7 @@ spec:
   template:
     spec:
       affinity: null
+      priorityClassName: null
       initContainers:
         - name: prepare
           env:

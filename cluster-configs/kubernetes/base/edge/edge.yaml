@@ -36,9 +36,9 @@ spec:
             matchLabels: *labels
       containers:
         - name: nginx
-          image: nginx
+          image: nginx:1.30
           imagePullPolicy: IfNotPresent
-          command: [nginx, -e, stderr, -g, daemon off;]
+          command: [sh, /etc/nginx/start-edge.sh]
           ports:
             - name: https
               containerPort: 8443
@@ -66,7 +66,7 @@ spec:
                   - -c
                   - |
                     sleep 25
-                    nginx -e stderr -s quit
+                    kill -QUIT "$(cat /var/cache/nginx/nginx.pid)"
                     while [ -e /var/cache/nginx/nginx.pid ]; do sleep 0.1; done
           securityContext:
             allowPrivilegeEscalation: false
@@ -75,7 +75,6 @@ spec:
               drop: [ALL]
           resources:
             requests:
-              cpu: "1"
               memory: 256Mi
             limits:
               memory: 1Gi
@@ -113,9 +112,6 @@ spec:
     apiVersion: apps/v1
     kind: Deployment
     name: holdfast-edge
-  # It follows a crowd too slowly for a sale's first minute: see Kubernetes.md in the manual
-  minReplicas: 2
-  maxReplicas: 24
   metrics:
     - type: Resource
       resource:

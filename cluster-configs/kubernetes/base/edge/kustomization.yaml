@@ -9,3 +9,4 @@ configMapGenerator:
       - holdfast-streams.conf
       - nginx.conf
       - servers.conf
+      - start-edge.sh

@@ -18,8 +18,8 @@ spec:
       port: 9101
       targetPort: raft
 ---
-# One Service for each node, for programs that look a name up once: its address stays. Who calls one
-# that does not answer asks the next, so probes have no say here.
+# A Service for each node, whose address stays when the pod restarts. Callers try the next node by
+# themselves, so probes have no say here.
 apiVersion: v1
 kind: Service
 metadata:

@@ -7,3 +7,5 @@ configMapGenerator:
     files:
       - node.json
       - prepare-node.sh
+      - program-key.sh
+      - receive-data.sh

@@ -26,6 +26,7 @@ spec:
     spec:
       # SIGTERM hands leadership over; the node serves on for 7 s and ends within 3 more.
       terminationGracePeriodSeconds: 30
+      priorityClassName: holdfast-nodes
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -73,6 +74,9 @@ spec:
               valueFrom:
                 resourceFieldRef:
                   resource: limits.memory
+            - name: CLUSTER_SECRET
+              valueFrom:
+                secretKeyRef: {name: holdfast-nodes, key: cluster-secret}
           envFrom:
             - configMapRef:
                 name: holdfast-cluster

@@ -25,7 +25,18 @@ done
 ENDED_HOLDS_BYTES_MAX=$((MEMORY / 4 < 6442450944 ? MEMORY / 4 : 6442450944))
 # Left out for a single group, so that versions without groups start too.
 GROUP_SETTINGS=${GROUP_COUNT:+" \"group\": ${GROUP_NUMBER:-0}, \"groups\": $GROUP_COUNT,"}
-export NODE_ID GROUP_SETTINGS MEMBERS ENDED_HOLDS_BYTES_MAX
+PROGRAM_KEYS=''
+for program in backup:operator mail:seller webhooks:seller; do
+    key=$(sh "$(dirname "$0")/program-key.sh" "${program%:*}")
+    PROGRAM_KEYS=$PROGRAM_KEYS$(printf '{ "name": "holdfast-%s", "sha256": "%s", "role": "%s" }, ' \
+        "${program%:*}" "$(printf %s "$key" | sha256sum | head -c 64)" "${program#*:}")
+done
+PROGRAM_SETTINGS=${HAS_MAIL:+' "sends_mail": true,'}
+watched=${HAS_BACKUP:+'"backup",'}${HAS_MAIL:+'"mail",'}${HAS_WEBHOOKS:+'"webhooks",'}
+# Versions before 0.3 don't start with this setting.
+holdfast version | grep -q '^holdfast 0\.[0-2]\.' ||
+    PROGRAM_SETTINGS=$PROGRAM_SETTINGS${watched:+" \"watch\": [$watched],"}
+export NODE_ID GROUP_SETTINGS MEMBERS ENDED_HOLDS_BYTES_MAX PROGRAM_KEYS PROGRAM_SETTINGS
 
 awk '
     {
@@ -39,6 +50,19 @@ awk '
         }
         print
     }' "$template" >"$config"
+
+# The restore Job runs its own command with this configuration.
+shift 2
+[ $# -eq 0 ] || exec "$@"
+
+while [ "${RESTORE:-}" = job ] && ! grep -qs "$CLUSTER_ID" "$data/node/identity"; do
+    if [ "$NODE_ID" -gt "$FIRST_MEMBERS" ]; then
+        [ ! -e "$data/node" ] || mv "$data/node" "$data/before-$CLUSTER_ID"
+        break
+    fi
+    echo "waiting for the Job holdfast-restore; if the script restore has ended, run it again"
+    socat TCP-LISTEN:9102,reuseaddr "EXEC:sh $(dirname "$0")/receive-data.sh,nofork" || sleep 1
+done
 
 # The cluster begins with a backup: somebody brings it.
 if [ "${RESTORE:-}" = yes ] && [ ! -e "$data/node/identity" ]; then

@@ -17,6 +17,7 @@ spec:
     metadata:
       labels: *labels
     spec:
+      priorityClassName: holdfast-programs
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -37,7 +38,6 @@ spec:
           image: holdfast
           imagePullPolicy: IfNotPresent
           command: [holdfast-payments]
-          # Names are looked up once, when it starts: these are Services, whose addresses stay.
           args:
             - stripe
             - --listen=0.0.0.0:10100
@@ -82,7 +82,7 @@ spec:
               drop: [ALL]
           resources:
             requests:
-              cpu: 500m
+              cpu: 100m
               memory: 128Mi
             limits:
               memory: 512Mi

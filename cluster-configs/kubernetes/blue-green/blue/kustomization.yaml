@@ -10,7 +10,4 @@ labels:
     includeSelectors: true
 images:
   - name: holdfast
-    newName: registry.example/holdfast
-    newTag: "1"
-  - name: nginx
-    newTag: "1.30"
+    newName: holdfast-blue

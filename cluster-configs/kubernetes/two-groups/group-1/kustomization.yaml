@@ -9,11 +9,8 @@ resources:
   - ../../base/network
   - from-edge.yaml
 components:
+  - ../../settings
   - ../count
-images:
-  - name: holdfast
-    newName: registry.example/holdfast
-    newTag: "1"
 patches:
   - target:
       kind: StatefulSet
