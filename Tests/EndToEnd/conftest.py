@@ -7,7 +7,13 @@ from cluster import Cluster
 
 LOG_LINES_SHOWN = 30
 # These parts start first, so that no worker is left alone with a long one at the end.
-LONGEST_FIRST = ["package", "test_monitoring.py", "test_backup_folder.py", "edge", "pages"]
+LONGEST_FIRST = [
+    "package", "kubernetes", "test_monitoring.py", "test_backup_folder.py", "edge", "pages"]
+
+
+def pytest_addoption(parser):
+    parser.addoption("--kubeconfig", help="a spare cluster for the tests of Kubernetes")
+    parser.addoption("--load-image", help="the command that gives it an image's archive")
 
 
 def pytest_collection_modifyitems(items):

@@ -1,0 +1,65 @@
+"""Usage: buyers.py URL ADMIN_KEY SHOP_KEY FUNCTION [JSON]...
+Runs a function in the pod `outside`, and prints its result as JSON."""
+
+import asyncio
+import json
+import os
+import sys
+import time
+import uuid
+
+import holdfast
+from sale import Sale
+
+os.environ["SSL_CERT_FILE"] = "certificate.pem"
+URL, ADMIN_KEY, SHOP_KEY = sys.argv[1:4]
+admin, shop = (holdfast.Client([URL], key, timeout=300) for key in (ADMIN_KEY, SHOP_KEY))
+
+
+def ask(method, path, node=URL):
+    """Makes one attempt. The status is 0 without an answer."""
+    headers = {"authorization": f"Bearer {ADMIN_KEY}", "accept": "*/*"}
+    answer = admin._send(node, method, path, None, headers, 5)
+    return [answer.status, answer.json] if isinstance(answer, holdfast.Answer) else [0, None]
+
+
+def new_event(row_count, group=None):
+    rows = [{"id": str(row), "seats": {"from": 1, "to": 1000}} for row in range(row_count)]
+    hall = {"name": "Hall", "sections": [{"id": "S", "name": "Stalls", "rows": rows}]}
+    venue = admin.call("POST", "/venues", hall, key=uuid.uuid4().hex, group=group).json
+    show = {"name": "Lear", "venue_id": venue["venue_id"], "currency": "EUR", "prices": {"*": 900}}
+    show["starts_at"] = time.strftime("%FT%TZ", time.gmtime(time.time() + 1e6))
+    return admin.call("POST", "/events", show, key=uuid.uuid4().hex).json["event_id"]
+
+
+def buy(event=None, group=None):
+    key, holder = uuid.uuid4().hex, {"name": "Ada", "email": "ada@example.org"}
+    event = event or new_event(1, group)
+    hold = shop.hold(event, key=key, user_id=key, pick={"quantity": 1}, holder=holder)
+    return shop.buy(hold["hold_id"], key=key, payment_token="tok_visa")
+
+
+def knock():
+    """Keeps the edges busy with TLS handshakes for ten seconds."""
+    end = time.monotonic() + 10
+    while time.monotonic() < end:
+        ask("GET", "/")
+
+
+def charges():
+    return len(holdfast.Client(["http://127.0.0.1:443"]).call("GET", "/charges").json["data"])
+
+
+def sell(rate):
+    sale, charged = Sale(URL.removeprefix("https://"), SHOP_KEY, new_event(200)), charges()
+    report = asyncio.run(sale.run(rate))
+    listed = admin.read_all(f"/events/{sale.event}/orders?limit=1000&consistency=linearizable")
+    kept = {one["order_id"]: one["seat_ids"][0] for one in listed if one["status"] == "confirmed"}
+    return report | {
+        "lost": len(sale.orders.items() - kept.items()),
+        "sold_twice": len(kept) - len(set(kept.values())),
+        "charges_without_order": charges() - charged - len(kept),
+    }
+
+
+print(json.dumps(globals()[sys.argv[4]](*map(json.loads, sys.argv[5:]))))
