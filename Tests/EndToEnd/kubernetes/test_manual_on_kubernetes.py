@@ -82,7 +82,8 @@ def test_trial_sells_a_seat(desk):
     desk.run(CREATE + lines("kubernetes/trial") + INITIALISE)
     assert '{"status":"ready"}' in desk.run(lines("8102/readyz"))
     assert desk.outside("buy", url="http://holdfast-edge.holdfast")["status"] == "confirmed"
-    desk.run("kubectl delete namespace holdfast; rm -r tickets")
+    # The last release's edges would keep the trial's addresses, which are cached for so long.
+    desk.run("kubectl delete namespace holdfast; rm -r tickets; sleep 30")
 
 
 def test_released_cluster_takes_the_new_manifests_and_version_and_keeps_its_volumes(shop):
