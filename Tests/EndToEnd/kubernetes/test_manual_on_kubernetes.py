@@ -49,6 +49,8 @@ def shop(desk):
     # Otherwise, its edges don't fit on these machines.
     desk.edit("base/edge/edge.yaml", 'cpu: "1"', "cpu: 200m")
     desk.run(f"{CREATE}{lines('secret tls')}kubectl apply -k $OVERLAY\n{INITIALISE}")
+    # Name servers remember for 30 s that a pod didn't exist, so two nodes may not have met yet.
+    desk.run("sleep 40")
     return desk
 
 
