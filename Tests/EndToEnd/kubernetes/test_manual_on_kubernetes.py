@@ -140,10 +140,11 @@ def test_draining_the_leaders_machine_fails_no_call(shop, machines):
 
 
 def test_moving_to_blue_and_switching_to_green_fails_no_call(shop):
-    with shop.sale("colours switched"):
+    with shop.sale("moved to blue and green"):
         shop.run(lines("holdfast-colour=blue"))
         shop.environment["OVERLAY"] = "cluster-configs/kubernetes/blue-green"
         assert "Restarting" not in shop.run(UPDATE)
+    with shop.sale("colours switched"):
         shop.edit("blue-green/kustomization.yaml", "value: blue", "value: green")
         shop.run(lines("holdfast-payments-blue") + "sleep 25")
     assert "/commit" in shop.run("kubectl logs -l holdfast-colour=green")
