@@ -181,7 +181,8 @@ def test_lost_site_is_restored_from_a_file_with_mail_and_webhooks(shop):
 def test_programs_find_services_that_were_deleted_and_applied_again(shop):
     shop.run("kubectl delete service holdfast-{1,2,3,payments}; kubectl apply -k $OVERLAY")
     # Connections to the old addresses end only with their pods.
-    shop.run("kubectl delete pod holdfast-{1,2,3}")
+    # kubectl may wait for ever if a deleted pod's name is used again at once.
+    shop.run("kubectl delete pod holdfast-{1,2,3} --wait=false")
     shop.settle()
     assert shop.outside("buy")["status"] == "confirmed"
     eventually(lambda: shop.outside("ask", "POST", "/webhooks")[0] == 400)
