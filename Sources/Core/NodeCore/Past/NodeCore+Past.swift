@@ -219,7 +219,8 @@ extension NodeCore {
         case .localRead(let request, let operation): readLocally(operation, for: request, &effects)
         case .read(let request, let operation): perform(.read(request, operation), &effects)
         case .write(let request, let operation): submitConfirmed(operation, from: request, &effects)
-        case .command(let command, let waiter): enqueue(command, waiter, &effects)
+        case .command(let command, let waiter):
+            enqueue(inventory.moveStep(afterLoadingFor: command) ?? command, waiter, &effects)
         }
     }
 

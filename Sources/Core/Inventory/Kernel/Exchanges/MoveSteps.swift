@@ -137,6 +137,16 @@ extension Inventory {
         return .shard(refund.id.shard, .observeRefund(word))
     }
 
+    /// The step to propose in place of one that had to wait for a shelved order. The next search
+    /// would be too late, because the order may have left memory again by then.
+    package func moveStep(afterLoadingFor command: Command) -> Command? {
+        guard case .shard(_, .moveStep(let waiting)) = command,
+            case .refund(let number, _) = waiting.action, let place = place(waiting.hold.shard),
+            eventShards[place].refundsToPassOn.numbers.contains(RefundIndex(number: number))
+        else { return nil }
+        return step(forRefund: RefundIndex(number: number), in: place)
+    }
+
     /// The next step that a client should see the result of, after it has booked or cancelled the
     /// order.
     package func moveStep(after order: OrderView) -> Command? {
