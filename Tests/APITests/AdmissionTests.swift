@@ -38,7 +38,8 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     (
         [
             .createVenue, .createEvent, .amendEvent, .setBlocked, .readEventLog,
-            .listEventPayments, .readSeatHistory, .listVenues, .amendVenue,
+            .listEventPayments, .readSeatHistory, .readLedger, .listOpenRefunds, .listVenues,
+            .amendVenue,
             .readSeatingPlan,
             .erasePersonalData, .setDrawing, .admitGuests, .letOut, .readAttendance, .listTickets,
             .searchTickets, .readTicketEvent,
@@ -60,7 +61,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     (
         [
             .webhook, .readDescription, .readBuyerPage, .readOperatorPage, .readPageFile,
-            .readOrganizerPage, .readDoorPage, .listGroups, .listProblems,
+            .readOrganizerPage, .readDoorPage, .listGroups, .returnFromPayment, .listProblems,
         ],
         [200, 200, 200, 200, 200, 200, 200]
     ),

@@ -19,7 +19,7 @@ func sampleTarget(of endpoint: Endpoint) -> String {
             .readOperatorPage,
             .readSeatingPlan, .readLastDay, .listProblems, .reportHealth,
             .readPageFile, .readPaymentForm, .issueKey, .listKeys, .readOrganizerPage,
-            .readDoorPage:
+            .readDoorPage, .readLedger, .listOpenRefunds, .returnFromPayment:
             ""
         case .removeMember: "2"
         case .listVenues, .beginSession, .setShop, .readShop, .listGroups: ""
@@ -101,6 +101,8 @@ private let reads: [(Endpoint, Answer)] = [
     (.listUserOrders, .orders(OrderPage(orders: [Sample.orderView()], next: nil))),
     (.listEventOrders, .eventOrders(Sample.eventOrders)),
     (.listEventPayments, .eventOrders(Sample.eventOrders)),
+    (.readLedger, .feature(.ledger(LedgerPage(from: LedgerPosition(at: .zero), limit: 1)))),
+    (.listOpenRefunds, .feature(.openRefunds(OpenRefundPage()))),
     (.listChanges, .changes(Sample.feedPage)),
     (.readQueue, .outcome(.queue(Sample.queueView))),
     (.readTicket, .outcome(.ticket(Sample.ticketView(.lobby), .first))),

@@ -38,6 +38,8 @@ struct WorstCalls {
         case .readEventLog: [Call(endpoint, "a page", path(.great, "/log?limit=1000"))]
         case .issueKey:
             [Call(endpoint, "unknown fields", "/keys", Self.unknownFields(behind: #""name":"n""#))]
+        case .readLedger, .listOpenRefunds, .returnFromPayment:
+            [Call(endpoint, "a full page", "\(endpoint.path)")]
         case .listKeys: [Call(endpoint, "a page", "/keys")]
         case .revokeKey: [Call(endpoint, "no key", "/keys/\(KeyID(digest: .zero).text)")]
         case .setAllotment:

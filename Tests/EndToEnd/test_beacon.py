@@ -80,3 +80,19 @@ def test_command_without_an_event_serves_all(cluster, courier):
     event, _ = open_lobbies(cluster, "All")
     with running(*courier):
         wait_until(lambda: have_values(cluster, event), "the values")
+
+
+def test_ballot_that_was_off_until_its_beacon_is_unproven_but_not_wrong(cluster):
+    event = cluster.make_event("Off", HALL, {"S": 100}, on_sale_at="2030-01-01T00:00:00Z")
+    path, opening = f"/events/{event}/wishes", int(time.time()) - 60
+    beacon = {"chain": "drand-quicknet", "round": (opening - GENESIS) // 3 + 4}
+    cluster.ask("PUT", path, {"state": "open", "order": "lot", "beacon": beacon})
+    cluster.ask("POST", path, {"user_id": "ann", "pick": {"quantity": 1}})
+    cluster.ask("PUT", path, {"state": "off"})
+    cluster.ask("PATCH", f"/events/{event}", {
+        "on_sale_at": datetime.datetime.fromtimestamp(opening, datetime.UTC).isoformat()})
+    cluster.ask("PUT", path, {"state": "open", "beacon_value": VALUE})
+    wait_until(lambda: cluster.ask("GET", path).get("ballot", {}).get("ended_at"))
+    check = attempt(PROGRAMS / "holdfast", "ballot", "check", cluster.url, event, "--value", VALUE,
+                    "--key-file", cluster.folder / "admin-key")
+    assert check.returncode == 3 and "switched off" in check.stdout, check.stdout

@@ -6,6 +6,7 @@ import sqlite3
 from urllib.request import Request, urlopen
 
 import pytest
+from calls import rows
 from cluster import Cluster, wait_until
 from holdfast import HoldfastError
 from test_restore import HALL, await_backup, following, restore_cluster
@@ -44,6 +45,7 @@ def answers(shop, node):
         orders(f"{event}/orders"), orders(f"{event}/orders?q=guest+7"),
         shop.ask("GET", f"{event}/seats/S-A-3/history", at=node)["data"][-1]["order_id"],
         [shop.ask("GET", f"/orders/{order}", at=node)["payments"] for order in shop.orders],
+        rows(shop.client(node=node), "/ledger"),
     )
 
 
@@ -83,8 +85,8 @@ def test_nodes_replace_damaged_past_orders_with_the_sound_nodes(shop):
     for number in ["2", "3"]:
         shop.do("stop", number)
         for file in (shop.folder / f"node-{number}/shards").glob("[0-9]*.sqlite"):
-            with contextlib.closing(sqlite3.connect(file)) as rows, rows:
-                rows.execute("UPDATE orders SET amount = 1")
+            with contextlib.closing(sqlite3.connect(file)) as shard, shard:
+                shard.execute("UPDATE orders SET amount = 1")
         shop.do("start", number)
     assert shop.ask("POST", f"/orders/{shop.orders[0]}/cancel", {})["status"] == "cancelled"
 

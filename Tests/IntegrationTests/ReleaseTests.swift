@@ -26,7 +26,38 @@ extension ClusterTests {
             try cluster.startProvider()
             try cluster.startAll()
             try cluster.expect(notes.exchanges + notes.laterExchanges)
+            try expectBalancedLedger(cluster)
+            try cluster.awaitFeatureLevel(try cluster.programLevel())
             _ = try Sale(in: cluster, key: "new")
+            // The files take the index by time with this write, and a start then relies on it.
+            try cluster.persist(Call.post("/cluster/flush").asAdmin).expect(204)
+            try cluster.kill([1])
+            try cluster.startAll()
+            try expectBalancedLedger(cluster)
+        }
+
+        /// Compares each payment's sum with the released list of its event's payments.
+        private func expectBalancedLedger(_ cluster: TestCluster) throws {
+            func rows(_ path: String) throws -> [JSONValue] {
+                let page = try cluster.persist(Call.get(path).asAdmin)
+                #expect(page["has_more"] == .boolean(false))
+                if case .array(let rows)? = page["data"] { return rows } else { return [] }
+            }
+            // Payments that the release has left open may end between two reads.
+            _ = try eventually("the ledger balances") { () -> Bool? in
+                var sums: [JSONValue?: Int64] = [:]
+                for row in try rows("/ledger") where row["type"]?.text != "dispute_lost" {
+                    sums[row["payment_id"], default: 0] += row["amount"]?.integer ?? 0
+                }
+                for event in try rows("/events?listed=any&limit=200&consistency=linearizable") {
+                    for row in try rows("/events/\(event["event_id"]?.text ?? "")/payments")
+                    where row["status"]?.text == "succeeded" {
+                        let sign: Int64 = row["type"]?.text == "payment" ? 1 : -1
+                        sums[row["payment_id"], default: 0] -= sign * (row["amount"]?.integer ?? 0)
+                    }
+                }
+                return sums.count > 1 && sums.values.allSatisfy { $0 == 0 } ? true : nil
+            }
         }
 
         @Test(arguments: KeptRelease.all)

@@ -387,6 +387,7 @@ extension Refusal {
         case .tooFewSeats(let available): "too few, \(available) free"
         case .optionRefused(let fault): "wish \(fault)"
         case .fareInvalid(let fault): "fare \(fault)"
+        case .orderReplaced: "order replaced"
         case .refundDiffers(let amount): "refund was \(amount)"
         case .refundTooHigh(let max): "refund above \(max)"
         }

@@ -88,6 +88,7 @@ extension Refusal {
         case .eventArchived: "event archived"
         case .limitExceeded: "limit exceeded"
         case .fareInvalid: "fare invalid"
+        case .orderReplaced: "order replaced"
         case .refundDiffers: "refund differs"
         case .refundTooHigh: "refund too high"
         case .ttlOutOfRange: "ttl out of range"

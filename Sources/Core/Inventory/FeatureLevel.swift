@@ -105,6 +105,14 @@ extension FeatureLevel {
     package var inheritsTicketTypes: Bool { self >= .tenth }
     /// Whether a change of an event stores its `DateHistory`.
     var storesDateHistory: Bool { self >= .eleventh }
+    /// Whether movements of money never change, and a lost dispute settles the refunds it covers.
+    package var keepsLedger: Bool { self >= .eleventh }
+    /// Whether an order can give back the fees of the orders that it has replaced.
+    var inheritsFees: Bool { self >= .eleventh }
+    /// Whether seats of another event spare an exchange the waiting room, as its own event's do.
+    var promisesMovedSeats: Bool { self >= .eleventh }
+    /// Whether any cancellation at an archived event calls for a new certificate.
+    var outdatesCertificates: Bool { self >= .eleventh }
 }
 
 // Features that a leader leaves out until every member has them.

@@ -274,12 +274,14 @@ package struct Inventory: Sendable {
     package mutating func takeDelta(of shard: ShardID, idle: IdleShard) -> ShardDelta? {
         invariant(entry == nil, "INV-44: a delta inside an entry")
         guard idle == .writePosition || pendingChangeCount(of: shard) > 0 else { return nil }
-        let changes: RowChanges
+        var changes: RowChanges
         if shard.isSystem {
             changes = system.changes
             system.changes = RowChanges()
         } else {
             changes = eventShards[shardIndex(shard)].takeChanges()
+            changes.past.needsTimes =
+                !eventShards[shardIndex(shard)].shelf.events.isEmpty && appliedLevel.keepsLedger
         }
         guard changes.count > 0 || idle == .writePosition else { return nil }
         let position = position(of: shard)

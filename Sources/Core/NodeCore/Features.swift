@@ -18,7 +18,8 @@ package enum FeatureRead: Sendable {
     case wishes(EventID, WishRead)
     /// Starting at a place among the event's orders.
     case certificate(CertificateID, of: EventID, from: Int)
-
+    indirect case ledger(LedgerPage)
+    case openRefunds(after: OpenRefundPage.Position?, limit: Int)
 }
 
 /// Answers that only features' reads have.
@@ -34,6 +35,8 @@ package enum FeatureAnswer: Sendable {
     case tickets(TicketPage)
     case eventOfTicket(EventView)
     case ballotHall(HallRow)
+    indirect case ledger(LedgerPage)
+    case openRefunds(OpenRefundPage)
 }
 
 extension NodeCore {
@@ -52,7 +55,17 @@ extension NodeCore {
         case .door(let event, let operation): read(operation, at: event)
         case .wishes(let event, let operation): read(operation, at: event)
         case .certificate(let id, let event, let place): read(id, of: event, from: place)
+        case .ledger(let page): fill(page, in: organization)
+        case .openRefunds(let last, let limit):
+            .feature(
+                .openRefunds(inventory.openRefunds(after: last, limit: limit, in: organization)))
         }
+    }
+
+    private func fill(_ page: LedgerPage, in organization: String?) -> Answer {
+        var page = page
+        inventory.fill(&page, in: organization)
+        return page.isComplete ? .feature(.ledger(page)) : .unfinished(.feature(.ledger(page)))
     }
 
     /// Whether the log may have entries that affect the hold and aren't applied yet.

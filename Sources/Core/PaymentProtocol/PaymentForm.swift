@@ -55,7 +55,7 @@ package struct PaymentForm: Hashable, Sendable {
     }
 
     private static let directives = [
-        "script-src", "frame-src", "connect-src", "img-src", "style-src",
+        "script-src", "frame-src", "connect-src", "img-src", "style-src", "form-action",
     ]
 
     /// `https://*.stripe.com` or `http://127.0.0.1:8901`.

@@ -155,6 +155,8 @@ package struct ProviderRefund: Hashable, Sendable {
 
     /// Whether it is pending until the shop tops up its balance.
     package var lacksFunds = false
+    /// Whether it has failed because the buyer has disputed the payment.
+    package var isDisputed = false
     /// Our id, set when the refund was requested.
     package var id: String
     /// The provider's own id of the refund.
@@ -184,6 +186,7 @@ package struct ProviderRefund: Hashable, Sendable {
         object.field("amount", amount)
         object.field("status", status.rawValue)
         if lacksFunds { object.field("lacks_funds", true) }
+        if isDisputed { object.field("disputed", true) }
     }
 
     /// Nil if a member is missing or invalid. `payment_id` is optional, and so is `status`, which
@@ -198,6 +201,7 @@ package struct ProviderRefund: Hashable, Sendable {
             id: id, reference: reference, paymentReference: value["payment_id"]?.text ?? "",
             amount: amount, status: status)
         lacksFunds = value["lacks_funds"] == .boolean(true)
+        isDisputed = status == .failed && value["disputed"] == .boolean(true)
     }
 }
 

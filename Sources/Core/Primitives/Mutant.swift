@@ -115,6 +115,10 @@
     case typeNotInherited = "type-not-inherited"
     /// A cancellation with a fee refunds nothing.
     case feeTakesAll = "fee-takes-all"
+    /// The ledger shows only the last state of each refund.
+    case ledgerRewritten = "ledger-rewritten"
+    /// The ledger misses a refund that comes back.
+    case bounceNotPosted = "bounce-not-posted"
     /// An erasure ends after the first shard.
     case erasureEndsEarly = "erasure-ends-early"
     /// A revoked key still works.

@@ -6,20 +6,13 @@ package import SystemIO
 package enum AccountCheck {
     /// - Returns: what is wrong, or nil if the call has succeeded.
     package static func run(_ configuration: GatewayConfiguration) throws(SystemError) -> String? {
-        let (loop, adapter) = (try EventLoop(wakeup: try Wakeup()), configuration.adapter)
-        let link = ProviderLink(
-            loop: loop, base: configuration.providerURL, callsMax: 1, timeout: .seconds(20))
-        let now = loop.instant.wall
-        link.send(adapter.reviewCall(since: now + .seconds(-60), at: now, page: nil).request, as: 0)
-        while true {
-            loop.turn(waitingAtMost: Milliseconds(100))
-            guard let answer = link.takeAnswers().first else { continue }
-            guard let response = answer.response else {
-                return "\(reason(for: nil)) (\(answer.failure))"
-            }
-            let isPage = adapter.reviewPage(response, page: nil, at: now) != nil
-            return isPage ? nil : reason(for: response)
+        let (caller, adapter) = (try BlockingCaller(configuration), configuration.adapter)
+        let now = caller.now
+        let answer = caller.send(adapter.reviewCall(since: now + .seconds(-60), at: now, page: nil))
+        guard let response = answer.response else {
+            return "\(reason(for: nil)) (\(answer.failure))"
         }
+        return adapter.reviewPage(response, page: nil, at: now) == nil ? reason(for: response) : nil
     }
 
     static let lacksPermission =

@@ -181,6 +181,10 @@ package protocol ProviderAdapter: Sendable {
     func reviewCall(since: WallTime, at now: WallTime, page: String?) -> OutgoingCall
     /// Reads the answer to `reviewCall`. Returns nil if it isn't a valid page.
     func reviewPage(_ response: WebResponse, page: String?, at now: WallTime) -> ReviewPage?
+    /// Whether the key is known to move no real money.
+    var hasTestKey: Bool { get }
+    /// Every flow that a test account can play without a browser.
+    var scenes: [Scene] { get }
 }
 
 /// One page of recent events.

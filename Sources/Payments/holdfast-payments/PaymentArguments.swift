@@ -22,13 +22,15 @@ struct PaymentArguments {
     }
 
     let kind: Kind
+    /// Whether the program only tries the account, and so needs nothing but its key.
     let isCheck: Bool
+    let isRehearsal: Bool
     /// All addresses of one name.
     let listen: [SocketAddress]
-    let nodeSecretFile: String
+    let nodeSecretFile: String?
     let nodes: [ServerURL]
     let keyFile: String
-    let webhookSecretFile: String
+    let webhookSecretFile: String?
     let providerURL: String
     let returnURL: String
     /// Nil for the provider's default limit.
@@ -56,16 +58,22 @@ struct PaymentArguments {
             arguments,
             CommandSyntax(
                 options: kind == .stripe ? Self.options.union(Self.stripeOptions) : Self.options,
-                repeatable: ["--node"], flags: ["--check"]))
-        isCheck = words.has("--check")
-        listen = try words.addresses("--listen")
-        nodeSecretFile = try words.needed("--node-secret-file")
+                repeatable: ["--node"], flags: ["--check", "--rehearse"]))
+        let isCheck = words.has("--check") || words.has("--rehearse")
+        (self.isCheck, isRehearsal) = (isCheck, words.has("--rehearse"))
+        func toServe(_ option: String) throws(UsageError) -> String? {
+            isCheck ? words.value(option) : try words.needed(option)
+        }
+        listen = isCheck && words.value("--listen") == nil ? [] : try words.addresses("--listen")
+        nodeSecretFile = try toServe("--node-secret-file")
         nodes = try words.webhookURLs("--node", path: "/payments/webhooks/\(kind.rawValue)")
-        guard let firstNode = words.values("--node").first else {
+        guard
+            let firstNode = words.values("--node").first ?? (isCheck ? "https://example.com" : nil)
+        else {
             throw UsageError("--node: missing")
         }
         keyFile = try words.needed("--key-file")
-        webhookSecretFile = try words.needed("--webhook-secret-file")
+        webhookSecretFile = try toServe("--webhook-secret-file")
         providerURL = try Self.url("--provider-url", words, else: kind.providerURL)
             .withoutTrailingSlashes
         returnURL = try Self.url("--return-url", words, else: firstNode)
@@ -119,8 +127,8 @@ struct PaymentArguments {
     /// Reads the files. Errors never show their contents.
     func configuration() throws -> GatewayConfiguration {
         let key = try line(keyFile, "the API key")
-        let secrets = try lines(webhookSecretFile)
-        guard !secrets.isEmpty else {
+        let secrets = try webhookSecretFile.map(lines) ?? []
+        if let webhookSecretFile, secrets.isEmpty {
             throw UsageError("\(webhookSecretFile) must contain the webhook secret")
         }
         let adapter: any ProviderAdapter
@@ -145,7 +153,7 @@ struct PaymentArguments {
         }
         var configuration = GatewayConfiguration(
             listen: listen, adapter: adapter, providerURL: providerURL, nodes: nodes,
-            nodeSecret: try readSecret(nodeSecretFile))
+            nodeSecret: try nodeSecretFile.map { try readSecret($0) } ?? SavedSecret(file: []))
         let whole = CallLimits(
             adapter, operationsPerSecond: callsPerSecond, callsAtOnce: callsAtOnce)
         guard let share = whole.divided(by: groupCount) else {

@@ -1,5 +1,6 @@
 import PaymentPrograms
 import PaymentGateway
+import PaymentProviders
 import SystemIO
 import Telemetry
 
@@ -13,7 +14,8 @@ enum PaymentProgram {
                                  [--provider-url URL] [--return-url URL]
                                  [--calls-per-second N] [--calls-at-once N] [--groups N]
                                  [--payment-methods automatic|card] [--publishable-key KEY]
-                                 [--statement-suffix TEXT] [--check]
+                                 [--statement-suffix TEXT]
+               holdfast-payments stripe|razorpay --key-file FILE --check|--rehearse [OPTION]...
                holdfast-payments simulated --listen HOST:PORT --node-secret-file FILE
                                  [--node URL]... --dir DIR
                holdfast-payments --version
@@ -45,6 +47,8 @@ enum PaymentProgram {
                                       statements
           --check                     don't serve. Make one call that only reads, and exit with 0
                                       if it succeeds, or say what is wrong
+          --rehearse                  don't serve. With a test key, play every flow that needs no
+                                      browser, and print each difference from what Holdfast expects
           --dir DIR                   folder of the simulated provider's ledger
 
         It stores no data, so you can kill it at any time and run several at once. After SIGTERM or
@@ -92,8 +96,14 @@ enum PaymentProgram {
         do {
             let configuration = try arguments.configuration()
             try Tunnel.requireLibrary(for: [configuration.providerURL])
+            guard !arguments.isRehearsal || configuration.adapter.hasTestKey else {
+                throw UsageError(
+                    "--rehearse makes payments, so it needs a test key, not a live one")
+            }
             if let reason = try AccountCheck.run(configuration) { throw UsageError(reason) }
             writeToStandardOutput("\(configuration.providerURL) accepts the API key\n")
+            let count = arguments.isRehearsal ? try Rehearsal(configuration).run() : 0
+            if count > 0 { throw UsageError("\(count) of the flows didn't go as expected") }
             return ExitCode.success
         } catch {
             writeToStandardError("holdfast-payments: \(error)\n")

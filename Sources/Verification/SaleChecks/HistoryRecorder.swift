@@ -167,7 +167,8 @@ package struct HistoryRecorder: Sendable {
         case .notFound(.hold), .notFound(.order): .said(.notFound)
         case .notFound, .eventArchived, .notOnSale, .saleClosed, .eventInvalid, .limitExceeded,
             .ttlOutOfRange, .unknownSeat, .layoutIncomplete, .pricesInvalid, .amountMismatch,
-            .tooFewSeats, .optionRefused, .feature, .fareInvalid, .refundTooHigh, .refundDiffers:
+            .tooFewSeats, .optionRefused, .feature, .fareInvalid, .refundTooHigh, .refundDiffers,
+            .orderReplaced:
             .other(code: "\(refusal)")
         }
     }

@@ -4,6 +4,7 @@ import { language } from "./words.js";
 
 /**
  * @typedef {import("./ticket.js").Order & {status: string, refunded: number, amount: number,
+ *   refund_owed?: number,
  *   event_id: string, reason?: string, moved_to?: string | null}} Order
  * @typedef {object} Copy what an order's view shows
  * @property {Order[]} orders

@@ -11,9 +11,11 @@ import { deadline, money, words } from "./words.js";
 
 /** The page follows this many exchanges at once, and then offers a link to go on. */
 const exchangesMax = 20;
+/** Most refunds take a moment, so the page looks again this often. */
+const refundLooksMax = 5;
 
 export async function show(main, id, signal) {
-  let shown;
+  let shown, refundLooks = 0;
   async function update() {
     const { orders, parts } = await load(id, signal);
     ticketShown();
@@ -24,6 +26,9 @@ export async function show(main, id, signal) {
       if (!signal.aborted) showShop(shop);
       keepCopy(id, { orders, parts, shop });
     });
+    const isRefunding = openRefunds(orders).some((one) => one.waits_for === "provider");
+    refundLooks = isRefunding ? refundLooks + 1 : 0;
+    if (isRefunding && refundLooks <= refundLooksMax) setTimeout(refresh, 2_000);
     return orders[0].status;
   }
   async function showCopy() {
@@ -93,6 +98,17 @@ function exchangeNote([first], hasSeats) {
   return make("p.note", { role: "status" }, text);
 }
 
+const openRefunds = (orders) => orders.flatMap((order) => order.open_refunds ?? []);
+
+/** An order's `refunded` includes money that the buyer doesn't have yet. */
+const returned = ({ refunded, refund_owed: owed = refunded }) => refunded - owed;
+
+/** What is owed, why it waits, and who has to act. */
+const owedNotes = (orders) => Array.from(Map.groupBy(openRefunds(orders), (one) => one.waits_for),
+  ([wait, some]) => make("p.note", { role: "status" },
+    words.owed(money(some.reduce((sum, one) => sum + one.amount, 0), orders[0].currency)), " ",
+    words.owedBecause[wait]));
+
 function draw(main, orders, parts, copyNote) {
   const count = parts.filter(admits).reduce((sum, { order }) => sum + order.seat_ids.length, 0);
   const next = orders.length > exchangesMax && orders.at(-1).moved_to;
@@ -101,6 +117,7 @@ function draw(main, orders, parts, copyNote) {
     make("h1", {}, count > 0 ? words.yourTickets(count) : words.order),
     copyNote && make("p.note", { role: "status" }, copyNote),
     exchangeNote(orders, parts.length > 0 || Boolean(next)),
+    owedNotes(orders),
     count > 0 && keepsake(),
     // At the door, the first code must be one that admits.
     [...parts.filter(admits), ...parts.filter((part) => !admits(part))].map(section),
@@ -115,7 +132,7 @@ function section(part) {
   const { order } = part;
   const isPaid = order.status === "confirmed";
   const [note, stamp] = !admits(part) ? whyInvalid(part)
-    : [order.refunded > 0 && words.stillValid(money(order.refunded, order.currency))];
+    : [returned(order) > 0 && words.stillValid(money(returned(order), order.currency))];
   const sum = (label, amount) => make("p.total", {}, make("span", {}, label),
     make("strong", {}, money(amount, order.currency)));
   return make("section", {},
@@ -125,15 +142,15 @@ function section(part) {
       // After an exchange, the refund can include money for seats that the amount leaves out.
       order.amount > 0 && (isPaid || order.refunded <= order.amount)
         && sum(isPaid ? words.paid : words.total, order.amount),
-      order.refunded > 0 && !isPaid && sum(words.refunded, order.refunded),
-      make("p.number", {}, `${words.order} `, make("code", {}, order.order_id))));
+      returned(order) > 0 && !isPaid && sum(words.refunded, returned(order)),
+      make("p.number", {}, `${words.order} `, make("code", {}, order.number ?? order.order_id))));
 }
 
 /** A sentence about the order, and the word that its tickets have in place of a code. */
 function whyInvalid({ order, event }) {
   if (order.status === "pending") return [words.orderPending, words.stamps.pending];
   if (order.status === "failed") return [words.orderFailed, words.stamps.unpaid];
-  const isRefunded = order.status === "cancelled" && order.refunded > 0;
+  const isRefunded = order.status === "cancelled" && order.refunded > 0 && order.refund_owed === 0;
   const stamp = isRefunded ? words.refunded : words.stamps.cancelled;
   if (event.status === "cancelled") return [words.cancelled, stamp];
   if (order.status === "confirmed") return [words.past, words.stamps.past];

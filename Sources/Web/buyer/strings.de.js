@@ -26,6 +26,7 @@ export default {
     paused: "Verkauf unterbrochen",
     ended: "Verkauf beendet",
     cancelled: "Abgesagt",
+    refundOwed: "Erstattung offen",
     partlyRefunded: "Teilweise erstattet",
     past: "Vorbei",
     exchanged: "Umgetauscht",
@@ -293,6 +294,13 @@ export default {
   qrCode: "QR-Code für den Einlass",
   noCode: "Zeigen Sie am Einlass diese Bestellnummer.",
   refunded: "Erstattet",
+  owed: (price) => `Sie bekommen noch ${price} zurück.`,
+  owedBecause: {
+    provider: "Das Geld ist auf dem Weg zu Ihrer Karte oder Ihrem Konto.",
+    review: "Die Erstattung stockt bei unserem Zahlungsanbieter. Das müssen wir klären.",
+    payout: "Bitte wenden Sie sich für die Auszahlung an die Kasse.",
+    dispute: "Zuerst muss Ihre Bank über Ihre Reklamation entscheiden.",
+  },
   stillValid: (price) => `${price} wurden erstattet. Die folgenden Tickets bleiben gültig.`,
   stamps: {
     pending: "Noch nicht gültig", unpaid: "Nicht bezahlt", cancelled: "Storniert",

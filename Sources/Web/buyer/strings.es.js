@@ -29,6 +29,7 @@ const words = {
     paused: "Venta en pausa",
     ended: "Venta finalizada",
     cancelled: "Cancelado",
+    refundOwed: "Reembolso pendiente",
     partlyRefunded: "Reembolsado en parte",
     past: "Finalizado",
     exchanged: "Cambiado",
@@ -288,6 +289,13 @@ const words = {
   qrCode: "Código QR para enseñar en la puerta",
   noCode: "Enseña este número de pedido en la puerta.",
   refunded: "Reembolsado",
+  owed: (price) => `Te debemos ${price}.`,
+  owedBecause: {
+    provider: "El dinero va de camino a tu tarjeta o a tu cuenta.",
+    review: "El reembolso está retenido en nuestro proveedor de pagos. Nos toca resolverlo.",
+    payout: "Ponte en contacto con la taquilla para cobrarlo.",
+    dispute: "Antes, tu banco tiene que resolver tu reclamación.",
+  },
   stillValid: (price) => `Te hemos reembolsado ${price}. Estas entradas siguen siendo válidas.`,
   stamps: {
     pending: "Aún no válida", unpaid: "Sin pagar", cancelled: "Cancelada", past: "Caducada",

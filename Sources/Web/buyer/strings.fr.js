@@ -28,6 +28,7 @@ const words = {
     paused: "Vente suspendue",
     ended: "Vente terminée",
     cancelled: "Annulé",
+    refundOwed: "Remboursement dû",
     partlyRefunded: "Remboursé en partie",
     past: "Terminé",
     exchanged: "Échangé",
@@ -291,6 +292,13 @@ const words = {
   qrCode: "Code QR à présenter à l’entrée",
   noCode: "Présentez ce numéro de commande à l’entrée.",
   refunded: "Remboursé",
+  owed: (price) => `Nous vous devons ${price}.`,
+  owedBecause: {
+    provider: "Le remboursement sur votre carte ou votre compte est en cours.",
+    review: "Le remboursement est bloqué chez notre prestataire. C’est à nous d’intervenir.",
+    payout: "Contactez la billetterie, qui vous versera cette somme.",
+    dispute: "Votre banque doit d’abord statuer sur votre contestation.",
+  },
   stillValid: (price) => `Remboursement\u00a0: ${price}. Les billets ci-dessous restent valables.`,
   stamps: {
     pending: "Pas encore valable", unpaid: "Non payé", cancelled: "Annulé", past: "Expiré",

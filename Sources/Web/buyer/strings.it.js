@@ -27,6 +27,7 @@ const words = {
     paused: "Vendita sospesa",
     ended: "Vendita terminata",
     cancelled: "Annullato",
+    refundOwed: "Rimborso in sospeso",
     partlyRefunded: "Rimborsato in parte",
     past: "Concluso",
     exchanged: "Cambiato",
@@ -287,6 +288,13 @@ const words = {
   qrCode: "Codice QR da mostrare all’ingresso",
   noCode: "Mostra questo numero d’ordine all’ingresso.",
   refunded: "Rimborsato",
+  owed: (price) => `Ti dobbiamo ${price}.`,
+  owedBecause: {
+    provider: "Il rimborso è in arrivo sulla tua carta o sul tuo conto.",
+    review: "Il rimborso è fermo presso il nostro gestore dei pagamenti. Tocca a noi sbloccarlo.",
+    payout: "Contatta la biglietteria per riceverlo.",
+    dispute: "Prima la tua banca deve decidere sulla contestazione.",
+  },
   stillValid: (price) => `Ti abbiamo rimborsato ${price}. Questi biglietti restano validi.`,
   stamps: {
     pending: "Non ancora valido", unpaid: "Non pagato", cancelled: "Annullato", past: "Scaduto",

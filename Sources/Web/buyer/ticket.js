@@ -7,6 +7,7 @@ import { priceText, showTime, words } from "./words.js";
 /**
  * @typedef {object} Order as the API has it
  * @property {string} order_id
+ * @property {string} [number] older nodes have none
  * @property {string} currency
  * @property {string[]} seat_ids
  * @property {{seat_id: string, amount: number | null, ticket_type: string | null}[]} [seats]
@@ -39,17 +40,17 @@ export function ticketsOf({ order, event, place }, stamp) {
           typeof amount === "number" && make("span.price", {}, priceText(amount, order.currency))),
         Boolean(order.holder?.name) && make("p.name", {}, make("bdi", {}, order.holder?.name))),
       make("div.stub", {}, stamp ? make("p.stamp", {}, stamp)
-        : proof(order.tickets?.find(isThisSeat)?.code, order.order_id)));
+        : proof(order.tickets?.find(isThisSeat)?.code, order.number ?? order.order_id)));
   });
 }
 
 /**
  * The code for a camera, and in groups of four for typing.
  * @param {string | undefined} code
- * @param {string} orderID lets the staff find a ticket that has no code
+ * @param {string} number lets the staff find a ticket that has no code
  */
-function proof(code, orderID) {
-  if (!code) return [make("p", {}, words.noCode), make("code", {}, orderID)];
+function proof(code, number) {
+  if (!code) return [make("p", {}, words.noCode), make("code", {}, number)];
   return [fitsQR(code) && qrImage(code, words.qrCode),
     make("code.code", { translate: false }, code.replace(/.{4}(?=.)/g, "$& "))];
 }

@@ -107,9 +107,9 @@ export const isInvalidKey = (key) =>
     .then(() => false, ({ status }) => status === 401);
 
 /**
- * Events or venues from all groups. Events are in the order of their starts. Venues have no time,
- * so they come group by group.
- * @template {{venue_id: string, event_id?: string, starts_at?: string}} Row
+ * A list from all groups. Events are in the order of their starts. Other rows come group by group.
+ * @template {{venue_id?: string, event_id?: string, entry_id?: string, refund_id?: string,
+ *   starts_at?: string}} Row
  */
 export class MergedList {
   /** @type {number[]} the groups whose rows are missing, or some of them */
@@ -143,7 +143,9 @@ export class MergedList {
     const [end] = this.#unfinished.map(([, { rows }]) => place(rows.at(-1))).sort();
     const all = byGroup(this.#parts).flatMap(([, { rows }]) => rows);
     // A node takes a call that names no group for its own, so without an edge rows can repeat.
-    return [...new Map(all.map((row) => [row.event_id ?? row.venue_id, row])).values()]
+    const id = (/** @type {Row} */ row) =>
+      row.entry_id ?? row.refund_id ?? row.event_id ?? row.venue_id;
+    return [...new Map(all.map((row) => [id(row), row])).values()]
       .filter((row) => end === undefined || place(row) <= end)
       .sort((a, b) => Number(place(a) > place(b)) - Number(place(a) < place(b)));
   }

@@ -121,7 +121,7 @@ function conflicts(show) {
     return make("li", {}, make("strong", {}, `${name}: `),
       `admitted here at ${timeAtVenue(at)}`, other
         ? `, and at ${other.gate ?? "another gate"} at ${timeAtVenue(other.admitted_at)}.`
-        : ", but the ticket is refunded or exchanged.");
+        : ", but the ticket is cancelled or exchanged.");
   }));
   if (fresh.length === 0) {
     return all.length > 0

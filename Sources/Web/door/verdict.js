@@ -25,7 +25,7 @@ function wording({ kind, admitted_at: at, gate, other }) {
     case "out": return ["out", "Checked out", "The guest can come back with this ticket."];
     case "alreadyIn": return ["no", "Already in",
       `Scanned at ${timeAtVenue(at ?? 0)} (${ago(at ?? 0)}).${gate ? `\nGate: ${gate}` : ""}`];
-    case "cancelled": return ["no", "Not valid", "This ticket was refunded or exchanged."];
+    case "cancelled": return ["no", "Not valid", "This ticket was cancelled or exchanged."];
     case "showCancelled": return ["no", "Not valid", "This show is cancelled."];
     case "showOver": return ["no", "Not valid", "This show is over."];
     case "otherShow": return ["no", other?.name === settings.show?.name ? "Wrong date"

@@ -23,7 +23,8 @@ export function openHistory() {
       write(byID("history-answer"), words.seatIs(body.seat_id, body.state));
       for (const { at, type, user_id: user, order_id: order } of body.data) {
         const time = make("time", {}, at ? moment(at) : "–");
-        byID("history").append(make("li", {}, time, ` ${words.story[type](user, order)}`));
+        const number = order?.replace(/^.{8}(.{4})(.{4}).*/, "$1-$2").toUpperCase();
+        byID("history").append(make("li", {}, time, ` ${words.story[type](user, number)}`));
       }
     } catch (refusal) {
       const isUnknown = refusal.status === 404;

@@ -41,7 +41,7 @@ function admissions(now, show, venue) {
   const line = (/** @type {string} */ problem) => (/** @type {Conflict} */ one) =>
     [venue.name(numberOf(venue, one)), problem, one.admissions.map(scan).join(", then ")];
   const conflicts =
-    [...duplicates.map(line("Admitted twice")), ...cancelled.map(line("Refunded or replaced"))];
+    [...duplicates.map(line("Admitted twice")), ...cancelled.map(line("Cancelled or replaced"))];
   return [
     figures({
       Tickets: tickets, Admitted: came(now), "Checked out": now.checked_out,

@@ -1,7 +1,7 @@
 // Tables that people open in a spreadsheet. Programs get theirs from the API, in minor units.
 import { decimalsOf } from "../buyer/words.js";
 import { make } from "../common/dom.js";
-import { signed } from "./ledger.js";
+import { byTime, kinds, sellerOf, wayOf } from "./ledger.js";
 import { seatType } from "./seating.js";
 import { toClock } from "./zones.js";
 
@@ -40,8 +40,8 @@ function download(name, rows) {
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }
 
-/** @param {string | null} time @param {Show} show */
-const clock = (time, show) => toClock(time, show.time_zone).replace("T", " ");
+/** @param {string | null} time @param {Show | undefined} show */
+const clock = (time, show) => toClock(time, show?.time_zone ?? null).replace("T", " ");
 
 /** @param {Show} show @param {string} list */
 export const fileName = (show, list) =>
@@ -56,7 +56,7 @@ export function downloadOrders(show, venue, orders, paidBy) {
   const { currency } = show;
   download(fileName(show, "orders"), [
     ["Show", "Date", "Name", "Email", "Section", "Row", "Seat", "Wheelchair space", "Ticket type",
-      "Price", "Given back", "Currency", "Paid by", "Ordered", "Reference", "Order number"],
+      "Price", "Rebate", "Currency", "Paid by", "Ordered", "Reference", "Order number"],
     ...orders.flatMap((order) => order.seats.map((seat) => {
       const [number] = venue.numbers([seat.seat_id]), { section, row } = venue.find(number);
       return [
@@ -64,32 +64,28 @@ export function downloadOrders(show, venue, orders, paidBy) {
         section.name, row?.id, venue.labels[number], venue.accessible.has(number) ? "yes" : "",
         seatType(show, seat), { amount: seat.amount, currency },
         { amount: seat.refunded ?? 0, currency }, currency, paidBy(order),
-        clock(order.confirmed_at, show), order.reference, order.order_id,
+        clock(order.confirmed_at, show), order.reference, order.number,
       ];
     })),
   ]);
 }
 
 /**
- * Refunds are negative, so the column of amounts adds up to the balance. A refund that hasn't been
- * paid yet has a column of its own.
- * @param {string} name @param {import("./ledger.js").Movement[]} movements
- * @param {Map<string, Order>} orders by id
+ * Money that went out is negative, so the column of amounts adds up to the balance.
+ * @param {string} name @param {import("./types.js").Movement[]} movements
+ * @param {Map<string, Show>} shows by id
  */
-export function downloadMovements(name, movements, orders) {
-  const timeOf = (/** @type {(typeof movements)[0]} */ one) => one.settled_at ?? one.created_at;
+export function downloadMovements(name, movements, shows) {
   download(name, [
-    ["Time", "Show", "Date", "Name", "Kind", "Paid by", "Amount", "Still to pay back", "Currency",
+    ["Time", "Show", "Date", "Kind", "Paid by", "Seller", "Amount", "Currency", "Reference",
       "Order number"],
-    ...[...movements].sort((one, other) => Date.parse(timeOf(one)) - Date.parse(timeOf(other)))
-      .map((one) => {
-        const { show } = one, { currency } = show, isDone = one.status === "succeeded";
-        return [
-          clock(timeOf(one), show), show.name, clock(show.starts_at, show),
-          orders.get(one.order_id)?.holder?.name, one.type === "refund" ? "Refund" : "Payment",
-          one.way, isDone ? { amount: signed(one), currency } : "",
-          isDone ? "" : { amount: one.amount, currency }, currency, one.order_id,
-        ];
-      }),
+    ...byTime(movements).map((one) => {
+      const show = shows.get(one.event_id);
+      return [
+        clock(one.at, show), show?.name ?? one.event_id, clock(show?.starts_at ?? null, show),
+        kinds[one.type], wayOf(one), sellerOf(one), one, one.currency, one.reference,
+        one.order_number,
+      ];
+    }),
   ]);
 }

@@ -5,8 +5,8 @@ import { total } from "./amounts.js";
 import { button, counted, entry, hint, select } from "./controls.js";
 import { downloadMovements, downloadOrders, fileName } from "./downloads.js";
 import { table } from "./figures.js";
-import { balance, byWay, moneyTable, movementsOf, wayOf } from "./ledger.js";
-import { buyerOf } from "./payouts.js";
+import { byWay, moneyTable, movementsOf, wayOf } from "./ledger.js";
+import { buyerOf, owedAt } from "./payouts.js";
 import { soldBySection } from "./sales.js";
 import { nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
 import { readAll } from "./session.js";
@@ -60,8 +60,7 @@ function bySeat({ show, venue, orders }) {
 /** @param {Sold} sold */
 async function summary({ show, venue, orders, signal }) {
   const movements = await movementsOf(show, signal);
-  const done = movements.filter(({ status }) => status === "succeeded");
-  const due = balance(done) - balance(movements);
+  const due = total(await owedAt(show.event_id, signal));
   const sold = soldBySection(venue, orders), seats = sold.flat();
   /** @param {string} name @param {{amount: number}[]} things */
   const line = (name, things) => [name, things.length, money(total(things), show.currency)];
@@ -72,10 +71,10 @@ async function summary({ show, venue, orders, signal }) {
     seats.some((seat) => seat.ticket_type) && table(["Ticket type", "Tickets", "Revenue"],
       Array.from(Map.groupBy(seats, (seat) => seatType(show, seat) || "No type"),
         ([name, some]) => line(name, some))),
-    moneyTable("Paid by", byWay(done), show.currency, ({ way }) => way),
+    moneyTable("Paid by", byWay(movements), show.currency, wayOf),
     due > 0 && make("p", {}, `${money(due, show.currency)} is still to be paid back.`),
-    balance(movements) !== total(seats) && hint("The balance differs from the "
-      + "revenue by fees that you kept, money that you gave back, and exchanges between shows."),
+    total(movements) - due !== total(seats) && hint("The balance differs from the revenue by fees "
+      + "that you kept, money that you gave back, lost disputes, and exchanges between shows."),
   ];
 }
 
@@ -91,12 +90,8 @@ const paidBy = ({ payment, exchange, amount }) =>
   (exchange ? "Exchange" : payment && amount > 0 ? wayOf(payment) : "No charge");
 
 /** @param {Show} show @param {AbortSignal} signal */
-async function downloadPayments(show, signal) {
-  const movements = await movementsOf(show, signal);
-  const orders = await readAll(`/events/${show.event_id}/orders`, signal);
-  downloadMovements(fileName(show, "payments"), movements,
-    new Map(orders.map((order) => [order.order_id, order])));
-}
+const downloadPayments = async (show, signal) => downloadMovements(fileName(show, "payments"),
+  await movementsOf(show, signal), new Map([[show.event_id, show]]));
 
 /** @type {import("./show.js").Tab} */
 export async function showLists(panel, opened, signal, part = "") {

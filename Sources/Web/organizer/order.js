@@ -1,16 +1,17 @@
 // One order: whose it is, its seats, and the ways to refund or exchange them.
 import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
-import { parseAmount, total, worth } from "./amounts.js";
+import { parseAmount, worth } from "./amounts.js";
 import {
   button, card, choice, counted, entry, hint, input, link, Mistake, note, question, title, toast,
 } from "./controls.js";
 import { correctionButtons } from "./corrections.js";
-import { isOwed, wayOf } from "./ledger.js";
+import { table } from "./figures.js";
+import { byTime, kinds, movementsOf, wayOf } from "./ledger.js";
 import { orderBadge } from "./orders.js";
-import { buyerOf, payouts } from "./payouts.js";
+import { buyerOf, openRefunds } from "./payouts.js";
 import { nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
-import { ask, isRefusal, keep, read, readAll, refresh } from "./session.js";
+import { ask, isRefusal, keep, read, readAll, refresh, watch } from "./session.js";
 import { when } from "./zones.js";
 
 /**
@@ -62,6 +63,8 @@ export const moneyBack = (amount, orders) => [
 
 /** @param {Order[]} orders */
 function wayBack(orders) {
+  if (orders[0].dispute_lost) return "What their bank has already taken back isn’t paid again.";
+  if (orders[0].disputed) return "It waits until their bank has decided the dispute.";
   const providers = orders.flatMap(({ payment }) => (payment ? [payment.provider] : []));
   if (!providers.includes("external")) return "It goes to the card or account that paid.";
   return providers.every((one) => one === "external")
@@ -69,13 +72,22 @@ function wayBack(orders) {
     : "The part that was paid online goes back automatically, and you pay out the rest.";
 }
 
-/** @param {Order[]} orders @param {AbortSignal} signal */
-async function refundsOf(orders, signal) {
-  if (!orders.some((order) => order.refunded || order.exchange || order.moved_to)) return [];
-  const lists = await Promise.all([...new Set(orders.map((order) => order.event_id))]
-    .map((id) => readAll(`/events/${id}/payments`, signal)));
-  return lists.flat().filter(({ type, order_id: id }) =>
-    type === "refund" && orders.some((order) => order.order_id === id));
+/**
+ * What is owed and what has moved, for the order and those before it.
+ * @param {Order[]} orders from `withOrigins` @param {Show} show @param {AbortSignal} signal
+ */
+async function moneyCards(orders, show, signal) {
+  const lists = await Promise.all(orders.map((one) => movementsOf(one, signal)));
+  const owed = new Map(orders.flatMap((order) =>
+    (order.open_refunds ?? []).map((one) => [one.refund_id, { ...order, ...one }])));
+  const rows = byTime(lists.flat()).map((one) => [
+    when(one.at, show.time_zone), `${kinds[one.type]} · ${wayOf(one)}`,
+    money(one.amount, one.currency),
+  ]);
+  return [
+    ...openRefunds([...owed.values()]),
+    rows.length > 0 && card("Money", table(["Time", "Movement", "Amount"], rows)),
+  ];
 }
 
 /**
@@ -102,21 +114,34 @@ export async function showOrder(main, [id, occasion], signal) {
   const show = await read(`/events/${order.event_id}`, signal);
   const [hall, orders] =
     await Promise.all([read(`/venues/${show.venue_id}`, signal), withOrigins(order, signal)]);
-  const [refunds, admitted] =
-    await Promise.all([refundsOf(orders, signal), admissionsOf(order, signal)]);
+  const admitted = await admissionsOf(order, signal);
   const isValid = order.status === "confirmed", venue = venueOf({ show, hall });
-  const owed = total(refunds.filter(isOwed));
+  const [badge, details, accounts] = [make("span"), make("div"), make("div.stack")];
+  let current = orders, shown = "";
+  // Most refunds take a moment, so the page follows those that the provider is working on.
+  await watch(accounts, 2_000, signal, async () => {
+    const waits = current.flatMap((one) => one.open_refunds ?? []).map((one) => one.waits_for);
+    if (shown && waits.includes("provider")) {
+      current = await withOrigins(await read(`/orders/${id}`, signal), signal);
+    }
+    if (shown === JSON.stringify(current)) return;
+    fill(accounts, await moneyCards(current, show, signal));
+    fill(badge, orderBadge(current[0]));
+    fill(details, facts(current[0], show));
+    shown = JSON.stringify(current);
+  });
   fill(main, occasion === "sold" && isValid && receipt(order),
     make("div", {}, title(buyerOf(order), isValid && link("View or print", `/#order/${id}`)),
-      hint(make("span", {}, orderBadge(order, refunds.map((one) => ({ ...one, order_id: id }))),
-        " ", make("a", { href: `#show/${show.event_id}/orders` }, show.name),
+      hint(make("span", {}, badge, " ",
+        make("a", { href: `#show/${show.event_id}/orders` }, show.name),
         ` · ${when(show.starts_at, show.time_zone)}`))),
-    payouts(refunds, order.currency, new Map(orders.map((one) => [one.order_id, one]))),
     make("div.halves", {},
       order.seats.length > 0 && seatsCard(orders, show, venue, admitted),
-      card("Details", facts(order, show, owed), order.confirmed_at !== null
-        && make("div.actions", {}, button("Change name or email", () => rename(order)),
-          correctionButtons(orders, show, venue, !admitted)))));
+      card("Details", details, order.confirmed_at !== null
+        && make("div.actions", {},
+          order.seats.length > 0 && button("Change name or email", () => rename(order)),
+          correctionButtons(orders, show, venue, !admitted)))),
+    accounts);
   document.getElementById("next-sale")?.focus();
 }
 
@@ -140,7 +165,7 @@ function seatsCard(orders, show, venue, admitted) {
     const name = seatName(venue, numberOf(venue, seat)), time = admitted?.get(seat.seat_id);
     return make("li", {}, isValid ? choice(name, boxes[index]) : make("span", {}, name),
       make("span.hint", {}, [seatType(show, seat), money(seat.amount, order.currency),
-        seat.refunded && `${money(seat.refunded, order.currency)} refunded`]
+        seat.refunded && `${money(seat.refunded, order.currency)} off`]
         .filter(Boolean).join(" · ")),
       Boolean(time) && make("span.hint.below", {},
         `Admitted at ${when(time ?? "", show.time_zone, {})}`));
@@ -151,9 +176,9 @@ function seatsCard(orders, show, venue, admitted) {
       ".danger")));
 }
 
-/** @param {Order} order @param {Show} show @param {number} owed to the buyer */
-function facts(order, show, owed) {
-  const { payment, exchange, moved_to: next, confirmed_at: time } = order;
+/** @param {Order} order @param {Show} show */
+function facts(order, show) {
+  const { payment, exchange, moved_to: next, confirmed_at: time, refund_owed: owed } = order;
   const another = (/** @type {string} */ id, /** @type {string} */ text) =>
     make("a", { href: `#order/${id}` }, text);
   const all = {
@@ -164,7 +189,7 @@ function facts(order, show, owed) {
     "Still owed": owed > 0 && money(owed, order.currency),
     "Exchanged from": exchange && another(exchange.order_id, "the earlier order"),
     "Exchanged for": next && another(next, "the new order"),
-    "Order number": order.order_id,
+    "Order number": order.number,
   };
   return make("dl.terms", {}, Object.entries(all).flatMap(([label, value]) =>
     (value ? [make("dt", {}, label), make("dd", {}, value)] : [])));
@@ -174,7 +199,10 @@ function facts(order, show, owed) {
 function rename(order) {
   const name = input({ value: order.holder?.name ?? "", maxLength: 256 });
   const email = input({ value: order.holder?.email ?? "", type: "email" });
-  question("Change name or email", [entry("Name", name), entry("Email", email)], {
+  question("Change name or email", [
+    make("p", {}, "The tickets stay the same. To hand them to somebody else, reissue them."),
+    entry("Name", name), entry("Email", email),
+  ], {
     label: "Save",
     async work() {
       const holder = { name: name.value.trim() || null, email: email.value || null,
@@ -214,8 +242,7 @@ function askToRefund(orders, seats, venue, admitted) {
       toast("Some of these seats were already refunded or exchanged. Please check the order.");
     } else {
       await ask("POST", `/orders/${id}/cancel`, { body });
-      const isPaid = body.refund && orders.every((one) => one.payment?.provider !== "external");
-      toast(`${counted(seats.length, "ticket")} ${isPaid ? "refunded" : "cancelled"}.`);
+      toast(`${counted(seats.length, "ticket")} cancelled.`);
     }
     refresh();
   }

@@ -2,7 +2,6 @@
 import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
 import { button, counted, entry, form, hint, input, title } from "./controls.js";
-import { isOwed } from "./ledger.js";
 import { buyerOf } from "./payouts.js";
 import { nameSeats, venueOf } from "./seating.js";
 import { keep, kept, read, readAll } from "./session.js";
@@ -13,7 +12,6 @@ import { when } from "./zones.js";
  * @typedef {import("./types.js").Order} Order
  * @typedef {import("./types.js").Show} Show
  * @typedef {import("./types.js").Venue} Venue
- * @typedef {import("./types.js").Transfer} Transfer
  */
 
 const shownMax = 50, readingsMax = 10;
@@ -27,53 +25,45 @@ export const latest = (orders, count) => orders.filter((order) => order.confirme
   .sort((one, other) => (String(one.confirmed_at) < String(other.confirmed_at) ? 1 : -1))
   .slice(0, count);
 
-/**
- * An order's `refunded` includes money that is still owed, so only its refunds say what was paid.
- * Those of an exchanged order may belong to another show.
- * @param {Order} order @param {Transfer[]} refunds of this order and others
- */
-export function orderBadge({ order_id: id, status, reason, exchange, disputed }, refunds) {
-  const own = refunds.filter((one) => [id, exchange?.order_id].includes(one.order_id));
-  const [text, kind] = disputed ? ["Disputed", ".bad"] : {
-    confirmed: ["Valid", ".good"], pending: ["Being paid", ".waiting"], failed: ["Not paid", ""],
-    cancelled: reason === "exchanged" ? ["Exchanged", ""]
-      : own.some(isOwed) ? ["Refund owed", ".waiting"]
-        : [own.length > 0 && !exchange ? "Refunded" : "Cancelled", ".bad"],
-  }[status];
+/** @param {Order} order */
+function stateOf({ status, reason, amount, refunded, refund_owed: owed, ...order }) {
+  if (order.disputed) return ["Disputed", ".bad"];
+  if (order.dispute_lost) return ["Dispute lost", ".bad"];
+  if (status === "confirmed") return ["Valid", ".good"];
+  if (status === "pending") return ["Being paid", ".waiting"];
+  if (order.open_refunds) return ["Refund owed", ".waiting"];
+  if (status === "failed") return ["Not paid", ""];
+  if (reason === "exchanged") return ["Exchanged", ""];
+  if (!refunded || owed !== 0) return ["Cancelled", ".bad"];
+  return [refunded < amount ? "Partly refunded" : "Refunded", ".bad"];
+}
+
+/** @param {Order} order */
+export function orderBadge(order) {
+  const [text, kind] = stateOf(order);
   return make(`span.badge${kind}`, {}, text);
 }
 
-/**
- * The show's refunds, if the badge of one of these orders needs them.
- * @param {Order[]} orders @param {Show} show @param {AbortSignal} signal
- * @returns {Promise<Transfer[]>}
- */
-async function refundsFor(orders, show, signal) {
-  if (!orders.some(({ status, refunded }) => status === "cancelled" && refunded)) return [];
-  return (await readAll(`/events/${show.event_id}/payments`, signal))
-    .filter(({ type }) => type === "refund");
-}
-
-/** @param {Order} order @param {Show} show @param {Venue} venue @param {Transfer[]} refunds */
-export const orderLine = (order, show, venue, refunds) => make("li", {},
+/** @param {Order} order @param {Show} show @param {Venue} venue */
+export const orderLine = (order, show, venue) => make("li", {},
   make("a", { href: `#order/${order.order_id}`, id: order.order_id },
     make("div.about", {}, make("strong", {}, buyerOf(order)), hint([
-      nameSeats(venue, order.seat_ids), order.reference,
+      nameSeats(venue, order.seat_ids), order.number, order.reference,
       order.confirmed_at && when(order.confirmed_at, show.time_zone, shortDay),
     ].filter(Boolean).join(" · "))),
     make("div.end", {}, make("span", {}, money(order.amount, order.currency)),
-      orderBadge(order, refunds))));
+      orderBadge(order))));
 
 /**
  * A list that begins with the first orders, and grows on request.
- * @param {Order[]} orders @param {Show} show @param {Venue} venue @param {AbortSignal} signal
+ * @param {Order[]} orders @param {Show} show @param {Venue} venue
  */
-async function orderList(orders, show, venue, signal) {
-  const refunds = await refundsFor(orders, show, signal), list = make("ul.lines");
+function orderList(orders, show, venue) {
+  const list = make("ul.lines");
   const more = button("", () => grow()[0].firstChild.focus());
   function grow() {
     const lines = orders.slice(list.children.length, list.children.length + shownMax)
-      .map((order) => orderLine(order, show, venue, refunds));
+      .map((order) => orderLine(order, show, venue));
     list.append(...lines);
     const rest = orders.length - list.children.length;
     more.textContent = `Show ${counted(Math.min(rest, shownMax), "more order")}`;
@@ -102,7 +92,7 @@ async function search(panel, place, find) {
       : count >= shownMax ? "There may be more orders. Type more to narrow the search."
         : count ? `${counted(count, "order")} found` : `No order matches “${wanted}”.`;
   }
-  const element = form([entry("Name, email, reference, ticket code or seat", text)],
+  const element = form([entry("Name, email, order number, reference, ticket code or seat", text)],
     { label: "Search", work });
   element.className = "inline";
   text.oninput = () => text.value || element.requestSubmit();
@@ -147,7 +137,7 @@ export function showOrdersOfShow(panel, opened, signal) {
   return search(panel, `search/${show.event_id}`, async (text) => {
     const orders = text ? await findIn(show, venue, text, signal)
       : latest(await readAll(`/events/${show.event_id}/orders`, signal), Infinity);
-    return { count: orders.length, lists: [await orderList(orders, show, venue, signal)] };
+    return { count: orders.length, lists: [orderList(orders, show, venue)] };
   });
 }
 
@@ -169,7 +159,7 @@ export async function showOrders(main, _, signal) {
       count += orders.length;
       if (orders.length === 0) continue;
       lists.push(make("h2", {}, `${show.name} · ${when(show.starts_at, show.time_zone)}`),
-        await orderList(orders, show, venue, signal));
+        orderList(orders, show, venue));
     }
     return { count, lists };
   });

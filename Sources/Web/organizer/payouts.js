@@ -1,46 +1,65 @@
-// Refunds that no payment provider can make, so the theatre has to pay them out itself.
+// Refunds that haven't reached their buyers: why they wait, and who has to act.
 import { money } from "../buyer/words.js";
 import { make } from "../common/dom.js";
-import { button, card, entry, hint, question, select, toast } from "./controls.js";
-import { isOwed, payoutPrefix, ways } from "./ledger.js";
-import { ask, refresh } from "./session.js";
+import { inGroupOf } from "../common/groups.js";
+import { total } from "./amounts.js";
+import { button, card, counted, entry, hint, question, select, toast } from "./controls.js";
+import { ways } from "./ledger.js";
+import { ask, readAll, refresh } from "./session.js";
 
-/**
- * @typedef {import("./types.js").Transfer} Transfer
- * @typedef {import("./types.js").Order} Order
- */
+/** @typedef {import("./types.js").OwedRefund} OwedRefund */
 
-/** @param {Order | undefined} order */
+/** A cancelled show can owe thousands. */
+const shownMax = 200;
+
+const reasons = {
+  provider: "The payment provider is working on it. You needn’t do anything.",
+  balance: "Your balance at the payment provider is too low. Top it up, and this goes by itself.",
+  dispute: "The buyer has disputed the payment. Don’t pay anything until their bank has decided.",
+  review: "The payment provider refuses this. Look the payment up there, and pay only if the buyer "
+    + "hasn’t got the money.",
+  payout: "The payment provider couldn’t refund this.",
+};
+
+/** @param {Pick<OwedRefund, "holder"> | undefined} order */
 export const buyerOf = (order) => order?.holder?.name || order?.holder?.email || "No name";
 
-/**
- * A card that lists what is still owed, or false if nothing is.
- * @param {Transfer[]} refunds @param {string} currency
- * @param {Map<string, Order>} orders by id
- */
-export function payouts(refunds, currency, orders) {
-  const owed = refunds.filter(isOwed);
-  return owed.length > 0 && card("Refunds for you to pay out",
-    make("ul.lines", {}, owed.map((refund) => make("li", {}, make("div", {},
-      make("div.about", {},
-        make("a", { href: `#order/${refund.order_id}` }, buyerOf(orders.get(refund.order_id))),
-        hint(refund.status === "failed" ? "The payment provider couldn’t refund this."
-          : "You took this money yourself.")),
-      make("strong", {}, money(refund.amount, currency)),
-      button("Mark as paid out",
-        () => confirmPayout(refund, currency, orders.get(refund.order_id))))))));
-}
+/** @param {string} event @param {AbortSignal} signal @returns {Promise<OwedRefund[]>} */
+export const owedAt = async (event, signal) =>
+  (await readAll(inGroupOf(event, "/ledger/owed"), signal)).filter((one) => one.event_id === event);
 
-/** @param {Transfer} refund @param {string} currency @param {Order | undefined} order */
-function confirmPayout(refund, currency, order) {
-  const paid = refund.provider === "external" ? order?.payment?.method ?? "" : "";
-  const way = select([...ways], ways.has(paid) ? paid : "transfer");
-  question(`Have you paid out ${money(refund.amount, currency)}?`,
+/** @param {OwedRefund} refund */
+const isOurs = ({ waits_for: wait }) => wait === "payout" || wait === "review";
+
+/** @param {OwedRefund} refund */
+const line = (refund) => make("li", {}, make("div", {},
+  make("div.about", {}, make("a", { href: `#order/${refund.order_id}` }, buyerOf(refund)),
+    hint(refund.provider === "external" ? "You took this money yourself."
+      : reasons[refund.waits_for])),
+  make("strong", {}, money(refund.amount, refund.currency)),
+  isOurs(refund) && button("Mark as paid out", () => confirmPayout(refund))));
+
+/** @param {string} heading @param {OwedRefund[]} refunds */
+const list = (heading, refunds) => refunds.length > 0 && card(heading,
+  make("ul.lines", {}, refunds.slice(0, shownMax).map(line)),
+  Array.from(Map.groupBy(refunds.slice(shownMax), ({ currency }) => currency), ([currency, rest]) =>
+    hint(`${counted(rest.length, "more refund")}: ${money(total(rest), currency)}`)));
+
+/** @param {OwedRefund[]} refunds */
+export const openRefunds = (refunds) => [
+  list("Refunds for you to pay out", refunds.filter(isOurs)),
+  list("Refunds that are waiting", refunds.filter((one) => !isOurs(one))),
+];
+
+/** @param {OwedRefund} refund */
+function confirmPayout({ refund_id: id, amount, currency, method }) {
+  const way = select([...ways], method && ways.has(method) ? method : "transfer");
+  question(`Have you paid out ${money(amount, currency)}?`,
     [entry("Paid out by", way, "It counts in today’s takings.")], {
       label: "Yes, it’s paid out",
       async work() {
-        await ask("POST", `/payments/${refund.refund_id}/refunded`,
-          { body: { reference: payoutPrefix + way.value } });
+        await ask("POST", `/payments/${id}/refunded`,
+          { body: { reference: `box office: ${way.value}` } });
         toast("The refund is marked as paid out.");
         refresh();
       },

@@ -7,7 +7,7 @@ import { total } from "./amounts.js";
 import { card, counted, hint, note } from "./controls.js";
 import { figures, table } from "./figures.js";
 import { latest, orderLine } from "./orders.js";
-import { payouts } from "./payouts.js";
+import { openRefunds, owedAt } from "./payouts.js";
 import { numberOf, seatsIn, venueOf } from "./seating.js";
 import { isRefusal, key, read, readAll, watch } from "./session.js";
 import { isDraft } from "./status.js";
@@ -18,7 +18,7 @@ import { isDraft } from "./status.js";
  */
 
 const latestCount = 8;
-const redrawEveryMs = 1_000;
+const redrawEveryMs = 1_000, refundsEveryMs = 5_000;
 
 /**
  * The seats of the orders that are valid now, for each section.
@@ -33,12 +33,14 @@ export function soldBySection(venue, orders) {
   return sold;
 }
 
-/** A show's orders and refunds, read once and then kept up to date from `/changes`. */
+/** A show's orders and open refunds, read once and then kept up to date from `/changes`. */
 class Books {
   /** @type {Map<string, Order>} */
   orders = new Map();
-  /** @type {Map<string | undefined, import("./types.js").Transfer>} */
-  refunds = new Map();
+  /** @type {import("./types.js").OwedRefund[]} */
+  owed = [];
+  #areRefundsStale = false;
+  #refundsReadAt = -Infinity;
   #cursor = "";
 
   /** @param {string} id @param {AbortSignal} signal */
@@ -62,11 +64,9 @@ class Books {
   async #load() {
     // The cursor comes first, so a sale during the reading is seen twice rather than never.
     const { next } = await read(this.feed, this.signal, { after: "latest" });
-    const [orders, transfers] = await Promise.all(["orders", "payments"].map((list) =>
-      readAll(`/events/${this.id}/${list}`, this.signal)));
+    const orders = await readAll(`/events/${this.id}/orders`, this.signal);
     this.orders = new Map(orders.map((order) => [order.order_id, order]));
-    this.refunds = new Map(transfers.filter(({ type }) => type === "refund")
-      .map((refund) => [refund.refund_id, refund]));
+    this.owed = await owedAt(this.id, this.signal);
     this.#cursor = next;
     return true;
   }
@@ -76,16 +76,30 @@ class Books {
     for (let isFull = true; isFull;) {
       const { data, next } =
         await read(this.feed, this.signal, { after: this.#cursor, limit: "1000" });
-      for (const { type, order, refund } of data) {
+      for (const { type, order } of data) {
+        // After an exchange, the money may belong to another show.
+        if (/^(refund|payment)\./.test(type)) this.#areRefundsStale = true;
         if (order?.event_id !== this.id) continue;
-        if (type.startsWith("order.")) this.orders.set(order.order_id, order);
-        if (refund) this.refunds.set(refund.refund_id, { ...refund, order_id: order.order_id });
+        if (!type.startsWith("refund.")) this.orders.set(order.order_id, order);
         hasChanged = true;
       }
       this.#cursor = next;
       isFull = data.length === 1_000;
     }
-    return hasChanged;
+    return await this.#rereadRefunds() || hasChanged;
+  }
+
+  /** The feed doesn't say why a refund waits, nor whose seats it is for. */
+  async #rereadRefunds() {
+    const isDue = this.#areRefundsStale || this.owed.some((one) => one.waits_for === "provider");
+    if (!isDue || performance.now() - this.#refundsReadAt < refundsEveryMs) return false;
+    const before = JSON.stringify(this.owed), wereStale = this.#areRefundsStale;
+    this.owed = await owedAt(this.id, this.signal);
+    for (const { order_id: id, refunded } of latest([...this.orders.values()], latestCount)) {
+      if (refunded) this.orders.set(id, await read(`/orders/${id}`, this.signal));
+    }
+    [this.#areRefundsStale, this.#refundsReadAt] = [false, performance.now()];
+    return wereStale || before !== JSON.stringify(this.owed);
   }
 }
 
@@ -143,11 +157,10 @@ export async function showSales(panel, opened, signal) {
       const orders = [...books.orders.values()], newest = latest(orders, latestCount);
       sold = soldBySection(venue, orders);
       advice.hidden = !seats || orders.length > 0;
-      const refunds = [...books.refunds.values()];
-      fill(lists, payouts(refunds, show.currency, books.orders),
+      fill(lists, openRefunds(books.owed),
         make("h2", {}, "Latest orders"),
         newest.length === 0 && hint("No orders yet. They appear here as they come in."),
-        make("ul.lines", {}, newest.map((order) => orderLine(order, show, venue, refunds))));
+        make("ul.lines", {}, newest.map((order) => orderLine(order, show, venue))));
     }
     if (!haveBooksChanged && states === shownStates) return;
     shownStates = states;

@@ -124,14 +124,28 @@ function showGaps() {
 }
 
 /**
- * Reads all events or venues of all groups. A notice above the view names the groups that didn't
+ * A year's ledger may have more pages than the key may read in a minute.
+ * @param {string} page @param {AbortSignal} signal
+ */
+async function readWithinLimits(page, signal) {
+  for (let triesLeft = 60; ; triesLeft -= 1) {
+    try {
+      return (await send("GET", page, { signal })).body;
+    } catch (error) {
+      if (triesLeft === 0 || !isRefusal(error, "rate_limited")) throw error;
+      await pause(1_000);
+    }
+  }
+}
+
+/**
+ * Reads a whole list of all groups. A notice above the view names the groups that didn't
  * answer.
  * @param {string} path @param {AbortSignal} signal @param {Record<string, string>} [query]
  * @returns {Promise<any[]>}
  */
 export async function readMerged(path, signal, query) {
-  const list = new MergedList(newest(path, query),
-    async (page) => (await send("GET", page, { signal })).body);
+  const list = new MergedList(newest(path, query), (page) => readWithinLimits(page, signal));
   do await list.readOn().catch(checkKey);
   while (list.hasMore);
   signal.throwIfAborted();

@@ -1,31 +1,35 @@
-// One day's money over all shows, for counting the drawer.
+// The money of a day or of any span over all shows, for the drawer and for the accountant.
 import { locale, money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
-import { parseAmount } from "./amounts.js";
-import { button, card, entry, explain, hint, input, title } from "./controls.js";
+import { parseAmount, total } from "./amounts.js";
+import { button, card, entry, explain, hint, input, note, title } from "./controls.js";
 import { downloadMovements } from "./downloads.js";
 import { figures } from "./figures.js";
-import { balance, byWay, isOwed, moneyTable, movementsOf } from "./ledger.js";
-import { payouts } from "./payouts.js";
-import { eachOf, isIncomplete, keep, kept, readAll } from "./session.js";
+import { byTime, byWay, moneyTable, sellerOf, wayOf } from "./ledger.js";
+import { openRefunds } from "./payouts.js";
+import { isIncomplete, keep, kept, readMerged } from "./session.js";
 import { allShows } from "./shows.js";
-import { toClock, when } from "./zones.js";
-
-/** @typedef {import("./ledger.js").Movement} Movement */
+import { dayMs, toClock, when } from "./zones.js";
 
 /**
- * Money counts on the day when it moved, by the clock in its show's hall. So a refund counts when
- * it is paid out, and not when its seats are returned.
- * @param {Movement} movement
+ * @typedef {import("./types.js").Movement & {day: string}} Movement
+ * @typedef {Map<string, import("./types.js").Show>} Shows by id
  */
-const dayOf = ({ settled_at: settled, created_at: created, show }) =>
-  toClock(settled ?? created, show.time_zone).slice(0, 10);
 
-/** @param {Movement[]} movements @param {AbortSignal} signal */
-async function ordersOf(movements, signal) {
-  const lists = await eachOf([...new Set(movements.map(({ show }) => show.event_id))],
-    (id) => readAll(`/events/${id}/orders`, signal));
-  return new Map(lists.flat().map((order) => [order.order_id, order]));
+/**
+ * Money counts on the day when it moved, by the clock in its show's hall. No hall is a whole day
+ * away from UTC.
+ * @param {string} first @param {string} last @param {Shows} shows @param {AbortSignal} signal
+ * @returns {Promise<Movement[]>}
+ */
+async function movementsBetween(first, last, shows, signal) {
+  const [from, to] = [Date.parse(first) - dayMs, Date.parse(last) + 2 * dayMs]
+    .map((time) => new Date(time).toISOString());
+  const all = await readMerged("/ledger", signal, { from, to });
+  for (const one of all) {
+    one.day = toClock(one.at, shows.get(one.event_id)?.time_zone ?? null).slice(0, 10);
+  }
+  return byTime(all.filter(({ day }) => first <= day && day <= last));
 }
 
 /** @param {number} cash the day's balance @param {string} currency */
@@ -47,55 +51,80 @@ function drawer(cash, currency) {
     outcome);
 }
 
-/** @param {string} currency @param {Movement[]} movements */
-function sums(currency, movements) {
-  const of = (/** @type {string} */ name) => balance(movements.filter(({ way }) => way === name));
-  const names = new Set(["Cash", "Card terminal", "Online", ...movements.map(({ way }) => way)]);
+/**
+ * @param {string} currency @param {Movement[]} movements @param {Shows} shows
+ * @param {boolean} isOneDay
+ */
+function sums(currency, movements, shows, isOneDay) {
+  const groups = Map.groupBy(movements, wayOf);
+  const of = (/** @type {string} */ name) => total(groups.get(name) ?? []);
+  const names = new Set(["Cash", "Card terminal", "Online", ...groups.keys()]);
+  const titles = new Map(Array.from(new Set(movements.map((one) => one.event_id)), (id) => {
+    const show = shows.get(id);
+    return [id, show && `${show.name} · ${when(show.starts_at, show.time_zone)}`];
+  }));
   return make("div.stack", {},
     figures({
       ...Object.fromEntries([...names].map((name) => [name, money(of(name), currency)])),
-      Total: money(balance(movements), currency),
+      Total: money(total(movements), currency),
     }),
     make("div.halves", {},
-      card("By payment", moneyTable("Paid by", byWay(movements), currency, ({ way }) => way)),
-      drawer(of("Cash"), currency)),
-    card("By show", moneyTable("Show", movements, currency,
-      ({ show }) => `${show.name} · ${when(show.starts_at, show.time_zone)}`)));
+      card("By payment", moneyTable("Paid by", byWay(movements), currency, wayOf)),
+      card("By seller", moneyTable("Seller", movements, currency, sellerOf))),
+    isOneDay ? drawer(of("Cash"), currency)
+      : card("By day", moneyTable("Date", movements, currency, ({ day }) => day)),
+    card("By show",
+      moneyTable("Show", movements, currency, ({ event_id: id }) => titles.get(id) ?? id)));
 }
 
+/** @param {string} day */
+const written = (day) => new Date(`${day}T12:00`).toLocaleDateString(locale, { dateStyle: "full" });
+
 /** @type {import("./app.js").View} */
-export async function showTakings(main, [wanted], signal) {
-  fill(main, title("Takings"), hint("Adding up…"));
-  // Past shows count too, because their refunds can be paid out on any day.
-  const shows = await allShows(signal);
-  const all = (await eachOf(shows, (show) => movementsOf(show, signal))).flat();
-  const owed = all.filter((one) => one.type === "refund" && isOwed(one));
-  const debtors = await ordersOf(owed, signal);
-  const today = toClock(Date.now(), shows.at(-1)?.time_zone ?? null).slice(0, 10);
-  const day = input({ type: "date", value: wanted, required: true });
-  day.value ||= today;
-  const done = Map.groupBy(all.filter(({ status }) => status === "succeeded"), dayOf);
-  const ofDay = () => done.get(day.value) ?? [];
+export async function showTakings(main, [first, last], signal) {
+  const [list, owed] = await Promise.all([allShows(signal), readMerged("/ledger/owed", signal)]);
+  /** @type {Shows} */
+  const shows = new Map(list.map((show) => [show.event_id, show]));
+  // A date that is being typed passes through the years 2, 20 and 202.
+  const date = { type: "date", min: "2000-01-01", max: "2999-12-31" };
+  const day = input({ ...date, value: first, required: true });
+  const until = input({ ...date, value: last });
+  day.value ||= toClock(Date.now(), list.at(-1)?.time_zone ?? null).slice(0, 10);
+  const span = () => [...new Set([day.value, until.value].filter(Boolean))].sort();
   const sheet = make("div.stack");
-  function draw() {
-    if (!day.value) return;
-    fill(sheet, make("h2", {},
-      new Date(`${day.value}T12:00`).toLocaleDateString(locale, { dateStyle: "full" })),
-    ofDay().length === 0 && hint("No money was taken or paid back on this day."),
-    Array.from(Map.groupBy(ofDay(), ({ show }) => show.currency), (group) => sums(...group)));
+  let reading = new AbortController(), name = "";
+  /** @type {Promise<Movement[]>} */
+  let movements = Promise.resolve([]);
+  async function draw() {
+    if (!day.validity.valid || !until.validity.valid) return;
+    reading.abort();
+    reading = new AbortController();
+    const days = span(), own = AbortSignal.any([signal, reading.signal]);
+    const heading = make("h2", {}, days.map(written).join(" – "));
+    fill(sheet, heading, hint("Adding up…"));
+    name = `Takings ${days.join(" to ")}`;
+    movements = movementsBetween(days[0], days[days.length - 1], shows, own);
+    try {
+      const found = await movements;
+      fill(sheet, heading, found.length === 0 && hint("No money was taken or paid back."),
+        Array.from(Map.groupBy(found, ({ currency }) => currency),
+          (group) => sums(...group, shows, days.length === 1)));
+    } catch (error) {
+      if (!own.aborted) fill(sheet, heading, note(explain(error)));
+    }
   }
-  day.oninput = () => {
-    history.replaceState(null, "", `#takings/${day.value}`);
+  day.oninput = until.oninput = () => {
+    history.replaceState(null, "", `#takings/${span().join("/")}`);
     draw();
   };
-  draw();
-  const download = async () =>
-    downloadMovements(`Takings ${day.value}${isIncomplete() ? " (incomplete)" : ""}`, ofDay(),
-      await ordersOf(ofDay(), signal));
+  async function download() {
+    const found = await movements;
+    downloadMovements(name + (isIncomplete() ? " (incomplete)" : ""), found, shows);
+  }
   fill(main, title("Takings"),
-    make("div.inline.screen", {}, entry("Day", day), button("Print", () => print()),
-      button("Download (CSV)", download)), sheet,
-    Array.from(Map.groupBy(owed, ({ show }) => show.currency),
-      ([currency, refunds]) => payouts(refunds, currency, debtors)),
-    owed.length > 0 && hint("These refunds count on the day when you mark them as paid out."));
+    make("div.inline.screen", {}, entry("Day", day), entry("Until (optional)", until),
+      button("Print", () => print()), button("Download (CSV)", download)), sheet,
+    openRefunds(owed),
+    owed.length > 0 && hint("These refunds count on the day when their money moves."));
+  await draw();
 }

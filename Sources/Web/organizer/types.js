@@ -64,6 +64,7 @@
  *
  * @typedef {object} Order
  * @property {string} order_id
+ * @property {string} number
  * @property {string} event_id
  * @property {string} user_id
  * @property {"pending" | "confirmed" | "failed" | "cancelled"} status
@@ -72,6 +73,8 @@
  * @property {{seat_id: string, code: string}[]} [tickets]
  * @property {number} amount
  * @property {number} refunded
+ * @property {number} refund_owed
+ * @property {OpenRefund[]} [open_refunds]
  * @property {string} currency
  * @property {string | null} confirmed_at
  * @property {{provider: string, method?: string} | null} payment
@@ -79,21 +82,30 @@
  * @property {string} [reference]
  * @property {string} [reason]
  * @property {string} [moved_to]
- * @property {{order_id: string, seat_ids: string[]}} [exchange]
+ * @property {{order_id: string, seat_ids: string[], reissued?: boolean}} [exchange]
  * @property {boolean} [disputed]
+ * @property {boolean} [dispute_lost]
  *
- * @typedef {object} Transfer a payment or a refund
- * @property {"payment" | "refund"} type
- * @property {string} order_id
- * @property {string} payment_id
- * @property {string} [refund_id]
- * @property {string | null} reference
- * @property {string} created_at
- * @property {string | null} settled_at
- * @property {string} provider
- * @property {string} [method]
- * @property {string} status
+ * @typedef {object} OpenRefund
+ * @property {string} refund_id
  * @property {number} amount
+ * @property {"provider" | "balance" | "review" | "payout" | "dispute"} waits_for
+ * @property {string} provider
+ * @property {string | null} method
+ *
+ * @typedef {OpenRefund & Pick<Order, "order_id" | "event_id" | "currency" | "holder">} OwedRefund
+ *
+ * @typedef {object} Movement a row of the ledger
+ * @property {string} at
+ * @property {"payment" | "refund" | "refund_returned" | "payout" | "dispute_lost"} type
+ * @property {number} amount negative if the money went out
+ * @property {string} currency
+ * @property {string} provider
+ * @property {string | null} method
+ * @property {string | null} reference
+ * @property {string} order_number
+ * @property {string} event_id
+ * @property {string | null} seller
  */
 
 export {};

@@ -20,16 +20,21 @@ export const when = (from, zone,
   localTime({ from, zone }, locale,
     { ...day, hour: "numeric", minute: "2-digit", timeZoneName: "short" });
 
+/** @type {Map<Zone, Intl.DateTimeFormat>} Takings need one for each of their many rows. */
+const formats = new Map();
+
 /**
  * The value of a `datetime-local` input for a time of the API.
  * @param {string | number | null} time @param {Zone} zone
  */
 export function toClock(time, zone) {
   if (time === null) return "";
-  const parts = new Intl.DateTimeFormat("en", {
+  const format = formats.get(zone) ?? new Intl.DateTimeFormat("en", {
     timeZone: zone ?? undefined, hourCycle: "h23", year: "numeric", month: "2-digit",
     day: "2-digit", hour: "2-digit", minute: "2-digit",
-  }).formatToParts(new Date(time));
+  });
+  formats.set(zone, format);
+  const parts = format.formatToParts(new Date(time));
   const { year, month, day, hour, minute } =
     Object.fromEntries(parts.map(({ type, value }) => [type, value]));
   return `${year}-${month}-${day}T${hour}:${minute}`;

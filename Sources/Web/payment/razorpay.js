@@ -12,6 +12,12 @@ import { loadScript } from "./script.js";
  * @typedef {{razorpay_payment_id: string, razorpay_signature: string}} Payment
  */
 
+/**
+ * These browsers can't show the bank's page over ours, so the buyer has to leave the page, and
+ * Razorpay posts a form to bring them back (razorpay.com/docs, "Callback URL").
+ */
+const leavesPage = /Instagram|FBA[NV]|FB_IAB|Opera Mini|UCBrowser|; wv\)/.test(navigator.userAgent);
+
 /** @type {import("./form.js").Provider} */
 export const razorpay = {
   async mount(place, { script }) {
@@ -32,6 +38,8 @@ export const razorpay = {
       checkout = new window.Razorpay({
         key: action.key_id, order_id: action.provider_order_id, amount: action.amount,
         currency: action.currency, name: document.title,
+        ...leavesPage
+          && { redirect: true, callback_url: `${location.origin}/payments/window/return` },
         // A later payment would only be refunded, because the seats are gone by then.
         timeout: secondsUntil(end),
         /** @param {Payment} payment */

@@ -27,6 +27,12 @@ import { loadScript } from "./script.js";
  */
 const factors = { ISK: 100, MGA: 1 / 100, UGX: 100 };
 
+/**
+ * Vouchers and transfers are paid days after the seats' time is up. BLIK doesn't work with payments
+ * that are confirmed on the server.
+ */
+const unfitMethods = ["blik", "boleto", "customer_balance", "konbini", "multibanco", "oxxo"];
+
 /** @param {import("./form.js").Price} price */
 const asStripe = ({ amount, currency }) => ({
   amount: Math.round(amount * (factors[currency] ?? 1)), currency: currency.toLowerCase(),
@@ -40,7 +46,8 @@ export const stripe = {
     const elements = provider.elements({
       mode: "payment", ...asStripe(price), appearance: appearance(),
       // The PaymentIntent has to say the same, or Stripe rejects the payment.
-      ...(methods === "card" && { paymentMethodTypes: ["card"] }),
+      ...methods === "card" ? { paymentMethodTypes: ["card"] }
+        : { excludedPaymentMethodTypes: unfitMethods },
     });
     const element = elements.create("payment");
     await new Promise((resolve, reject) => {

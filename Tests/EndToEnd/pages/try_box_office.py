@@ -366,6 +366,11 @@ def test_a_day_at_the_till_matches_the_drawer(page, theatre):
         "48.00", "12.50", "240.00", "-240.00"]
     enter(page, Day="2020-01-01")
     see(page, "No money was taken")
+    enter(page, **{"Until (optional)": "2999-01-01"})
+    page.get_by_role("heading", name="By day").wait_for()
+    figure(page, "Cash", "£60.50")
+    assert downloaded(page, "Download (CSV)") == rows
+    assert all(re.fullmatch(r"\w{4}-\w{4}", row["Order number"]) and row["Seller"] for row in rows)
     theatre.open(page, f"show/{tonight}/lists")
     expect(page.locator("tbody th")).to_have_text(["=1+1", "Adams, Zoë", "Young, Ann", "No name"])
     see(page, "Stalls, row A: 12 (wheelchair space)")

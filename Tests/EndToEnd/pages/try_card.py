@@ -187,3 +187,24 @@ def test_razorpays_window_can_be_closed_fail_and_succeed(browser, shop):
         window.get_by_role("button", name="Let the payment fail").click()
         window.get_by_role("button", name="Pay", exact=True).click()
         see_ticket(page, 1)
+
+
+@pytest.mark.parametrize("shop", ["razorpay"], indirect=True)
+def test_razorpay_brings_buyers_back_in_instagrams_browser(browser, shop):
+    event = shop.make_event("In an app", HALL, PRICES, currency="INR")
+    with open_event(browser, shop, event, user_agent="Mozilla/5.0 Instagram 309.0") as page:
+        reserve(page, 1)
+        page.get_by_role("button", name=re.compile("^Pay ")).click()
+        window = page.frame_locator("iframe[title='Razorpay Checkout']")
+        with page.expect_response("**/payments/window/return"):
+            window.get_by_role("button", name="Pay", exact=True).click()
+        see_ticket(page, 1)
+        see_clean_address(page)
+
+
+def test_stripes_form_leaves_out_vouchers_and_blik(browser, shop):
+    with open_event(browser, shop, shop.make_event("Vouchers", HALL, PRICES)) as page:
+        reserve(page, 1)
+        page.locator(f"iframe[title='{WAYS_TO_PAY}']").wait_for()
+        excluded = page.locator("html").get_attribute("data-excluded-methods").split()
+        assert {"blik", "boleto", "oxxo"} <= set(excluded)

@@ -1,5 +1,8 @@
 """The box office corrects an order on the organizer's page."""
 
+from playwright.sync_api import expect
+from test_exchanges import Office
+from test_ledger import CASH
 from try_organizer import HALL, buy, enter, look, new_key, press, see, sign_in
 from visit import visit
 
@@ -22,7 +25,7 @@ def test_an_order_is_corrected_and_then_refunded(browser, cluster):
         enter(page, **{"Amount (EUR)": "4"})
         see(page, "The buyer gets €4 back. It goes to the card")
         press(page, "Refund")
-        see(page, "€2 refunded")
+        see(page, "€2 off")
         press(page, "Reissue tickets")
         press(page, "Reissue")
         see(page, "the earlier order")
@@ -39,6 +42,35 @@ def test_an_order_is_corrected_and_then_refunded(browser, cluster):
         press(page, "Refund selected seats")
         see(page, "The buyer gets €28 back.")
         press(page, "Refund")
-        see(page, "1 ticket refunded.")
+        see(page, "1 ticket cancelled.")
     transfers = cluster.ask("GET", f"/events/{event}/payments")["data"]
     assert sum(one["amount"] for one in transfers if one["type"] == "refund") == 5000
+
+
+def test_cash_is_called_refunded_only_once_it_is_paid_out(browser, cluster):
+    office = Office(cluster, is_move=False)
+    order = office.commit(office.hold(office.old, [1]), paid=CASH)
+    office.act(order, "cancel")
+    link = f"{cluster.url}/#order/{order['order_id']}"
+    with visit(browser, link, refusals=[404]) as page:
+        see(page, "We owe you €40. Please contact the box office")
+        text = page.locator("main").inner_text()
+        assert "refunded" not in text.lower() and "ord_" not in text and order["number"] in text
+        page.goto(link.replace("/#", "/organize#"))
+        sign_in(page, new_key(cluster, "organizer")["key"])
+        press(page, "Mark as paid out")
+        press(page, "Yes, it’s paid out")
+        expect(page.get_by_role("row", name="Paid out · Cash")).to_contain_text("-€40")
+        page.goto(link)
+        expect(page.locator(".stamp")).to_have_text("Refunded")
+
+
+def test_first_buyer_cannot_list_tickets_that_were_handed_on(browser, cluster):
+    order = Office(cluster, is_move=False).buy([1], user_id="first")
+    with visit(browser, f"{cluster.url}/organize#order/{order['order_id']}",
+               refusals=[404]) as page:
+        sign_in(page, new_key(cluster, "organizer")["key"])
+        press(page, "Reissue tickets")
+        press(page, "Reissue")
+        see(page, "the earlier order")
+    assert [one["tickets"] for one in cluster.ask("GET", "/users/first/orders")["data"]] == [[]]

@@ -120,7 +120,7 @@ def test_each_kind_of_ticket_gets_its_verdict(browser, cluster):
         scan(page, typed, "Already in", "seat 1", re.compile(r"at \d+:\d\d .*\sGate: North é{29}$"))
         assert page.evaluate("beeps") == [1320, 220, 220, 220]
         check_looks(page, "the scanner on a desktop")
-        scan(page, codes[2], "Not valid", "seat 3", "refunded or exchanged")
+        scan(page, codes[2], "Not valid", "seat 3", "cancelled or exchanged")
         scan(page, foreign, "Wrong show", "Another Night")
         scan(page, "7" * 20, "Unknown ticket")
         scan(page, "https://example.com/?a", "Not a ticket")
@@ -219,7 +219,7 @@ def test_offline_gates_report_a_ticket_admitted_twice(browser, cluster):
         reconnect(south, south_network)
         twice = r"seat 1: admitted here at \d+:\d\d, and at {} at \d+:\d\d"
         see(south, re.compile(twice.format("North")))
-        see(south, re.compile("seat 2: admitted here at .*, but the ticket is refunded"))
+        see(south, re.compile("seat 2: admitted here at .*, but the ticket is cancelled"))
         see(south, "2 conflicts")
         see(north, re.compile(twice.format("South")))
         assert inside(cluster, event) == (2, 1)

@@ -91,7 +91,7 @@ def test_an_evening_at_the_door(browser, cluster, device):
             see(page, "1 of 3 inside, 1 checked out")
             figure(office, "Admitted", "2")
             figure(office, "Conflicts", "1")
-            expect(office.get_by_role("row", name="Refunded")).to_contain_text("at Foyer")
+            expect(office.get_by_role("row", name="Cancelled")).to_contain_text("at Foyer")
             office.goto(f"{cluster.url}/organize#order/{smoker}")
             press(office, "Refund selected seats")
             expect(office.get_by_role("dialog")).to_contain_text("Already used at the door")

@@ -27,4 +27,5 @@ def open_shop(folder, provider):
                   "--dir", folder / "ledger",
                   "--webhook-url", f"http://127.0.0.1:{port + 2000}/webhooks", stderr=log),
           Cluster(folder, 1, ["--payments", payments], port) as shop):
+        shop.stand_in, shop.provider_name = f"http://{address}", provider
         yield shop

@@ -39,7 +39,8 @@ extension SampleSale {
         "listBallotResults $wished", "readBallotHall $wished", "withdrawWish $wished $wish",
         "readCertificate $closed $certificate", "letOut $event $code", "erasePersonalData ann",
         "readTicketEvent $event $code",
-        "listChanges", "listChanges as:$ann", "listEventOrders $event",
+        "readLedger", "listOpenRefunds", "listChanges", "listChanges as:$ann",
+        "listEventOrders $event",
         "listEventOrders $event as:$till",
     ]
 

@@ -165,6 +165,7 @@ extension Refusal {
         case .eventInvalid(let fault): "event: \(fault)"
         case .tooFewSeats: "too few seats"
         case .fareInvalid: "fare invalid"
+        case .orderReplaced: "order replaced"
         case .refundDiffers: "refund differs"
         case .refundTooHigh: "refund too high"
         case .optionRefused(let fault): "wish: \(fault)"

@@ -101,6 +101,8 @@ private struct Belongings {
         [
             ("listEvents", "/events", tenant.event), ("listUserOrders", "/users/u/orders", order),
             ("listVenues", "/venues", tenant.venue),
+            ("readLedger", "/ledger", tenant.event),
+            ("listOpenRefunds", "/ledger/owed", tenant.event),
             ("listChanges", "/changes", tenant.event), ("listKeys", "/keys", tenant.admin.id),
         ]
     }
@@ -113,7 +115,7 @@ extension ClusterTests {
             "createVenue", "issueKey", "readPaymentForm", "webhook", "health", "readiness",
             "leadership", "readDescription", "readBuyerPage", "readOperatorPage", "readPageFile",
             "readSeatingPlan", "beginSession", "setShop",
-            "readOrganizerPage", "readDoorPage", "listGroups",
+            "readOrganizerPage", "readDoorPage", "listGroups", "returnFromPayment",
             // test_health.py tries these with the keys of two organizations.
             "listProblems", "reportHealth",
         ]

@@ -12,6 +12,13 @@ enum CommandSamples {
 
     static let samples =
         Release.first + Release.second + third + scheduledCancellations + corrections + shops
+        + refundWaits
+    private static let refundWaits = RefundWait.allCases.map { wait in
+        let report = ObserveRefund(refund: id(1), reference: "", word: .delayed, wait: wait)
+        return Sample(
+            name: "unreleased settleRefund waiting for \(wait)",
+            command: .shard(shard, .observeRefund(report)))
+    }
     static let all = samples.map(\.command)
 
     static let shard = ShardID(5)

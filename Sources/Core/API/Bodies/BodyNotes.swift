@@ -30,7 +30,7 @@ extension Incoming {
     /// Nothing has been changed by then. Nil if the answer is for the client.
     package func reconsidered(after answer: Answer) -> Incoming? {
         switch answer {
-        case .outcome(.order(let order, _)) where endpoint == .cancelOrder:
+        case .outcome(.order(let order, _)) where endpoint != .purchase:
             guard case .awaited = notes.order else { return nil }
             var incoming = self
             incoming.notes.order = .found(order)

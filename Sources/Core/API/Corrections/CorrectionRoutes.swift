@@ -15,6 +15,7 @@ extension RouteGroup {
                 let order: OrderID = try request.id(.order)
                 let key = try request.incoming.requiredIdempotencyKey()
                 let body = request.bytes.isEmpty ? ReissueBody() : try request.body(ReissueBody())
+                if let lookup = try request.require(body.seats, of: order) { return lookup }
                 let reissue = Reissue(
                     order: OrderID(beside: order, bits: draw()),
                     hold: HoldID(beside: order, bits: draw()), user: body.user,
@@ -42,11 +43,14 @@ extension RouteGroup {
 private struct ReissueBody: RequestBody {
     var user: String?
     var annotations = AnnotationFields()
+    var seats = AllSeats()
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("user_id", &user, .id)
         annotations.visitHolder(&fields)
     }
+
+    mutating func notice(_ field: IgnoredField) throws(JSONError) { try seats.notice(field) }
 }
 
 /// `POST /orders/{id}/refunds`

@@ -16,6 +16,7 @@ extension NamedSchema {
         let (content, successor) = (order?.event.content, order?.successor)
         let payment = order?.decidingPayment
         fields.always("order_id", order?.id)
+        fields.always("number", (order?.id).map { OrderNumber($0).text })
         fields.always("hold_id", order?.hold)
         fields.always("event_id", content?.event.event)
         fields.always("user_id", order?.user)
@@ -25,8 +26,13 @@ extension NamedSchema {
         fields.always("amount", order?.amount)
         fields.always("currency", content?.event.currency, as: .currency)
         fields.always("refunded", order?.refunded)
+        fields.always("refund_owed", order?.refundOwed)
+        fields.when(order?.openRefunds.isEmpty == false) {
+            $0.list("open_refunds", order?.openRefunds, .openRefund)
+        }
         fields.nullable("confirmed_at", order?.confirmedAt)
         fields.ifTrue("disputed", order?.isDisputed)
+        fields.ifTrue("dispute_lost", order?.hasLostDispute)
         fields.when(order?.terms != nil) { $0.terms(order?.terms, content?.layout) }
         let showsSuccessor = fields.isForSeller || successor?.isShownToBuyer == true
         fields.maybe("moved_to", showsSuccessor ? successor?.order : nil)

@@ -24,6 +24,9 @@ extension RouteGroup {
                     throw Problem(
                         .forbidden, field: "user_id", "requires a key with role organizer or admin")
                 }
+                if change.user != nil, let lookup = try request.require(change.seats, of: order) {
+                    return lookup
+                }
                 return .write(
                     .giveOrder(
                         GiveOrder(
@@ -34,7 +37,10 @@ extension RouteGroup {
                 .cancelOrder, .post, "/orders/{id}/cancel", [.id(OrderID.self)], for: .seller,
                 "Cancel an order or some of its seats", body: .optionalJSON(.cancellation),
                 answers: [.json(.ok, .order)],
-                refusals: [.paymentPending, .idempotencyKeyReused, .limitExceeded, .unknownSeat]
+                refusals: [
+                    .paymentPending, .idempotencyKeyReused, .limitExceeded, .unknownSeat,
+                    .orderReplaced,
+                ]
             ) { request, draw throws(Problem) in try request.cancellation(draw) },
             Route(
                 .listUserOrders, .get, "/users/{id}/orders", [.text()], for: .admin,
@@ -79,11 +85,14 @@ extension RouteGroup {
 private struct OrderChangeBody: RequestBody {
     var user: String?
     var annotations = AnnotationFields()
+    var seats = AllSeats()
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("user_id", &user, .id)
         annotations.visit(&fields)
     }
+
+    mutating func notice(_ field: IgnoredField) throws(JSONError) { try seats.notice(field) }
 
     func check() throws(Problem) {
         guard user != nil || annotations.areGiven else { throw .invalid("user_id", "is missing") }
@@ -105,6 +114,7 @@ extension Incoming {
             status: try parameters.orderStatus(),
             limit: try parameters.limit(QueryParameters.orderCounts) ?? 1_000)
         query.isTable = wantsTable
+        query.hasMovements = endpoint == .listEventPayments && !query.isTable
         let search = try parameters.search()
         if !search.words.isEmpty { query.search = OrderSearch(search.text) }
         return query

@@ -1,5 +1,5 @@
 package import HTTPProtocol
-import Inventory
+package import Inventory
 package import NodeCore
 import Primitives
 
@@ -8,7 +8,9 @@ import Primitives
 extension Incoming {
     /// Whether the client wants a table for a spreadsheet, with all pages in one.
     package var wantsTable: Bool {
-        guard endpoint == .listEventPayments || endpoint == .listEventOrders else { return false }
+        guard [.listEventPayments, .listEventOrders, .readLedger].contains(endpoint) else {
+            return false
+        }
         let accept = head.fields.values("accept")
         let table = MediaType.quality(type: "text", subtype: "csv", accept: accept)
         return !accept.isEmpty
@@ -39,6 +41,14 @@ extension Incoming {
                 table.appendTableRow(row)
             }
         }
+        return table
+    }
+
+    /// The same for the ledger.
+    package func rows(of page: LedgerPage, isFirst: Bool) -> [UInt8] {
+        var table: [UInt8] = []
+        if isFirst { table.appendTableRow(LedgerEntry.columns) }
+        for entry in page.entries { table.appendTableRow(entry.cells) }
         return table
     }
 

@@ -21,7 +21,7 @@ extension Endpoint {
             .listKeys, .revokeKey, .listVenues, .amendVenue, .erasePersonalData, .setDrawing,
             .issueCertificate, .readCertificate,
             .readDrawing, .admitGuests, .letOut, .readAttendance, .listTickets, .searchTickets,
-            .readTicketEvent,
+            .readTicketEvent, .readLedger, .listOpenRefunds,
             .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
             .listBallotResults, .readBallotHall, .listProblems, .reportHealth:
             .sale
@@ -30,7 +30,7 @@ extension Endpoint {
             .cluster
         case .readPaymentForm, .webhook, .health, .readiness, .leadership, .readDescription,
             .readBuyerPage, .readOperatorPage, .readOrganizerPage, .readDoorPage, .readPageFile,
-            .readSeatingPlan, .beginSession, .listGroups:
+            .readSeatingPlan, .beginSession, .listGroups, .returnFromPayment:
             .common
         }
     }

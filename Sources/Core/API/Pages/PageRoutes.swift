@@ -26,6 +26,15 @@ extension RouteGroup {
                 "Load a part of these pages", [.long, .tagged],
                 answers: [.other("text/javascript").or("text/css")]
             ) { _, _ in .page },
+            // The page finds its purchase by itself, and the provider is asked for the result.
+            Route(
+                .returnFromPayment, .post, "/payments/window/return", for: .open,
+                "Lead a buyer from the provider's page back to the page for buyers", [.anyNode],
+                answers: [DescribedAnswer(status: .seeOther, contents: [])]
+            ) { request, _ in
+                .respond(
+                    request.incoming.response(.seeOther) { $0.add("Location", "/?payment_intent") })
+            },
         ],
         documents: [])
 }

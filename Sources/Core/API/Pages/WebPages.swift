@@ -85,9 +85,11 @@ package struct WebPages: Sendable {
         }
         // A directive without sources is left to a more general one.
         .filter { $0.contains(" ") }
+        let targets = form?.sources.first { $0.directive == "form-action" }?.origins ?? ["'none'"]
         return HTTPHeaderValue(
             "default-src 'none'; \(sources.joined(separator: "; ")); base-uri 'none'; "
-                + "form-action 'none'; frame-ancestors 'none'") ?? "default-src 'none'"
+                + "form-action \(targets.joined(separator: " ")); frame-ancestors 'none'")
+            ?? "default-src 'none'"
     }
 
     private func policy(of path: String) -> HTTPHeaderValue {

@@ -19,9 +19,13 @@ extension Request {
         else {
             throw .invalid("Stripe-Signature", "is missing, malformed, too old or wrong")
         }
-        return ProviderNotice(
+        var notice = ProviderNotice(
             provider: provider, subject: ProviderNotice.Subject(of: bytes), body: bytes,
             refundBits: draw())
+        if case .refund = notice.subject, case .refund(let refund, _, _)? = PaymentEvent(bytes) {
+            notice.isDisputed = refund.isDisputed
+        }
+        return notice
     }
 }
 

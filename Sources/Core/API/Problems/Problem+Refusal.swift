@@ -1,8 +1,24 @@
+import HTTPProtocol
 import Inventory
 import NodeCore
 import Primitives
 
 extension Incoming {
+    /// Calls that have always refused such an order keep their codes.
+    private func replaced(by successor: OrderID) -> Problem {
+        var problem =
+            switch endpoint {
+            case .cancelOrder: Problem(.orderReplaced, "Nothing was cancelled.")
+            case .refundOrder: Problem.unprocessable("amount", "is more than this order has left")
+            case .hold: self.problem(.optionRefused(.orderNotExchangeable))
+            default: Problem(.holdReleased, "The order has no tickets.")
+            }
+        guard isBySeller else { return problem }
+        problem.detail += " The seats were reissued or exchanged. Use order \(successor.text)."
+        problem.members = [JSONValue.Member("moved_to", .string(successor.text))]
+        return problem
+    }
+
     /// The problem for a refusal by the rules.
     func problem(_ refusal: Refusal) -> Problem {
         switch refusal {
@@ -25,9 +41,10 @@ extension Incoming {
             Problem(.paymentPending, "A payment for this hold is in progress.")
         case .holdCommitted(let order):
             Problem(.holdCommitted, "The hold was already booked as order \(order.text).")
+        case .orderReplaced(let successor): replaced(by: successor)
         case .holdExpired: Problem(.holdExpired, "The hold has expired.")
         case .holdReleased where endpoint == .reissueOrder:
-            Problem(.holdReleased, "The order has no tickets. It is unpaid, cancelled or replaced.")
+            Problem(.holdReleased, "The order has no tickets. It is unpaid or cancelled.")
         case .holdReleased: Problem(.holdReleased, "The hold was released.")
         case .eventArchived:
             Problem(.eventArchived, "The event is archived, so you can't change it or sell seats.")

@@ -42,7 +42,7 @@ extension Problem {
             members,
             as: [
                 .maybe("seat_id", .word), .maybe("admitted_at", .time),
-                .maybe("gate", .word.orNull), .maybe("group", .count),
+                .maybe("gate", .word.orNull), .maybe("group", .count), .maybe("moved_to", .word),
             ])
         fields.when(!errors.isEmpty) { $0.list("errors", errors, .fieldError) }
         fields.when(!conflicts.isEmpty) {

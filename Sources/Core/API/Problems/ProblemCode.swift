@@ -19,6 +19,7 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
     case idempotencyInProgress = "idempotency_in_progress"
     case paymentPending = "payment_pending"
     case holdCommitted = "hold_committed"
+    case orderReplaced = "order_replaced"
     case notOnSale = "not_on_sale"
     case alreadyAdmitted = "already_admitted"
     /// The user already has a different wish for the event.
@@ -84,6 +85,7 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
         case .seatsUnavailable: (.conflict, "Seats unavailable")
         case .idempotencyInProgress: (.conflict, "Idempotent request in progress")
         case .paymentPending: (.conflict, "Payment pending")
+        case .orderReplaced: (.conflict, "Order replaced")
         case .holdCommitted: (.conflict, "Hold committed")
         case .notOnSale: (.conflict, "Not on sale")
         case .alreadyAdmitted: (.conflict, "Already admitted")

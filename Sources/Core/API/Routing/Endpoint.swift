@@ -17,6 +17,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case webhook
     case readOrder, amendOrder, cancelOrder, listUserOrders, listEventOrders, listEventPayments
     case reissueOrder, refundOrder
+    case readLedger, listOpenRefunds
     case erasePersonalData
     case beginSession, resendTickets
     case admitGuests, letOut, readAttendance, listTickets, searchTickets, readTicketEvent
@@ -28,6 +29,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case clusterStatus, addMember, removeMember, transferLeadership, flush, beginSnapshot, backup
     case readLog, killNode
     case readBuyerPage, readOperatorPage, readOrganizerPage, readDoorPage, readPageFile
+    case returnFromPayment
 
     var route: Route { Route.all[rawValue] }
 

@@ -29,7 +29,7 @@ struct RouteGroup: Sendable {
         .holds, .payments,
         .sellerPayments,
         .orders,
-        .corrections,
+        .corrections, .ledger,
         .personalData,
         .sessions, .resending,
         .door,

@@ -4,6 +4,7 @@ package enum HTTPStatus: UInt16, Hashable, Sendable, CaseIterable {
     case created = 201
     case accepted = 202
     case noContent = 204
+    case seeOther = 303
     case notModified = 304
     case temporaryRedirect = 307
     case badRequest = 400
@@ -41,6 +42,7 @@ package enum HTTPStatus: UInt16, Hashable, Sendable, CaseIterable {
         case .accepted: "Accepted"
         case .noContent: "No Content"
         case .notModified: "Not Modified"
+        case .seeOther: "See Other"
         case .temporaryRedirect: "Temporary Redirect"
         case .badRequest: "Bad Request"
         case .unauthorized: "Unauthorized"

@@ -377,6 +377,10 @@ extension EventShard {
         guard !holdTerms.isEmpty, let terms = holdTerms[number] else { return false }
         return arePromised(
             seats, count: count, to: allotment(ofHold: number),
-            exchanged: terms.exchangedSeats.count, ofEvent: index)
+            exchanged: countReturned(terms.exchangedSeats, terms.moveSource), ofEvent: index)
+    }
+
+    func countReturned(_ exchanged: [SeatIndex], _ move: MoveSource?) -> Int {
+        exchanged.count + (level.promisesMovedSeats ? move?.seats.count ?? 0 : 0)
     }
 }

@@ -64,6 +64,8 @@ package enum Refusal: Error, Hashable, Sendable {
     case refundTooHigh(max: Int64)
     /// The seats are already cancelled, and this much was refunded for them.
     case refundDiffers(Int64)
+    /// The seats were exchanged or reissued.
+    case orderReplaced(by: OrderID)
 }
 
 /// An error in an event's prices. Each case names the section or row.
@@ -274,6 +276,9 @@ package struct OrderView: Sendable {
     package var formerPayments: [PaymentView] = []
     /// Whether a payment that holds the order's money is disputed, even in another event.
     package var isDisputed = false
+    /// The same for a dispute that was lost.
+    package var hasLostDispute = false
+    package var openRefunds: [OpenRefund] = []
     /// Its number in its shard.
     package var number: UInt64 = 0
     package init(

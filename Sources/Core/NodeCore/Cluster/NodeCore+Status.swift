@@ -56,7 +56,10 @@ extension NodeCore {
 
     /// The due refunds that the provider has refused to this leader, or lacks the money for.
     package var blockedRefunds: Set<RefundID> {
-        isLeading ? payments.blockedRefunds.filter { inventory.refund($0)?.status == .due } : []
+        guard isLeading else { return [] }
+        return payments.blockedRefunds.filter {
+            inventory.openRefund($0)?.wait ?? .dispute != .dispute
+        }
     }
 
     package var impairments: [Impairment] {

@@ -212,6 +212,8 @@ package struct ProviderNotice: Sendable {
     /// Identifies a notice that is kept. Few are, so the hash is computed only when it is needed.
     package var bodyHash: UInt128 { givenHash ?? SHA256.first128(body) }
     private var givenHash: UInt128?
+    /// Whether a refund has failed because its payment is disputed.
+    package var isDisputed = false
     /// Random bits for a refund's id, in case a refund becomes due.
     package var refundBits: UInt128
     package init(
@@ -267,6 +269,7 @@ package struct EventOrderQuery: Sendable {
     package var limit: Int
     /// Whether each seat and each payment needs a row of its own.
     package var isTable = false
+    package var hasMovements = false
     package var search: OrderSearch?
     package init(event: EventID, skipped: Int, status: OrderStatus?, limit: Int) {
         self.event = event

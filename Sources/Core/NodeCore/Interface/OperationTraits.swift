@@ -145,6 +145,8 @@ extension ReadOperation {
         // For a key of one event, the answer leaves out other events' orders.
         case .orders, .changes, .feature(.venues), .feature(.keys(.list)):
             .init(.own, .backOffice, eventKeys: .anyEvent, sellers: .anySale)
+        case .feature(.ledger), .feature(.openRefunds):
+            .init(.own, .backOffice, eventKeys: .refused, sellers: .anySale)
         case .by(_, let operation): operation.traits
         }
     }

@@ -50,6 +50,7 @@ extension NodeCore {
             return inventory.queries(
                 forOrdersOf: event, skipping: place, limit: CertificatePage.ordersMax,
                 mayEndEarly: false)
+        case .feature(.ledger(let page)): return inventory.queries(for: page, in: organization)
         case .feature(.seatHistory(let name, let event)):
             return seat(named: name, at: event).map {
                 inventory.queries(forHistoryOf: $0, at: event)
@@ -57,7 +58,7 @@ extension NodeCore {
         case .venue, .event, .events, .layout, .seatMap, .followedSeats, .userHolds,
             .feature(.allotments), .feature(.venues), .feature(.waitingRoom), .feature(.eventLog),
             .feature(.keys), .feature(.drawing), .feature(.shop), .feature(.door),
-            .feature(.wishes):
+            .feature(.wishes), .feature(.openRefunds):
             return []
         }
     }

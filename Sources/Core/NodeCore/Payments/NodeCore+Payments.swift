@@ -42,6 +42,7 @@ extension NodeCore {
             if case .order(_, .first) = outcome { noteRefund(cancellation.refund, &effects) }
             noteFurtherRefunds(of: shard, &effects)
         case .shard(_, .observeRefund(let observation)):
+            if observation.word == .delayed { break }
             if inventory.refund(observation.refund)?.isPassedOn == true {
                 features.moves.stepped()
                 break
@@ -49,9 +50,11 @@ extension NodeCore {
             if isLeading, observation.word != .paidOut {
                 payments.settled(.refund(observation.refund))
             }
-            effects.events.append(
-                observation.word == .failed
-                    ? .refundFailed(observation.refund) : .refundConfirmed(observation.refund))
+            if observation.word != .failed {
+                effects.events.append(.refundConfirmed(observation.refund))
+            } else if inventory.openRefund(observation.refund)?.wait == .payout {
+                effects.events.append(.refundFailed(observation.refund))
+            }
         case .shard(let shard, .expireDue):
             expiry.stepped(shard)
             // A cancelled event can have thousands of refunds due. They are found in the inventory.
@@ -183,6 +186,7 @@ extension NodeCore {
     mutating func receiveProviderResult(
         _ result: ProviderResult, of call: ProviderCallID, _ effects: inout Effects
     ) {
+        if case .refund(let id)? = payments.calls[call] { noteDelay(of: id, result, &effects) }
         switch payments.resolve(call, result, in: inventory, at: now.monotonic) {
         case .goesOn:
             break
@@ -193,7 +197,8 @@ extension NodeCore {
         case .observed(let observation):
             let word = observation.readable(at: members.featureLevel)
             enqueue(.shard(word.payment.shard, .observePayment(word)), &effects)
-        case .refunded(let observation):
+        case .refunded(var observation):
+            if !members.featureLevel.keepsLedger { observation.wait = nil }
             // Older members don't know that refunds can fail, so the provider is asked again later.
             guard observation.word == .succeeded || members.featureLevel.hasFailedRefunds else {
                 payments.postpone(observation.refund)
@@ -203,6 +208,22 @@ extension NodeCore {
         case .waitsForBuyer(let id, let reference):
             waitForBuyer(of: id, reference, &effects)
         }
+    }
+
+    /// The log gets the reason, because any node may be asked why the refund waits.
+    private mutating func noteDelay(
+        of id: RefundID, _ result: ProviderResult, _ effects: inout Effects
+    ) {
+        let wait: RefundWait
+        switch result {
+        case .refundPending(let lacksFunds): wait = lacksFunds ? .balance : .provider
+        case .refused(_, let cause): wait = cause == .insufficientFunds ? .balance : .review
+        case .absent, .payment: wait = .review
+        case .refunded, .refundFailed, .notTaken, .unknown: return
+        }
+        let report = ObserveRefund(refund: id, reference: "", word: .delayed, wait: wait)
+        let command = Command.shard(id.shard, .observeRefund(report))
+        if members.featureLevel.keepsLedger, judge(command) == nil { enqueue(command, &effects) }
     }
 
     /// The buyer is told what to do only once the log has the provider's id for the payment.

@@ -48,7 +48,7 @@ package struct PaymentDriver: Sendable {
     private var conversations: [PaymentID: Conversation] = [:]
     private var retries = RetryLimit()
     private var refunds = RefundRounds()
-    private var calls: [ProviderCallID: Subject] = [:]
+    private(set) var calls: [ProviderCallID: Subject] = [:]
     private var alarms = BinaryHeap<Alarm>()
     /// Goes through the payments that the last leader has left open.
     private var resumption = ShardWalk()

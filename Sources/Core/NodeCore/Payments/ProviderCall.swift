@@ -70,7 +70,7 @@ package enum ProviderResult: Sendable {
     /// The provider is still working on the refund.
     case refundPending(lacksFunds: Bool)
     /// The provider can't return the money, now or later.
-    case refundFailed(reference: String)
+    case refundFailed(reference: String, isDisputed: Bool = false)
     /// The call had no effect, but may succeed if it is repeated: it was never sent, or there are
     /// too many calls.
     case notTaken(reason: String)

@@ -108,8 +108,11 @@ struct RefundRounds: Sendable {
         // The refund counts as in progress until the log has the result.
         case .refunded(let reference):
             return .refunded(ObserveRefund(refund: refund, reference: reference))
-        case .refundFailed(let reference):
-            return .refunded(ObserveRefund(refund: refund, reference: reference, word: .failed))
+        case .refundFailed(let reference, let isDisputed):
+            return .refunded(
+                ObserveRefund(
+                    refund: refund, reference: reference, word: .failed,
+                    wait: isDisputed ? .dispute : nil))
         case .refundPending(let lacksFunds):
             answered(refund)
             if lacksFunds, unfunded.count < Self.refusedMax { unfunded.insert(refund) }

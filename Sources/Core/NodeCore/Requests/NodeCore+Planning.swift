@@ -344,7 +344,8 @@ extension NodeCore {
                 hasFailed || due.amount == amount
             else { return keep(notice) }
             let observation = ObserveRefund(
-                refund: refund, reference: reference, word: hasFailed ? .failed : .succeeded)
+                refund: refund, reference: reference, word: hasFailed ? .failed : .succeeded,
+                wait: notice.isDisputed && members.featureLevel.keepsLedger ? .dispute : nil)
             return proposal(.observeRefund(observation), of: refund, .refund)
         case .dispute(let id, let found):
             // Providers disable an endpoint that doesn't accept their webhooks for a day.

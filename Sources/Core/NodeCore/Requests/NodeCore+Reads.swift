@@ -123,7 +123,8 @@ extension NodeCore {
             found(query.event, .event) {
                 inventory.orders(
                     ofEvent: query.event, skipping: query.skipped, status: query.status,
-                    limit: query.limit, hasSeats: query.isTable, matching: query.search
+                    limit: query.limit, hasSeats: query.isTable, hasMovements: query.hasMovements,
+                    matching: query.search
                 ).map { .eventOrders(EventOrderPage(orders: $0.orders, next: $0.next)) }
             }
         case .changes(let query): changes(query, in: organization)

@@ -31,6 +31,8 @@ extension NodeCore {
     mutating func giveUpSteps(of request: RequestID, _ reply: Answer, _ effects: inout Effects) {
         switch continuations.removeValue(forKey: request) {
         case .plan?: answer(request, reply, &effects)
+        case .conclude(.order(let order, let replay))?:
+            answer(request, .outcome(.order(inventory.withLinks(order), replay)), &effects)
         case .conclude(let outcome)?: answer(request, .outcome(outcome), &effects)
         case nil: break
         }

@@ -27,6 +27,8 @@ package struct RazorpayAdapter: Sendable {
         return Hex.decode(proof.signature.utf8).map { constantTimeEqual($0, expected) } ?? false
     }
 
+    package var hasTestKey: Bool { keyID.hasPrefix("rzp_test_") }
+
     // MARK: calls
 
     func get(
@@ -122,6 +124,7 @@ extension RazorpayAdapter: ProviderAdapter {
         if let standIn {
             var form = PaymentForm(members: members, script: Self.script, at: standIn)
             form.sources.append(.styleAttributes)
+            form.sources.append(PaymentForm.Source("form-action", ["http://*:*", "https://*:*"]))
             return form
         }
         let scripts = "https://checkout.razorpay.com"
@@ -132,6 +135,8 @@ extension RazorpayAdapter: ProviderAdapter {
             sources: [
                 PaymentForm.Source("script-src", [scripts, files]),
                 PaymentForm.Source("frame-src", [Self.url, scripts]),
+                // With `redirect`, the script posts a form that leads to any bank.
+                PaymentForm.Source("form-action", ["https://*"]),
                 PaymentForm.Source("img-src", [files]), .styleAttributes,
                 PaymentForm.Source(
                     "connect-src",

@@ -45,6 +45,8 @@ package struct StripeAdapter: Sendable {
     /// Whether the key moves real money. Restricted keys begin with `rk_`.
     private var isLive: Bool { key.hasPrefix("sk_live_") || key.hasPrefix("rk_live_") }
 
+    package var hasTestKey: Bool { key.hasPrefix("sk_test_") || key.hasPrefix("rk_test_") }
+
     // MARK: calls
 
     func get(
@@ -208,18 +210,23 @@ extension StripeAdapter: ProviderAdapter {
         guard let type = event["type"]?.text, Self.eventTypes.contains(type),
             event["livemode"] == .boolean(isLive), let object = event["data"]?["object"]
         else { return nil }
-        if let refund = StripeRefundObject(object), !refund.ourID.isEmpty {
-            return StripeRefund(adapter: self, lookingAt: refund.id)
+        // An event has its endpoint's API version, which may be newer than ours. So only its ids
+        // are required, and the object is fetched in our version.
+        guard let id = object["id"]?.text else { return nil }
+        if object["object"]?.text == "dispute" {
+            return StripeDisputeLookup(adapter: self, dispute: id)
         }
-        if object["object"]?.text == "dispute", let dispute = object["id"]?.text {
-            return StripeDisputeLookup(adapter: self, dispute: dispute)
-        }
-        guard let intent = StripeIntent(object), !intent.ourID.isEmpty else { return nil }
+        let isRefund = object["object"]?.text == "refund"
+        let field = isRefund ? StripeRefundObject.ourIDField : StripeIntent.ourIDField
+        guard let ours = object["metadata"]?[field]?.text, !ours.isEmpty else { return nil }
+        if isRefund { return StripeRefund(adapter: self, lookingAt: id) }
         // Success is final, so no call is needed to verify it.
-        if intent.status == .succeeded {
+        if let intent = StripeIntent(object), intent.status == .succeeded,
+            object["amount_received"]?.integer != nil
+        {
             return SettledConversation(finding: .payment(intent.payment(.succeeded)))
         }
-        let request = PaymentRequest.fetch(id: intent.ourID, reference: intent.id)
+        let request = PaymentRequest.fetch(id: ours, reference: id)
         return StripePayment(adapter: self, request: request, key: "", now: now)
     }
 }

@@ -110,7 +110,7 @@ struct StripeRefundObject: Hashable, Sendable {
     /// In ISO 4217's minor units.
     let amount: Int64
     let status: ProviderRefund.Status
-    private let lacksFunds: Bool
+    private let lacksFunds, isDisputed: Bool
 
     static let ourIDField = "holdfast_refund"
 
@@ -129,6 +129,7 @@ struct StripeRefundObject: Hashable, Sendable {
         default: status = .pending
         }
         lacksFunds = status == .pending && value["pending_reason"]?.text == "insufficient_funds"
+        isDisputed = value["failure_reason"]?.text == "charge_for_pending_refund_disputed"
     }
 
     /// - Parameter terms: the refund that we requested, if this one may stand in for it.
@@ -136,7 +137,7 @@ struct StripeRefundObject: Hashable, Sendable {
         var refund = ProviderRefund(
             id: terms?.id ?? ourID, reference: id, paymentReference: intent,
             amount: terms?.amount ?? amount, status: status)
-        refund.lacksFunds = lacksFunds
+        (refund.lacksFunds, refund.isDisputed) = (lacksFunds, isDisputed)
         return refund
     }
 }

@@ -203,7 +203,8 @@ extension ProviderCall.Request {
         case (.create, 402): return .refused(reason: reason, cause: .declined)
         case (.confirm, 404), (.cancel, 404), (.fetch, 404): return .absent
         // The refund stays due, and is retried.
-        case (.refund, 402), (.refund, 422): return .refused(reason: reason)
+        case (.refund, 402): return .refused(reason: reason, cause: .insufficientFunds)
+        case (.refund, 422): return .refused(reason: reason)
         // Also applies to a create. Calling that payment absent would create it again at once.
         default: return .unknown(reason: reason)
         }
@@ -221,7 +222,8 @@ extension ProviderCall.Request {
                 return switch refund.status {
                 case .succeeded: .refunded(reference: refund.reference)
                 case .pending: .refundPending(lacksFunds: refund.lacksFunds)
-                case .failed: .refundFailed(reference: refund.reference)
+                case .failed:
+                    .refundFailed(reference: refund.reference, isDisputed: refund.isDisputed)
                 }
             }
         }

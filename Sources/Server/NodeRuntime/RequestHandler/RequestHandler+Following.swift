@@ -1,5 +1,6 @@
 import API
 import HTTPConnections
+import Inventory
 import NodeCore
 import Primitives
 import SystemIO
@@ -23,20 +24,15 @@ extension RequestHandler {
         }
         switch answer {
         case .eventOrders(let page) where request.incoming.wantsTable:
-            var request = request
             let rows = request.incoming.rows(of: page, isFirst: request.table.isEmpty)
-            // Twice the size, because the pages are joined at the end.
-            guard let reservation = memory.reserve(2 * rows.count) else {
-                respond(to: request, with: .unavailable(.memoryFull))
-                return true
-            }
-            request.table.append(rows)
-            request.memory.append(reservation)
-            guard let next = request.incoming.operation(after: page) else {
-                finish(request.table, for: request)
-                return true
-            }
-            ask(next, for: request)
+            add(rows, to: request, then: request.incoming.operation(after: page))
+            return true
+        case .feature(.ledger(let page)) where request.incoming.wantsTable:
+            let rows = request.incoming.rows(of: page, isFirst: request.table.isEmpty)
+            let consistency = request.incoming.consistency
+            add(
+                rows, to: request,
+                then: page.following.map { .read(.feature(.ledger($0)), consistency) })
             return true
         case .changes(let page):
             let waited = loop.now.milliseconds(since: request.startedAt)
@@ -55,6 +51,17 @@ extension RequestHandler {
             return true
         default: return false
         }
+    }
+
+    private func add(_ rows: [UInt8], to request: PendingRequest, then next: Operation?) {
+        // Twice the size, because the pages are joined at the end.
+        guard let reservation = memory.reserve(2 * rows.count) else {
+            return respond(to: request, with: .unavailable(.memoryFull))
+        }
+        var request = request
+        request.table.append(rows)
+        request.memory.append(reservation)
+        if let next { ask(next, for: request) } else { finish(request.table, for: request) }
     }
 
     /// Sends the seat map to a new subscriber, or its changes to all subscribers.

@@ -16,7 +16,9 @@ extension ShelfReader {
         try inTransaction { () throws(StoreError) in
             let numbers = try shelvedNumbers(after: check.lastOrder, count: 128)
             if let last = numbers.last {
-                for past in try orders(numbers) { try checkKeys(of: past) }
+                for past in try orders(numbers) {
+                    try checkKeys(past.keys + times(of: past), of: past)
+                }
                 check.lastOrder = last
                 return true
             }
@@ -31,8 +33,15 @@ extension ShelfReader {
         } ?? false
     }
 
-    private func checkKeys(of past: PastOrder) throws(StoreError) {
-        for (key, rank) in past.keys {
+    private typealias Keys = [(key: PastKey, rank: Int64)]
+
+    private func times(of past: PastOrder) throws(StoreError) -> Keys {
+        guard try format >= ShelvedTimesTable.format else { return [] }
+        return past.movementTimes.map { (.movements, $0.rawValue) }
+    }
+
+    private func checkKeys(_ keys: Keys, of past: PastOrder) throws(StoreError) {
+        for (key, rank) in keys {
             let cursor = PastCursor(rank: rank, order: past.order.number)
             guard try cursors(PastSearch(key, from: cursor, count: 1)) == [cursor] else {
                 throw connection.damaged("order \(cursor.order) has lost a key")
@@ -53,6 +62,7 @@ extension ShelfReader {
                     let sum = sums[past.order.eventNumber] ?? (0, 0)
                     sums[past.order.eventNumber] = (sum.count + 1, sum.digest &+ digest)
                     for key in ShelfTables.keys(of: past) { keySum &+= key.hash }
+                    try checkKeys(times(of: past), of: past)
                     for (table, rows) in RowNumbers(past).byTable {
                         counts[table, default: 0] += rows.count
                     }

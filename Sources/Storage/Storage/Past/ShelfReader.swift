@@ -33,7 +33,7 @@ final class ShelfReader {
         }
     }
 
-    private var format: Int {
+    var format: Int {
         get throws(StoreError) {
             try statements.prepared("PRAGMA user_version").firstRow(Int.init(from:)) ?? 0
         }
@@ -44,14 +44,15 @@ extension ShelfReader: PastFile {
     func cursors(_ search: PastSearch) throws(StoreError) -> [PastCursor] {
         let (key, first) = (search.key, search.first)
         if let sql = key.ownIndex { return try order(withID: key, sql) }
-        let rows = try statements.prepared(
-            """
+        let byKey = """
             SELECT rank, order_no FROM shelved_keys k
             WHERE key = ? AND kind = ? AND (rank, order_no) >= (?, ?) AND (?5 IS NULL OR EXISTS (
                 SELECT 1 FROM shelved_orders o JOIN events USING (event_no)
                 WHERE o.order_no = k.order_no AND instr(owner, ?5) = 1))
             ORDER BY 1, 2 LIMIT ?
-            """)
+            """
+        let rows = try statements.prepared(
+            key == .movements ? ShelvedTimesTable.query(for: search, format: format) : byKey)
         for value in [key.column, Int64(key.kind.rawValue), first.rank, Int64(first.order)] {
             rows.bind(value)
         }

@@ -288,7 +288,7 @@ extension PastKey {
         case .payment: "SELECT order_no FROM payments WHERE payment_id = ?"
         case .refund:
             "SELECT order_no FROM refunds JOIN payments USING (payment_no) WHERE refund_id = ?"
-        case .hold, .holder, .subject, .event, .seat: nil
+        case .hold, .holder, .subject, .event, .seat, .movements: nil
         }
     }
 }

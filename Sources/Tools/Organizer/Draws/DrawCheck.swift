@@ -155,6 +155,12 @@ struct DrawCheck {
         }
         let publishedAt = Drand.time(ofRound: beacon.round)
         guard publishedAt > closedAt else {
+            if let opensAt = evidence.opensAt, opensAt < publishedAt {
+                return finding(
+                    "\(name) appeared after the sale opened, but before the lobby closed, as it "
+                        + "does if the list is switched off meanwhile; an insider may have known "
+                        + "the order by then", .unproven)
+            }
             return finding("\(name) was already public when the lobby closed", .wrong)
         }
         guard evidence.value == nil else {

@@ -8,6 +8,8 @@ import SystemIO
 struct DrawEvidence {
     /// The beacon's real value.
     var value: [UInt8]?
+    /// When a ballot's sale opened.
+    var opensAt: WallTime?
     /// Earlier answers that have the `draw`.
     var saved: [(path: String, answer: JSONValue)] = []
 

@@ -30,7 +30,8 @@ package enum BallotCommand {
     }
 
     private static func check(_ arguments: ParsedArguments) throws -> Int32 {
-        let (evidence, wish) = (try DrawEvidence(arguments), arguments.value("--wish"))
+        var evidence = try DrawEvidence(arguments)
+        let wish = arguments.value("--wish")
         let client = try ClusterClient(keyFile: arguments.keyFile, of: "a buyer")
         let root = arguments.words[0].withoutTrailingSlashes
         let event = root + path("/events", arguments.words[1])
@@ -47,13 +48,15 @@ package enum BallotCommand {
             return text
         }
         let status = try get("\(event)/wishes").document
+        let show = try get(event).document
+        evidence.opensAt = show?["on_sale_at"]?.text.flatMap { WallTime(rfc3339: Array($0.utf8)) }
         var draw = try DrawCheck(status?["draw"], ticket: wish, evidence: evidence)
         guard status?["ballot"]?["ended_at"]?.text != nil else {
             throw CommandFailure("the ballot isn't finished; it runs only while the sale is open")
         }
         let (entries, results) = (try list("entries"), try list("results"))
         draw.take(entries)
-        let venue = try get(event).document?["venue_id"]?.text ?? ""
+        let venue = show?["venue_id"]?.text ?? ""
         guard let layout = Layout(venue: try get(root + path("/venues", venue)).bytes) else {
             throw CommandFailure("the venue can't be read")
         }

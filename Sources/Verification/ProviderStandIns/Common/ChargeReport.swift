@@ -11,6 +11,8 @@ package struct Charge: Hashable, Sendable {
     package var refunded: Int64
     /// In uppercase.
     package var currency: String
+    /// What lost disputes have taken back.
+    package var lost: Int64 = 0
 }
 
 /// `GET /charges`: lists the money taken and refunded, so that people and tests can count it. No
@@ -70,5 +72,6 @@ extension Charge {
         object.field("amount", amount)
         object.field("currency", currency)
         object.field("amount_refunded", refunded)
+        if lost > 0 { object.field("amount_lost", lost) }
     }
 }

@@ -8,7 +8,7 @@
 
   /**
    * @typedef {{key: string, order_id: string, handler?: (response: object) => void,
-   *   modal?: {ondismiss?: () => void}}} Options
+   *   callback_url?: string, modal?: {ondismiss?: () => void}}} Options
    */
 
   class Razorpay {
@@ -57,7 +57,13 @@
         return;
       }
       this.close();
-      if (name === "paid") this.#options.handler?.(response);
+      const { callback_url: action } = this.#options;
+      if (name === "paid" && action) {
+        const form = Object.assign(document.createElement("form"), { method: "post", action });
+        form.append(...Object.entries(response).map(([field, value]) =>
+          Object.assign(document.createElement("input"), { name: field, value })));
+        document.body.appendChild(form).submit();
+      } else if (name === "paid") this.#options.handler?.(response);
       else this.#options.modal?.ondismiss?.();
     }
   }

@@ -78,8 +78,8 @@
   }
 
   /**
-   * @typedef {{mode: string, amount: number, currency: string, paymentMethodTypes?: string[]}}
-   *   Options
+   * @typedef {{mode: string, amount: number, currency: string, paymentMethodTypes?: string[],
+   *   excludedPaymentMethodTypes?: string[]}} Options
    * @typedef {{return_url?: string, payment_method_data?: {billing_details?: {email?: string}}}}
    *   TokenParameters
    */
@@ -107,7 +107,9 @@
     create(type) {
       if (type !== "payment") throw new IntegrationError(`The stand-in has no element ${type}.`);
       if (this.#element) throw new IntegrationError("There is a Payment Element already.");
-      const { currency, paymentMethodTypes } = this.#options;
+      const { currency, paymentMethodTypes, excludedPaymentMethodTypes = [] } = this.#options;
+      // The form offers none of these anyway, so tests read them here.
+      document.documentElement.dataset.excludedMethods = excludedPaymentMethodTypes.join(" ");
       const hasRedirect = paymentMethodTypes?.includes("ideal") ?? true;
       this.#element = new PaymentElement(hasRedirect && currency === "eur");
       return this.#element;

@@ -215,7 +215,9 @@ package struct RazorpayAccount: ProviderAccount {
         payments.rows.filter { $0.state == .captured }.map { payment in
             Charge(
                 attempt: orders[payment.order]?.receipt, payment: payment.id,
-                amount: payment.amount, refunded: payment.refunded, currency: payment.currency)
+                amount: payment.amount, refunded: payment.refunded, currency: payment.currency,
+                lost: disputes.rows.first { $0.payment == payment.id && $0.status == "lost" }?
+                    .amount ?? 0)
         }
     }
 }

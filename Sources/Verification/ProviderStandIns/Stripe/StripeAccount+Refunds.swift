@@ -75,8 +75,6 @@ extension StripeAccount {
         return intent
     }
 
-    /// Completes a refund, or fails one that seemed to have succeeded. A failed refund returns the
-    /// money to the shop.
     /// Makes the refunds that have waited for the balance, as far as it goes.
     mutating func fundRefunds(at now: WallTime) {
         for refund in refunds.rows where refund.lacksFunds && refund.state == .pending {
@@ -86,6 +84,8 @@ extension StripeAccount {
         }
     }
 
+    /// Completes a refund, or fails one that seemed to have succeeded. A failed refund returns the
+    /// money to the shop.
     mutating func settleRefund(_ id: String, _ state: StripeRefund.State, at now: WallTime) {
         guard let slot = refunds.slot(of: id) else { return }
         refunds[slot].state = state

@@ -246,7 +246,9 @@ package struct StripeAccount: ProviderAccount {
             Charge(
                 attempt: intent.metadata["holdfast_attempt"], payment: intent.id,
                 amount: intent.received, refunded: intent.refunded,
-                currency: intent.currency.uppercased())
+                currency: intent.currency.uppercased(),
+                lost: disputes.rows.first { $0.intent == intent.id && $0.state == .lost }?.amount
+                    ?? 0)
         }
     }
 }

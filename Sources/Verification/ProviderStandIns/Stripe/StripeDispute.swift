@@ -59,6 +59,11 @@ extension StripeAccount {
             id: ids.next("dp", at: now), intent: id, charge: intent.charge, amount: intent.amount,
             currency: intent.currency, createdAt: now)
         disputes.append(dispute)
+        for (slot, refund) in refunds.rows.enumerated()
+        where refund.intent == id && refund.state == .pending {
+            refunds[slot].failureReason = "charge_for_pending_refund_disputed"
+            settleRefund(refund.id, .failed, at: now)
+        }
         tell(.disputeCreated, dispute.json(), because: nil, at: now)
     }
 

@@ -23,6 +23,7 @@ struct StripeRefund: Identifiable, Hashable, Sendable {
     var state: State
     /// Whether it waits for the shop's balance.
     var lacksFunds = false
+    var failureReason = "lost_or_stolen_card"
 
     /// The object as it appears in responses and events.
     var json: JSONFragment {
@@ -37,7 +38,7 @@ struct StripeRefund: Identifiable, Hashable, Sendable {
             object.field("charge", charge)
             object.field("created", createdAt.rawValue / 1_000)
             object.field("reason", reason)
-            if state == .failed { object.field("failure_reason", "lost_or_stolen_card") }
+            if state == .failed { object.field("failure_reason", failureReason) }
             if state == .pending {
                 object.field("pending_reason", lacksFunds ? "insufficient_funds" : "processing")
             }

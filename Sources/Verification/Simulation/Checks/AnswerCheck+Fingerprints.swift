@@ -122,7 +122,7 @@ extension Refusal {
             return hash.value
         case .notOnSale, .saleClosed, .eventInvalid, .limitExceeded, .ttlOutOfRange,
             .layoutIncomplete, .pricesInvalid, .amountMismatch, .tooFewSeats, .optionRefused,
-            .fareInvalid, .refundTooHigh, .refundDiffers,
+            .fareInvalid, .refundTooHigh, .refundDiffers, .orderReplaced,
             .feature:
             // Refusals are rare enough to hash as text.
             var hash = AnswerKind.refused.hash

@@ -14,6 +14,7 @@ package struct SimulationRun {
     private var clients: [NodeClient]
     /// The participants other than the clients.
     private var people: [any Participant]
+    private var bank: Bank?
     private var sales: [NodeSale] = []
     private var random: PRNG
     /// Indexed by number, because the cluster knows timers only by number.
@@ -65,6 +66,10 @@ package struct SimulationRun {
             NodeClient($0, scenario.clientLoad, PRNG(seed: random.next()))
         }
         people = scenario.clientLoad.participants(seed: scenario.seed)
+        if scenario.seed / 512 % 2 == 1, scenario.seed % 8 < 5 {
+            bank = Bank(PRNG(seed: mix64(scenario.seed ^ 0xBA2C)))
+            people.append(Accountant(PRNG(seed: mix64(scenario.seed ^ 0xACC7))))
+        }
         serials = Array(repeating: 0, count: clients.count)
         self.random = random
     }
@@ -222,6 +227,7 @@ package struct SimulationRun {
         let node = NodeID(UInt16(random.next(in: 1...scenario.nodes)))
         tell(of: payment, to: node)
         sendOtherNotices(to: node)
+        bank?.act(&cluster)
         repeatNotice(at: node)
     }
 
@@ -245,7 +251,7 @@ package struct SimulationRun {
             let isMade = cluster.provider.refunds[refund.id] != nil
             subject = .refund(
                 refund.id, reference: "r", amount: isMade ? refund.amount : refund.amount / 2)
-        } else if notices % 2 == 0, let charge = cluster.provider.charges.last {
+        } else if bank == nil, notices % 2 == 0, let charge = cluster.provider.charges.last {
             subject = .dispute(charge, dispute(about: charge))
         }
         cluster.submit(
@@ -400,7 +406,8 @@ package struct SimulationRun {
             runWithoutClients(for: Milliseconds(50))
             repeatNotice(at: cluster.leader ?? NodeID(1))
             payOutRefunds()
-            if reversals.isEmpty, cluster.hasConverged { break }
+            bank?.repeatNotices(&cluster)
+            if reversals.isEmpty, bank?.isHeard != false, cluster.hasConverged { break }
         }
         guard cluster.safety.violations.isEmpty else { return }
         guard cluster.hasConverged else {
@@ -455,7 +462,8 @@ package struct SimulationRun {
             paymentDeadline: scenario.limits.paymentDeadline,
             stalenessMax: scenario.limits.stalenessMax)
         let violations =
-            answers.violations + LedgerAudit(cluster.provider, answers).violations
+            answers.violations + ChargeAudit(cluster.provider, answers).violations
+            + LedgerAudit(cluster.provider, cluster.history, answers.inventory).violations
             + ShopCheck(cluster.history, answers.inventory).violations
         for violation in violations { cluster.safety.violate(violation.rule, violation.what) }
     }

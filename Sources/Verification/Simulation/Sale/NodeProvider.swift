@@ -23,6 +23,9 @@ package struct NodeProvider: Sendable {
         var actsAt: UInt64?
         package fileprivate(set) var status = ProviderPayment.Status.requiresConfirmation
         package fileprivate(set) var refunded: Int64 = 0
+        fileprivate(set) var chargedBack: Int64 = 0
+        /// Whether a bank has taken money back, or sent a refund back.
+        fileprivate(set) var isReversed = false
     }
 
     package private(set) var payments: [PaymentID: Payment] = [:]
@@ -30,6 +33,8 @@ package struct NodeProvider: Sendable {
     package private(set) var created: [PaymentID] = []
     /// By refund, in the order of creation.
     package private(set) var refunds: [RefundID: Int64] = [:]
+    private var madeRefunds: [RefundView] = []
+    private var bounced: Set<RefundID> = []
     /// All calls, in order.
     package private(set) var log: [ProviderCall] = []
     /// Confirmations that took money. Two for one payment are a double charge.
@@ -130,14 +135,46 @@ package struct NodeProvider: Sendable {
     private mutating func giveBack(_ refund: RefundView, at now: UInt64) -> ProviderResult {
         settle(refund.payment, at: now)
         guard payments[refund.payment]?.status == .succeeded else { return .absent }
-        if payments[refund.payment]?.token == "tok_refund_fails" {
+        if payments[refund.payment]?.token == "tok_refund_fails" || bounced.contains(refund.id) {
             return .refundFailed(reference: "r")
         }
         if refunds[refund.id] == nil {
+            guard payments[refund.payment]?.chargedBack == 0 else {
+                return .refused(reason: "the payment is disputed")
+            }
+            madeRefunds.append(refund)
             refunds[refund.id] = refund.amount
             payments[refund.payment]?.refunded += refund.amount
         }
         return .refunded(reference: "r\(refunds.count)")
+    }
+
+    /// The buyer's bank takes back what is left of the payment.
+    /// - Returns: the notices about it, and about the payment's refunds.
+    mutating func chargeBack(_ id: PaymentID) -> [ProviderNotice.Subject] {
+        guard let payment = payments[id], payment.chargedBack == 0,
+            payment.refunded < payment.amount
+        else { return [] }
+        payments[id]?.chargedBack = payment.amount - payment.refunded
+        payments[id]?.isReversed = true
+        let dispute = ProviderDispute(
+            reference: Self.disputeReference, payment: id.text, paymentReference: payment.reference,
+            status: .lost, amount: payment.amount - payment.refunded, currency: payment.currency)
+        return [.dispute(id, dispute)]
+            + madeRefunds.filter { $0.payment == id }.map {
+                .refund($0.id, reference: "r", amount: $0.amount)
+            }
+    }
+
+    static let disputeReference = "chargeback"
+
+    /// The buyer's bank sends the latest refund back.
+    mutating func bounce() -> [ProviderNotice.Subject] {
+        guard let refund = madeRefunds.popLast() else { return [] }
+        bounced.insert(refund.id)
+        payments[refund.payment]?.refunded -= refund.amount
+        payments[refund.payment]?.isReversed = true
+        return [.refund(refund.id, reference: "r", amount: refund.amount, hasFailed: true)]
     }
 
     /// Makes a declined or cancelled payment succeed after all, as some payment methods can.

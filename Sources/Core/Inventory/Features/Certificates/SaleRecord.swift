@@ -104,7 +104,8 @@ struct Certificate: Hashable, Sendable {
     /// The key from which buyers' pseudonyms are derived. No answer shows it.
     var secret: UInt128 = 0
     var at = WallTime.zero
-    /// While these two stay the same, the event needs no new certificate.
+    /// While these two stay the same, the event needs no new certificate. A free order of an
+    /// archived event changes neither, so `sold` becomes -1 when an archived order loses seats.
     var revision = Revision.zero
     var sold: Int64 = 0
     var ending = Ending.ended

@@ -75,7 +75,8 @@ extension EventShard {
         let index = plan.eventIndex
         guard case .some = events[index].row.record else { return nil }
         guard isRequested else { return Entrance(way: .wish) }
-        if let exchanged = plan.terms?.exchangedSeats.count {
+        if let terms = plan.terms {
+            let exchanged = countReturned(terms.exchangedSeats, terms.moveSource)
             if plan.seats.count <= exchanged { return Entrance(way: .exchange) }
             if plan.allotment > 0, isPresale(plan.seats, of: plan.allotment, ofEvent: index) {
                 return Entrance(way: .presale)
@@ -158,6 +159,11 @@ extension EventShard {
         guard seats != orders[index].row.soldSeats else { return }
         let event = orders[index].row.eventIndex
         let count = UInt32(events[event].row.record?.certificates.count ?? 0)
+        if count > 0, level.outdatesCertificates, events[event].isArchived,
+            !events[event].row.isForgotten
+        {
+            updateRecord(ofEvent: event) { $0?.certificates[Int(count) - 1].sold = -1 }
+        }
         guard count > orders[index].row.origin.certified.last?.certificates ?? 0 else { return }
         orders[index].row.origin.certified.append(CertifiedSeats(certificates: count, seats: seats))
     }

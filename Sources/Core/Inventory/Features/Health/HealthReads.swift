@@ -22,7 +22,7 @@ extension Inventory {
                 let payment = eventShards[shard].payments[refund.paymentIndex].row
                 if payment.provider == PaymentRow.external {
                     found.sellersCount += 1
-                } else if refund.failedAt != nil {
+                } else if refund.failedAt != nil, openRefund(refund.id)?.wait == .payout {
                     found.bounced.append(refund.id)
                 }
             }

@@ -13,6 +13,7 @@ package struct OrderSearch: Sendable {
     /// The ways to read the text as words. All words of one reading must be found.
     private let readings: [[[UInt8]]]
     private let code: TicketCode?
+    fileprivate let number: OrderNumber?
 
     package init(_ text: String) {
         self.text = text.normalized
@@ -21,6 +22,7 @@ package struct OrderSearch: Sendable {
             words.map { Array($0.utf8) }
         }
         code = TicketCode(text)
+        number = OrderNumber(typed: text)
     }
 
     /// The state of a search in one event's orders.
@@ -68,6 +70,7 @@ extension OrderSearch.Pass {
         if index == orderOfCode || search.names(row.holder) || search.names(row.id.text) {
             return true
         }
+        if search.number == OrderNumber(row.id) { return true }
         if let seat, row.seats.contains(seat) { return true }
         let notes = shard.annotations(ofHold: row.holdNumber)
         let texts = [notes.holder?.name, notes.holder?.email, notes.reference].compactMap(\.self)

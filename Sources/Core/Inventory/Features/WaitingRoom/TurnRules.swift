@@ -60,7 +60,8 @@ extension EventShard {
         guard level.keepsTurns, let terms = plan.terms else { return true }
         return !arePromised(
             command.seats, count: Int(command.options?.pick?.quantity ?? 0) + command.seats.count,
-            to: plan.allotment, exchanged: terms.exchangedSeats.count, ofEvent: plan.eventIndex)
+            to: plan.allotment, exchanged: countReturned(terms.exchangedSeats, terms.moveSource),
+            ofEvent: plan.eventIndex)
     }
 
     /// Why the user may not hold seats now. Nil if they may.

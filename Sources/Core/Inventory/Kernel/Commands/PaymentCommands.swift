@@ -123,14 +123,26 @@ package struct ObserveRefund: Hashable, Sendable {
         case failed = 1
         /// A person has returned the money in another way.
         case paidOut = 2
+        /// The provider hasn't returned the money yet. This needs a `wait`.
+        case delayed = 3
     }
     /// The refund, and the reporter's own id for it.
     package var refund: RefundID
     package var reference: String
     package var word: Word
-    package init(refund: RefundID, reference: String, word: Word = .succeeded) {
+    package var wait: RefundWait?
+    package init(
+        refund: RefundID, reference: String, word: Word = .succeeded, wait: RefundWait? = nil
+    ) {
+        self.wait = wait
         self.refund = refund
         self.reference = reference
         self.word = word
+    }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.added(1, "waits_for", &wait, since: .eleventh)
     }
 }

@@ -7,9 +7,16 @@ extension EventShard {
     func refusal(toRefund amount: Int64, ofOrder index: OrderIndex) -> Refusal? {
         let row = orders[index].row
         let worth = price(of: row.seats, ofHold: row.holdNumber, event: row.eventIndex)
-        let paid =
-            keptFees(ofOrder: index).total + (row.status == .confirmed ? min(worth, row.amount) : 0)
+        let fees = feeKeepers(ofOrder: index).reduce(0) { $0 + keptFees(ofOrder: $1).total }
+        let paid = fees + (row.status == .confirmed ? min(worth, row.amount) : 0)
         return 0 < amount && amount <= paid ? nil : .refundTooHigh(max: paid)
+    }
+
+    /// The order, and the orders before it that have no seats left.
+    private func feeKeepers(ofOrder index: OrderIndex) -> [OrderIndex] {
+        guard level.inheritsFees else { return [index] }
+        return Array(
+            lineage(ofOrder: index).prefix { $0 == index || orders[$0].row.seats.isEmpty })
     }
 
     /// The payments that hold the fees of the order's cancelled seats. Older levels didn't record
@@ -29,16 +36,21 @@ extension EventShard {
     mutating func performRefund(
         _ amount: Int64, key: UInt128, ofOrder index: OrderIndex, at now: WallTime
     ) {
-        var fees = keptFees(ofOrder: index)
-        let rebate = max(0, amount - fees.total)
-        var funds = fees.take(amount)
-        for fund in funds { retain(-fund.amount, of: fund.payment, forOrder: index) }
-        updateOrder(index) { row in
-            row.changeTerms { terms in
-                terms.keptFees = fees
-                terms.feesReturned += amount - rebate
+        var (rebate, funds) = (amount, [Fund]())
+        for keeper in feeKeepers(ofOrder: index) {
+            var fees = keptFees(ofOrder: keeper)
+            let part = min(rebate, fees.total)
+            guard part > 0 else { continue }
+            rebate -= part
+            funds += fees.take(part)
+            updateOrder(keeper) { row in
+                row.changeTerms { terms in
+                    terms.keptFees = fees
+                    terms.feesReturned += part
+                }
             }
         }
+        for fund in funds { retain(-fund.amount, of: fund.payment, forOrder: index) }
         if rebate > 0 {
             funds += takeFunds(rebate, ofOrder: index)
             grant(rebate, toOrder: index)

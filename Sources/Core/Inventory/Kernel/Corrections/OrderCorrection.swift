@@ -62,7 +62,7 @@ extension EventShard {
                 Refusal.limitExceeded(.refunds(max: UInt32(CorrectionRecord.countMax)))
             case .refund(let amount): refusal(toRefund: amount, ofOrder: index)
             }
-        return refusal.map(Decision.refuse) ?? .perform(index)
+        return refusal.map { .refuse(self.refusal(ifReplaced: index) ?? $0) } ?? .perform(index)
     }
 
     private func replay(

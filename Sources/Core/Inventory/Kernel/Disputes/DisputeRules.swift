@@ -30,11 +30,17 @@ extension EventShard {
     mutating func performDispute(
         _ command: ObserveDispute, _ plan: DisputePlan, at now: WallTime
     ) -> Outcome {
-        updatePayment(plan.payment) { row in
-            if plan.place < row.disputes.count {
-                row.disputes[plan.place] = command.dispute
-            } else {
-                row.disputes.append(command.dispute)
+        let dispute = command.dispute
+        let loss = Movement(
+            kind: .disputeLost, at: now, amount: -max(0, dispute.amount),
+            reference: dispute.reference)
+        post(dispute.status == .lost ? loss : nil, to: plan.payment) { shard in
+            shard.updatePayment(plan.payment) { row in
+                if plan.place < row.disputes.count {
+                    row.disputes[plan.place] = dispute
+                } else {
+                    row.disputes.append(dispute)
+                }
             }
         }
         let kind: FeedKind =
@@ -46,6 +52,7 @@ extension EventShard {
         note(
             kind, ofOrder: orderIndex(ofPayment: plan.payment),
             subject: payments[plan.payment].row.number, at: now)
+        confirmChargedBack(ofPayment: plan.payment, at: now)
         return .done
     }
 }

@@ -8,7 +8,10 @@ extension EventShard {
         guard let exchange = command.options?.exchange, var terms = plan.terms else { return }
         guard let order = orderIndex(exchange.order),
             orders[order].row.eventIndex == plan.eventIndex, orders[order].row.status == .confirmed
-        else { throw .optionRefused(.orderNotExchangeable) }
+        else {
+            throw orderIndex(exchange.order).flatMap { refusal(ifReplaced: $0) }
+                ?? .optionRefused(.orderNotExchangeable)
+        }
         let row = orders[order].row
         guard row.has(exchange.seats) else { throw .optionRefused(.seatsNotInOrder) }
         if row.hasPledged(anyOf: exchange.seats) { throw .optionRefused(.seatsPledged) }

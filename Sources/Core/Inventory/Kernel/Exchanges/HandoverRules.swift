@@ -27,7 +27,7 @@ extension EventShard {
         case .confirmed where row.hasPledge: return .refuse(.optionRefused(.seatsPledged))
         case .confirmed: return .perform(index)
         case .pending: return .refuse(.paymentPending)
-        case .failed, .cancelled: return .refuse(.holdReleased)
+        case .failed, .cancelled: return .refuse(refusal(ifReplaced: index) ?? .holdReleased)
         }
     }
 

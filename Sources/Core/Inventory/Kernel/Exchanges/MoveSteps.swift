@@ -22,7 +22,8 @@ extension Inventory {
             guard eventShards[place].canMove(row.seats, ofOrder: index),
                 organizations[0] == organizations[1]
             else {
-                throw .optionRefused(.orderNotExchangeable)
+                throw eventShards[place].refusal(ifReplaced: index)
+                    ?? .optionRefused(.orderNotExchangeable)
             }
             guard former.event.currency == target.content.event.currency else {
                 throw .optionRefused(.otherCurrency)

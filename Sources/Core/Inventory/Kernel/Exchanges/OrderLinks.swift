@@ -4,34 +4,56 @@ import Primitives
 /// connect it with. These may be in other shards, so they are looked up when the order is shown.
 extension Inventory {
     package func withLinks(_ order: OrderView) -> OrderView {
-        guard order.successor != nil || order.terms?.exchange != nil || order.terms?.move != nil
-        else { return order }
-        func isOfAnother(_ id: OrderID) -> Bool {
-            let holder = read(id.shard) { shard in
-                shard.orderIndex(id).map { shard.orders[$0].row.holder }
-            }
-            return holder?.hasSameUTF8(as: order.user) != true
+        let hasLinks =
+            order.successor != nil || order.terms?.exchange != nil || order.terms?.move != nil
+        guard hasLinks || order.refunded > 0 || order.payments.contains(where: \.isSurplus) else {
+            return order
         }
         var order = order
+        order.openRefunds = openRefunds(of: order)
         if let next = order.successor {
-            order.successor?.changesHands = isOfAnother(next.order)
+            order.successor?.changesHands = !mayLead(from: order.id, to: next.order)
         }
-        if let source = order.terms?.move?.order {
-            order.terms?.move?.changesHands = isOfAnother(source)
-        }
-        order.isDisputed = order.isDisputed || isCreditDisputed(of: order.id)
+        hideFormerOrder(in: &order.terms, from: order.id)
+        let disputes = disputes(ofCreditsOf: order.id)
+        if disputes.contains(.open) { order.isDisputed = true }
+        if disputes.contains(.lost) { order.hasLostDispute = true }
         return order
     }
 
-    /// Whether a disputed payment of another order holds money for this one.
-    private func isCreditDisputed(of id: OrderID) -> Bool {
+    /// A reissue cuts the link in both directions.
+    func hideFormerOrder(in terms: inout HoldTermsView?, from order: OrderID) {
+        guard let former = terms?.exchange?.order ?? terms?.move?.order else { return }
+        let isHidden = terms?.isReissue == true || !mayLead(from: order, to: former)
+        terms?.exchange?.changesHands = isHidden
+        terms?.move?.changesHands = isHidden
+    }
+
+    /// Whether a buyer with the first order's link may learn the other's. Staff also hand tickets
+    /// on by changing only a name or an address, so the same user isn't enough.
+    private func mayLead(from id: OrderID, to other: OrderID) -> Bool {
+        func holder(of id: OrderID) -> [[UInt8]]? {
+            read(id.shard) { shard in
+                guard let index = shard.orderIndex(id) else { return nil }
+                let row = shard.orders[index].row
+                let named = shard.annotations(ofHold: row.holdNumber).holder
+                return [row.holder, named?.name?.lowercased(), named?.email?.lowercased()]
+                    .map { Array(($0 ?? "").utf8) }
+            }
+        }
+        return holder(of: other).map { $0 == holder(of: id) } ?? false
+    }
+
+    /// The disputes of other orders' payments that hold money for this one.
+    private func disputes(ofCreditsOf id: OrderID) -> [Dispute.Status] {
+        var found: [Dispute.Status] = []
         var (order, hold) = (id, HoldID?.none)
         while let (place, index) = locate(order) {
             let terms = eventShards[place].orders[index].row.terms
             let funds =
                 hold == nil ? terms?.credits : terms?.moves.first { $0.hold.id == hold }?.funds
             let payments = (funds ?? []).map { eventShards[place].payments[$0.paymentIndex].row }
-            if payments.contains(where: \.isDisputed) { return true }
+            found += payments.flatMap(\.disputes).map(\.status)
             // Only the first order of a chain within an event can have money from another event.
             guard let moved = payments.first(where: \.isMoved) else { break }
             let payer = eventShards[place].orders[moved.orderIndex].row
@@ -40,7 +62,7 @@ extension Inventory {
             }
             (order, hold) = (source.order.id, payer.hold)
         }
-        return false
+        return found
     }
 }
 

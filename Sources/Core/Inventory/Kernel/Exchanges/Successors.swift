@@ -3,7 +3,7 @@ import Primitives
 /// The order that has replaced seats of another one.
 package struct Successor: Hashable, Sendable {
     package var order: OrderID
-    /// Whether the two orders belong to different users.
+    /// Whether the two orders belong to different people.
     package var changesHands: Bool
     var isReissue = false
 
@@ -26,6 +26,12 @@ extension EventShard {
             return
         }
         orders[former].successor = index
+    }
+
+    /// Nil unless the order's last seats were exchanged or reissued.
+    func refusal(ifReplaced index: OrderIndex) -> Refusal? {
+        guard orders[index].row.seats.isEmpty else { return nil }
+        return successor(ofOrder: index).map { .orderReplaced(by: $0.order) }
     }
 
     /// The order with the latest exchange. Nil if none of the order's seats were exchanged.

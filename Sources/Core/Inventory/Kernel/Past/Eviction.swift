@@ -50,6 +50,9 @@ extension EventShard {
         insert(past.order, holdSlot: nil)
         for row in past.payments { insert(row, keyHash: purchaseKey(past.order, row)) }
         for row in past.refunds { insert(row) }
+        for payment in orders[index].payments {
+            fileMovements(ofPayment: payment) { $0.insert($1) }
+        }
         if let row = past.terms { noteTerms(row, nil) }
         if let row = past.prices { holdPrices[hold] = row }
         noteSuccessor(index)

@@ -180,7 +180,7 @@ extension Inventory {
         read(id) { $0.shelf.events.isEmpty ? nil : subject($0) }.map { [PastQuery(id, $0)] } ?? []
     }
 
-    private func queriesInEachShard(_ subject: (EventShard) -> PastQuery.Subject?) -> [PastQuery] {
+    func queriesInEachShard(_ subject: (EventShard) -> PastQuery.Subject?) -> [PastQuery] {
         shards.dropLast().flatMap { queries(in: $0, subject) }
     }
 }

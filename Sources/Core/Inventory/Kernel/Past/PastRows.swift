@@ -72,7 +72,11 @@ package struct PastKey: Hashable, Sendable {
         case event = 6
         /// A seat that the order has, had, or has replaced.
         case seat = 7
+        /// Ranked by the times of the order's movements of money. Files have a table for these.
+        case movements = 8
     }
+
+    package static let movements = PastKey(.movements, 0)
 
     package let kind: Kind
     package let bits: UInt128
@@ -144,6 +148,8 @@ package struct PastChanges: Sendable {
     package var events: [PastEvent] = []
     /// Whether the node waits for `Inventory.noteShelved`.
     package var shelves = false
+    /// Whether the file should index its shelved orders by time, which older programs can't read.
+    package var needsTimes = false
     package init() {}
 
     package var count: Int { orders.count + events.count }

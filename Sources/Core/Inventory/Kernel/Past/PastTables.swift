@@ -71,9 +71,11 @@ extension PastFile {
 extension PastTables: PastFile {
     func cursors(_ search: PastSearch) -> [PastCursor] {
         let all = orders.flatMap { number, past in
-            past.keys.filter { $0.key == search.key }.map {
-                PastCursor(rank: $0.rank, order: number)
-            }
+            let ranks =
+                search.key == .movements
+                ? past.movementTimes.map(\.rawValue)
+                : past.keys.filter { $0.key == search.key }.map(\.rank)
+            return ranks.map { PastCursor(rank: $0, order: number) }
         }
         return Array(all.filter { $0 >= search.first }.sorted().prefix(search.count))
     }

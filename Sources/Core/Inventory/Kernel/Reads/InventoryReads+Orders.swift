@@ -7,6 +7,7 @@ package struct OrderMoney: Sendable {
     package var order: OrderView
     package var refunds: [RefundView]
     package var seats: [OrderedSeat]
+    package var movements: [LedgerEntry] = []
     package init(order: OrderView, refunds: [RefundView], seats: [OrderedSeat]) {
         self.order = order
         self.refunds = refunds
@@ -56,7 +57,7 @@ extension Inventory {
     ///   table.
     package func orders(
         ofEvent id: EventID, skipping skipped: Int, status: OrderStatus?, limit: Int,
-        hasSeats: Bool = true, matching search: OrderSearch? = nil
+        hasSeats: Bool = true, hasMovements: Bool = false, matching search: OrderSearch? = nil
     ) -> (orders: [OrderMoney], next: Int?)? {
         guard let (place, event) = locate(id) else { return nil }
         var page = eventShards[place].orders(
@@ -64,6 +65,12 @@ extension Inventory {
             matching: search)
         for row in page.orders.indices {
             page.orders[row].order = withLinks(page.orders[row].order)
+            guard hasMovements else { continue }
+            let order = OrderIndex(number: page.orders[row].order.number)
+            page.orders[row].movements =
+                read(id.shard) { shard in
+                    shard.orders[order].payments.flatMap { shard.entries(ofPayment: $0) }
+                } ?? []
         }
         return page
     }

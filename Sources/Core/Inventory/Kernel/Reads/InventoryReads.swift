@@ -52,7 +52,12 @@ extension Inventory {
     package func hold(_ id: HoldID, at now: WallTime = .zero) -> HoldView? {
         read(id.shard) { shard in
             let time = max(now, shard.clock)
-            return shard.holdPlace(id).map { shard.view(ofHold: $0, at: time) }
+            guard let place = shard.holdPlace(id) else { return nil }
+            var hold = shard.view(ofHold: place, at: time)
+            if hold.terms != nil, let order = shard.holds.row(at: place).orderIndex {
+                hideFormerOrder(in: &hold.terms, from: shard.orders[order].row.id)
+            }
+            return hold
         }
     }
 

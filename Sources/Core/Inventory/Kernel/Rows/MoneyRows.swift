@@ -192,6 +192,8 @@ package struct PaymentRow: Hashable, Sendable {
     package var disputes: [Dispute] = []
     /// The key that began the payment, as `Owner` writes it. Nil for a buyer's key.
     package var seller: String?
+    /// Nil as long as its movements follow from its other fields and its refunds.
+    var storedMovements: [Movement]?
     package init(
         number: UInt64, id: PaymentID, orderNumber: UInt64, key: String, token: String,
         provider: String, status: PaymentStatus, amount: Int64, createdAt: WallTime,
@@ -230,6 +232,7 @@ extension PaymentRow {
         cause = reason ?? .declined
         try visitor.added("disputes", &disputes, since: .ninth)
         try visitor.added("seller", &seller, since: .ninth)
+        try visitor.added("movements", &storedMovements, since: .eleventh)
     }
 }
 
@@ -247,6 +250,10 @@ package struct RefundRow: Hashable, Sendable {
     package var reference: String
     /// When the provider gave up. From then on, a person has to return the money.
     package var failedAt: WallTime?
+    /// What the provider has last said about its delay.
+    var wait: RefundWait?
+    /// The number of the order that it is for, if the payment may hold money for several.
+    var beneficiary: UInt64?
     package init(
         number: UInt64, id: RefundID, paymentNumber: UInt64, amount: Int64, status: RefundStatus,
         reason: String, createdAt: WallTime, settledAt: WallTime?, reference: String,
@@ -262,6 +269,15 @@ package struct RefundRow: Hashable, Sendable {
         self.settledAt = settledAt
         self.reference = reference
         self.failedAt = failedAt
+    }
+}
+
+extension RefundRow {
+    package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.added("waits_for", &wait, since: .eleventh)
+        try visitor.added("for_order_no", &beneficiary, since: .eleventh)
     }
 }
 

@@ -145,6 +145,6 @@ extension EventShard {
         let refund = refundID(of: fund, for: seats, as: id)
         if refund != id { furtherRefunds.append(refund) }
         let reason: RefundReason = seats.goodwill == nil ? .orderCancelled : .goodwill
-        oweRefund(refund, of: fund.payment, fund.amount, reason, at: now)
+        oweRefund(refund, of: fund.payment, fund.amount, reason, to: index, at: now)
     }
 }

@@ -122,6 +122,7 @@ extension EventShard {
         settle(
             index, as: status, command.reference, at: now, forgetsToken: level.forgetsTokens,
             cause: command.cause)
+        if command.status == .succeeded { postCapture(of: command.amount, to: index, at: now) }
     }
 
     mutating func settle(

@@ -17,13 +17,14 @@ extension RefundRow {
     }
 }
 
-/// Cancellations by the organizer, and the record of refunds.
+/// Cancellations by the organizer.
 extension EventShard {
     func decideCancellation(_ command: CancelOrder) -> Decision<OrderIndex> {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
         switch orders[index].row.status {
         case .pending: return .refuse(.paymentPending)
         case .cancelled:
+            if let refusal = refusal(ifReplaced: index) { return .refuse(refusal) }
             return .answer(replay(cancelling: nil, ofOrder: index, for: command.amount))
         case .failed, .confirmed: break
         }
@@ -110,23 +111,6 @@ extension EventShard {
         endHold(slot, as: isExpired ? .expired : .released, at: now)
     }
 
-    /// Records that a captured amount is due back. An amount of zero makes no refund.
-    mutating func oweRefund(
-        _ id: RefundID, of payment: PaymentIndex, _ amount: Int64, _ reason: RefundReason,
-        at now: WallTime
-    ) {
-        guard amount > 0 else { return }
-        let index = refunds.endIndex
-        let order = orderIndex(ofPayment: payment)
-        let row = RefundRow(
-            number: index.number, id: id, paymentNumber: payment.number, amount: amount,
-            status: .due, reason: reason.rawValue, createdAt: now, settledAt: nil, reference: "")
-        changeMoney(ofOrder: order) { $0.insert(row) }
-        noteRefund(index)
-        if needsPassingOn(refunds[index].row) { return }
-        note(.refundDue, ofOrder: order, subject: index.number, at: now)
-    }
-
     // MARK: parts of orders
 
     struct PartPlan {
@@ -147,6 +131,13 @@ extension EventShard {
         if row.status == .pending { return .refuse(.paymentPending) }
         let seats = row.seats.filter { command.seats.contains($0) }
         guard !seats.isEmpty, row.status != .cancelled else {
+            // A request that once succeeded has left seats among the cancelled ones.
+            let cancelled = command.seats.count(where: (row.seats + row.cancelledSeats).contains)
+            if cancelled == 0 || row.seats.isEmpty && cancelled < command.seats.count,
+                let next = successor(ofOrder: index)
+            {
+                return .refuse(.orderReplaced(by: next.order))
+            }
             return .answer(replay(cancelling: command.seats, ofOrder: index, for: command.amount))
         }
         if let refusal = refusal(toCancel: seats, of: row, for: command.amount) {
@@ -194,39 +185,5 @@ extension EventShard {
         noteNewTickets(ofOrder: index, at: now)
         advanceRevisions()
         return .order(view(ofOrder: index), .first)
-    }
-
-    // MARK: refunds
-
-    /// The provider's reports count until it has given up. After that, only a person's report
-    /// counts, so that a late message isn't mistaken for it.
-    func decideRefundReport(_ command: ObserveRefund) -> Decision<RefundIndex> {
-        guard let index = refundIndex(command.refund) else { return .refuse(.notFound(.refund)) }
-        let row = refunds[index].row
-        let isNews =
-            switch command.word {
-            case .succeeded: row.status == .due && row.failedAt == nil
-            case .failed: row.failedAt == nil
-            case .paidOut: row.status == .due
-            }
-        return isNews ? .perform(index) : .answer(.done)
-    }
-
-    mutating func performRefundReport(
-        _ command: ObserveRefund, _ index: RefundIndex, at now: WallTime
-    ) -> Outcome {
-        let hasFailed = command.word == .failed
-        updateRefund(index) { row in
-            row.status = hasFailed ? .due : .confirmed
-            row.settledAt = hasFailed ? nil : now
-            row.failedAt = hasFailed ? now : row.failedAt
-            row.reference = command.reference
-        }
-        let row = refunds[index].row
-        if needsPassingOn(row) { return .done }
-        note(
-            hasFailed ? .refundFailed : .refundSucceeded,
-            ofOrder: orderIndex(ofPayment: row.paymentIndex), subject: row.number, at: now)
-        return .done
     }
 }

@@ -39,12 +39,13 @@ extension EventShard {
     {
         annotate(holds[plan.slot].row, with: command.annotations)
         let order = openOrder(command.order, ofHold: plan.slot, at: now)
-        _ = addPayment(
+        let payment = addPayment(
             PaymentRow(
                 number: payments.endIndex.number, id: command.payment, orderNumber: order.number,
                 key: command.key, token: "", provider: PaymentRow.external, status: .succeeded,
                 amount: command.amount, createdAt: now, deadline: now, settledAt: now,
                 reference: command.reference, method: command.method), keyHash: plan.keyHash)
+        postCapture(of: command.amount, to: payment, at: now)
         updateHold(plan.slot) { $0.orderNumber = order.number }
         book(order, at: now)
         advanceRevisions()
@@ -117,6 +118,7 @@ extension EventShard {
         case .book(let payment):
             index = payment
             settle(index, as: .succeeded, command.reference, at: now)
+            postCapture(of: payments[index].row.amount, to: index, at: now)
             book(orderIndex(ofPayment: index), at: now)
         case .fail(let payment):
             index = payment
@@ -125,6 +127,7 @@ extension EventShard {
         case .giveBack(let payment, let reason):
             index = payment
             settle(index, as: .succeeded, command.reference, at: now)
+            postCapture(of: payments[index].row.amount, to: index, at: now)
             failOrder(ofPayment: index, at: now)
             let refund = freeRefundID(of: payments[index].row.id.refund)
             oweRefund(refund, of: index, payments[index].row.amount, reason, at: now)

@@ -33,6 +33,8 @@ struct EventShard: Sendable {
     var areOrdersByTime = true
     /// Orders by their hold's id, for holds that were removed when their event was archived.
     var archivedHolds = IDTable<OrderIndex>()
+    var timeline = Timeline()
+    var timelinesByOrganization: [String: Timeline] = [:]
     var retired = RetiredNumbers()
     var shelf = Shelf()
     /// By hold number.

@@ -145,6 +145,7 @@ extension EventShard {
             view.formerPayments = shownPayments(ofOrder: first)
         }
         view.isDisputed = orders[index].payments.contains { payments[$0].row.isDisputed }
+        view.hasLostDispute = view.payments.contains { $0.disputes.contains { $0.status == .lost } }
         (view.buyer, view.number) = (row.user, row.number)
         let isSettled = row.confirmedAt != nil && view.terms == nil
         let event = row.eventIndex

@@ -41,6 +41,7 @@ extension EventShard {
     mutating func unload(order index: OrderIndex) {
         let order = orders[index].row
         for payment in orders[index].payments {
+            fileMovements(ofPayment: payment) { $0.remove($1) }
             for refund in payments[payment].refunds {
                 refundsByID.remove(refunds[refund].row.id.bits, at: refund)
                 refunds.remove(at: refund)

@@ -45,6 +45,7 @@ extension EventShard {
             if !holdTerms.isEmpty { noteSuccessor(index) }
             if orders[index].row.hasPledge { notePledges(ofOrder: index) }
         }
+        for index in payments.places { fileMovements(ofPayment: index) { $0.insert($1) } }
         noteCancellations()
         events.skip(to: Int(retired.event))
         holds.skip(to: retired.hold)

@@ -10,7 +10,7 @@ struct ShardTables {
         EventChangeTables.self, AllotmentTables.self, TermsTables.self, ForgottenEventsTable.self,
         EventLogTable.self, CheckInTable.self, WishTables.self,
         ScheduledCancellationFormat.self, ShelfTables.self, PublicAllotmentTable.self,
-        VoidCheckInTable.self, AddedFieldsTable.self,
+        VoidCheckInTable.self, AddedFieldsTable.self, ShelvedTimesTable.self,
     ]
     static let ofSystem: [any TableGroup.Type] = [
         VenueTable.self, WebhookTable.self, MembersTable.self, AgreementTable.self,

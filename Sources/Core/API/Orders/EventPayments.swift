@@ -39,6 +39,7 @@ extension NamedSchema {
         if let reason = payment?.reason { fields.always("reason", reason) }
         fields.disputes(payment?.disputes)
         fields.always("currency", row?.order.event.content.event.currency, as: .currency)
+        fields.list("movements", row?.movements, .ledgerEntry)
     }
 
     static let ledgerPage = ledgerRow.page("LedgerPage")
@@ -60,6 +61,7 @@ struct LedgerRow {
     /// Nil if the row is a payment.
     let refund: RefundView?
     let payment: PaymentView
+    let movements: [LedgerEntry]
 
     /// In the order of `columns`.
     var cells: [String] {
@@ -83,10 +85,15 @@ struct LedgerRow {
 extension OrderMoney {
     var ledgerRows: [LedgerRow] {
         order.payments.flatMap { payment in
-            (payment.isMoney ? [LedgerRow(order: order, refund: nil, payment: payment)] : [])
-                + refunds.filter { $0.payment == payment.id && !$0.isPassedOn }.map {
-                    LedgerRow(order: order, refund: $0, payment: payment)
-                }
+            func row(_ refund: RefundView?) -> LedgerRow {
+                LedgerRow(
+                    order: order, refund: refund, payment: payment,
+                    movements: movements.filter {
+                        $0.payment == payment.id && $0.refund == refund?.id
+                    })
+            }
+            return (payment.isMoney ? [row(nil)] : [])
+                + refunds.filter { $0.payment == payment.id && !$0.isPassedOn }.map(row)
         }
     }
 }

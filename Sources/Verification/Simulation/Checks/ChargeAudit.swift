@@ -4,9 +4,9 @@ import PaymentProtocol
 import Primitives
 package import SaleChecks
 
-/// Compares the provider's ledger with the cluster's orders, once nothing is in progress. All money
+/// Compares the provider's charges with the cluster's orders, once nothing is in progress. All money
 /// that was captured and not refunded must be the price of exactly one confirmed order.
-package struct LedgerAudit {
+package struct ChargeAudit {
     package private(set) var violations: [Violation] = []
 
     package init(_ provider: NodeProvider, _ log: AnswerCheck) {
@@ -17,6 +17,7 @@ package struct LedgerAudit {
             violate("\(id.text) succeeded, and the provider knows no such payment")
         }
         var kept: [OrderID: Int64] = [:]
+        var unjudged: Set<OrderID> = []
         var orders: [OrderID: OrderView] = [:]
         for id in provider.payments.keys.sorted() {
             guard let charge = provider.payments[id], let payment = log.account(of: id)?.payment
@@ -29,6 +30,7 @@ package struct LedgerAudit {
             // the operator as an unmatched webhook.
             let isForgotten = log.inventory.order(payment.order) == nil
             if isForgotten, isCaptured, payment.status != .succeeded { continue }
+            if isForgotten, charge.isReversed { unjudged.insert(payment.order) }
             orders[payment.order] = log.account(of: id)?.order
             if isCaptured {
                 kept[payment.order, default: 0] +=
@@ -39,7 +41,7 @@ package struct LedgerAudit {
                 violate("\(id.text) is \(charge.status) there, \(payment.status) here")
             }
         }
-        for order in kept.keys.sorted() {
+        for order in kept.keys.sorted() where !unjudged.contains(order) {
             guard let view = orders[order] else { continue }
             // If a seller took the money directly, the provider has none.
             let isPaidHere = view.payments.contains {
@@ -49,7 +51,9 @@ package struct LedgerAudit {
             let rebate = view.terms?.rebates.price(of: view.seats) ?? 0
             let price = view.status == .confirmed ? view.amount - rebate : 0
             let due = isPaidHere ? 0 : price - view.paidElsewhere
-            if kept[order] != due {
+            // A lost dispute stands in for refunds, up to its amount.
+            let lost = view.payments.flatMap(\.disputes).filter { $0.status == .lost }
+            if !(due...lost.reduce(due) { $0 + $1.amount }).contains(kept[order] ?? 0) {
                 violate("order \(order.text) is \(view.status): \(kept[order] ?? 0) kept of \(due)")
             }
         }

@@ -1,0 +1,62 @@
+import Inventory
+import Primitives
+
+extension NamedSchema {
+    static let ledgerEntry = ResponseBody<LedgerEntry>("LedgerEntry") { entry, fields in
+        fields.always("entry_id", entry?.id)
+        fields.always("at", entry?.position.at)
+        fields.always("type", entry?.kind.rawValue, as: .oneOf(Movement.Kind.self))
+        fields.always("amount", entry?.amount, as: .integer())
+        fields.always("currency", entry?.currency, as: .currency)
+        fields.always("provider", entry?.provider)
+        fields.nullable("method", entry?.method.nilIfEmpty)
+        fields.nullable("reference", entry?.reference.nilIfEmpty)
+        fields.always("payment_id", entry?.payment)
+        fields.always("order_number", entry?.order.text)
+        fields.always("event_id", entry?.event)
+        fields.nullable("seller", entry?.seller)
+    }
+
+    static let ledgerEntries = ledgerEntry.page("LedgerEntryPage")
+
+    static let openRefund = ResponseBody<OpenRefund>("OpenRefund") { refund, fields in
+        // A shop's balance is none of its buyers' business.
+        let wait = refund?.wait == .balance && !fields.isForSeller ? .review : refund?.wait
+        fields.always("amount", refund?.amount)
+        fields.always("waits_for", wait?.rawValue, as: .oneOf(RefundWait.self))
+        fields.when(fields.isForSeller) {
+            $0.always("refund_id", refund?.id)
+            $0.always("provider", refund?.provider)
+            $0.nullable("method", refund?.method.nilIfEmpty)
+        }
+    }
+
+    static let owedRefund = ResponseBody<(refund: OpenRefund, order: OrderView)>("OwedRefund") {
+        row, fields in
+        let (order, content) = (row?.order.id, row?.order.event.content)
+        fields.include(row?.refund, .openRefund)
+        fields.always("currency", content?.event.currency, as: .currency)
+        fields.always("event_id", content?.event.event)
+        fields.always("order_id", order)
+        fields.always("order_number", order.map { OrderNumber($0).text })
+        fields.maybe("holder", row?.order.terms?.annotations.holder, .shownHolder)
+    }
+
+    static let owedRefunds = owedRefund.page("OwedRefundPage")
+}
+
+extension LedgerEntry {
+    fileprivate var id: String { "\(payment.text).\(position.serial)" }
+
+    static let columns = [
+        "entry_id", "at", "type", "amount", "currency", "provider", "method", "reference",
+        "payment_id", "order_number", "event_id", "seller",
+    ]
+
+    var cells: [String] {
+        [
+            id, position.at.text, kind.rawValue, "\(amount)", currency, provider, method, reference,
+            payment.text, order.text, event.text, seller ?? "",
+        ]
+    }
+}

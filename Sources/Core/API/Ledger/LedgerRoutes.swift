@@ -1,0 +1,86 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+import Primitives
+
+extension RouteGroup {
+    /// Money over all events: what has moved, and what is still owed.
+    static let ledger = RouteGroup(
+        routes: [
+            Route(
+                .readLedger, .get, "/ledger", for: .organizer, "List all movements of money",
+                [.read, .long],
+                query: [
+                    DescribedParameter("from", .time), DescribedParameter("to", .time),
+                    .limit(QueryParameters.orderCounts), .cursor,
+                ], answers: [.json(.ok, .ledgerEntries).or("text/csv")]
+            ) { request, _ throws(Problem) in
+                let query = try request.query()
+                let first = LedgerPosition(at: try query.time("from") ?? .zero)
+                let page = LedgerPage(
+                    from: max(first, try query.cursor(LedgerPosition.init(cursor:)) ?? first),
+                    to: try query.time("to"),
+                    limit: try query.limit(QueryParameters.orderCounts) ?? 1_000)
+                return try request.read(.feature(.ledger(page)), query, normally: .linearizable)
+            },
+            Route(
+                .listOpenRefunds, .get, "/ledger/owed", for: .organizer,
+                "List the refunds that haven't reached their buyers", [.read, .long],
+                query: [.limit(QueryParameters.orderCounts), .cursor],
+                answers: [.json(.ok, .owedRefunds)]
+            ) { request, _ throws(Problem) in
+                let query = try request.query()
+                let last = try query.cursor { text in
+                    CursorForm.owed.position(text) { reader throws(ByteReaderError) in
+                        (ShardID(try reader.u8()), try reader.u64())
+                    }
+                }
+                let limit = try query.limit(QueryParameters.orderCounts) ?? .max
+                return try request.read(
+                    .feature(.openRefunds(after: last, limit: min(limit, OpenRefundPage.countMax))),
+                    query, normally: .linearizable)
+            },
+        ],
+        documents: [.ledgerEntry, .ledgerEntries, .openRefund, .owedRefund, .owedRefunds],
+        response: { answer, rendering in
+            if case .feature(.ledger(let page)) = answer {
+                return rendering.uncached(.ledgerEntries, (page.entries, page.next?.cursor))
+            }
+            guard case .feature(.openRefunds(let page)) = answer else { return nil }
+            let next = page.next.map { last in
+                CursorForm.owed.text { writer in
+                    writer.u8(last.shard.rawValue)
+                    writer.u64(last.number)
+                }
+            }
+            return rendering.uncached(.owedRefunds, (page.rows, next), isForSeller: true)
+        })
+}
+
+extension CursorForm {
+    fileprivate static let ledger = CursorForm(number: 12)
+    fileprivate static let owed = CursorForm(number: 13)
+}
+
+extension LedgerPosition {
+    fileprivate var cursor: String {
+        CursorForm.ledger.text { writer in
+            writer.i64(at.rawValue)
+            writer.u64(entry)
+            writer.u8(shard.rawValue)
+            writer.u64(payment)
+            writer.u32(serial)
+        }
+    }
+
+    fileprivate init?(cursor: String) {
+        let found = CursorForm.ledger.position(cursor) { reader throws(ByteReaderError) in
+            var position = LedgerPosition(at: WallTime(try reader.i64()))
+            (position.entry, position.shard) = (try reader.u64(), ShardID(try reader.u8()))
+            (position.payment, position.serial) = (try reader.u64(), try reader.u32())
+            return position
+        }
+        guard let found else { return nil }
+        self = found
+    }
+}

@@ -1,0 +1,157 @@
+package import Primitives
+
+/// A movement's place in the ledger of all shards.
+package struct LedgerPosition: Hashable, Comparable, Sendable {
+    package var at: WallTime
+    package var entry: UInt64 = 0
+    package var shard = ShardID(0)
+    package var payment: UInt64 = 0
+    /// Among the payment's movements, from 1.
+    package var serial: UInt32 = 0
+
+    /// Before all movements of this time.
+    package init(at time: WallTime) { at = time }
+
+    package static func < (a: Self, b: Self) -> Bool {
+        (a.at, a.entry, a.shard, a.payment, a.serial)
+            < (b.at, b.entry, b.shard, b.payment, b.serial)
+    }
+}
+
+/// A movement as accountants see it.
+package struct LedgerEntry: Hashable, Sendable {
+    package var position: LedgerPosition
+    package var kind: Movement.Kind
+    package var amount: Int64
+    package var currency, provider, method, reference: String
+    package var payment: PaymentID
+    package var refund: RefundID?
+    package var order: OrderNumber
+    package var event: EventID
+    /// The name of a key.
+    package var seller: String?
+}
+
+/// A page of the ledger, which is filled in short steps, because the sale shares their thread.
+package struct LedgerPage: Sendable {
+    package private(set) var entries: [LedgerEntry] = []
+    /// Where the next step or page begins. Nil at the end.
+    package fileprivate(set) var next: LedgerPosition?
+    fileprivate let end: WallTime
+    fileprivate let limit: Int
+    package fileprivate(set) var isComplete = false
+
+    /// - Parameter end: the first time that is left out.
+    package init(from first: LedgerPosition, to end: WallTime? = nil, limit: Int) {
+        (next, self.end, self.limit) = (first, end ?? WallTime(.max), limit)
+    }
+
+    /// The empty page that follows this one.
+    package var following: LedgerPage? { next.map { LedgerPage(from: $0, to: end, limit: limit) } }
+
+    /// - Parameter found: everything from `next` up to the horizon.
+    fileprivate mutating func add(_ found: [LedgerEntry], upTo horizon: WallTime) {
+        let room = limit - entries.count
+        entries += found.prefix(room)
+        isComplete = found.count > room || horizon >= end
+        next = found.count > room ? found[room].position : isComplete ? nil : .init(at: horizon)
+    }
+}
+
+extension Inventory {
+    /// How many payments one step takes from each shard.
+    private func stepCount(for page: LedgerPage) -> Int {
+        max(16, min(page.limit + 1, PastQuery.ordersMax / shardCount))
+    }
+
+    /// For the page's next step.
+    package func queries(for page: LedgerPage, in organization: String?) -> [PastQuery] {
+        guard let time = page.next?.at, time < page.end else { return [] }
+        return queriesInEachShard { shard in
+            let end = shard.endOfLoadedMovements(from: time, in: organization)
+            var search = PastSearch(.movements, from: end, count: stepCount(for: page))
+            search.organization = organization
+            return end.rank > time.rawValue ? nil : .search(search)
+        }
+    }
+
+    /// Takes the page's next step.
+    package func fill(_ page: inout LedgerPage, in organization: String? = nil) {
+        guard let first = page.next else { return }
+        let (count, ids) = (stepCount(for: page), shards.dropLast())
+        let horizon = ids.compactMap { id in
+            read(id) { $0.horizon(after: first.at, count: count, in: organization) }
+        }.reduce(page.end, min)
+        let found = ids.flatMap { id in
+            read(id) { $0.entries(from: first, to: horizon, in: organization) } ?? []
+        }
+        page.add(found.sorted { $0.position < $1.position }, upTo: horizon)
+    }
+}
+
+extension EventShard {
+    /// Up to where the shelved orders with movements from this time on are all in memory.
+    fileprivate func endOfLoadedMovements(from time: WallTime, in organization: String?)
+        -> PastCursor
+    {
+        let last = PastCursor(rank: .max)
+        guard !shelf.events.isEmpty else { return last }
+        return shelf.answered.lazy
+            .filter { $0.key.key == .movements && $0.key.organization == organization }
+            .sorted { $0.key.first < $1.key.first }
+            .reduce(PastCursor(rank: time.rawValue)) { end, search in
+                search.key.first <= end ? max(end, search.value ?? last) : end
+            }
+    }
+
+    private func marks(from time: WallTime, in organization: String?) -> some Sequence<
+        Timeline.Mark
+    > {
+        (organization.map { timelinesByOrganization[$0] ?? Timeline() } ?? timeline)
+            .marks(from: time)
+    }
+
+    /// How far one step can go in this shard.
+    fileprivate func horizon(after time: WallTime, count: Int, in organization: String?) -> WallTime
+    {
+        let loaded = WallTime(endOfLoadedMovements(from: time, in: organization).rank)
+        let beyond = marks(from: time, in: organization).dropFirst(count).first { $0.at > time }
+        return min(loaded, beyond?.at ?? loaded)
+    }
+
+    fileprivate func entries(from first: LedgerPosition, to end: WallTime, in organization: String?)
+        -> [LedgerEntry]
+    {
+        let due = marks(from: first.at, in: organization).prefix { $0.at < end }.map(\.payment)
+        return Set(due).flatMap { index -> [LedgerEntry] in
+            guard payments.contains(index) else { return [] }
+            let order = orderIndex(ofPayment: index)
+            guard isKnown(event: orders[order].row.eventIndex),
+                Owner.isVisible(owner(ofOrder: order), to: organization)
+            else { return [] }
+            return entries(ofPayment: index).filter { $0.position >= first && $0.position.at < end }
+        }
+    }
+
+    func entries(ofPayment index: PaymentIndex) -> [LedgerEntry] {
+        let (row, order) = (payments[index].row, orderIndex(ofPayment: index))
+        return zip(movements(ofPayment: index), (1 as UInt32)...).map { movement, serial in
+            var position = LedgerPosition(at: movement.at)
+            (position.entry, position.shard) = (movement.entry, id)
+            (position.payment, position.serial) = (row.number, serial)
+            let (isPayout, prefix) = (movement.kind == .payout, Movement.methodPrefix)
+            let refund = RefundIndex(number: movement.refund)
+            return LedgerEntry(
+                position: position, kind: movement.kind, amount: movement.amount,
+                currency: currency(ofPayment: index),
+                provider: isPayout ? PaymentRow.external : row.provider,
+                method: isPayout && movement.reference.hasPrefix(prefix)
+                    ? String(movement.reference.dropFirst(prefix.count)) : row.method,
+                reference: movement.kind == .payment ? row.reference : movement.reference,
+                payment: row.id, refund: refunds.contains(refund) ? refunds[refund].row.id : nil,
+                order: OrderNumber(orders[order].row.id),
+                event: events[orders[order].row.eventIndex].row.content.event,
+                seller: (movement.seller ?? row.seller).map { Owner($0).name })
+        }
+    }
+}

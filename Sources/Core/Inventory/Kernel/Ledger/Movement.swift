@@ -1,0 +1,91 @@
+package import Primitives
+
+/// Money that has come in or gone out for a payment.
+package struct Movement: Hashable, Sendable {
+    package enum Kind: String, CaseIterable, Sendable, FieldValue {
+        case payment, refund
+        /// A refund that the provider had confirmed has come back.
+        case refundReturned = "refund_returned"
+        /// A refund that a person has paid.
+        case payout
+        case disputeLost = "dispute_lost"
+        package static var blank: Kind { .payment }
+    }
+
+    package var kind = Kind.payment
+    package var at = WallTime.zero
+    /// In minor units, and negative if the money went out.
+    package var amount: Int64 = 0
+    /// Of the refund or the dispute.
+    var reference = ""
+    /// The refund's number, or 0.
+    var refund: UInt64 = 0
+    /// Set if another key than the payment's seller has handled the money.
+    var seller: String?
+    /// The log entry's index, if an earlier entry has the same time. Otherwise 0. Without it, a
+    /// movement could sort before one that somebody has already read.
+    var entry: UInt64 = 0
+
+    /// The organizer's page begins a payout's reference with this, followed by its method.
+    static let methodPrefix = "box office: "
+}
+
+extension Movement: FieldValue {
+    package static var blank: Self { Self() }
+    package mutating func visit<V: FieldVisitor>(
+        _: StaticString, _ visitor: inout V
+    ) throws(V.Fault) {
+        try visitor.field("type", &kind)
+        try visitor.field("at", &at)
+        try visitor.field("amount", &amount)
+        try visitor.field("reference", &reference)
+        try visitor.field("refund_no", &refund)
+        try visitor.field("seller", &seller)
+        try visitor.field("log_index", &entry)
+    }
+}
+
+extension PaymentRow {
+    /// The payment's movements, oldest first. Everything that shows money begins here.
+    ///
+    /// Unless they are stored, they only have times at which the payment or a refund was settled.
+    /// `ShelvedTimesTable` relies on that.
+    func movements(with refunds: [RefundRow]) -> [Movement] {
+        if let storedMovements { return storedMovements }
+        let paidAt = settledAt ?? createdAt
+        let taken = refunds.last(where: \.isSurplus)?.amount ?? (status == .succeeded ? amount : 0)
+        let losses = disputes.filter { $0.status == .lost && $0.amount > 0 }.map { dispute in
+            let confirmation = refunds.first { $0.reference == dispute.reference }
+            return Movement(
+                kind: .disputeLost, at: confirmation?.settledAt ?? paidAt, amount: -dispute.amount,
+                reference: dispute.reference)
+        }
+        return (taken > 0 && !isMoved ? [Movement(at: paidAt, amount: taken)] : [])
+            + (refunds.compactMap(movement) + losses).sorted { $0.at < $1.at }
+    }
+
+    private func movement(of refund: RefundRow) -> Movement? {
+        guard let time = refund.settledAt, !isMoved || refund.failedAt != nil,
+            !hasDispute(refund.reference)
+        else { return nil }
+        let isByHand =
+            provider == Self.external || refund.failedAt != nil
+            || refund.reference.hasPrefix(Movement.methodPrefix)
+        return Movement(
+            kind: isByHand ? .payout : .refund, at: time, amount: -refund.amount,
+            reference: refund.reference, refund: refund.number)
+    }
+
+    /// A refund that is confirmed with a dispute's reference has moved no money of its own.
+    func hasDispute(_ reference: String) -> Bool { disputes.contains { $0.reference == reference } }
+}
+
+extension PastOrder {
+    /// Rising, and each only once.
+    package var movementTimes: [WallTime] {
+        let all = payments.flatMap { payment in
+            payment.movements(with: refunds.filter { $0.paymentNumber == payment.number })
+        }
+        return Set(all.map(\.at)).sorted()
+    }
+}

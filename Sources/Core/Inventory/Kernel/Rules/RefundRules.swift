@@ -1,0 +1,123 @@
+import Primitives
+
+/// A refund's life, from the moment that it is due.
+extension EventShard {
+    /// Records that a captured amount is due back. An amount of zero makes no refund.
+    /// - Parameter beneficiary: the order whose seats it is for.
+    mutating func oweRefund(
+        _ id: RefundID, of payment: PaymentIndex, _ amount: Int64, _ reason: RefundReason,
+        to beneficiary: OrderIndex? = nil, at now: WallTime
+    ) {
+        guard amount > 0 else { return }
+        let index = refunds.endIndex
+        let order = orderIndex(ofPayment: payment)
+        var row = RefundRow(
+            number: index.number, id: id, paymentNumber: payment.number, amount: amount,
+            status: .due, reason: reason.rawValue, createdAt: now, settledAt: nil, reference: "")
+        if level.keepsLedger, orders[order].row.terms != nil {
+            row.beneficiary = beneficiary?.number
+        }
+        changeMoney(ofOrder: order) { $0.insert(row) }
+        noteRefund(index)
+        if needsPassingOn(refunds[index].row) { return }
+        note(.refundDue, ofOrder: order, subject: index.number, at: now)
+        confirmChargedBack(ofPayment: payment, at: now)
+    }
+
+    /// Confirms the due refunds whose money the buyer has through a lost dispute.
+    mutating func confirmChargedBack(ofPayment payment: PaymentIndex, at now: WallTime) {
+        guard level.keepsLedger,
+            let lost = payments[payment].row.disputes.last(where: { $0.status == .lost })
+        else { return }
+        for index in payments[payment].refunds where refunds[index].row.status == .due {
+            guard openRefund(index) == nil else { return }
+            post(nil, to: payment) { $0.settle(refund: index, lost.reference, at: now) }
+        }
+    }
+
+    /// The provider's reports count until it has given up. After that, only a person's report
+    /// counts, so that a late message isn't mistaken for it.
+    func decideRefundReport(_ command: ObserveRefund) -> Decision<RefundIndex> {
+        guard let index = refundIndex(command.refund) else { return .refuse(.notFound(.refund)) }
+        let row = refunds[index].row
+        let isNews =
+            switch command.word {
+            case .succeeded:
+                row.failedAt == nil
+                    && (row.status == .due || isSettledOtherwise(row) && !has(.refund, row))
+            case .failed: row.failedAt == nil
+            case .paidOut: row.status == .due
+            case .delayed:
+                row.status == .due && row.failedAt == nil && row.wait ?? .provider != command.wait
+            }
+        return isNews ? .perform(index) : .answer(.done)
+    }
+
+    mutating func performRefundReport(
+        _ command: ObserveRefund, _ index: RefundIndex, at now: WallTime
+    ) -> Outcome {
+        let row = refunds[index].row
+        let isSettled = isSettledOtherwise(row)
+        post(movement(for: command, index, at: now), to: row.paymentIndex) { shard in
+            switch command.word {
+            case .delayed: shard.updateRefund(index) { $0.wait = command.wait }
+            case .succeeded where isSettled: break
+            case .succeeded, .paidOut: shard.settle(refund: index, command.reference, at: now)
+            case .failed where isSettled: shard.updateRefund(index) { $0.failedAt = now }
+            case .failed:
+                shard.updateRefund(index) { row in
+                    (row.status, row.settledAt, row.failedAt) = (.due, nil, now)
+                    (row.reference, row.wait) = (command.reference, command.wait)
+                }
+                shard.note(.refundFailed, ofRefund: index, at: now)
+            }
+        }
+        confirmChargedBack(ofPayment: row.paymentIndex, at: now)
+        return .done
+    }
+
+    private func movement(
+        for command: ObserveRefund, _ index: RefundIndex, at now: WallTime
+    ) -> Movement? {
+        let row = refunds[index].row
+        let payment = payments[row.paymentIndex].row
+        var movement = Movement(at: now, reference: command.reference, refund: row.number)
+        switch command.word {
+        case .succeeded where !needsPassingOn(row):
+            (movement.kind, movement.amount) = (.refund, -row.amount)
+        case .failed where has(.refund, row) && !Mutant.bounceNotPosted.isPlanted:
+            (movement.kind, movement.amount) = (.refundReturned, row.amount)
+        case .paidOut where !payment.hasDispute(command.reference):
+            (movement.kind, movement.amount) = (.payout, -(openRefund(index)?.amount ?? 0))
+            movement.seller = signer == payment.seller ? nil : signer
+        case .succeeded, .failed, .paidOut, .delayed: return nil
+        }
+        return movement
+    }
+
+    /// Whether a person or a bank has given the buyer the money. The provider may still be working
+    /// on the refund, and its reports then only concern the ledger.
+    private func isSettledOtherwise(_ row: RefundRow) -> Bool {
+        level.keepsLedger && row.status == .confirmed && !needsPassingOn(row)
+            && (has(.payout, row) || !has(.refund, row))
+    }
+
+    private func has(_ kind: Movement.Kind, _ row: RefundRow) -> Bool {
+        movements(ofPayment: row.paymentIndex).contains {
+            $0.refund == row.number && $0.kind == kind
+        }
+    }
+
+    private mutating func settle(refund index: RefundIndex, _ reference: String, at now: WallTime) {
+        updateRefund(index) { row in
+            (row.status, row.settledAt, row.reference, row.wait) = (.confirmed, now, reference, nil)
+        }
+        note(.refundSucceeded, ofRefund: index, at: now)
+    }
+
+    private mutating func note(_ kind: FeedKind, ofRefund index: RefundIndex, at now: WallTime) {
+        let row = refunds[index].row
+        if needsPassingOn(row) { return }
+        note(kind, ofOrder: orderIndex(ofPayment: row.paymentIndex), subject: row.number, at: now)
+    }
+}

@@ -1,0 +1,64 @@
+import Inventory
+import Primitives
+
+/// Finds shelved orders for the ledger. A row too many only loads an order in vain.
+enum ShelvedTimesTable: TableGroup {
+    static let format = 19
+    static let schema = """
+        CREATE TABLE shelved_times (
+            -- When money has moved for a shelved order.
+            order_no     INTEGER NOT NULL,
+            at_ms        INTEGER NOT NULL,
+            organization TEXT,
+            PRIMARY KEY (order_no, at_ms)
+        ) STRICT, WITHOUT ROWID;
+        INSERT OR IGNORE INTO shelved_times \(olderRows);
+        CREATE INDEX shelved_times_of_all ON shelved_times (at_ms);
+        CREATE INDEX shelved_times_by_organization ON shelved_times (organization, at_ms)
+            WHERE organization IS NOT NULL;
+        """
+
+    /// The table's rows for a file of an older format, whose payments store no movements.
+    private static let olderRows = """
+        SELECT order_no, at_ms, \(organization) AS organization FROM (
+            SELECT order_no, coalesce(settled_at_ms, created_at_ms) AS at_ms FROM payments
+            WHERE amount > 0
+            UNION ALL
+            SELECT order_no, r.settled_at_ms FROM refunds r JOIN payments USING (payment_no)
+            WHERE r.settled_at_ms IS NOT NULL
+        ) CROSS JOIN shelved_orders USING (order_no) CROSS JOIN events USING (event_no)
+        """
+    private static let organization =
+        "nullif(substr(owner, 1, max(0, instr(owner, char(\(Owner.separator))) - 1)), '')"
+
+    static func isNeeded(for changes: RowChanges) -> Bool { changes.past.needsTimes }
+
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        guard !changes.past.orders.isEmpty else { return }
+        let statements = transaction.statements
+        let insert = try statements.prepared(
+            "INSERT INTO shelved_times SELECT ?, ?, \(organization) FROM events WHERE event_no = ?")
+        let delete = try statements.prepared("DELETE FROM shelved_times WHERE order_no = ?")
+        for change in changes.past.orders {
+            switch change {
+            case .shelve(let past):
+                for time in past.movementTimes {
+                    try insert.run(with: past.order.number, time, past.order.eventNumber)
+                }
+            case .unshelve(let past): try delete.run(with: past.order.number)
+            }
+            transaction.betweenRows()
+        }
+    }
+
+    /// Takes the parameters of `ShelfReader.cursors`. Until the whole cluster is upgraded, files
+    /// lack the table, and this reads all their payments.
+    static func query(for search: PastSearch, format found: Int) -> String {
+        """
+        SELECT DISTINCT at_ms, order_no FROM \(found < format ? "(\(olderRows))" : "shelved_times")
+        WHERE (at_ms, order_no) >= (?3, ?4)
+            \(search.organization == nil ? "" : "AND organization = rtrim(?5, char(31))")
+        ORDER BY 1, 2 LIMIT ?6
+        """
+    }
+}

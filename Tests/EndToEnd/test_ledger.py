@@ -1,0 +1,156 @@
+"""What the API says about money, and about orders that have a successor."""
+
+import csv
+import io
+from urllib.request import Request, urlopen
+
+import pytest
+from calls import rows
+from cluster import wait_until
+from commands import PROGRAMS, run
+from holdfast import Problem
+from test_exchanges import Office, ids, status
+
+CASH = {"method": "cash", "reference": "R", "amount": 4000, "currency": "EUR"}
+TWINS = pytest.mark.parametrize("is_move", [False, True], ids=["within", "between"])
+
+
+@pytest.fixture(scope="module")
+def cluster(start_cluster):
+    cluster = start_cluster(node_count=1)
+    cluster.reconfigure('"data_dir"', '"archive_after_days": 0, "data_dir"')
+    return cluster
+
+
+def refusal(call, *arguments, **options):
+    with pytest.raises(Problem) as caught:
+        call(*arguments, **options)
+    return caught.value.status, caught.value.code, caught.value.body.get("moved_to")
+
+
+def ledger(office):
+    return [row for row in rows(office.cluster.client(), "/ledger")
+            if row["event_id"] in (office.old, office.new)]
+
+
+def certificate(cluster, event):
+    return run(PROGRAMS / "holdfast", "certificate", event, "--url", cluster.url,
+               "--key-file", cluster.folder / "admin-key")
+
+
+@pytest.mark.parametrize("way", ["reissue", "exchange", "move"])
+def test_calls_about_a_replaced_order_name_its_successor(cluster, way):
+    office = Office(cluster, way == "move")
+    old = office.buy([1, 2])
+    office.act(old, "cancel", seat_ids=ids([1]))
+    new = (office.act(old, "reissue") if way == "reissue"
+           else office.commit(office.offer(old, [2], [3])))["order_id"]
+    for body in ({}, {"seat_ids": ids([2])}, {"seat_ids": ids([1, 2])}):
+        assert refusal(office.act, old, "cancel", **body) == (409, "order_replaced", new)
+    assert refusal(office.act, old, "reissue") == (410, "hold_released", new)
+    assert refusal(office.act, old, "refunds", amount=1) == (422, "invalid_field", new)
+    assert refusal(office.ask, "PATCH", f"/orders/{old['order_id']}", {"user_id": "b"})[2] == new
+    assert refusal(office.offer, old, [2], [4])[2] == new
+    assert office.act(old, "cancel", seat_ids=ids([1]))["refunded"] == 4000
+
+
+def test_reissue_and_handover_refuse_a_part_of_the_seats(cluster):
+    office = Office(cluster, False)
+    order = office.buy([1, 2])
+    path = f"/orders/{order['order_id']}"
+    assert refusal(office.act, order, "reissue", seat_ids=ids([1]))[0] == 400
+    assert refusal(office.ask, "PATCH", path, {"user_id": "b", "seat_ids": ids([1])})[0] == 400
+    first, again = (cluster.client().call(
+        "POST", f"{path}/reissue", {"seat_ids": ids([2, 1])}, key="k").json for _ in range(2))
+    assert first["order_id"] == again["order_id"] != order["order_id"]
+
+
+def test_a_fee_can_be_given_back_after_a_reissue(cluster):
+    office = Office(cluster, False)
+    old = office.buy([1, 2])
+    office.act(old, "cancel", seat_ids=ids([1]), refund=3500)
+    new = office.act(old, "reissue")
+    office.act(new, "refunds", amount=500)
+    office.act(new, "cancel")
+    assert office.refunds() == [500, 3500, 4000]
+    assert refusal(office.act, old, "refunds", amount=500)[0] == 422
+
+
+@TWINS
+def test_a_link_never_leads_to_another_holders_order(cluster, is_move):
+    office = Office(cluster, is_move)
+    first = office.buy([1, 2], holder={"name": "Ann"})
+    part = office.commit(office.offer(first, [2], [3]))
+    assert office.read_as_buyer(part)["exchange"]["order_id"] == first["order_id"]
+    office.ask("PATCH", f"/orders/{part['order_id']}", {"holder": {"name": "Bob"}})
+    assert "moved_to" not in office.read_as_buyer(first)
+    buyer = cluster.client(office.ask("POST", "/keys", {"name": "b", "role": "buyer"})["key"])
+    for order in (part, office.act(part, "reissue")):
+        for path in (f"/orders/{order['order_id']}", f"/reservations/{order['hold_id']}"):
+            assert "order_id" not in buyer.call("GET", path).json["exchange"], path
+
+
+@TWINS
+def test_cash_is_owed_to_the_right_order_until_it_is_paid_out(cluster, is_move):
+    office = Office(cluster, is_move)
+    first = office.commit(office.hold(office.old, [1, 2]), paid=CASH | {"amount": 8000})
+    part = office.commit(office.offer(first, [2], [3]))
+    (refund,) = office.act(part, "cancel")["open_refunds"]
+    office.act(first, "cancel", refund=3000)
+    assert [office.read(one)["refund_owed"] for one in (first, part)] == [3000, 4000]
+    assert any(refund.items() <= row.items() for row in rows(cluster.client(), "/ledger/owed"))
+    till = cluster.client(office.ask("POST", "/keys", {"name": "b2", "role": "organizer"})["key"])
+    till.call("POST", f"/payments/{refund['refund_id']}/refunded", {"reference": "R"}, key="k")
+    assert [office.read(one)["refund_owed"] for one in (first, part)] == [3000, 0]
+    assert [(row["type"], row["amount"], row["method"], row["seller"] == "b2")
+            for row in ledger(office)] == [
+        ("payment", 8000, "cash", False), ("payout", -4000, "cash", True)]
+
+
+def test_spans_pages_and_the_table_have_the_same_rows(cluster):
+    office = Office(cluster, False)
+    for seat in range(1, 10):
+        office.act(office.buy([seat]), "cancel")
+    wait_until(lambda: len(ledger(office)) == 18)
+    whole = rows(cluster.client(), "/ledger")
+    before, after = (office.ask("GET", f"/ledger?{bound}={whole[-9]['at']}")["data"]
+                     for bound in ("to", "from"))
+    assert before and before + after == whole
+    headers = {"Authorization": f"Bearer {cluster.key}", "Accept": "text/csv"}
+    with urlopen(Request(f"{cluster.url}/ledger?limit=4", headers=headers), timeout=120) as answer:
+        text = answer.read().decode()
+    assert "ord_" not in text and list(csv.DictReader(io.StringIO(text))) == [
+        {name: str(value or "") for name, value in row.items()} for row in whole]
+
+
+def test_an_order_is_found_by_its_number_as_people_type_it(cluster):
+    office = Office(cluster, False)
+    for order in [office.buy([seat]) for seat in range(1, 10)]:
+        assert order["number"] == f"{order['order_id'][8:12]}-{order['order_id'][12:16]}".upper()
+        for text in (order["number"], order["order_id"][8:16].replace("0", "O")):
+            (found,) = office.ask("GET", f"/events/{office.old}/orders?q={text}")["data"]
+            assert found["order_id"] == order["order_id"]
+
+
+@TWINS
+def test_an_exchange_needs_no_turn_and_is_certified_as_an_exchange(cluster, is_move):
+    office = Office(cluster, is_move)
+    order = office.buy([1])
+    office.ask("PUT", f"/events/{office.new}/queue", {"state": "paused"})
+    hold = office.offer(order, [1], [2])
+    buyer = cluster.client(office.ask("POST", "/keys", {"name": "b", "role": "buyer"})["key"])
+    buyer.call("PATCH", f"/reservations/{hold['hold_id']}",
+               {"release_seat_ids": ids([2]), "add_seat_ids": ids([3])}, key="k")
+    office.commit(hold)
+    office.ask("PATCH", f"/events/{office.new}", {"status": "ended"})
+    assert "sold_by_exchange 1" in certificate(cluster, office.new)
+
+
+def test_a_free_order_of_an_archived_show_leaves_the_next_certificate(cluster):
+    office = Office(cluster, False)
+    order = office.buy([1], amounts={"S-A-1": 0})
+    office.ask("PATCH", f"/events/{office.old}", {"starts_at": "2020-01-01T20:00:00Z"})
+    wait_until(lambda: status(lambda: office.ask("GET", f"/events/{office.old}/seatmap")) == 410)
+    assert "sold_by_open 1" in certificate(cluster, office.old)
+    office.act(order, "cancel")
+    assert "sold_by_open 0" in certificate(cluster, office.old)

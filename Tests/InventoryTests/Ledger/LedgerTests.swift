@@ -1,0 +1,114 @@
+import Inventory
+import Primitives
+import Testing
+
+/// A card payment for seats 0 and 1, which cost 500 each.
+private struct Books {
+    var world: World
+    let event: EventID
+    let payment: PaymentDetails
+
+    init(level: FeatureLevel = .current) throws {
+        (world, event) = World.withEvent()
+        world.level = level
+        payment = try world.begun(try world.held(event, [0, 1]).id)
+        _ = world.observe(payment, .succeeded)
+    }
+
+    var entries: [LedgerEntry] {
+        var page = LedgerPage(from: LedgerPosition(at: .zero), limit: .max)
+        while !page.isComplete { world.inventory.fill(&page) }
+        return page.entries
+    }
+
+    var story: [String] { entries.dropFirst().map { "\($0.kind) \($0.amount)" } }
+    var owed: [String] {
+        world.inventory.order(payment.order)?.openRefunds.map { "\($0.wait) \($0.amount)" } ?? []
+    }
+
+    mutating func cancel() { _ = world.cancel(payment.order) }
+
+    mutating func report(
+        _ word: ObserveRefund.Word, _ reference: String = "r", wait: RefundWait? = nil
+    ) {
+        let id = world.inventory.refunds(ofPayment: payment.id)[0].id
+        apply(
+            .observeRefund(ObserveRefund(refund: id, reference: reference, word: word, wait: wait)))
+    }
+
+    mutating func dispute(_ status: Dispute.Status, _ amount: Int64 = 1_000) {
+        let dispute = Dispute(reference: "dp", status: status, amount: amount)
+        apply(.observeDispute(ObserveDispute(payment: payment.id, dispute: dispute)))
+    }
+
+    /// Each message arrives twice, and a restart follows.
+    private mutating func apply(_ command: ShardCommand) {
+        let before = entries
+        world.now = world.now + .seconds(1)
+        for _ in 1...2 { _ = world.apply(.shard(event.shard, command)) }
+        let after = entries
+        #expect(!world.level.keepsLedger || after.starts(with: before))
+        #expect(throws: Never.self) { world.inventory = try world.restored() }
+        #expect(entries == after)
+    }
+}
+
+@Test(arguments: [FeatureLevel.tenth, .current])
+func bouncedRefundKeepsEachOfItsSteps(firstLevel: FeatureLevel) throws {
+    var books = try Books(level: firstLevel)
+    books.cancel()
+    books.report(.succeeded)
+    books.world.level = .current
+    books.report(.failed)
+    #expect(books.owed == ["payout 1000"])
+    books.report(.paidOut)
+    #expect(books.story == ["refund -1000", "refundReturned 1000", "payout -1000"])
+}
+
+@Test(arguments: [FeatureLevel.tenth, .current])
+func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) throws {
+    var books = try Books(level: level)
+    books.dispute(.lost)
+    books.cancel()
+    #expect(books.owed.isEmpty)
+    books.report(.paidOut, "dp")
+    #expect(books.story == ["disputeLost -1000"])
+}
+
+@Test func refundThatFailsForADisputeWaitsEvenBeforeTheDisputeIsKnown() throws {
+    var books = try Books()
+    books.cancel()
+    books.report(.failed, wait: .dispute)
+    #expect(books.owed == ["dispute 1000"] && books.world.inventory.refundsByHand.bounced.isEmpty)
+    books.dispute(.won)
+    #expect(books.owed == ["payout 1000"])
+}
+
+@Test func onlyTheRestOfAPartlyLostDisputeIsPaidOut() throws {
+    var books = try Books()
+    books.dispute(.lost, 300)
+    books.cancel()
+    books.report(.delayed, wait: .review)
+    #expect(books.owed == ["review 700"])
+    books.report(.paidOut)
+    #expect(books.story == ["disputeLost -300", "payout -700"])
+}
+
+@Test func providersLateReportsAfterAPayoutReachTheLedgerButOweNothing() throws {
+    var books = try Books()
+    books.cancel()
+    for word in [.paidOut, .succeeded, .failed] as [ObserveRefund.Word] { books.report(word) }
+    #expect(books.story == ["payout -1000", "refund -1000", "refundReturned 1000"])
+    #expect(books.owed.isEmpty)
+}
+
+@Test func movementsOfOneMillisecondStayInTheOrderOfTheLog() throws {
+    var books = try Books()
+    let payments = try (2...4 as ClosedRange<UInt32>).map { seat in
+        let hold = try books.world.held(books.event, [seat], user: "u\(seat)")
+        return try books.world.begun(hold.id)
+    }
+    books.world.now = books.world.now + .seconds(1)
+    for payment in payments.reversed() { _ = books.world.observe(payment, .succeeded) }
+    #expect(books.entries.dropFirst().map(\.payment) == payments.reversed().map(\.id))
+}
