@@ -91,7 +91,7 @@ def test_ballot_that_was_off_until_its_beacon_is_unproven_but_not_wrong(cluster)
     cluster.ask("PUT", path, {"state": "off"})
     cluster.ask("PATCH", f"/events/{event}", {
         "on_sale_at": datetime.datetime.fromtimestamp(opening, datetime.UTC).isoformat()})
-    cluster.ask("PUT", path, {"state": "open", "beacon_value": VALUE})
+    cluster.ask("PUT", path, {"state": "open", "beacon": {"value": VALUE}})
     wait_until(lambda: cluster.ask("GET", path).get("ballot", {}).get("ended_at"))
     check = attempt(PROGRAMS / "holdfast", "ballot", "check", cluster.url, event, "--value", VALUE,
                     "--key-file", cluster.folder / "admin-key")

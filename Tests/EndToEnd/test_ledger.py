@@ -85,6 +85,9 @@ def test_a_link_never_leads_to_another_holders_order(cluster, is_move):
     office.ask("PATCH", f"/orders/{part['order_id']}", {"holder": {"name": "Bob"}})
     assert "moved_to" not in office.read_as_buyer(first)
     buyer = cluster.client(office.ask("POST", "/keys", {"name": "b", "role": "buyer"})["key"])
+    offer = office.offer(first, [1], [4], holder={"name": "Cy"})["hold_id"]
+    assert "order_id" not in buyer.call("GET", f"/reservations/{offer}").json["exchange"]
+    cluster.client().call("DELETE", "/users/ann/personal-data")
     for order in (part, office.act(part, "reissue")):
         for path in (f"/orders/{order['order_id']}", f"/reservations/{order['hold_id']}"):
             assert "order_id" not in buyer.call("GET", path).json["exchange"], path
@@ -98,7 +101,8 @@ def test_cash_is_owed_to_the_right_order_until_it_is_paid_out(cluster, is_move):
     (refund,) = office.act(part, "cancel")["open_refunds"]
     office.act(first, "cancel", refund=3000)
     assert [office.read(one)["refund_owed"] for one in (first, part)] == [3000, 4000]
-    assert any(refund.items() <= row.items() for row in rows(cluster.client(), "/ledger/owed"))
+    owed = {row["refund_id"]: row["order_id"] for row in rows(cluster.client(), "/ledger/owed")}
+    assert owed[refund["refund_id"]] == part["order_id"]
     till = cluster.client(office.ask("POST", "/keys", {"name": "b2", "role": "organizer"})["key"])
     till.call("POST", f"/payments/{refund['refund_id']}/refunded", {"reference": "R"}, key="k")
     assert [office.read(one)["refund_owed"] for one in (first, part)] == [3000, 0]

@@ -86,7 +86,7 @@ def test_ledger_matches_the_provider_and_only_grows(shop):
     (refund,) = await_wait(office, moved, "payout")
     office.ask("POST", f"/payments/{refund['refund_id']}/refunded", {"reference": "transfer"})
     reference = end_dispute(office, disputed)
-    cancelled = office.act(disputed, "cancel")
+    cancelled = office.act(office.act(disputed, "reissue"), "cancel")
     assert cancelled["dispute_lost"] and cancelled["refund_owed"] == 0
     # The manual of 6a18edf2 asks for this confirmation.
     (refund,) = (row for row in office.rows("payments") if row["reference"] == reference)

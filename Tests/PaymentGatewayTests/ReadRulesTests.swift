@@ -38,6 +38,7 @@ struct ReadRulesTests {
                 #"{"has_more":\#(number < 25),"data":[{"id":"evt_\#(number)","livemode":false,"#
                     + #""type":"payment_intent.succeeded","data":{"object":{"id":"pi_\#(number)","#
                     + #""object":"payment_intent","status":"succeeded","amount":4500,"#
+                    + #""amount_received":4500,"#
                     + #""currency":"eur","metadata":{"holdfast_attempt":"pay_\#(number)"}}}}]}"#)
         }
         let fixture = try GatewayFixture(provider: provider.address, loop: loop)

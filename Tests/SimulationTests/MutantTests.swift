@@ -74,6 +74,8 @@
             Regression(mutant: .movedWithoutPledge, seed: 14),
             Regression(mutant: .typeNotInherited, seed: 14),
             Regression(mutant: .feeTakesAll, seed: 14),
+            Regression(mutant: .ledgerRewritten, seed: 512),
+            Regression(mutant: .bounceNotPosted, seed: 512),
             Regression(mutant: .erasureEndsEarly, seed: 14),
             Regression(mutant: .revokedKeyWorks, seed: 14),
             Regression(mutant: .admittedTwice, seed: 27),

@@ -90,6 +90,7 @@ extension NodeCore {
     mutating func proposeWorkOfFeatures(_ effects: inout Effects) {
         proposeAdmissions(&effects)
         proposeMoveSteps(&effects)
+        confirmChargedBack(&effects)
     }
 }
 
@@ -97,6 +98,7 @@ extension NodeCore {
 struct FeatureSchedules: Sendable {
     var admission = AdmissionSchedule()
     var moves = MoveSchedule()
+    var hasConfirmedChargedBack = false
 }
 
 extension NodeCore {

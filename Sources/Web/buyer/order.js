@@ -104,10 +104,15 @@ const openRefunds = (orders) => orders.flatMap((order) => order.open_refunds ?? 
 const returned = ({ refunded, refund_owed: owed = refunded }) => refunded - owed;
 
 /** What is owed, why it waits, and who has to act. */
-const owedNotes = (orders) => Array.from(Map.groupBy(openRefunds(orders), (one) => one.waits_for),
-  ([wait, some]) => make("p.note", { role: "status" },
-    words.owed(money(some.reduce((sum, one) => sum + one.amount, 0), orders[0].currency)), " ",
-    words.owedBecause[wait]));
+function owedNotes(orders) {
+  const sum = (things, field) => things.reduce((all, one) => all + one[field], 0);
+  // A reissue can divide one refund between two orders.
+  const most = sum(orders, "refund_owed") || Infinity;
+  return Array.from(Map.groupBy(openRefunds(orders), (one) => one.waits_for), ([wait, some]) =>
+    make("p.note", { role: "status" },
+      words.owed(money(Math.min(most, sum(some, "amount")), orders[0].currency)), " ",
+      words.owedBecause[wait]));
+}
 
 function draw(main, orders, parts, copyNote) {
   const count = parts.filter(admits).reduce((sum, { order }) => sum + order.seat_ids.length, 0);

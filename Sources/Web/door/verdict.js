@@ -33,8 +33,8 @@ function wording({ kind, admitted_at: at, gate, other }) {
     case "unknown":
       return ["no", "Unknown ticket", "The code is mistyped, or isn’t for any current show."];
     case "notACode": return ["no", "Not a ticket", "A ticket’s code has 20 letters and digits."];
-    case "unlisted": return ["doubt", "Not on the list", "It may be refunded, for another show, or "
-      + `sold after ${timeAtVenue(currentList()?.at ?? 0)}. Only the network can tell.`];
+    case "unlisted": return ["doubt", "Not on the list", "It may be cancelled, for another show, "
+      + `or sold after ${timeAtVenue(currentList()?.at ?? 0)}. Only the network can tell.`];
     case "unchecked":
       return ["doubt", "Not checked", "There’s no network, and no list on this device. Try again."];
     case "unsaved":

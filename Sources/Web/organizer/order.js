@@ -117,18 +117,21 @@ export async function showOrder(main, [id, occasion], signal) {
   const admitted = await admissionsOf(order, signal);
   const isValid = order.status === "confirmed", venue = venueOf({ show, hall });
   const [badge, details, accounts] = [make("span"), make("div"), make("div.stack")];
-  let current = orders, shown = "";
-  // Most refunds take a moment, so the page follows those that the provider is working on.
-  await watch(accounts, 2_000, signal, async () => {
-    const waits = current.flatMap((one) => one.open_refunds ?? []).map((one) => one.waits_for);
-    if (shown && waits.includes("provider")) {
-      current = await withOrigins(await read(`/orders/${id}`, signal), signal);
-    }
-    if (shown === JSON.stringify(current)) return;
-    fill(accounts, await moneyCards(current, show, signal));
+  let shown = "", isRefunding = false;
+  /** @param {Order[]} current @param {Awaited<ReturnType<typeof moneyCards>>} cards */
+  function draw(current, cards) {
+    fill(accounts, cards);
     fill(badge, orderBadge(current[0]));
     fill(details, facts(current[0], show));
     shown = JSON.stringify(current);
+    isRefunding = current.some((one) =>
+      one.open_refunds?.some(({ waits_for: wait }) => wait === "provider"));
+  }
+  // Most refunds take a moment, so the page follows those that the provider is working on.
+  await watch(accounts, 2_000, signal, async () => {
+    if (shown && !isRefunding) return;
+    const current = shown ? await withOrigins(await read(`/orders/${id}`, signal), signal) : orders;
+    if (shown !== JSON.stringify(current)) draw(current, await moneyCards(current, show, signal));
   });
   fill(main, occasion === "sold" && isValid && receipt(order),
     make("div", {}, title(buyerOf(order), isValid && link("View or print", `/#order/${id}`)),
@@ -184,7 +187,7 @@ function facts(order, show) {
   const all = {
     Email: order.holder?.email, Reference: order.reference,
     Ordered: time && when(time, show.time_zone),
-    Payment: payment && wayOf(payment),
+    Payment: payment && !exchange && wayOf(payment),
     Refunded: order.refunded > owed && money(order.refunded - owed, order.currency),
     "Still owed": owed > 0 && money(owed, order.currency),
     "Exchanged from": exchange && another(exchange.order_id, "the earlier order"),

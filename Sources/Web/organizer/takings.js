@@ -99,7 +99,7 @@ export async function showTakings(main, [first, last], signal) {
     if (!day.validity.valid || !until.validity.valid) return;
     reading.abort();
     reading = new AbortController();
-    const days = span(), own = AbortSignal.any([signal, reading.signal]);
+    const days = span(), own = reading.signal;
     const heading = make("h2", {}, days.map(written).join(" – "));
     fill(sheet, heading, hint("Adding up…"));
     name = `Takings ${days.join(" to ")}`;
@@ -113,6 +113,7 @@ export async function showTakings(main, [first, last], signal) {
       if (!own.aborted) fill(sheet, heading, note(explain(error)));
     }
   }
+  signal.addEventListener("abort", () => reading.abort());
   day.oninput = until.oninput = () => {
     history.replaceState(null, "", `#takings/${span().join("/")}`);
     draw();

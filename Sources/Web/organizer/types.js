@@ -82,7 +82,7 @@
  * @property {string} [reference]
  * @property {string} [reason]
  * @property {string} [moved_to]
- * @property {{order_id: string, seat_ids: string[], reissued?: boolean}} [exchange]
+ * @property {{order_id: string, seat_ids: string[]}} [exchange]
  * @property {boolean} [disputed]
  * @property {boolean} [dispute_lost]
  *

@@ -140,14 +140,14 @@ enum Sample {
         payment: String = paymentText, _ paymentStatus: String = "succeeded"
     ) -> String {
         let ticket = #"{"seat_id":"P-A-1","code":"TMDRK3XT209RP8GK82Y2"}"#
-        return #"{"order_id":"ord_001g0000000000000000000000008","#
+        return #"{"order_id":"ord_001g0000000000000000000000008","number":"0000-0000","#
             + #""hold_id":"hold_001g0000000000000000000000006","#
             + #""event_id":"evt_001g0000000000000000000000004","user_id":"user-1","#
             + #""seat_ids":["P-A-1"],"#
             + #""seats":[{"seat_id":"P-A-1","amount":4500,"ticket_type":null}],"#
             + #""tickets":[\#(status == "confirmed" ? ticket : "")],"#
             + #""status":"\#(status)","amount":9900,"currency":"EUR","#
-            + #""refunded":0,"confirmed_at":\#(confirmedAt),"#
+            + #""refunded":0,"refund_owed":0,"confirmed_at":\#(confirmedAt),"#
             + #""payment":{"payment_id":"\#(payment)","provider":"simulated","#
             + #""status":"\#(paymentStatus)"}"#
     }

@@ -7,6 +7,7 @@ import os
 import re
 import statistics
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from calls import in_days
@@ -29,7 +30,7 @@ def in_parallel(cluster, things, work):
     async def serve():
         reader, writer = await asyncio.open_connection("127.0.0.1", cluster.base_port + 1)
 
-        async def ask(line, name, **body):
+        async def ask(line, name, /, **body):
             text = json.dumps(body)
             writer.write(
                 f"{line} HTTP/1.1\r\nHost: h\r\nAuthorization: Bearer {key}\r\n"
@@ -49,7 +50,9 @@ def in_parallel(cluster, things, work):
     async def serve_all():
         await asyncio.gather(*(serve() for _ in range(100)))
 
-    asyncio.run(serve_all())
+    # Playwright has an event loop on this thread.
+    with ThreadPoolExecutor() as pool:
+        pool.submit(asyncio.run, serve_all()).result()
 
 
 def fill(cluster):
@@ -62,7 +65,8 @@ def fill(cluster):
 
     async def sell(ask, number):
         hold = await ask(f"POST /events/{shows[number % SHOWS]}/reservations", number,
-                         user_id=str(number), seat_ids=[f"S-A-{number // SHOWS + 1}"])
+                         client_reservation_id=str(number), user_id=str(number),
+                         seat_ids=[f"S-A-{number // SHOWS + 1}"])
         await ask(f"POST /reservations/{hold['hold_id']}/commit", number, paid=CASH)
 
     in_parallel(cluster, range(SHOWS), add_show)
@@ -95,8 +99,11 @@ def test_a_month_of_1100_shows_is_one_download_within_a_shops_limits(browser, cl
         left = ORDERS * (SHOWS - first - 550) / SHOWS * 1.01
         wait_until(lambda left=left: gauge(cluster, cluster.url, "orders_in_memory") <= left)
     assert read_ledger(cluster, "archived") == ids
-    if SCALE > 1:
-        return
+    if SCALE == 1:
+        download_month(browser, cluster)
+
+
+def download_month(browser, cluster):
     template = (ROOT / "Sources/Server/holdfast/NewCluster/NewCluster.swift").read_text()
     limits = ",".join(re.findall(r'\{ "calls": .*\}', template))
     assert "back_office" in limits

@@ -140,6 +140,7 @@ extension ClusterTests {
                 let rose = try Tenant("glob", seats: 21, in: cluster)
                 #expect(rose.venue != globe.tenant.venue && rose.event != globe.tenant.event)
                 let sold = try rose.sell(2)
+                try rose.ask(.post("/orders/\(try rose.sell(9))/cancel")).expect(200)
                 func ask(_ call: Call, _ tenant: Tenant) throws -> Answer {
                     try cluster.persist(call.key(tenant.admin.text), startingAt: follower)
                 }

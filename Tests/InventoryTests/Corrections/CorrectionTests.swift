@@ -55,7 +55,7 @@ struct CorrectionTests {
         world.inventory = try world.restored()
         #expect(reissue(order, to: "v").order?.id == new.id)
         #expect(reissue(order, to: "w").refusal == .idempotencyKeyReused)
-        #expect(reissue(order, key: "other").refusal == .holdReleased)
+        #expect(reissue(order, key: "other").refusal == .orderReplaced(by: new.id))
         let newest = try #require(reissue(new.id).order)
         #expect(world.cancel(newest.id).order?.refunded == 1_000)
         #expect(world.inventory.dueRefunds().map(\.amount).sorted() == [100, 900])

@@ -54,8 +54,6 @@ func disputeIsReportedOnceAndStaysClosed(
     _ = world.observe(payment, .succeeded)
     _ = world.cancel(payment.order)
     #expect(world.dispute(payment, .lost) == "done")
-    let refund = try #require(world.inventory.dueRefunds().first)
-    _ = world.refund(refund.id, .succeeded)
     #expect(world.dispute(payment, .open, "dp_2") == "done")
     #expect(world.disputes(payment) == [.lost, .open])
     var unknown = payment

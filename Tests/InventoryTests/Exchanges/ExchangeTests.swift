@@ -83,7 +83,7 @@ import Testing
         #expect(world.state(event, 10) == .available)
         #expect(
             world.hold(event, seats: [2], exchange: exchange).tag
-                == "refused wish orderNotExchangeable")
+                == "refused order replaced")
     }
 
     @Test(arguments: ["cancel", "cancel a seat", "exchange"])

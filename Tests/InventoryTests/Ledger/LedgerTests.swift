@@ -71,6 +71,7 @@ func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) thro
     books.dispute(.lost)
     books.cancel()
     #expect(books.owed.isEmpty)
+    #expect(books.world.inventory.chargedBackRefunds.count == (level == .tenth ? 1 : 0))
     books.report(.paidOut, "dp")
     #expect(books.story == ["disputeLost -1000"])
 }
@@ -88,8 +89,7 @@ func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) thro
     var books = try Books()
     books.dispute(.lost, 300)
     books.cancel()
-    books.report(.delayed, wait: .review)
-    #expect(books.owed == ["review 700"])
+    #expect(books.owed == ["payout 700"])
     books.report(.paidOut)
     #expect(books.story == ["disputeLost -300", "payout -700"])
 }
@@ -111,4 +111,40 @@ func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) thro
     books.world.now = books.world.now + .seconds(1)
     for payment in payments.reversed() { _ = books.world.observe(payment, .succeeded) }
     #expect(books.entries.dropFirst().map(\.payment) == payments.reversed().map(\.id))
+}
+
+@Test func refundThatWasRefusedForADisputeIsLeftToTheProviderOnceTheShopWins() throws {
+    var books = try Books()
+    books.dispute(.open)
+    books.cancel()
+    books.report(.delayed, wait: .dispute)
+    books.dispute(.won)
+    #expect(books.owed == ["provider 1000"])
+}
+
+@Test func payoutThatIsReportedAfterALostDisputeStillCounts() throws {
+    var books = try Books()
+    books.cancel()
+    books.report(.failed)
+    books.dispute(.lost)
+    books.report(.paidOut)
+    #expect(books.story == ["disputeLost -1000", "payout -1000"])
+}
+
+@Test(arguments: [FeatureLevel.tenth, .current])
+func ordersThatShareAPaymentEachOweOnlyTheirOwnRefund(level: FeatureLevel) throws {
+    var books = try Books(level: level)
+    let exchange = SeatExchange(order: books.payment.order, seats: [SeatIndex(0)])
+    let user = try #require(books.world.inventory.order(exchange.order)?.user)
+    let command = HoldSeats(
+        event: books.event, hold: HoldID(beside: books.event, bits: books.world.bits()), user: user,
+        key: "x", seats: [SeatIndex(2)], ttlSeconds: nil, options: HoldOptions(exchange: exchange))
+    _ = books.world.apply(.shard(books.event.shard, .hold(command)))
+    let part = try #require(books.world.begin(command.hold, key: "k").order)
+    books.world.now = books.world.now + .seconds(1)
+    _ = books.world.cancel(part.id)
+    #expect(books.world.inventory.order(part.id)?.refundOwed == 500)
+    books.report(.succeeded)
+    books.cancel()
+    #expect(books.world.inventory.order(part.id)?.refundOwed == 0 && books.owed.count == 1)
 }

@@ -40,6 +40,7 @@ struct RowSample: Sendable {
         }
     }
 
-    static let all = (first + second + third + [scheduledCancellations, shops, dateHistories])
+    static let all =
+        (first + second + third + [scheduledCancellations, shops, dateHistories, ledgers])
         .flatMap(\.self)
 }

@@ -41,20 +41,7 @@ extension NodeCore {
         case .shard(let shard, .cancelSeats(let cancellation)):
             if case .order(_, .first) = outcome { noteRefund(cancellation.refund, &effects) }
             noteFurtherRefunds(of: shard, &effects)
-        case .shard(_, .observeRefund(let observation)):
-            if observation.word == .delayed { break }
-            if inventory.refund(observation.refund)?.isPassedOn == true {
-                features.moves.stepped()
-                break
-            }
-            if isLeading, observation.word != .paidOut {
-                payments.settled(.refund(observation.refund))
-            }
-            if observation.word != .failed {
-                effects.events.append(.refundConfirmed(observation.refund))
-            } else if inventory.openRefund(observation.refund)?.wait == .payout {
-                effects.events.append(.refundFailed(observation.refund))
-            }
+        case .shard(_, .observeRefund(let report)): follow(report, &effects)
         case .shard(let shard, .expireDue):
             expiry.stepped(shard)
             // A cancelled event can have thousands of refunds due. They are found in the inventory.
@@ -79,6 +66,17 @@ extension NodeCore {
             effects.events.append(.webhookUnmatched(provider: webhook.provider))
         // The system shard has no payments.
         case .system: break
+        }
+    }
+
+    private mutating func follow(_ report: ObserveRefund, _ effects: inout Effects) {
+        guard report.word != .delayed else { return }
+        if inventory.refund(report.refund)?.isPassedOn == true { return features.moves.stepped() }
+        if isLeading, report.word != .paidOut { payments.settled(.refund(report.refund)) }
+        if report.word != .failed {
+            effects.events.append(.refundConfirmed(report.refund))
+        } else if inventory.openRefund(report.refund)?.wait == .payout {
+            effects.events.append(.refundFailed(report.refund))
         }
     }
 
@@ -217,6 +215,7 @@ extension NodeCore {
         let wait: RefundWait
         switch result {
         case .refundPending(let lacksFunds): wait = lacksFunds ? .balance : .provider
+        case .refused(let reason, _) where reason.lowercased().contains("dispute"): wait = .dispute
         case .refused(_, let cause): wait = cause == .insufficientFunds ? .balance : .review
         case .absent, .payment: wait = .review
         case .refunded, .refundFailed, .notTaken, .unknown: return

@@ -1,6 +1,19 @@
 import Inventory
+import Primitives
+import Raft
 
 extension NodeCore {
+    /// Below level 11, a refund stayed due although a lost dispute had covered it.
+    mutating func confirmChargedBack(_ effects: inout Effects) {
+        guard !features.hasConfirmedChargedBack, members.featureLevel.keepsLedger,
+            raft.hasCommittedInTerm, appliedIndex >= raft.commitIndex
+        else { return }
+        features.hasConfirmedChargedBack = true
+        for report in inventory.chargedBackRefunds {
+            enqueue(.shard(report.refund.shard, .observeRefund(report)), &effects)
+        }
+    }
+
     /// A person may only pay out a refund that no provider can return. They may report it twice.
     mutating func planPayout(of id: RefundID, _ reference: String) -> Plan {
         guard isOurs(id), let refund = inventory.refund(id), !refund.isPassedOn,

@@ -4,8 +4,8 @@ import PaymentProtocol
 import Primitives
 package import SaleChecks
 
-/// Compares the provider's charges with the cluster's orders, once nothing is in progress. All money
-/// that was captured and not refunded must be the price of exactly one confirmed order.
+/// Compares the provider's charges with the cluster's orders, once nothing is in progress. All
+/// money that was captured and not refunded must be the price of exactly one confirmed order.
 package struct ChargeAudit {
     package private(set) var violations: [Violation] = []
 

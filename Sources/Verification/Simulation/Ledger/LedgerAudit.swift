@@ -15,11 +15,7 @@ struct LedgerAudit {
             inventory.payment(id).flatMap { inventory.order($0.order) } != nil
         }
         var sums: [PaymentID: Int64] = [:]
-        // The run also sends notices of disputes that the provider doesn't have.
-        for entry in all.entries
-        where entry.provider == NodeSale.provider
-            && (entry.kind != .disputeLost || entry.reference == NodeProvider.disputeReference)
-        {
+        for entry in all.entries where entry.provider == NodeSale.provider {
             sums[entry.payment, default: 0] += entry.amount
         }
         for id in provider.created where isKnown(id) {

@@ -266,7 +266,7 @@ package struct SimulationRun {
     private func dispute(about payment: PaymentID) -> ProviderDispute {
         ProviderDispute(
             reference: "d\(notices / 8)", payment: payment.text, paymentReference: "p",
-            status: notices % 8 == 2 ? .lost : .open, amount: 1, currency: "EUR")
+            status: notices % 8 == 2 ? .lost : .open, amount: 0, currency: "EUR")
     }
 
     /// Resends an unacknowledged notice.
@@ -390,6 +390,7 @@ package struct SimulationRun {
                     "event \(waiting?.event.text ?? "that was cancelled") still has "
                         + (left ?? "orders"))
             }
+            if bank != nil { payOutRefunds() }
             runWithoutClients(for: Milliseconds(100))
         }
     }

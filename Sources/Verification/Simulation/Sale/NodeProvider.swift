@@ -158,15 +158,13 @@ package struct NodeProvider: Sendable {
         payments[id]?.chargedBack = payment.amount - payment.refunded
         payments[id]?.isReversed = true
         let dispute = ProviderDispute(
-            reference: Self.disputeReference, payment: id.text, paymentReference: payment.reference,
+            reference: "chargeback", payment: id.text, paymentReference: payment.reference,
             status: .lost, amount: payment.amount - payment.refunded, currency: payment.currency)
         return [.dispute(id, dispute)]
             + madeRefunds.filter { $0.payment == id }.map {
                 .refund($0.id, reference: "r", amount: $0.amount)
             }
     }
-
-    static let disputeReference = "chargeback"
 
     /// The buyer's bank sends the latest refund back.
     mutating func bounce() -> [ProviderNotice.Subject] {

@@ -11,48 +11,51 @@ extension Inventory {
         }
         var order = order
         order.openRefunds = openRefunds(of: order)
+        let own = holder(of: order.id)
         if let next = order.successor {
-            order.successor?.changesHands = !mayLead(from: order.id, to: next.order)
+            order.successor?.changesHands = own == nil || own != holder(of: next.order)
         }
-        hideFormerOrder(in: &order.terms, from: order.id)
-        let disputes = disputes(ofCreditsOf: order.id)
+        hideFormerOrder(in: &order.terms, from: own)
+        let disputes = disputes(
+            ofCreditsOf: order.id, isCancelled: order.status == .cancelled && !order.seats.isEmpty)
         if disputes.contains(.open) { order.isDisputed = true }
         if disputes.contains(.lost) { order.hasLostDispute = true }
         return order
     }
 
     /// A reissue cuts the link in both directions.
-    func hideFormerOrder(in terms: inout HoldTermsView?, from order: OrderID) {
+    func hideFormerOrder(in terms: inout HoldTermsView?, from own: @autoclosure () -> HolderMarks?)
+    {
         guard let former = terms?.exchange?.order ?? terms?.move?.order else { return }
-        let isHidden = terms?.isReissue == true || !mayLead(from: order, to: former)
+        let isHidden = terms?.isReissue == true || own().map { $0 != holder(of: former) } ?? true
         terms?.exchange?.changesHands = isHidden
         terms?.move?.changesHands = isHidden
     }
 
-    /// Whether a buyer with the first order's link may learn the other's. Staff also hand tickets
-    /// on by changing only a name or an address, so the same user isn't enough.
-    private func mayLead(from id: OrderID, to other: OrderID) -> Bool {
-        func holder(of id: OrderID) -> [[UInt8]]? {
-            read(id.shard) { shard in
-                guard let index = shard.orderIndex(id) else { return nil }
+    private func holder(of id: OrderID) -> HolderMarks? {
+        read(id.shard) { shard in
+            shard.orderIndex(id).flatMap { index in
                 let row = shard.orders[index].row
-                let named = shard.annotations(ofHold: row.holdNumber).holder
-                return [row.holder, named?.name?.lowercased(), named?.email?.lowercased()]
-                    .map { Array(($0 ?? "").utf8) }
+                return shard.holder(ofHold: row.holdNumber, user: row.holder)
             }
         }
-        return holder(of: other).map { $0 == holder(of: id) } ?? false
     }
 
     /// The disputes of other orders' payments that hold money for this one.
-    private func disputes(ofCreditsOf id: OrderID) -> [Dispute.Status] {
+    private func disputes(ofCreditsOf id: OrderID, isCancelled: Bool) -> [Dispute.Status] {
         var found: [Dispute.Status] = []
         var (order, hold) = (id, HoldID?.none)
         while let (place, index) = locate(order) {
             let terms = eventShards[place].orders[index].row.terms
             let funds =
                 hold == nil ? terms?.credits : terms?.moves.first { $0.hold.id == hold }?.funds
-            let payments = (funds ?? []).map { eventShards[place].payments[$0.paymentIndex].row }
+            // A cancellation has spent the credits, so any earlier payment may have held them.
+            let places =
+                isCancelled
+                ? eventShards[place].lineage(ofOrder: index)
+                    .flatMap { eventShards[place].orders[$0].payments }
+                : (funds ?? []).map(\.paymentIndex)
+            let payments = places.map { eventShards[place].payments[$0].row }
             found += payments.flatMap(\.disputes).map(\.status)
             // Only the first order of a chain within an event can have money from another event.
             guard let moved = payments.first(where: \.isMoved) else { break }
@@ -66,7 +69,19 @@ extension Inventory {
     }
 }
 
+/// A buyer's link only leads to orders with the same marks. Staff also hand tickets on by changing
+/// only a name or an address, so the same user isn't enough.
+typealias HolderMarks = [[UInt8]]
+
 extension EventShard {
+    /// Nil if an erasure has made it impossible to tell.
+    func holder(ofHold number: UInt64, user: String) -> HolderMarks? {
+        let named = annotations(ofHold: number).holder
+        if named == nil, holdTerms[forRules: number]?.isHolderErased == true { return nil }
+        return [user, named?.name?.lowercased(), named?.email?.lowercased()]
+            .map { Array(($0 ?? "").utf8) }
+    }
+
     /// The order, and the orders of its event whose seats it has replaced, newest first.
     func lineage(ofOrder index: OrderIndex) -> [OrderIndex] {
         var all = [index]

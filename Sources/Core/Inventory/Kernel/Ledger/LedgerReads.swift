@@ -61,7 +61,7 @@ package struct LedgerPage: Sendable {
 extension Inventory {
     /// How many payments one step takes from each shard.
     private func stepCount(for page: LedgerPage) -> Int {
-        max(16, min(page.limit + 1, PastQuery.ordersMax / shardCount))
+        max(16, min(page.limit, PastQuery.ordersMax / shardCount))
     }
 
     /// For the page's next step.

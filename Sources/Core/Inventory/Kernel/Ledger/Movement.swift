@@ -60,7 +60,8 @@ extension PaymentRow {
                 kind: .disputeLost, at: confirmation?.settledAt ?? paidAt, amount: -dispute.amount,
                 reference: dispute.reference)
         }
-        return (taken > 0 && !isMoved ? [Movement(at: paidAt, amount: taken)] : [])
+        let capture = Movement(at: paidAt, amount: taken, entry: UInt64(clamping: paidEntry))
+        return (taken > 0 && !isMoved ? [capture] : [])
             + (refunds.compactMap(movement) + losses).sorted { $0.at < $1.at }
     }
 

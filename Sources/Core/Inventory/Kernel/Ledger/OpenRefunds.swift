@@ -48,6 +48,21 @@ extension Inventory {
         read(id.shard) { shard in shard.refundIndex(id).flatMap { shard.openRefund($0) } }
     }
 
+    /// Reports that confirm the due refunds whose money the buyers have through lost disputes.
+    package var chargedBackRefunds: [ObserveRefund] {
+        shards.dropLast().flatMap { id in
+            read(id) { shard in
+                shard.dueRefunds.numbers.filter { shard.openRefund($0) == nil }.map { index in
+                    let refund = shard.refunds[index].row
+                    let lost = shard.payments[refund.paymentIndex].row.disputes
+                        .last { $0.status == .lost }
+                    return ObserveRefund(
+                        refund: refund.id, reference: lost?.reference ?? "", word: .paidOut)
+                }
+            } ?? []
+        }
+    }
+
     /// Orders with due refunds are never shelved, so this needs no file.
     package func openRefunds(
         after last: OpenRefundPage.Position?, limit: Int, in organization: String?
@@ -60,12 +75,13 @@ extension Inventory {
                 for index in due[due.partitionIndex { $0.number > seen }...] {
                     if page.rows.count == limit || looks == Self.partsShownMax { return true }
                     (page.next, looks) = ((id, index.number), looks + 1)
-                    let order = shard.beneficiary(ofRefund: index)
+                    let order = shard.orderIndex(ofPayment: shard.refunds[index].row.paymentIndex)
                     guard Owner.isVisible(shard.owner(ofOrder: order), to: organization),
                         shard.isKnown(event: shard.orders[order].row.eventIndex),
-                        let refund = shard.openRefund(index)
+                        let refund = shard.openRefund(index),
+                        let owed = beneficiary(ofRefund: index, in: id)
                     else { continue }
-                    page.rows.append((refund, shard.view(ofOrder: order)))
+                    page.rows.append((refund, owed))
                 }
                 return false
             }
@@ -73,6 +89,21 @@ extension Inventory {
         }
         page.next = nil
         return page
+    }
+
+    /// Follows a refund to the event that has passed it on, if that event's order is in memory.
+    private func beneficiary(ofRefund index: RefundIndex, in id: ShardID) -> OrderView? {
+        read(id) { shard in
+            guard shard.refunds.contains(index) else { return nil }
+            let order = shard.beneficiary(ofRefund: index)
+            guard shard.isKnown(event: shard.orders[order].row.eventIndex) else { return nil }
+            return shard.orders[order].row.terms?.passedRefunds
+                .first { $0.refunds.contains(index.number) }
+                .flatMap {
+                    beneficiary(ofRefund: RefundIndex(number: $0.number), in: $0.hold.id.shard)
+                }
+                ?? shard.view(ofOrder: order)
+        }
     }
 
     func openRefunds(of order: OrderView) -> [OpenRefund] {
@@ -120,9 +151,12 @@ extension EventShard {
         let isDisputed = payment.isDisputed || row.wait == .dispute && payment.disputes.isEmpty
         let isByHand = payment.provider == PaymentRow.external || row.failedAt != nil
         guard amount > 0 else { return nil }
+        // A refusal because of a dispute is out of date once the shop has won.
+        let isWon = payment.disputes.allSatisfy { $0.status == .won }
+        let reported = row.wait != .dispute ? row.wait : isWon ? nil : .review
         return OpenRefund(
             id: row.id, amount: amount,
-            wait: isDisputed ? .dispute : isByHand ? .payout : row.wait ?? .provider,
+            wait: isDisputed ? .dispute : isByHand ? .payout : reported ?? .provider,
             provider: payment.provider, method: payment.method, isSurplus: row.isSurplus)
     }
 
@@ -143,10 +177,38 @@ extension EventShard {
         return max(0, min(left, refunds[index].row.amount))
     }
 
-    fileprivate func beneficiary(ofRefund index: RefundIndex) -> OrderIndex {
-        let named = OrderIndex(number: refunds[index].row.beneficiary ?? 0)
-        return orders.contains(named)
-            ? named : orderIndex(ofPayment: refunds[index].row.paymentIndex)
+    /// Below level 11, refunds didn't name their order. The likeliest of the payer's successors
+    /// and `others` then stands for it.
+    fileprivate func beneficiary(ofRefund index: RefundIndex, or others: [OrderIndex] = [])
+        -> OrderIndex
+    {
+        let row = refunds[index].row
+        let named = OrderIndex(number: row.beneficiary ?? 0)
+        if orders.contains(named) { return named }
+        let payer = orderIndex(ofPayment: row.paymentIndex)
+        guard !row.isSurplus else { return payer }
+        var all = [payer]
+        while let next = all.last.map({ orders[$0].successor }), orders.contains(next) {
+            all.append(next)
+        }
+        return (all + others).max { evidence(that: $0, has: row) < evidence(that: $1, has: row) }
+            ?? payer
+    }
+
+    private func evidence(that index: OrderIndex, has refund: RefundRow) -> Int {
+        let (order, next) = (orders[index].row, orders[index].successor)
+        let terms = order.terms ?? OrderTerms()
+        guard let bought = order.confirmedAt, bought <= refund.createdAt else { return 0 }
+        if terms.passedRefunds.contains(where: { $0.refunds.contains(refund.number) }) { return 3 }
+        if refund.reason == RefundReason.goodwill.rawValue {
+            return terms.corrections.contains { $0.body == refund.amount }
+                ? 2 : min(1, terms.corrections.count)
+        }
+        if refund.id == payments[refund.paymentIndex].row.id.refund(of: order.seats) { return 2 }
+        var changes = terms.moves.map(\.movedAt) + [order.cancelledAt]
+        changes += terms.past.map { $0.at }
+        if orders.contains(next) { changes.append(orders[next].row.confirmedAt) }
+        return changes.contains(refund.createdAt) ? 1 : 0
     }
 
     /// The refunds in the order's `refunded`, and those of money that didn't pay for it.
@@ -157,13 +219,13 @@ extension EventShard {
         let passed = Set(
             all.flatMap { orders[$0].row.terms?.passedRefunds ?? [] }.flatMap(\.refunds))
         return all.flatMap { orders[$0].payments }.flatMap { payments[$0].refunds }.filter {
-            let (row, order) = (refunds[$0].row, beneficiary(ofRefund: $0))
-            if passed.contains(row.number) { return false }
-            if order == index || row.isSurplus { return order == index }
-            if issues.contains(order), row.reason == RefundReason.goodwill.rawValue { return true }
-            // Below level 11, it may be for any order that existed at the time.
-            return row.beneficiary == nil
-                && orders[index].row.confirmedAt.map { $0 < row.createdAt } == true
+            let row = refunds[$0].row
+            guard row.status == .due || needsPassingOn(row), !passed.contains(row.number) else {
+                return false
+            }
+            let order = beneficiary(ofRefund: $0, or: all)
+            return order == index
+                || issues.contains(order) && row.reason == RefundReason.goodwill.rawValue
         }
     }
 }

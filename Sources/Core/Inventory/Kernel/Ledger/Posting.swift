@@ -13,10 +13,13 @@ extension EventShard {
         let new = Movement(at: now, amount: amount)
         file(now, of: index) { $0.insert($1) }
         let isPlain =
-            now > clock && payments[index].row.disputes.isEmpty
+            payments[index].row.disputes.isEmpty
             && payments[index].row.status == .succeeded && payments[index].row.amount == amount
         if !isPlain {
             keep(movements(ofPayment: index).filter { $0.kind != .payment }, and: new, of: index)
+        } else if level.keepsLedger, now <= clock {
+            let entry = Int64(clamping: feed.openEntry?.rawValue ?? 0)
+            updatePayment(index) { $0.paidEntry = entry }
         }
     }
 

@@ -54,8 +54,13 @@ extension Inventory {
             let time = max(now, shard.clock)
             guard let place = shard.holdPlace(id) else { return nil }
             var hold = shard.view(ofHold: place, at: time)
-            if hold.terms != nil, let order = shard.holds.row(at: place).orderIndex {
-                hideFormerOrder(in: &hold.terms, from: shard.orders[order].row.id)
+            if hold.terms != nil {
+                let row = shard.holds.row(at: place)
+                hideFormerOrder(
+                    in: &hold.terms,
+                    from: shard.holder(
+                        ofHold: row.number,
+                        user: row.orderIndex.map { shard.orders[$0].row.holder } ?? row.user))
             }
             return hold
         }

@@ -193,7 +193,9 @@ package struct PaymentRow: Hashable, Sendable {
     /// The key that began the payment, as `Owner` writes it. Nil for a buyer's key.
     package var seller: String?
     /// Nil as long as its movements follow from its other fields and its refunds.
-    var storedMovements: [Movement]?
+    package var storedMovements: [Movement]?
+    /// `Movement.entry` of the money that it took.
+    package var paidEntry: Int64 = 0
     package init(
         number: UInt64, id: PaymentID, orderNumber: UInt64, key: String, token: String,
         provider: String, status: PaymentStatus, amount: Int64, createdAt: WallTime,
@@ -233,6 +235,7 @@ extension PaymentRow {
         try visitor.added("disputes", &disputes, since: .ninth)
         try visitor.added("seller", &seller, since: .ninth)
         try visitor.added("movements", &storedMovements, since: .eleventh)
+        try visitor.added("paid_index", nonzero: &paidEntry, since: .eleventh)
     }
 }
 
@@ -251,9 +254,9 @@ package struct RefundRow: Hashable, Sendable {
     /// When the provider gave up. From then on, a person has to return the money.
     package var failedAt: WallTime?
     /// What the provider has last said about its delay.
-    var wait: RefundWait?
+    package var wait: RefundWait?
     /// The number of the order that it is for, if the payment may hold money for several.
-    var beneficiary: UInt64?
+    package var beneficiary: UInt64?
     package init(
         number: UInt64, id: RefundID, paymentNumber: UInt64, amount: Int64, status: RefundStatus,
         reason: String, createdAt: WallTime, settledAt: WallTime?, reference: String,

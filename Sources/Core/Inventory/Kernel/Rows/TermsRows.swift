@@ -24,6 +24,8 @@ package struct HoldTermsRow: Hashable, Sendable {
     /// The digest of the annotations in the request that created the hold.
     var firstAnnotations: UInt64?
     var subjects: DataSubjects?
+    /// Only set for exchanges.
+    var isHolderErased: Bool?
     package init(
         holdNumber: UInt64, allotment: UInt8, exchangedOrder: UInt64, exchangedSeats: [SeatIndex]
     ) {
@@ -48,6 +50,7 @@ extension HoldTermsRow {
         try visitor.added("exchanged_types", &exchangedTypes, since: .tenth)
         try visitor.added("first_issue", &firstIssue, since: .tenth)
         try visitor.added("rebates", &rebates, since: .tenth)
+        try visitor.added("holder_erased", &isHolderErased, since: .eleventh)
     }
 }
 

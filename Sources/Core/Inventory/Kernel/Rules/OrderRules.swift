@@ -131,12 +131,11 @@ extension EventShard {
         if row.status == .pending { return .refuse(.paymentPending) }
         let seats = row.seats.filter { command.seats.contains($0) }
         guard !seats.isEmpty, row.status != .cancelled else {
-            // A request that once succeeded has left seats among the cancelled ones.
-            let cancelled = command.seats.count(where: (row.seats + row.cancelledSeats).contains)
-            if cancelled == 0 || row.seats.isEmpty && cancelled < command.seats.count,
-                let next = successor(ofOrder: index)
+            // A request that once succeeded names only cancelled seats.
+            if !command.seats.allSatisfy(row.cancelledSeats.contains),
+                let refusal = refusal(ifReplaced: index)
             {
-                return .refuse(.orderReplaced(by: next.order))
+                return .refuse(refusal)
             }
             return .answer(replay(cancelling: command.seats, ofOrder: index, for: command.amount))
         }

@@ -22,6 +22,11 @@ extension EventShard {
         if needsPassingOn(refunds[index].row) { return }
         note(.refundDue, ofOrder: order, subject: index.number, at: now)
         confirmChargedBack(ofPayment: payment, at: now)
+        // The provider would be asked for all of it, although the buyer has a part already.
+        if level.keepsLedger, let rest = openRefund(index)?.amount, rest < amount {
+            let report = ObserveRefund(refund: id, reference: "", word: .failed)
+            _ = performRefundReport(report, index, at: now)
+        }
     }
 
     /// Confirms the due refunds whose money the buyer has through a lost dispute.
@@ -46,7 +51,11 @@ extension EventShard {
                 row.failedAt == nil
                     && (row.status == .due || isSettledOtherwise(row) && !has(.refund, row))
             case .failed: row.failedAt == nil
-            case .paidOut: row.status == .due
+            // A dispute may be lost between a payout and its report.
+            case .paidOut:
+                row.status == .due
+                    || isSettledOtherwise(row) && !has(.payout, row)
+                        && command.reference != row.reference
             case .delayed:
                 row.status == .due && row.failedAt == nil && row.wait ?? .provider != command.wait
             }
@@ -61,7 +70,7 @@ extension EventShard {
         post(movement(for: command, index, at: now), to: row.paymentIndex) { shard in
             switch command.word {
             case .delayed: shard.updateRefund(index) { $0.wait = command.wait }
-            case .succeeded where isSettled: break
+            case .succeeded where isSettled, .paidOut where isSettled: break
             case .succeeded, .paidOut: shard.settle(refund: index, command.reference, at: now)
             case .failed where isSettled: shard.updateRefund(index) { $0.failedAt = now }
             case .failed:
@@ -88,7 +97,7 @@ extension EventShard {
         case .failed where has(.refund, row) && !Mutant.bounceNotPosted.isPlanted:
             (movement.kind, movement.amount) = (.refundReturned, row.amount)
         case .paidOut where !payment.hasDispute(command.reference):
-            (movement.kind, movement.amount) = (.payout, -(openRefund(index)?.amount ?? 0))
+            (movement.kind, movement.amount) = (.payout, -(openRefund(index)?.amount ?? row.amount))
             movement.seller = signer == payment.seller ? nil : signer
         case .succeeded, .failed, .paidOut, .delayed: return nil
         }
