@@ -16,8 +16,8 @@ const reasons = {
   provider: "The payment provider is working on it. You needn’t do anything.",
   balance: "Your balance at the payment provider is too low. Top it up, and this goes by itself.",
   dispute: "The buyer has disputed the payment. Don’t pay anything until their bank has decided.",
-  review: "The payment provider refuses this. Look the payment up there, and pay only if the buyer "
-    + "hasn’t got the money.",
+  review: "The payment provider can’t refund this. Look the payment up there, and pay only if the "
+    + "buyer hasn’t got the money.",
   payout: "The payment provider couldn’t refund this.",
 };
 

@@ -125,10 +125,11 @@ func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) thro
 @Test func payoutThatIsReportedAfterALostDisputeStillCounts() throws {
     var books = try Books()
     books.cancel()
+    books.report(.succeeded)
     books.report(.failed)
     books.dispute(.lost)
     books.report(.paidOut)
-    #expect(books.story == ["disputeLost -1000", "payout -1000"])
+    #expect(books.story.suffix(2) == ["disputeLost -1000", "payout -1000"])
 }
 
 @Test(arguments: [FeatureLevel.tenth, .current])
@@ -147,4 +148,12 @@ func ordersThatShareAPaymentEachOweOnlyTheirOwnRefund(level: FeatureLevel) throw
     books.report(.succeeded)
     books.cancel()
     #expect(books.world.inventory.order(part.id)?.refundOwed == 0 && books.owed.count == 1)
+}
+
+@Test func providerIsNoLongerAskedForARefundOnceADisputeHasTakenAPart() throws {
+    var books = try Books()
+    books.cancel()
+    books.dispute(.lost, 300)
+    #expect(books.owed == ["review 700"])
+    #expect(books.world.inventory.dueRefunds().map(\.isByHand) == [true])
 }

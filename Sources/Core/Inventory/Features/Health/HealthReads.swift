@@ -22,7 +22,9 @@ extension Inventory {
                 let payment = eventShards[shard].payments[refund.paymentIndex].row
                 if payment.provider == PaymentRow.external {
                     found.sellersCount += 1
-                } else if refund.failedAt != nil, openRefund(refund.id)?.wait == .payout {
+                } else if refund.failedAt != nil || !payment.disputes.isEmpty,
+                    [.payout, .review].contains(openRefund(refund.id)?.wait)
+                {
                     found.bounced.append(refund.id)
                 }
             }

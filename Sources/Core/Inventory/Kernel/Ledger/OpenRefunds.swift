@@ -5,7 +5,7 @@ package enum RefundWait: String, CaseIterable, Sendable, FieldValue {
     case provider
     /// The shop has to top up its balance at the provider.
     case balance
-    /// The provider refuses it, so a person has to find out whether the buyer has the money.
+    /// The provider can't make it, and a person has to find out whether the buyer has the money.
     case review
     /// A person has to pay it.
     case payout
@@ -156,13 +156,15 @@ extension EventShard {
         let reported = row.wait != .dispute ? row.wait : isWon ? nil : .review
         return OpenRefund(
             id: row.id, amount: amount,
-            wait: isDisputed ? .dispute : isByHand ? .payout : reported ?? .provider,
+            wait: isDisputed
+                ? .dispute
+                : isByHand ? .payout : amount < row.amount ? .review : reported ?? .provider,
             provider: payment.provider, method: payment.method, isSurplus: row.isSurplus)
     }
 
     /// The part of a due refund that the buyer already has through lost disputes. Their money
     /// counts only once, and for the oldest refunds first.
-    private func chargedBack(of index: RefundIndex) -> Int64 {
+    func chargedBack(of index: RefundIndex) -> Int64 {
         let place = refunds[index].row.paymentIndex
         let payment = payments[place]
         var left = payment.row.disputes.filter { $0.status == .lost }
@@ -224,8 +226,12 @@ extension EventShard {
                 return false
             }
             let order = beneficiary(ofRefund: $0, or: all)
-            return order == index
-                || issues.contains(order) && row.reason == RefundReason.goodwill.rawValue
+            guard row.reason == RefundReason.goodwill.rawValue else { return order == index }
+            // In doubt, both orders call it owed.
+            let least = max(1, evidence(that: order, has: row))
+            return issues.contains {
+                $0 == order || row.beneficiary == nil && evidence(that: $0, has: row) >= least
+            }
         }
     }
 }

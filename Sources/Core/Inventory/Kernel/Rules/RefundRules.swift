@@ -108,7 +108,7 @@ extension EventShard {
     /// on the refund, and its reports then only concern the ledger.
     private func isSettledOtherwise(_ row: RefundRow) -> Bool {
         level.keepsLedger && row.status == .confirmed && !needsPassingOn(row)
-            && (has(.payout, row) || !has(.refund, row))
+            && (has(.payout, row) || has(.refundReturned, row) || !has(.refund, row))
     }
 
     private func has(_ kind: Movement.Kind, _ row: RefundRow) -> Bool {

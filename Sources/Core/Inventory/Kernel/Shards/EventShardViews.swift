@@ -234,7 +234,8 @@ extension EventShard {
             id: row.id, payment: payment.id, provider: payment.provider,
             paymentReference: payment.reference, amount: row.amount,
             currency: currency(ofPayment: row.paymentIndex), status: row.status,
-            isByHand: payment.provider == PaymentRow.external || row.failedAt != nil,
+            isByHand: payment.provider == PaymentRow.external || row.failedAt != nil
+                || row.status == .due && chargedBack(of: index) > 0,
             reason: row.reason, reference: row.reference, createdAt: row.createdAt,
             settledAt: row.settledAt, failedAt: row.failedAt)
     }
