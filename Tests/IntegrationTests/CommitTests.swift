@@ -36,13 +36,15 @@ extension ClusterTests {
                 let tickets =
                     #""tickets":[{"seat_id":"S-A-1","code":"\#(codes[0])"},"#
                     + #"{"seat_id":"S-A-2","code":"\#(codes[1])"}],"#
+                let number = try #require(paid["number"]?.text)
                 let common =
-                    #"{"order_id":"\#(order)","hold_id":"\#(hold)","event_id":"\#(sale.event)","#
+                    #"{"order_id":"\#(order)","number":"\#(number)","#
+                    + #""hold_id":"\#(hold)","event_id":"\#(sale.event)","#
                     + #""user_id":"ann","seat_ids":["S-A-1","S-A-2"],"seats":["#
                     + #"{"seat_id":"S-A-1","amount":5000,"ticket_type":null},"#
                     + #"{"seat_id":"S-A-2","amount":5000,"ticket_type":null}],"#
                     + #"\#(tickets)"status":"confirmed","#
-                    + #""amount":10000,"currency":"EUR","refunded":0,"#
+                    + #""amount":10000,"currency":"EUR","refunded":0,"refund_owed":0,"#
                     + #""confirmed_at":"\#(confirmedAt)","#
                     + #""payment":{"payment_id":"\#(payment)","provider":"simulated","#
                     + #""status":"succeeded"}"#
