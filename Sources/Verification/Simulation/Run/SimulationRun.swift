@@ -284,7 +284,13 @@ package struct SimulationRun {
 
     /// Staff refund by hand what the provider can't.
     private mutating func payOutRefunds() {
-        for refund in cluster.safety.sale.inventory.dueRefunds() where refund.isByHand {
+        let inventory = cluster.safety.sale.inventory
+        for refund in inventory.dueRefunds() {
+            // A forgotten event's dispute is an unmatched webhook, which a person has to settle.
+            let isUnmatched =
+                inventory.openRefund(refund.id)?.wait == .dispute
+                && inventory.payment(refund.payment).flatMap { inventory.order($0.order) } == nil
+            guard refund.isByHand || isUnmatched else { continue }
             cluster.submit(
                 .payOutRefund(refund.id, reference: "by hand"), to: cluster.leader ?? NodeID(1))
         }
