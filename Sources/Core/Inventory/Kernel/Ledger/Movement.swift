@@ -16,7 +16,7 @@ package struct Movement: Hashable, Sendable {
     package var at = WallTime.zero
     /// In minor units, and negative if the money went out.
     package var amount: Int64 = 0
-    /// Of the refund or the dispute.
+    /// The reference of the refund or the dispute. It is empty for a payment.
     var reference = ""
     /// The refund's number, or 0.
     var refund: UInt64 = 0

@@ -20,7 +20,7 @@ package struct OpenRefund: Hashable, Sendable {
     /// Without the part that a bank has already taken back.
     package var amount: Int64
     package var wait: RefundWait
-    /// Of its payment.
+    /// The provider and the method of the refunded payment.
     package var provider, method: String
     var isSurplus: Bool
 }
