@@ -25,6 +25,7 @@ package struct WebPages: Sendable {
     private let buyerHashes: [String: [String]]
     private let policy: HTTPHeaderValue
     private let operatorPolicy: HTTPHeaderValue
+    private let framePolicy: HTTPHeaderValue
     private let configuration: APIConfiguration
     /// Nil until the payment program has sent it.
     package var paymentForm: PaymentForm?
@@ -33,6 +34,9 @@ package struct WebPages: Sendable {
     private static let settingsPath = "common/settings.js"
     fileprivate static let operatorPath = "operator/index.html"
     fileprivate static let buyerPath = "buyer/index.html"
+    /// The script that defines `<holdfast-seats>` in a shop's page, and the map that it frames.
+    private static let embedPath = "buyer/embed.js"
+    private static let framePath = "buyer/frame.html"
 
     /// - Parameter files: their paths, such as `buyer/index.html`, and their contents.
     package init(
@@ -52,15 +56,24 @@ package struct WebPages: Sendable {
             export const sendsMail = \(configuration.sendsMail);
             """
         pages[Self.settingsPath] = Page(Array(settings.utf8), Self.settingsPath)
-        let buyer = JoinedPage(at: Self.buyerPath) { [pages] path in
-            pages[path].map { String(decoding: $0.bytes, as: UTF8.self) }
-        }
-        if let buyer { pages[Self.buyerPath] = Page(Array(buyer.html.utf8), Self.buyerPath) }
-        buyerHashes = buyer?.hashes ?? [:]
+        buyerHashes = Self.join(Self.buyerPath, in: &pages)
+        let shops = configuration.corsOrigins.compactMap(\.policySource)
+        let frameHashes = shops.isEmpty ? [:] : Self.join(Self.framePath, in: &pages)
         self.pages = pages
         openMembers = isOpen ? urls : []
         policy = Self.policy(calling: openMembers)
         operatorPolicy = isOpen ? policy : Self.policy(calling: ["http:", "https:"])
+        framePolicy = Self.policy(calling: openMembers, hashes: frameHashes, framedBy: shops)
+    }
+
+    /// Puts a page's scripts and styles into it, and returns their hashes.
+    private static func join(_ path: String, in pages: inout [String: Page]) -> [String: [String]] {
+        let joined = JoinedPage(at: path) { [pages] part in
+            pages[part].map { String(decoding: $0.bytes, as: UTF8.self) }
+        }
+        guard let joined else { return [:] }
+        pages[path] = Page(Array(joined.html.utf8), path)
+        return joined.hashes
     }
 
     private static func list(_ nodes: [String]) -> Page {
@@ -71,7 +84,8 @@ package struct WebPages: Sendable {
 
     /// - Parameter form: its scripts, frames and calls are allowed, too.
     private static func policy(
-        calling others: [String], _ form: PaymentForm? = nil, hashes: [String: [String]] = [:]
+        calling others: [String], _ form: PaymentForm? = nil, hashes: [String: [String]] = [:],
+        framedBy shops: [String] = []
     ) -> HTTPHeaderValue {
         let own: [(directive: String, origins: [String])] = [
             ("script-src", ["'self'"]), ("style-src", ["'self'"]),
@@ -86,15 +100,17 @@ package struct WebPages: Sendable {
         // A directive without sources is left to a more general one.
         .filter { $0.contains(" ") }
         let targets = form?.sources.first { $0.directive == "form-action" }?.origins ?? ["'none'"]
+        let ancestors = shops.isEmpty ? "'none'" : shops.joined(separator: " ")
         return HTTPHeaderValue(
             "default-src 'none'; \(sources.joined(separator: "; ")); base-uri 'none'; "
-                + "form-action \(targets.joined(separator: " ")); frame-ancestors 'none'")
+                + "form-action \(targets.joined(separator: " ")); frame-ancestors \(ancestors)")
             ?? "default-src 'none'"
     }
 
     private func policy(of path: String) -> HTTPHeaderValue {
         switch path {
         case Self.operatorPath: operatorPolicy
+        case Self.framePath: framePolicy
         case Self.buyerPath: Self.policy(calling: openMembers, paymentForm, hashes: buyerHashes)
         default: policy
         }
@@ -121,6 +137,7 @@ package struct WebPages: Sendable {
             headers.add("Cache-Control", "no-cache")
             headers.add("Content-Security-Policy", policy(of: path))
             headers.add("X-Content-Type-Options", "nosniff")
+            if path == Self.embedPath { embedSharing(incoming).addSharingHeaders(to: &headers) }
             // Otherwise a service worker could only serve pages in its own folder.
             if path.starts(with: "door/") { headers.add("Service-Worker-Allowed", "/door") }
             if path == "buyer/worker.js" { headers.add("Service-Worker-Allowed", "/") }
@@ -131,6 +148,15 @@ package struct WebPages: Sendable {
             headers.add(
                 "Cross-Origin-Opener-Policy", isAlone ? "same-origin" : "same-origin-allow-popups")
         }
+    }
+
+    /// Browsers need permission to load a script from another origin as a module.
+    private func embedSharing(_ incoming: Incoming) -> OriginSharing {
+        guard let origin = incoming.head.fields.text("origin"),
+            configuration.corsOrigins.contains(where: { $0.text == origin }),
+            let value = HTTPHeaderValue(origin)
+        else { return .refused }
+        return .allowed(value)
     }
 
     private func formResponse(to incoming: Incoming) -> HTTPResponse {
@@ -169,6 +195,13 @@ extension WebPages.Page {
         case "txt": "text/plain; charset=utf-8"
         default: "application/octet-stream"
         }
+    }
+}
+
+extension WebOrigin {
+    /// Nil if a security policy would read more into the text than this one origin.
+    fileprivate var policySource: String? {
+        text.contains(where: { "*;,'".contains($0) }) ? nil : text
     }
 }
 
