@@ -8,22 +8,26 @@ Each call repeats its request, unchanged, until a node answers or the time is up
 you make the call, so that you can make it again after `OutcomeUnknown` or a crash.
 """
 
+import base64
 import contextlib
+import hmac
 import http.client
 import itertools
 import json
+import logging
 import re
 import socket
 import threading
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Literal, NotRequired, TypedDict, TypeVar, Unpack, cast
+from typing import Any, Literal, NotRequired, Protocol, TypedDict, TypeVar, Unpack, cast
 from urllib.parse import parse_qsl, quote, urlsplit
 
 ANSWER_SECONDS_MAX = 10.0
 PAUSE_SECONDS_MIN, PAUSE_SECONDS_MAX = 0.1, 2.0
 GROUPS_FRESH_SECONDS = 5.0
+WEBHOOK_AGE_SECONDS_MAX = 300
 
 _Result = TypeVar("_Result")
 
@@ -31,6 +35,7 @@ _Result = TypeVar("_Result")
 class Holder(TypedDict, total=False):
     name: str
     email: str
+    language: str
 
 
 class Annotations(TypedDict, total=False):
@@ -68,12 +73,51 @@ class PaymentFields(Annotations, total=False):
     paying: dict[str, Any]
 
 
+class OrderFields(Annotations, total=False):
+    user_id: str
+
+
+class ReissueFields(TypedDict, total=False):
+    user_id: str
+    holder: Holder | None
+
+
 class PricedSeat(TypedDict):
     seat_id: str
     amount: int | None
     ticket_type: str | None
+    refunded: NotRequired[int]
 
 
+class Payment(TypedDict):
+    payment_id: str
+    provider: str
+    status: Literal["pending", "cancelling", "succeeded", "declined", "cancelled"]
+    method: NotRequired[str]
+    reference: NotRequired[str]
+    amount: NotRequired[int]
+    created_at: NotRequired[str]
+    reason: NotRequired[str]
+    disputes: NotRequired[list[dict[str, Any]]]
+
+
+class OpenRefund(TypedDict):
+    """Money that hasn't reached the buyer. Only sellers see the last three fields."""
+
+    amount: int
+    waits_for: Literal["provider", "balance", "review", "payout", "dispute"]
+    refund_id: NotRequired[str]
+    provider: NotRequired[str]
+    method: NotRequired[str | None]
+
+
+class ExchangedSeats(TypedDict):
+    seat_ids: list[str]
+    order_id: NotRequired[str]
+    reissued: NotRequired[bool]
+
+
+# Programs make holds and orders for their tests, so a field that a type gains is NotRequired.
 class Seats(Annotations):
     hold_id: str
     event_id: str
@@ -82,12 +126,18 @@ class Seats(Annotations):
     seats: list[PricedSeat]
     amount: int  # in the minor unit of `currency`
     currency: str
+    exchange: NotRequired[ExchangedSeats]
 
 
 class Hold(Seats):
     status: Literal["held", "payment_pending", "booked", "released", "expired"]
     expires_at: str
     order_id: NotRequired[str]
+    client_reservation_id: NotRequired[str]
+    created_at: NotRequired[str]
+    ttl_seconds: NotRequired[int]
+    revision: NotRequired[int]
+    allotment: NotRequired[str]
 
 
 class Order(Seats):
@@ -100,6 +150,14 @@ class Order(Seats):
     payments: NotRequired[list[dict[str, Any]]]
     action: NotRequired[dict[str, Any]]  # what the buyer must do first, such as 3-D Secure
     payment_id: NotRequired[str]  # after `paying`
+    pay_by: NotRequired[str | None]
+    number: NotRequired[str]
+    confirmed_at: NotRequired[str | None]
+    payment: NotRequired[Payment | None]
+    refund_owed: NotRequired[int]
+    open_refunds: NotRequired[list[OpenRefund]]
+    disputed: NotRequired[bool]
+    dispute_lost: NotRequired[bool]
 
 
 class Change(TypedDict):
@@ -112,11 +170,175 @@ class Change(TypedDict):
     wish: NotRequired[dict[str, Any]]  # for wish.offered: who was offered which hold
     payment_id: NotRequired[str]
     outcome: NotRequired[str]
+    reason: NotRequired[Literal["exchanged"]]
+    moved_to: NotRequired[str]
+    tickets_changed: NotRequired[bool]
+    former_starts_at: NotRequired[str]
+    seat_ids: NotRequired[list[str]]
+    blocked: NotRequired[bool]
+    allotment: NotRequired[str]
 
 
 class ChangePage(TypedDict):
     data: list[Change]
     next: str
+
+
+class TicketType(TypedDict):
+    id: str
+    name: str
+    prices: NotRequired[dict[str, int] | None]
+
+
+class Event(TypedDict):
+    event_id: str
+    name: str
+    description: str | None
+    image_url: str | None
+    venue_id: str
+    venue_address: str | None
+    time_zone: str | None
+    starts_at: str
+    ends_at: str | None
+    on_sale_at: str | None
+    off_sale_at: str | None
+    cancel_at: str | None
+    status: Literal["on_sale", "paused", "ended", "cancelled"]
+    listed: bool
+    waiting_room: bool
+    currency: str
+    prices: dict[str, int]
+    ticket_types: list[TicketType]
+    hold_ttl_seconds: dict[str, int]
+    max_seats_per_user: int | None
+    refunds: NotRequired[dict[str, int]]
+    revision: int
+    group: int
+
+
+class SeatRow(TypedDict):
+    id: str
+    seats: list[Any]  # labels, objects with an `id`, and nulls for aisles
+
+
+class Section(TypedDict):
+    id: str
+    name: str
+    color: NotRequired[str]
+    rows: NotRequired[list[SeatRow]]
+    standing: NotRequired[int]
+
+
+class Layout(TypedDict):
+    hash: str
+    sections: list[Section]
+
+
+class Availability(TypedDict):
+    as_of: str
+    counts: dict[str, int]
+    sections: dict[str, dict[str, str]]  # by section and row, one of A, H, B and X for each seat
+
+
+class SeatMap(TypedDict):
+    event_id: str
+    revision: int
+    layout: NotRequired[Layout]
+    availability: Availability
+    allotment: NotRequired[str]
+
+
+class WaitingRoom(TypedDict):
+    state: Literal["open", "paused", "off", "sold_out"]
+    serving: int
+    joined: int
+    rate_per_second: int
+    remaining: int
+    rejoin: bool
+    prices: list[dict[str, int]]
+    draw: NotRequired[dict[str, Any]]
+    active_max: NotRequired[int | None]
+    session_seconds: NotRequired[int]
+    admitted: NotRequired[int]
+
+
+class QueueTicket(TypedDict):
+    ticket: str
+    state: Literal["lobby", "waiting", "admitted", "over"]
+    number: int | None
+    ahead: int | None
+    wait_seconds: list[int] | None  # the shortest and the longest wait
+    admitted_until: str | None
+    queue_state: Literal["open", "paused", "off", "sold_out"]
+
+
+class BuyerSession(TypedDict):
+    token: str
+    user_id: str
+
+
+class PaymentForm(TypedDict):
+    provider: str
+    script: NotRequired[str]
+    publishable_key: NotRequired[str]
+    methods: NotRequired[str]
+
+
+class LedgerEntry(TypedDict):
+    entry_id: str
+    at: str
+    type: Literal["payment", "refund", "refund_returned", "payout", "dispute_lost"]
+    amount: int  # negative if the money went out
+    currency: str
+    provider: str
+    method: str | None
+    reference: str | None
+    payment_id: str
+    order_number: str
+    event_id: str
+    seller: str | None
+
+
+class OwedRefund(OpenRefund):
+    currency: str
+    event_id: str
+    order_id: str
+    order_number: str
+    holder: NotRequired[Holder]
+
+
+class Admission(TypedDict):
+    seat_id: str
+    ticket_type: str | None
+    holder: dict[str, str] | None
+    admitted_at: str
+    gate: str | None
+
+
+class FoundTicket(TypedDict):
+    code: str
+    seat_id: str
+    ticket_type: str | None
+    holder: dict[str, str] | None
+    admitted_at: str | None
+    gate: str | None
+    last_admitted_at: str | None
+
+
+class Attendance(TypedDict):
+    tickets: int
+    admitted: int
+    checked_out: int
+    sections: list[dict[str, Any]]
+    duplicates: list[dict[str, Any]]
+    cancelled: list[dict[str, Any]]
+
+
+class Webhook(TypedDict):
+    id: str  # stays the same if the change arrives again
+    type: str
+    timestamp: str
+    data: Change
 
 
 @dataclass(frozen=True)
@@ -172,6 +394,12 @@ class OutcomeUnknown(HoldfastError):
     code = "outcome_unknown"
 
 
+class InvalidWebhook(HoldfastError):
+    """The request isn't signed with your secret, or is too old. Answer it with 400."""
+
+    code = "invalid_webhook"
+
+
 class Clock:
     """Time in seconds. Tests replace it."""
 
@@ -192,7 +420,8 @@ class Clock:
 class Client:
     """Threads can share a client. `timeout` is the seconds for one call with all its retries.
 
-    With `strict`, the cluster refuses the fields that it would otherwise ignore.
+    `api_key` may be a buyer's token. Fields that the cluster ignores are warnings of the logger
+    `holdfast`. With `strict`, the cluster refuses them instead.
     """
 
     def __init__(self, nodes: Sequence[str], api_key: str | None = None, *,
@@ -205,10 +434,48 @@ class Client:
         self._api_key, self._timeout, self._clock = api_key, timeout, clock or Clock()
         self._first, self._strict = self._nodes[0], strict
 
-    def hold(self, event_id: str, *, key: str, user_id: str, **fields: Unpack[HoldFields]) -> Hold:
-        """Holds all the seats, or none. `key` must be as hard to guess as a UUID."""
-        body = {**fields, "user_id": user_id, "client_reservation_id": key}
+    # Before a hold
+
+    def begin_session(self) -> BuyerSession:
+        """Makes an anonymous user for an open sale. Its `token` can be a client's `api_key`."""
+        return cast(BuyerSession, self.call("POST", "/sessions", {}).json)
+
+    def event(self, event_id: str) -> Event:
+        return cast(Event, self.call("GET", _path("events", event_id)).json)
+
+    def seat_map(self, event_id: str, *, include: Literal["availability"] | None = None,
+                 allotment: str | None = None, code: str | None = None) -> SeatMap:
+        path = _path("events", event_id, "seatmap", include=include, allotment=allotment, code=code)
+        return cast(SeatMap, self.call("GET", path).json)
+
+    def waiting_room(self, event_id: str) -> WaitingRoom:
+        return cast(WaitingRoom, self.call("GET", _path("events", event_id, "queue")).json)
+
+    def join_queue(self, event_id: str, user_id: str | None = None) -> QueueTicket:
+        path = _path("events", event_id, "queue")
+        return cast(QueueTicket, self.call("POST", path, _given(user_id=user_id)).json)
+
+    def queue_ticket(self, event_id: str, ticket: str) -> QueueTicket:
+        return cast(QueueTicket, self.call("GET", _path("events", event_id, "queue", ticket)).json)
+
+    # Holds
+
+    def hold(self, event_id: str, *, key: str, user_id: str | None = None,
+             **fields: Unpack[HoldFields]) -> Hold:
+        """Holds all the seats, or none. `key` must be as hard to guess as a UUID.
+
+        A client with a buyer's token needs no `user_id`.
+        """
+        body = {**fields, **_given(user_id=user_id), "client_reservation_id": key}
         return cast(Hold, self.call("POST", _path("events", event_id, "reservations"), body).json)
+
+    def read_hold(self, hold_id: str) -> Hold:
+        return cast(Hold, self.call("GET", _path("reservations", hold_id)).json)
+
+    def live_holds(self, event_id: str, user_id: str | None = None) -> list[Hold]:
+        """Without `user_id`, a token gets its user's holds, and an organizer gets everybody's."""
+        path = _path("events", event_id, "reservations", user_id=user_id)
+        return cast(list[Hold], self.read_all(path))
 
     def change(self, hold_id: str, *, key: str, **fields: Unpack[ChangeFields]) -> Hold:
         """Extends a hold, or changes its seats or fields. Each change needs its own key."""
@@ -216,6 +483,13 @@ class Client:
 
     def release(self, hold_id: str) -> None:
         self.call("DELETE", _path("reservations", hold_id))
+
+    # Payments
+
+    def payment_form(self, event_id: str) -> PaymentForm:
+        """What your page needs to show the provider's form for this event."""
+        group = group_of(event_id) or None
+        return cast(PaymentForm, self.call("GET", "/payment-form", group=group).json)
 
     def buy(self, hold_id: str, *, key: str, **fields: Unpack[PaymentFields]) -> Order:
         """Pays for a hold, and waits for the provider. Check the order's `status`.
@@ -237,15 +511,74 @@ class Client:
                 break  # The payment has begun, so "nothing was done" would be wrong.
         return cast(Order, answer.json)
 
+    def report_payment(self, payment_id: str, status: Literal["succeeded", "failed"],
+                       reference: str | None = None) -> Order:
+        """Ends a payment that you began with `buy(..., paying={...})`."""
+        body = _given(status=status, reference=reference)
+        return cast(Order, self.call("POST", _path("payments", payment_id), body).json)
+
+    def report_refund(self, refund_id: str, reference: str | None = None) -> None:
+        """Records that you have paid out a refund."""
+        self.call("POST", _path("payments", refund_id, "refunded"), _given(reference=reference))
+
+    def ledger(self, start: str | None = None, end: str | None = None) -> list[LedgerEntry]:
+        """The movements of money in all groups, from `start` until before `end` (RFC 3339)."""
+        return cast(list[LedgerEntry], self.read_all(_path("ledger", **{"from": start, "to": end})))
+
+    def owed_refunds(self) -> list[OwedRefund]:
+        return cast(list[OwedRefund], self.read_all("/ledger/owed"))
+
+    # Orders
+
     def order(self, order_id: str) -> Order:
         return cast(Order, self.call("GET", _path("orders", order_id)).json)
+
+    def event_orders(self, event_id: str, *, status: str | None = None,
+                     q: str | None = None) -> list[Order]:
+        path = _path("events", event_id, "orders", status=status, q=q)
+        return cast(list[Order], self.read_all(path))
+
+    def user_orders(self, user_id: str) -> list[Order]:
+        return cast(list[Order], self.read_all(_path("users", user_id, "orders")))
+
+    def change_order(self, order_id: str, **fields: Unpack[OrderFields]) -> Order:
+        return cast(Order, self.call("PATCH", _path("orders", order_id), fields).json)
 
     def cancel(self, order_id: str, seat_ids: list[str] | None = None,
                refund: int | None = None) -> Order:
         """Cancels an order, or only some of its seats. Refunds their price, or else `refund`."""
-        fields = {"seat_ids": seat_ids, "refund": refund}
-        body = {name: value for name, value in fields.items() if value is not None}
+        body = _given(seat_ids=seat_ids, refund=refund)
         return cast(Order, self.call("POST", _path("orders", order_id, "cancel"), body).json)
+
+    def refund(self, order_id: str, *, key: str, amount: int) -> Order:
+        """Gives money back without cancelling a seat."""
+        path = _path("orders", order_id, "refunds")
+        return cast(Order, self.call("POST", path, {"amount": amount}, key=key).json)
+
+    def reissue(self, order_id: str, *, key: str, **fields: Unpack[ReissueFields]) -> Order:
+        """Returns a new order for the same seats. The old ticket codes stop working."""
+        path = _path("orders", order_id, "reissue")
+        return cast(Order, self.call("POST", path, fields, key=key).json)
+
+    # The door
+
+    def admit(self, event_id: str, *, key: str, code: str, gate: str | None = None) -> Admission:
+        """Admits a ticket once. Each scan needs its own key."""
+        path, body = _path("events", event_id, "admissions"), _given(code=code, gate=gate)
+        return cast(Admission, self.call("POST", path, {**body, "scan_id": key}).json)
+
+    def check_out(self, event_id: str, code: str) -> None:
+        """Lets a guest go out, so that the ticket admits them again."""
+        self.call("DELETE", _path("events", event_id, "admissions", code))
+
+    def attendance(self, event_id: str) -> Attendance:
+        return cast(Attendance, self.call("GET", _path("events", event_id, "admissions")).json)
+
+    def find_tickets(self, event_id: str, q: str) -> list[FoundTicket]:
+        path = _path("events", event_id, "admissions", "search", q=q)
+        return cast(list[FoundTicket], self.read_all(path))
+
+    # All groups, and any other call
 
     def groups(self) -> list[int]:
         """The groups that exist now."""
@@ -389,6 +722,7 @@ class Client:
                 rest = max(pause, answer.retry_after)
             else:
                 self._first = node if node in self._nodes else self._first
+                _log_warning(method, path, answer)
                 if answer.status < 300 or answer.status == 304:
                     return answer
                 raise Problem(answer, may_be_done)
@@ -448,6 +782,53 @@ class Client:
             return _Failure(repr(error), was_sent)
 
 
+def sign_token(secret: str, *, kid: str, user_id: str, seconds: int = 3600,
+               event: str | None = None, audience: str | None = None) -> str:
+    """A buyer's token. `secret` is the text of the file that `buyer_tokens` names for `kid`."""
+    def encode(part: bytes) -> bytes:
+        return base64.urlsafe_b64encode(part).rstrip(b"=")
+
+    claims = _given(sub=user_id, exp=int(time.time()) + seconds, event=event, aud=audience)
+    parts = [encode(json.dumps(part).encode()) for part in ({"alg": "HS256", "kid": kid}, claims)]
+    signature = hmac.digest(secret.lstrip("\ufeff").strip().encode(), b".".join(parts), "sha256")
+    return b".".join([*parts, encode(signature)]).decode()
+
+
+class _Headers(Protocol):
+    def items(self) -> Iterable[tuple[str, str]]: ...
+
+
+def verify_webhook(secret: str, body: bytes | str, headers: _Headers,
+                   now: float | None = None) -> Webhook:
+    """Checks a request from `holdfast webhooks`, and raises `InvalidWebhook` if it isn't one.
+
+    `body` must be exactly as it arrived. `secret` may have several secrets, one on each line.
+    """
+    secrets = secret.lstrip("\ufeff").split()
+    if not secrets or not all(re.fullmatch("whsec_[A-Za-z0-9+/]{32,}=*", one) for one in secrets):
+        raise ValueError("secret must be whsec_ and at least 24 bytes in Base64")
+    fields = {name.lower(): value for name, value in headers.items() if value.isascii()}
+    message_id, sent_at, signatures = (
+        fields.get(f"webhook-{name}", "") for name in ("id", "timestamp", "signature"))
+    content = f"{message_id}.{sent_at}.".encode() + (
+        body.encode(errors="replace") if isinstance(body, str) else body)
+    keys = [base64.b64decode(one.removeprefix("whsec_") + "==") for one in secrets]
+    right = ["v1," + base64.b64encode(hmac.digest(key, content, "sha256")).decode() for key in keys]
+    if not any(hmac.compare_digest(one, given) for one in right for given in signatures.split()):
+        raise InvalidWebhook("The signature is wrong or missing.")
+    now = time.time() if now is None else now
+    if not sent_at.isdecimal() or abs(now - float(sent_at)) > WEBHOOK_AGE_SECONDS_MAX:
+        raise InvalidWebhook("The timestamp is too far from this machine's clock.")
+    return cast(Webhook, {**json.loads(body), "id": message_id})
+
+
+def _log_warning(method: str, path: str, answer: Answer) -> None:
+    if warning := answer.headers.get("holdfast-warning"):
+        # The ids of holds and orders are secrets, so they stay out of logs.
+        route = re.sub(r"(?<=/)[a-z]+_\w+", "{id}", path.partition("?")[0])
+        logging.getLogger("holdfast").warning("Holdfast: %s %s: %s", method, route, warning)
+
+
 def group_of(resource_id: str) -> int:
     """The group of a venue, an event, a hold, an order or a key: the first 8 bits of its id."""
     digits = "0123456789abcdefghjkmnpqrstvwxyz"
@@ -488,7 +869,7 @@ def _in_each(asked: list[int], work: Callable[[int], _Result],
 def _time_of(row: dict[str, Any]) -> str:
     """The time that a list is sorted by. An order begins with its first payment."""
     start = (row.get("payments") or [row])[0].get("created_at")
-    return str(row.get("starts_at") or start or row.get("confirmed_at") or "")
+    return str(row.get("starts_at") or start or row.get("confirmed_at") or row.get("at") or "")
 
 
 def _with(path: str, name: str, value: object) -> str:
@@ -518,5 +899,12 @@ def _origin(address: str) -> str:
     return ""
 
 
-def _path(*segments: str) -> str:
-    return "".join("/" + quote(segment, safe="") for segment in segments)
+def _path(*segments: str, **query: str | None) -> str:
+    path = "".join("/" + quote(segment, safe="") for segment in segments)
+    for name, value in _given(**query).items():
+        path = _with(path, name, value)
+    return path
+
+
+def _given(**fields: object) -> dict[str, object]:
+    return {name: value for name, value in fields.items() if value is not None}

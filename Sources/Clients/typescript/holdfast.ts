@@ -11,14 +11,21 @@ const answerSecondsMax = 10;
 const pauseSecondsMin = 0.1;
 const pauseSecondsMax = 2;
 const groupsFreshSeconds = 5;
+const webhookAgeSecondsMax = 300;
 
 type Fields = Record<string, unknown>;
+
+export interface Holder {
+  name?: string;
+  email?: string;
+  language?: string;
+}
 
 /** Your own facts about a hold and its order. In a change, `null` removes one. */
 export interface Annotations {
   reference?: string | null;
   metadata?: Record<string, string> | null;
-  holder?: { name?: string; email?: string } | null;
+  holder?: Holder | null;
 }
 
 export interface HoldFields extends Annotations {
@@ -53,21 +60,63 @@ export interface PaymentFields extends Annotations {
   paying?: { seconds?: number };
 }
 
+export interface OrderFields extends Annotations {
+  user_id?: string;
+}
+
+export type ReissueFields = Pick<OrderFields, "user_id" | "holder">;
+
+export interface Payment {
+  payment_id: string;
+  provider: string;
+  status: "pending" | "cancelling" | "succeeded" | "declined" | "cancelled";
+  method?: string;
+  reference?: string;
+  amount?: number;
+  created_at?: string;
+  reason?: string;
+  disputes?: Fields[];
+}
+
+/** Money that hasn't reached the buyer. Only sellers see the last three fields. */
+export interface OpenRefund {
+  amount: number;
+  waits_for: "provider" | "balance" | "review" | "payout" | "dispute";
+  refund_id?: string;
+  provider?: string;
+  method?: string | null;
+}
+
+export interface ExchangedSeats {
+  seat_ids: string[];
+  order_id?: string;
+  reissued?: boolean;
+}
+
+// Programs make holds and orders for their tests, so a field that a type gains is optional.
 export interface Seats extends Annotations {
   hold_id: string;
   event_id: string;
   user_id: string;
   seat_ids: string[];
-  seats: { seat_id: string; amount: number | null; ticket_type: string | null }[];
+  seats: {
+    seat_id: string; amount: number | null; ticket_type: string | null; refunded?: number;
+  }[];
   /** In the minor unit of `currency`. */
   amount: number;
   currency: string;
+  exchange?: ExchangedSeats;
 }
 
 export interface Hold extends Seats {
   status: "held" | "payment_pending" | "booked" | "released" | "expired";
   expires_at: string;
   order_id?: string;
+  client_reservation_id?: string;
+  created_at?: string;
+  ttl_seconds?: number;
+  revision?: number;
+  allotment?: string;
 }
 
 export interface Order extends Seats {
@@ -84,6 +133,14 @@ export interface Order extends Seats {
   action?: Fields & { type: string; url?: string; expires_at: string };
   /** After `paying`. */
   payment_id?: string;
+  pay_by?: string | null;
+  number?: string;
+  confirmed_at?: string | null;
+  payment?: Payment | null;
+  refund_owed?: number;
+  open_refunds?: OpenRefund[];
+  disputed?: boolean;
+  dispute_lost?: boolean;
 }
 
 export interface Change {
@@ -97,11 +154,180 @@ export interface Change {
   wish?: Fields;
   payment_id?: string;
   outcome?: string;
+  reason?: "exchanged";
+  moved_to?: string;
+  tickets_changed?: boolean;
+  former_starts_at?: string;
+  seat_ids?: string[];
+  blocked?: boolean;
+  allotment?: string;
 }
 
 export interface ChangePage {
   data: Change[];
   next: string;
+}
+
+export interface TicketType {
+  id: string;
+  name: string;
+  prices?: Record<string, number> | null;
+}
+
+export interface Event {
+  event_id: string;
+  name: string;
+  description: string | null;
+  image_url: string | null;
+  venue_id: string;
+  venue_address: string | null;
+  time_zone: string | null;
+  starts_at: string;
+  ends_at: string | null;
+  on_sale_at: string | null;
+  off_sale_at: string | null;
+  cancel_at: string | null;
+  status: "on_sale" | "paused" | "ended" | "cancelled";
+  listed: boolean;
+  waiting_room: boolean;
+  currency: string;
+  prices: Record<string, number>;
+  ticket_types: TicketType[];
+  hold_ttl_seconds: Record<string, number>;
+  max_seats_per_user: number | null;
+  refunds?: Record<string, number>;
+  revision: number;
+  group: number;
+}
+
+export interface SeatRow {
+  id: string;
+  /** Labels, objects with an `id`, and nulls for aisles. */
+  seats: unknown[];
+}
+
+export interface Section {
+  id: string;
+  name: string;
+  color?: string;
+  rows?: SeatRow[];
+  standing?: number;
+}
+
+export interface Layout {
+  hash: string;
+  sections: Section[];
+}
+
+export interface Availability {
+  as_of: string;
+  counts: Record<string, number>;
+  /** By section and row, one of A, H, B and X for each seat. */
+  sections: Record<string, Record<string, string>>;
+}
+
+export interface SeatMap {
+  event_id: string;
+  revision: number;
+  layout?: Layout;
+  availability: Availability;
+  allotment?: string;
+}
+
+export interface WaitingRoom {
+  state: "open" | "paused" | "off" | "sold_out";
+  serving: number;
+  joined: number;
+  rate_per_second: number;
+  remaining: number;
+  rejoin: boolean;
+  prices: Record<string, number>[];
+  draw?: Fields;
+  active_max?: number | null;
+  session_seconds?: number;
+  admitted?: number;
+}
+
+export interface QueueTicket {
+  ticket: string;
+  state: "lobby" | "waiting" | "admitted" | "over";
+  number: number | null;
+  ahead: number | null;
+  /** The shortest and the longest wait. */
+  wait_seconds: number[] | null;
+  admitted_until: string | null;
+  queue_state: "open" | "paused" | "off" | "sold_out";
+}
+
+export interface BuyerSession {
+  token: string;
+  user_id: string;
+}
+
+export interface PaymentForm {
+  provider: string;
+  script?: string;
+  publishable_key?: string;
+  methods?: string;
+}
+
+export interface LedgerEntry {
+  entry_id: string;
+  at: string;
+  type: "payment" | "refund" | "refund_returned" | "payout" | "dispute_lost";
+  /** Negative if the money went out. */
+  amount: number;
+  currency: string;
+  provider: string;
+  method: string | null;
+  reference: string | null;
+  payment_id: string;
+  order_number: string;
+  event_id: string;
+  seller: string | null;
+}
+
+export interface OwedRefund extends OpenRefund {
+  currency: string;
+  event_id: string;
+  order_id: string;
+  order_number: string;
+  holder?: Holder;
+}
+
+export interface Admission {
+  seat_id: string;
+  ticket_type: string | null;
+  holder: Record<string, string> | null;
+  admitted_at: string;
+  gate: string | null;
+}
+
+export interface FoundTicket {
+  code: string;
+  seat_id: string;
+  ticket_type: string | null;
+  holder: Record<string, string> | null;
+  admitted_at: string | null;
+  gate: string | null;
+  last_admitted_at: string | null;
+}
+
+export interface Attendance {
+  tickets: number;
+  admitted: number;
+  checked_out: number;
+  sections: Fields[];
+  duplicates: Fields[];
+  cancelled: Fields[];
+}
+
+export interface Webhook {
+  /** Stays the same if the change arrives again. */
+  id: string;
+  type: string;
+  timestamp: string;
+  data: Change;
 }
 
 export interface Answer<Body = unknown> {
@@ -154,6 +380,12 @@ export class OutcomeUnknown extends HoldfastError {
   override code = "outcome_unknown";
 }
 
+/** The request isn't signed with your secret, or is too old. Answer it with 400. */
+export class InvalidWebhook extends HoldfastError {
+  override name = "InvalidWebhook";
+  override code = "invalid_webhook";
+}
+
 /** Time in seconds. Tests replace it. */
 export interface Clock {
   now(): number;
@@ -172,11 +404,14 @@ const systemClock: Clock = {
 };
 
 export interface Options {
+  /** An API key, or a buyer's token. */
   apiKey?: string | undefined;
   /** Seconds for one call with all its retries. The default is 30. */
   timeout?: number;
   /** Makes the cluster refuse the fields that it would otherwise ignore. */
   strict?: boolean;
+  /** Logs which fields the cluster has ignored. The default is `console.warn`. */
+  onWarning?: (message: string) => unknown;
   clock?: Clock;
 }
 
@@ -196,10 +431,12 @@ export class Client {
   readonly #timeout: number;
   readonly #strict: boolean;
   readonly #clock: Clock;
+  readonly #onWarning: (message: string) => unknown;
   #first: string;
 
   constructor(
-    nodes: string[], { apiKey, timeout = 30, strict = false, clock = systemClock }: Options = {},
+    nodes: string[],
+    { apiKey, timeout = 30, strict = false, clock = systemClock, onWarning }: Options = {},
   ) {
     this.#nodes = nodes.map(originOf);
     this.#first = this.#nodes[0] ?? "";
@@ -213,13 +450,57 @@ export class Client {
     this.#timeout = timeout;
     this.#strict = strict;
     this.#clock = clock;
+    this.#onWarning = onWarning ?? ((message) => console.warn(message));
   }
 
-  /** Holds all the seats, or none. `key` must be as hard to guess as a UUID. */
-  async hold(eventId: string, key: string, fields: HoldFields): Promise<Hold> {
+  // Before a hold
+
+  /** Makes an anonymous user for an open sale. Its `token` can be a client's `apiKey`. */
+  beginSession(): Promise<BuyerSession> {
+    return this.#json("POST", "/sessions", { body: {} });
+  }
+
+  event(eventId: string): Promise<Event> {
+    return this.#json("GET", pathOf("events", eventId));
+  }
+
+  seatMap(
+    eventId: string, query: { include?: "availability"; allotment?: string; code?: string } = {},
+  ): Promise<SeatMap> {
+    return this.#json("GET", withGiven(pathOf("events", eventId, "seatmap"), query));
+  }
+
+  waitingRoom(eventId: string): Promise<WaitingRoom> {
+    return this.#json("GET", pathOf("events", eventId, "queue"));
+  }
+
+  joinQueue(eventId: string, userId?: string): Promise<QueueTicket> {
+    return this.#json("POST", pathOf("events", eventId, "queue"), { body: { user_id: userId } });
+  }
+
+  queueTicket(eventId: string, ticket: string): Promise<QueueTicket> {
+    return this.#json("GET", pathOf("events", eventId, "queue", ticket));
+  }
+
+  // Holds
+
+  /**
+   * Holds all the seats, or none. `key` must be as hard to guess as a UUID. A client with a buyer's
+   * token needs no `user_id`.
+   */
+  async hold(eventId: string, key: string, fields: Partial<HoldFields>): Promise<Hold> {
     const path = pathOf("events", eventId, "reservations");
     const body = { ...fields, client_reservation_id: key };
     return (await this.call<Hold>("POST", path, { body })).json;
+  }
+
+  readHold(holdId: string): Promise<Hold> {
+    return this.#json("GET", pathOf("reservations", holdId));
+  }
+
+  /** Without `userId`, a token gets its user's holds, and an organizer gets everybody's. */
+  liveHolds(eventId: string, userId?: string): Promise<Hold[]> {
+    return this.readAll(withGiven(pathOf("events", eventId, "reservations"), { user_id: userId }));
   }
 
   /** Extends a hold, or changes its seats or fields. Each change needs its own key. */
@@ -229,6 +510,13 @@ export class Client {
 
   async release(holdId: string): Promise<void> {
     await this.call("DELETE", pathOf("reservations", holdId));
+  }
+
+  // Payments
+
+  /** What your page needs to show the provider's form for this event. */
+  paymentForm(eventId: string): Promise<PaymentForm> {
+    return this.#json("GET", "/payment-form", { group: groupOf(eventId) || undefined });
   }
 
   /**
@@ -256,8 +544,45 @@ export class Client {
     return answer.json;
   }
 
+  /** Ends a payment that you began with `buy` and `paying`. */
+  reportPayment(
+    paymentId: string, status: "succeeded" | "failed", reference?: string,
+  ): Promise<Order> {
+    return this.#json("POST", pathOf("payments", paymentId), { body: { status, reference } });
+  }
+
+  /** Records that you have paid out a refund. */
+  async reportRefund(refundId: string, reference?: string): Promise<void> {
+    await this.call("POST", pathOf("payments", refundId, "refunded"), { body: { reference } });
+  }
+
+  /** The movements of money in all groups, from `from` until before `to` (RFC 3339). */
+  ledger(from?: string, to?: string): Promise<LedgerEntry[]> {
+    return this.readAll(withGiven("/ledger", { from, to }));
+  }
+
+  owedRefunds(): Promise<OwedRefund[]> {
+    return this.readAll("/ledger/owed");
+  }
+
+  // Orders
+
   async order(orderId: string): Promise<Order> {
     return (await this.call<Order>("GET", pathOf("orders", orderId))).json;
+  }
+
+  eventOrders(
+    eventId: string, query: { status?: Order["status"]; q?: string } = {},
+  ): Promise<Order[]> {
+    return this.readAll(withGiven(pathOf("events", eventId, "orders"), query));
+  }
+
+  userOrders(userId: string): Promise<Order[]> {
+    return this.readAll(pathOf("users", userId, "orders"));
+  }
+
+  changeOrder(orderId: string, body: OrderFields): Promise<Order> {
+    return this.#json("PATCH", pathOf("orders", orderId), { body });
   }
 
   /** Cancels an order, or only some of its seats. Refunds their price, or else `refund`. */
@@ -265,6 +590,39 @@ export class Client {
     const body = { seat_ids: seatIds, refund };
     return (await this.call<Order>("POST", pathOf("orders", orderId, "cancel"), { body })).json;
   }
+
+  /** Gives money back without cancelling a seat. */
+  refund(orderId: string, key: string, body: { amount: number }): Promise<Order> {
+    return this.#json("POST", pathOf("orders", orderId, "refunds"), { body, key });
+  }
+
+  /** Returns a new order for the same seats. The old ticket codes stop working. */
+  reissue(orderId: string, key: string, body: ReissueFields = {}): Promise<Order> {
+    return this.#json("POST", pathOf("orders", orderId, "reissue"), { body, key });
+  }
+
+  // The door
+
+  /** Admits a ticket once. Each scan needs its own key. */
+  admit(eventId: string, key: string, scan: { code: string; gate?: string }): Promise<Admission> {
+    const body = { ...scan, scan_id: key };
+    return this.#json("POST", pathOf("events", eventId, "admissions"), { body });
+  }
+
+  /** Lets a guest go out, so that the ticket admits them again. */
+  async checkOut(eventId: string, code: string): Promise<void> {
+    await this.call("DELETE", pathOf("events", eventId, "admissions", code));
+  }
+
+  attendance(eventId: string): Promise<Attendance> {
+    return this.#json("GET", pathOf("events", eventId, "admissions"));
+  }
+
+  findTickets(eventId: string, q: string): Promise<FoundTicket[]> {
+    return this.readAll(withQuery(pathOf("events", eventId, "admissions", "search"), "q", q));
+  }
+
+  // All groups, and any other call
 
   /** The groups that exist now. */
   async groups(): Promise<number[]> {
@@ -376,6 +734,18 @@ export class Client {
     return this.#repeat(method, routed, options, this.#clock.now() + this.#timeout);
   }
 
+  async #json<Body>(method: string, path: string, options: CallOptions = {}): Promise<Body> {
+    return (await this.call<Body>(method, path, options)).json;
+  }
+
+  async #logWarning(method: string, path: string, { headers }: Answer): Promise<void> {
+    const warning = headers.get("holdfast-warning");
+    if (!warning) return;
+    // The ids of holds and orders are secrets, so they stay out of logs.
+    const route = path.replace(/\?.*/, "").replace(/\/[a-z]+_\w+/g, "/{id}");
+    await this.#onWarning(`Holdfast: ${method} ${route}: ${warning}`);
+  }
+
   /** The rules of "Any node may be asked" in the API's reference. */
   async #repeat<Body>(
     method: string, path: string, options: CallOptions, end: number, waitSeconds = 0,
@@ -409,6 +779,8 @@ export class Client {
           mayBeDone = true; // Also after a proxy's 503, which promises nothing.
         } else {
           if (nodes.includes(node)) this.#first = node;
+          // A logger that fails must not hide what the cluster has done.
+          this.#logWarning(method, path, answer).catch(() => undefined);
           if (status < 300 || status === 304) return answer as Answer<Body>;
           throw new Problem(answer, mayBeDone);
         }
@@ -442,7 +814,7 @@ export class Client {
     if (this.#apiKey) headers.set("authorization", `Bearer ${this.#apiKey}`);
     if (key !== undefined) {
       // `fetch` sends each character of a header as one byte, and Holdfast reads UTF-8.
-      headers.set("idempotency-key", String.fromCharCode(...new TextEncoder().encode(key)));
+      headers.set("idempotency-key", String.fromCharCode(...utf8(key)));
     }
     const content = body === undefined ? null : JSON.stringify(body);
     return { method, headers, body: content, redirect: "manual" };
@@ -483,6 +855,72 @@ export class Client {
       cancelAlarm();
     }
   }
+}
+
+/** A buyer's token. `secret` is the text of the file that `buyer_tokens` names for `kid`. */
+export async function signToken(secret: string, fields: {
+  kid: string; user_id: string; seconds?: number; event?: string; audience?: string;
+}): Promise<string> {
+  const { kid, user_id: sub, seconds = 3600, event, audience: aud } = fields;
+  const encode = (part: Uint8Array) =>
+    base64(part).replace(/\+/g, "-").replace(/\//g, "_").replace(/=/g, "");
+  const claims = { sub, exp: Math.floor(Date.now() / 1000) + seconds, event, aud };
+  const content = [{ alg: "HS256", kid }, claims]
+    .map((part) => encode(utf8(JSON.stringify(part)))).join(".");
+  return `${content}.${encode(await hmac(utf8(secret.trim()), utf8(content)))}`;
+}
+
+/**
+ * Checks a request from `holdfast webhooks`, and throws `InvalidWebhook` if it isn't one. `body`
+ * must be exactly as it arrived. `secret` may have several secrets, one on each line.
+ */
+export async function verifyWebhook(
+  secret: string, body: Uint8Array | string,
+  headers: Headers | Record<string, string | string[] | undefined>, now = Date.now() / 1000,
+): Promise<Webhook> {
+  const secrets = secret.trim().split(/\s+/);
+  if (!secrets.every((one) => /^whsec_[A-Za-z0-9+/]{32,}=*$/.test(one))) {
+    throw new TypeError("secret must be whsec_ and at least 24 bytes in Base64");
+  }
+  const header = (name: string) => String((typeof headers.get === "function" ? headers.get(name)
+    : Object.entries(headers).find(([one]) => one.toLowerCase() === name)?.[1]) ?? "");
+  const [id, sentAt] = [header("webhook-id"), header("webhook-timestamp")];
+  const text = typeof body === "string" ? body : new TextDecoder().decode(body);
+  const right = await Promise.all(secrets.map(async (one) => {
+    const key = Uint8Array.from(atob(one.slice("whsec_".length)), (byte) => byte.charCodeAt(0));
+    return `v1,${base64(await hmac(key, utf8(`${id}.${sentAt}.${text}`)))}`;
+  }));
+  const signatures = header("webhook-signature").split(" ");
+  if (!right.some((one) => signatures.some((given) => isEqualInConstantTime(one, given)))) {
+    throw new InvalidWebhook("The signature is wrong or missing.");
+  }
+  if (!/^\d+$/.test(sentAt) || Math.abs(now - Number(sentAt)) > webhookAgeSecondsMax) {
+    throw new InvalidWebhook("The timestamp is too far from this machine's clock.");
+  }
+  return { ...(JSON.parse(text) as Webhook), id };
+}
+
+async function hmac(secret: Uint8Array, content: Uint8Array): Promise<Uint8Array> {
+  // Copies, because TypeScript 5.9 rejects arrays whose buffer might be shared.
+  const key = await crypto.subtle.importKey(
+    "raw", new Uint8Array(secret), { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
+  return new Uint8Array(await crypto.subtle.sign("HMAC", key, new Uint8Array(content)));
+}
+
+function isEqualInConstantTime(right: string, given: string): boolean {
+  let difference = right.length ^ given.length;
+  for (let at = 0; at < right.length; at += 1) {
+    difference |= right.charCodeAt(at) ^ given.charCodeAt(at);
+  }
+  return difference === 0;
+}
+
+function utf8(text: string): Uint8Array {
+  return new TextEncoder().encode(text);
+}
+
+function base64(bytes: Uint8Array): string {
+  return btoa(String.fromCharCode(...bytes));
 }
 
 /** The group of a venue, an event, a hold, an order or a key: the first 8 bits of its id. */
@@ -532,11 +970,16 @@ async function inEach<Result>(
 /** The time that a list is sorted by. An order begins with its first payment. */
 function timeOf(row: Fields): string {
   const start = ((row["payments"] as Fields[] | undefined)?.[0] ?? row)["created_at"];
-  return String(row["starts_at"] ?? start ?? row["confirmed_at"] ?? "");
+  return String(row["starts_at"] ?? start ?? row["confirmed_at"] ?? row["at"] ?? "");
 }
 
 function withQuery(path: string, name: string, value: string | number): string {
   return `${path}${path.includes("?") ? "&" : "?"}${name}=${encodeURIComponent(value)}`;
+}
+
+function withGiven(path: string, query: Record<string, string | undefined>): string {
+  return Object.entries(query).reduce(
+    (all, [name, value]) => (value === undefined ? all : withQuery(all, name, value)), path);
 }
 
 /** The problem's code. Empty for a success, or for an error page of a proxy. */

@@ -6,9 +6,11 @@ from pathlib import Path
 
 import pytest
 from cluster import ROOT
-from commands import attempt, make_certificate, require, run
+from commands import attempt, make_certificate, require
 from ports import free_port
 from remote import Driver
+from two_groups import TwoGroups
+from wire import Server
 
 CLIENTS, HERE = ROOT / "Sources/Clients", Path(__file__).parent
 
@@ -29,27 +31,31 @@ def proxy_port():
     return free_port()
 
 
-def compile_typescript(folder):
-    """Returns the path of the module."""
-    require("node", "nodejs")
-    require("tsc", "node-typescript")
-    if attempt("node", "-e", "fetch").returncode:
-        pytest.skip("Node.js is older than version 18")
-    run("tsc", "--strict", "--skipLibCheck", "--target", "es2022", "--module", "es2020",
-        "--lib", "es2022,dom", "--outDir", folder, CLIENTS / "typescript/holdfast.ts", cwd=folder,
-        env=os.environ | {"NODE_PATH": "/usr/share/nodejs"})
-    return (folder / "holdfast.js").rename(folder / "holdfast.mjs")
+@pytest.fixture(scope="module")
+def site(start_cluster):
+    site = TwoGroups(start_cluster(node_count=1, options=["--groups", "2"]))
+    with Server(lambda request, connection: connection.sendall(site.forward(request))) as server:
+        site.url = server.url
+        yield site
+
+
+@pytest.fixture(scope="module")
+def clients():
+    """The folder of the clients to test."""
+    return CLIENTS
 
 
 @pytest.fixture(scope="module", params=["python", "typescript"])
-def driver(request, folder, tls, proxy_port):
+def driver(request, clients, folder, tls, proxy_port):
     command = [sys.executable, HERE / "driver.py"]
     if request.param == "typescript":
-        command = ["node", HERE / "driver.mjs", compile_typescript(folder)]
+        if attempt(require("node", "nodejs"), "-e", "fetch").returncode:
+            pytest.skip("Node.js is older than version 18")
+        command = ["node", HERE / "driver.mjs", clients / "typescript/dist"]
     certificate = str(folder / "certificate.pem")
     environment = {name: value for name, value in os.environ.items()
                    if not name.lower().endswith("_proxy")} | {
-        "PYTHONPATH": str(CLIENTS / "python"), "SSL_CERT_FILE": certificate,
+        "PYTHONPATH": str(clients / "python"), "SSL_CERT_FILE": certificate,
         "NODE_EXTRA_CA_CERTS": certificate, "http_proxy": f"http://127.0.0.1:{proxy_port}"}
     driver = Driver(command, environment)
     yield driver

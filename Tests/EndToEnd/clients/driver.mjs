@@ -1,8 +1,14 @@
-// Makes the calls that arrive on standard input with the compiled holdfast.ts, whose path is the
+// Makes the calls that arrive on standard input with the compiled holdfast.ts, whose folder is the
 // argument. remote.py has the protocol.
 import { createInterface } from "node:readline";
 
-const holdfast = await import(process.argv[2]);
+const holdfast = await import(`${process.argv[2]}/holdfast.js`);
+
+const warnings = [];
+console.warn = (message) => {
+  warnings.push(message);
+  throw new Error("A logger that fails must not fail the call.");
+};
 
 /** Time passes only when the client sleeps, or when the test rings the alarm. */
 class StillClock {
@@ -22,6 +28,22 @@ class StillClock {
     this.ring = () => this.sleep(seconds).then(action);
     return () => {};
   }
+}
+
+async function sellBasket(client, basket, giveUp) {
+  // Not at the top, because the released client lacks it.
+  const baskets = await import(`${process.argv[2]}/holdfast-basket.js`);
+  const ask = async (name, body) => (await client.call("POST", `/till/${name}`, { body })).json;
+  const till = {
+    load: (key) => ask("load", key),
+    save: (sale) => ask("save", sale),
+    async charge(sale) {
+      const charge = await ask("charge", sale);
+      if (charge === "declined") throw new baskets.Declined();
+      return charge;
+    },
+  };
+  return baskets.sellBasket(client, till, basket, { giveUp });
 }
 
 const clients = new Map();
@@ -47,7 +69,8 @@ async function perform(name, call, values) {
       throw Object.assign(error, { pages });
     }
   }
-  const result = (await client[call](...values)) ?? null;
+  if (call === "sellBasket") return sellBasket(client, ...values);
+  const result = (await (call in client ? client : holdfast)[call](...values)) ?? null;
   if (call !== "call") return result;
   const { status, json = null, content } = result;
   return { status, json, text: new TextDecoder().decode(content) };
@@ -68,5 +91,6 @@ createInterface({ input: process.stdin }).on("line", async (line) => {
   const [number, name, call, values] = JSON.parse(line);
   if (call === "ring") return clocks.get(name).ring();
   const reply = await perform(name, call, values).then((result) => ({ result }), describe);
+  reply.warnings = warnings.splice(0);
   console.log(JSON.stringify({ number, waits: clocks.get(name)?.waits ?? [], ...reply }));
 });

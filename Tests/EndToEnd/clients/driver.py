@@ -1,7 +1,10 @@
 """Makes the calls that arrive on standard input with holdfast.py. remote.py has the protocol."""
 
+import inspect
 import itertools
 import json
+import logging.handlers
+import re
 import sys
 import threading
 
@@ -41,18 +44,39 @@ def follow(client, count, *arguments):
     return pages
 
 
-CALLS = {
-    "hold": lambda client, event, key, fields: client.hold(event, key=key, **fields),
-    "change": lambda client, hold, key, fields: client.change(hold, key=key, **fields),
-    "buy": lambda client, hold, key, fields: client.buy(hold, key=key, **fields),
-    "release": holdfast.Client.release,
-    "order": holdfast.Client.order,
-    "cancel": holdfast.Client.cancel,
-    "changes": follow,
-    "call": general,
-    "readAll": holdfast.Client.read_all,
-    "erase": holdfast.Client.erase,
-}
+def sell_basket(client, basket, give_up):
+    # Not at the top, because the released client lacks it.
+    import holdfast_basket
+
+    class Till:
+        def load(self, key):
+            return client.call("POST", "/till/load", key).json
+
+        def save(self, sale):
+            client.call("POST", "/till/save", sale)
+
+        def charge(self, sale):
+            if (charge := client.call("POST", "/till/charge", sale).json) == "declined":
+                raise holdfast_basket.Declined
+            return charge
+
+    return holdfast_basket.sell_basket(client, Till(), basket, give_up=give_up)
+
+
+def invoke(client, call, arguments):
+    """TypeScript's key and its last object are keyword arguments in Python."""
+    if special := {"changes": follow, "call": general, "sellBasket": sell_basket}.get(call):
+        return special(client, *arguments)
+    name = re.sub("[A-Z]", r"_\g<0>", call).lower()
+    function = getattr(client, name, None) or getattr(holdfast, name)
+    fields = arguments.pop() if arguments and isinstance(arguments[-1], dict) else {}
+    if "key" in inspect.signature(function).parameters:
+        fields["key"] = arguments.pop()
+    return function(*arguments, **fields)
+
+
+log = logging.handlers.BufferingHandler(capacity=1000)
+logging.getLogger("holdfast").addHandler(log)
 clients, clocks, output = {}, {}, threading.Lock()
 
 
@@ -65,7 +89,7 @@ def make(name, nodes, api_key, timeout, is_time_still, strict):
 def perform(number, name, call, arguments):
     try:
         reply = {"result": make(name, *arguments) if call == "new"
-                 else CALLS[call](clients[name], *arguments)}
+                 else invoke(clients[name], call, arguments)}
     except holdfast.HoldfastError as error:
         reply = {"error": type(error).__name__, "code": error.code, "message": str(error),
                  **vars(error)}
@@ -73,6 +97,8 @@ def perform(number, name, call, arguments):
         reply = {"error": "Misuse" if type(error) is ValueError else "Bug", "message": repr(error)}
     waits = getattr(clocks.get(name), "waits", [])
     with output:
+        reply["warnings"] = [record.getMessage() for record in log.buffer]
+        log.flush()
         print(json.dumps({"number": number, "waits": waits, **reply}), flush=True)
 
 

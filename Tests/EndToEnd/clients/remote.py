@@ -1,7 +1,8 @@
 """Calls a client in another process, so that the same tests serve every language.
 
 A line to the driver is `[number, client, call, arguments]`. Its reply has the `number`, the
-`waits` of the client's clock so far, and either a `result` or an `error` with its fields."""
+`waits` of the client's clock so far, the `warnings` that were logged since the last reply, and
+either a `result` or an `error` with its fields. Calls are written as in TypeScript."""
 
 import itertools
 import json
@@ -15,10 +16,20 @@ STUCK_SECONDS = 150
 
 class Driver:
     def __init__(self, command, environment):
-        self.process = subprocess.Popen(
-            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment)
+        self.command, self.environment = command, environment
+        self.start()
+
+    def start(self):
+        self.process = subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                        text=True, env=self.environment)
         self.numbers, self.replies, self.lock = itertools.count(), {}, threading.Lock()
-        threading.Thread(target=self.read, daemon=True).start()
+        self.reader = threading.Thread(target=self.read, daemon=True)
+        self.reader.start()
+
+    def restart(self):
+        self.end()
+        self.reader.join()
+        self.start()
 
     def read(self):
         for line in self.process.stdout:
@@ -27,10 +38,10 @@ class Driver:
         for waiting in list(self.replies.values()):
             waiting.put({"error": "Bug", "message": "the driver has ended"})
 
-    def send(self, client, call, arguments):
+    def send(self, client, call, arguments, replies=None):
         with self.lock:
             number = next(self.numbers)
-            self.replies[number] = queue.SimpleQueue()
+            self.replies[number] = replies or queue.SimpleQueue()
             print(json.dumps([number, client, call, arguments]), file=self.process.stdin,
                   flush=True)
         return self.replies[number]

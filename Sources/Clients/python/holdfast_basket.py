@@ -1,0 +1,277 @@
+"""Sells seats of several shows for one payment, all or nothing. It needs a seller's key.
+
+This is a two-phase commit: `paying` locks each show's seats, and your charge decides. Each step is
+saved before it begins and can be repeated, so another call continues after a crash.
+"""
+
+import contextlib
+import copy
+import hashlib
+import re
+from collections.abc import Iterator
+from typing import Literal, NotRequired, Protocol, TypedDict
+
+from holdfast import Client, HoldfastError, HoldFields, Order, Problem, Unavailable
+
+Step = Literal["holding", "locking", "charging", "booking", "undoing", "sold", "undone"]
+
+
+class Part(TypedDict, total=False):
+    """Give `event_id` and `hold`, or the `hold_id` of a hold that exists. The rest is filled in."""
+
+    event_id: str
+    hold: HoldFields
+    hold_id: str
+    order_id: str
+    payment_id: str
+    amount: int
+
+
+class Basket(TypedDict):
+    key: str  # as hard to guess as a UUID
+    reference: str  # of all its orders
+    user_id: str
+    parts: list[Part]
+
+
+class Sale(Basket):
+    step: Step
+    amount: int
+    currency: str
+    charge: NotRequired[str]  # your payment's id, once you have the money
+    failure: NotRequired[str]  # why the sale is undone
+    failed_part: NotRequired[int]
+    owed: int  # what you must give back, once the sale is undone
+    refund_ids: list[str]  # for `report_refund`, after you have given it back
+
+
+class Declined(Exception):
+    """Raise it in `charge` if no money was taken, and none will be."""
+
+
+class Till(Protocol):
+    """Your database and your payment provider."""
+
+    def load(self, key: str, /) -> Sale | None: ...
+
+    def save(self, sale: Sale, /) -> None:
+        """Returns once the sale is stored for good."""
+
+    def charge(self, sale: Sale, /) -> str:
+        """Takes `amount`, unless it was taken for this `key` before. Returns the payment's id."""
+
+
+def sell_basket(client: Client, till: Till, basket: Basket, *, give_up: bool = False) -> Sale:
+    """Returns a sale that is `sold` or `undone`. After an exception or a crash, call it again.
+
+    `give_up` undoes a sale whose charge hasn't begun.
+    """
+    seller = _Seller(client, till, copy.deepcopy(till.load(basket["key"]) or _new_sale(basket)))
+    sale = seller.sale
+    steps = {"holding": seller.hold, "locking": seller.lock, "charging": seller.charge,
+             "booking": seller.book, "undoing": seller.undo}
+    while sale["step"] in steps:
+        try:
+            if give_up and sale["step"] in ("holding", "locking"):
+                raise _Failure("given_up")
+            sale["step"] = steps[sale["step"]]()
+        except _Failure as failure:
+            sale["step"], sale["failure"] = "undoing", failure.code
+            if failure.part is not None:
+                sale["failed_part"] = failure.part
+        seller.save()
+    return sale
+
+
+def _new_sale(basket: Basket) -> Sale:
+    parts = basket["parts"]
+    holds = [part["hold_id"] for part in parts if "hold_id" in part]
+    if not parts or len(set(holds)) < len(holds) or any(
+            set(part) not in ({"hold_id"}, {"event_id", "hold"}) for part in parts):
+        raise ValueError("each part needs an event_id and a hold, or a hold_id of its own")
+    if not basket["key"] or not _is_reference(basket["reference"]):
+        raise ValueError("a basket needs a key, and a reference of 1 to 128 ASCII characters")
+    # Each part is copied, because the list may have the same dictionary twice.
+    return {**basket, "parts": [part.copy() for part in parts], "step": "holding", "amount": 0,
+            "currency": "", "owed": 0, "refund_ids": []}
+
+
+def _is_reference(text: object) -> bool:
+    return isinstance(text, str) and re.fullmatch("[ -~]{1,128}", text) is not None
+
+
+class _Failure(Exception):
+    """The sale can't succeed any more."""
+
+    def __init__(self, code: str, part: int | None = None) -> None:
+        self.code, self.part = code, part
+
+
+@contextlib.contextmanager
+def _refusal_fails(part: int, *, even_of_key: bool = False) -> Iterator[None]:
+    """A refused key or address says nothing about a part's state, so it is usually passed on."""
+    try:
+        yield
+    except Problem as problem:
+        if problem.code and (even_of_key or problem.status in (402, 404, 409, 410, 422)):
+            raise _Failure(problem.code, part) from problem
+        raise
+    except Unavailable as error:
+        if error.code == "idempotency_in_progress":  # Somebody else is paying for the hold.
+            raise _Failure("payment_pending", part) from error
+        raise
+
+
+class _Seller:
+    """Each step returns the next one, or raises `_Failure`."""
+
+    def __init__(self, client: Client, till: Till, sale: Sale) -> None:
+        self.client, self.till, self.sale, self.parts = client, till, sale, sale["parts"]
+
+    def save(self) -> None:
+        self.till.save(copy.deepcopy(self.sale))
+
+    def key(self, number: int) -> str:
+        """A hash, because a hold shows its key, and one order must not lead to the others."""
+        return hashlib.sha256(f"{self.sale['key']}/{number}".encode()).hexdigest()
+
+    def hold(self) -> Step:
+        for number, part in enumerate(self.parts):
+            self.save()
+            with _refusal_fails(number, even_of_key=True):
+                if "hold_id" in part:
+                    hold = self.client.read_hold(part["hold_id"])
+                else:
+                    hold = self.client.hold(part["event_id"], key=self.key(number),
+                                            user_id=self.sale["user_id"], **part["hold"])
+            part["hold_id"], part["event_id"] = hold["hold_id"], hold["event_id"]
+            part["amount"] = hold["amount"]
+            self.sale["currency"] = self.sale["currency"] or hold["currency"]
+            if hold["currency"] != self.sale["currency"]:
+                raise _Failure("mixed_currencies", number)
+            if "exchange" in hold:  # Cancelling its order wouldn't bring the old seats back.
+                raise _Failure("exchange", number)
+        return "locking"
+
+    def lock(self) -> Step:
+        # Locking books a free part at once, so those come last.
+        for number, _ in sorted(enumerate(self.parts), key=lambda one: one[1]["amount"] == 0):
+            with _refusal_fails(number, even_of_key=True):
+                _require_seats(self.lock_part(number), number)
+        self.require_shows()
+        self.sale["amount"] = sum(part["amount"] for part in self.parts)
+        return "charging" if self.sale["amount"] else "booking"
+
+    def lock_part(self, number: int) -> Order:
+        part, key = self.parts[number], self.key(number)
+        order = self.client.buy(
+            part["hold_id"], key=key, paying={}, reference=self.sale["reference"])
+        if order["status"] != "pending":
+            # Any key gets a booked hold's order. But `paid` is refused if another key booked it.
+            self.client.buy(part["hold_id"], key=key, paid={
+                "method": "none", "reference": key, "amount": 0, "currency": order["currency"]})
+        part["order_id"], part["amount"] = order["order_id"], order["amount"]
+        if payment := order.get("payment"):
+            part["payment_id"] = payment["payment_id"]
+        return order
+
+    def require_shows(self) -> None:
+        """A cancelled show keeps its locks, and even confirms their orders for a moment."""
+        for number, part in enumerate(self.parts):
+            with _refusal_fails(number):
+                path = f"/events/{part['event_id']}?consistency=linearizable"
+                if self.client.call("GET", path).json["status"] == "cancelled":
+                    raise _Failure("event_cancelled", number)
+
+    def charge(self) -> Step:
+        try:
+            self.sale["charge"] = self.till.charge(copy.deepcopy(self.sale))
+        except Declined as error:
+            raise _Failure("declined") from error
+        if not _is_reference(self.sale["charge"]):
+            raise ValueError("charge must return the payment's id, in 1 to 128 ASCII characters")
+        return "booking"
+
+    def book(self) -> Step:
+        failures = []
+        # All parts hear of the money even if one fails, so that the ledger has it.
+        for number, part in enumerate(self.parts):
+            try:
+                with _refusal_fails(number):
+                    if "payment_id" in part:
+                        order = self.client.report_payment(
+                            part["payment_id"], "succeeded", self.sale.get("charge"))
+                    else:
+                        order = self.client.order(part["order_id"])
+                _require_seats(order, number)
+            except _Failure as failure:
+                failures.append(failure)
+        self.require_shows()
+        if failures:
+            raise failures[0]
+        return "sold"
+
+    def undo(self) -> Step:
+        errors = []
+        # A group that is down must not keep the other groups' seats locked.
+        for number, part in enumerate(self.parts):
+            try:
+                order = self.undo_part(number) if "hold_id" in part else None
+            except HoldfastError as error:
+                errors.append(error)
+                continue
+            if order:
+                self.sale["owed"] += order.get("refund_owed", order["refunded"])
+                self.sale["refund_ids"] += [
+                    refund["refund_id"] for refund in order.get("open_refunds", [])]
+            elif "charge" in self.sale:
+                self.sale["owed"] += part["amount"]
+        if errors:
+            raise errors[0]
+        return "undone"
+
+    def undo_part(self, number: int) -> Order | None:
+        """Frees a part's seats. Returns its order if that has this sale's money."""
+        part = self.parts[number]
+        if "order_id" not in part:
+            if self.release(number) not in ("payment_pending", "hold_committed"):
+                return None
+            # The lock may be this sale's, with an answer that was lost.
+            with contextlib.suppress(_Failure), _refusal_fails(number):
+                self.lock_part(number)
+            if "order_id" not in part:
+                return None
+        if "payment_id" in part and self.unlock(number) != "hold_committed":
+            self.release(number)
+            return None
+        try:
+            return self.client.cancel(part["order_id"])
+        except Problem as problem:
+            if problem.code == "order_replaced":  # Staff have given the buyer other tickets.
+                return self.client.order(part["order_id"])
+            if problem.code == "not_found":
+                return None
+            raise
+
+    def release(self, number: int) -> str:
+        """Returns the code of a refusal."""
+        try:
+            with _refusal_fails(number):
+                self.client.release(self.parts[number]["hold_id"])
+        except _Failure as failure:
+            return failure.code
+        return ""
+
+    def unlock(self, number: int) -> str:
+        """Returns the code of a refusal: `hold_committed` if this payment has succeeded."""
+        try:
+            with _refusal_fails(number):
+                self.client.report_payment(self.parts[number]["payment_id"], "failed")
+        except _Failure as failure:
+            return failure.code
+        return ""
+
+
+def _require_seats(order: Order, number: int) -> None:
+    if order["status"] in ("failed", "cancelled") and order.get("reason") != "exchanged":
+        raise _Failure(f"order_{order['status']}", number)

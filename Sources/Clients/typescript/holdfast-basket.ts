@@ -1,0 +1,296 @@
+// Sells seats of several shows for one payment, all or nothing. It needs a seller's key.
+//
+// This is a two-phase commit: `paying` locks each show's seats, and your charge decides. Each step
+// is saved before it begins and can be repeated, so another call continues after a crash.
+
+import { HoldfastError, Problem, Unavailable } from "./holdfast.js";
+import type { Client, Event, HoldFields, Order } from "./holdfast.js";
+
+export type Step = "holding" | "locking" | "charging" | "booking" | "undoing" | "sold" | "undone";
+
+/** Give `event_id` and `hold`, or the `hold_id` of a hold that exists. The rest is filled in. */
+export interface Part {
+  event_id?: string;
+  hold?: Omit<HoldFields, "user_id">;
+  hold_id?: string;
+  order_id?: string;
+  payment_id?: string;
+  amount?: number;
+}
+
+export interface Basket {
+  /** As hard to guess as a UUID. */
+  key: string;
+  /** The reference of all its orders. */
+  reference: string;
+  user_id: string;
+  parts: Part[];
+}
+
+export interface Sale extends Basket {
+  step: Step;
+  amount: number;
+  currency: string;
+  /** Your payment's id, once you have the money. */
+  charge?: string;
+  /** Why the sale is undone. */
+  failure?: string;
+  failed_part?: number;
+  /** What you must give back, once the sale is undone. */
+  owed: number;
+  /** For `reportRefund`, after you have given it back. */
+  refund_ids: string[];
+}
+
+/** Throw it in `charge` if no money was taken, and none will be. */
+export class Declined extends Error {
+  override name = "Declined";
+}
+
+/** Your database and your payment provider. */
+export interface Till {
+  load(key: string): Promise<Sale | null | undefined>;
+  /** Resolves once the sale is stored for good. */
+  save(sale: Sale): Promise<unknown>;
+  /** Takes `amount`, unless it was taken for this `key` before. Returns the payment's id. */
+  charge(sale: Sale): Promise<string>;
+}
+
+/**
+ * Returns a sale that is `sold` or `undone`. After an exception or a crash, call it again. `giveUp`
+ * undoes a sale whose charge hasn't begun.
+ */
+export async function sellBasket(
+  client: Client, till: Till, basket: Basket, { giveUp = false } = {},
+): Promise<Sale> {
+  const sale: Sale = structuredClone(await till.load(basket.key) ?? newSale(basket));
+  const seller = new Seller(client, till, sale);
+  const steps = {
+    holding: seller.hold, locking: seller.lock, charging: seller.charge, booking: seller.book,
+    undoing: seller.undo,
+  };
+  while (sale.step !== "sold" && sale.step !== "undone") {
+    try {
+      if (giveUp && ["holding", "locking"].includes(sale.step)) throw new Failure("given_up");
+      sale.step = await steps[sale.step].call(seller);
+    } catch (error) {
+      if (!(error instanceof Failure)) throw error;
+      [sale.step, sale.failure] = ["undoing", error.code];
+      if (error.part !== undefined) sale.failed_part = error.part;
+    }
+    await seller.save();
+  }
+  return sale;
+}
+
+function newSale(basket: Basket): Sale {
+  // Each part is copied, because the list may have the same object twice.
+  const parts = basket.parts.map((part) => ({ ...part }));
+  const holds = parts.flatMap((part) => part.hold_id ?? []);
+  const isNew = (part: Part) =>
+    ["hold_id", "event_id,hold"].includes(Object.keys(part).sort().join());
+  if (parts.length === 0 || new Set(holds).size < holds.length || !parts.every(isNew)) {
+    throw new TypeError("each part needs an event_id and a hold, or a hold_id of its own");
+  }
+  if (!basket.key || !isReference(basket.reference)) {
+    throw new TypeError("a basket needs a key, and a reference of 1 to 128 ASCII characters");
+  }
+  return { ...basket, parts, step: "holding", amount: 0, currency: "", owed: 0, refund_ids: [] };
+}
+
+function isReference(text: unknown): boolean {
+  return typeof text === "string" && /^[ -~]{1,128}$/.test(text);
+}
+
+/** The sale can't succeed any more. */
+class Failure extends Error {
+  readonly code: string;
+  readonly part: number | undefined;
+
+  constructor(code: string, part?: number) {
+    super(code);
+    this.code = code;
+    this.part = part;
+  }
+}
+
+/** A refused key or address says nothing about a part's state, so it is usually passed on. */
+function refusalFails<Result>(
+  part: number, call: Promise<Result>, { evenOfKey = false } = {},
+): Promise<Result> {
+  return call.catch((error: unknown) => {
+    if (error instanceof Problem && error.code
+      && (evenOfKey || [402, 404, 409, 410, 422].includes(error.status))) {
+      throw new Failure(error.code, part);
+    }
+    const isPaidByOther = error instanceof Unavailable && error.code === "idempotency_in_progress";
+    throw isPaidByOther ? new Failure("payment_pending", part) : error;
+  });
+}
+
+/** Undefined if the call succeeds. */
+function failureOf(part: number, call: Promise<unknown>): Promise<Failure | undefined> {
+  return refusalFails(part, call).then(() => undefined, (error: unknown) => {
+    if (error instanceof Failure) return error;
+    throw error;
+  });
+}
+
+/** Each step returns the next one, or throws a `Failure`. */
+class Seller {
+  readonly client: Client;
+  readonly till: Till;
+  readonly sale: Sale;
+
+  constructor(client: Client, till: Till, sale: Sale) {
+    this.client = client;
+    this.till = till;
+    this.sale = sale;
+  }
+
+  async save(): Promise<void> {
+    await this.till.save(structuredClone(this.sale));
+  }
+
+  /** A hash, because a hold shows its key, and one order must not lead to the others. */
+  async key(number: number): Promise<string> {
+    const text = new TextEncoder().encode(`${this.sale.key}/${number}`);
+    const hash = new Uint8Array(await crypto.subtle.digest("SHA-256", text));
+    return Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  }
+
+  async hold(): Promise<Step> {
+    const { client, sale } = this;
+    for (const [number, part] of sale.parts.entries()) {
+      await this.save();
+      const call = part.hold_id ? client.readHold(part.hold_id) : client.hold(
+        part.event_id ?? "", await this.key(number), { ...part.hold, user_id: sale.user_id });
+      const hold = await refusalFails(number, call, { evenOfKey: true });
+      [part.hold_id, part.event_id, part.amount] = [hold.hold_id, hold.event_id, hold.amount];
+      sale.currency ||= hold.currency;
+      if (hold.currency !== sale.currency) throw new Failure("mixed_currencies", number);
+      // Cancelling its order wouldn't bring the old seats back.
+      if (hold.exchange) throw new Failure("exchange", number);
+    }
+    return "locking";
+  }
+
+  async lock(): Promise<Step> {
+    // Locking books a free part at once, so those come last.
+    const inTurn = [...this.sale.parts.entries()]
+      .sort(([, one], [, other]) => Number(!one.amount) - Number(!other.amount));
+    for (const [number, part] of inTurn) {
+      const order = await refusalFails(number, this.lockPart(number, part), { evenOfKey: true });
+      requireSeats(order, number);
+    }
+    await this.requireShows();
+    this.sale.amount = this.sale.parts.reduce((sum, part) => sum + (part.amount ?? 0), 0);
+    return this.sale.amount ? "charging" : "booking";
+  }
+
+  async lockPart(number: number, part: Part): Promise<Order> {
+    const [hold, key] = [part.hold_id ?? "", await this.key(number)];
+    const order = await this.client.buy(hold, key, { paying: {}, reference: this.sale.reference });
+    if (order.status !== "pending") {
+      // Any key gets a booked hold's order. But `paid` is refused if another key booked it.
+      const paid = { method: "none", reference: key, amount: 0, currency: order.currency };
+      await this.client.buy(hold, key, { paid });
+    }
+    const payment = order.payment && { payment_id: order.payment.payment_id };
+    Object.assign(part, { order_id: order.order_id, amount: order.amount }, payment);
+    return order;
+  }
+
+  /** A cancelled show keeps its locks, and even confirms their orders for a moment. */
+  async requireShows(): Promise<void> {
+    for (const [number, part] of this.sale.parts.entries()) {
+      const path = `/events/${part.event_id}?consistency=linearizable`;
+      const { json } = await refusalFails(number, this.client.call<Event>("GET", path));
+      if (json.status === "cancelled") throw new Failure("event_cancelled", number);
+    }
+  }
+
+  async charge(): Promise<Step> {
+    try {
+      this.sale.charge = await this.till.charge(structuredClone(this.sale));
+    } catch (error) {
+      throw error instanceof Declined ? new Failure("declined") : error;
+    }
+    if (!isReference(this.sale.charge)) {
+      throw new TypeError("charge must return the payment's id, in 1 to 128 ASCII characters");
+    }
+    return "booking";
+  }
+
+  async book(): Promise<Step> {
+    let first: Failure | undefined;
+    // All parts hear of the money even if one fails, so that the ledger has it.
+    for (const [number, part] of this.sale.parts.entries()) {
+      const call = part.payment_id
+        ? this.client.reportPayment(part.payment_id, "succeeded", this.sale.charge)
+        : this.client.order(part.order_id ?? "");
+      const failure = await failureOf(number, call.then((order) => requireSeats(order, number)));
+      first ??= failure;
+    }
+    await this.requireShows();
+    if (first) throw first;
+    return "sold";
+  }
+
+  async undo(): Promise<Step> {
+    const { sale } = this;
+    let first: HoldfastError | undefined;
+    // A group that is down must not keep the other groups' seats locked.
+    for (const [number, part] of sale.parts.entries()) {
+      try {
+        const order = await this.undoPart(number, part);
+        if (order) {
+          sale.owed += order.refund_owed ?? order.refunded;
+          sale.refund_ids.push(...(order.open_refunds ?? []).flatMap((one) => one.refund_id ?? []));
+        } else if (sale.charge) {
+          sale.owed += part.amount ?? 0;
+        }
+      } catch (error) {
+        if (!(error instanceof HoldfastError)) throw error;
+        first ??= error;
+      }
+    }
+    if (first) throw first;
+    return "undone";
+  }
+
+  /** Frees a part's seats. Returns its order if that has this sale's money. */
+  async undoPart(number: number, part: Part): Promise<Order | undefined> {
+    const { client } = this;
+    const refusalOf = async (call: Promise<unknown>) => (await failureOf(number, call))?.code;
+    if (!part.hold_id) return undefined;
+    if (!part.order_id) {
+      const code = await refusalOf(client.release(part.hold_id));
+      if (code !== "payment_pending" && code !== "hold_committed") return undefined;
+      // The lock may be this sale's, with an answer that was lost.
+      await refusalOf(this.lockPart(number, part));
+      if (!part.order_id) return undefined;
+    }
+    // The refusal `hold_committed` means that this payment has succeeded.
+    if (part.payment_id
+      && await refusalOf(client.reportPayment(part.payment_id, "failed")) !== "hold_committed") {
+      await refusalOf(client.release(part.hold_id));
+      return undefined;
+    }
+    try {
+      return await client.cancel(part.order_id);
+    } catch (error) {
+      const code = error instanceof Problem ? error.code : "";
+      // Staff have given the buyer other tickets.
+      if (code === "order_replaced") return client.order(part.order_id);
+      if (code === "not_found") return undefined;
+      throw error;
+    }
+  }
+}
+
+function requireSeats({ status, reason }: Order, number: number): void {
+  if (["failed", "cancelled"].includes(status) && reason !== "exchanged") {
+    throw new Failure(`order_${status}`, number);
+  }
+}

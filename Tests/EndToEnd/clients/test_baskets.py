@@ -1,0 +1,280 @@
+"""Several shows, all or nothing. The shows are in two real groups."""
+
+import itertools
+import json
+import queue
+import uuid
+
+import pytest
+from cluster import PATIENCE_SECONDS
+from remote import STUCK_SECONDS, Client, expect
+from test_retries import problem
+from two_groups import PRICE, SELLER_KEY
+from wire import Server, answer
+
+
+class Shop:
+    """The edge, the database and the payment provider, so each step of a sale is a request here.
+
+    A crash is a request that is never answered: its caller does nothing ever again."""
+
+    def __init__(self, driver, site):
+        self.driver, self.site, self.url, self.abandoned = driver, site, "", []
+
+    def begin(self, *shows):
+        """Makes a basket. `shows` has the fields of each show."""
+        self.events = [self.site.show(number % 2, **fields)
+                       for number, fields in enumerate(shows or [{}, {}])]
+        self.basket = {"key": str(uuid.uuid4()), "reference": "Season 7", "user_id": "ann", "parts": [
+            {"event_id": event, "hold": {"pick": {"quantity": 1}}} for event in self.events]}
+        self.saved, self.charges, self.charge_id = None, {}, "ch_1"
+        # `before` has what happens once a step is saved.
+        self.before, self.refusals, self.crashes = {}, {}, lambda _: False
+
+    def serve(self, request, connection):
+        if not self.crashes(request):
+            reply = self.perform(request)
+            if not self.crashes(request):
+                connection.sendall(reply)
+                return
+        self.abandoned.append(type(connection)(fileno=connection.detach()))
+        self.replies.put({"error": "Crash"})
+
+    def perform(self, request):
+        if not request.path.startswith("/till/"):
+            return self.refusals.get(self.site.group_for(request.path)) or self.site.forward(request)
+        sale = json.loads(request.body)
+        if request.path == "/till/save":
+            self.saved = sale
+            self.before.pop(sale["step"], lambda _: None)(self)
+        if request.path != "/till/charge":
+            return answer(200, self.saved)
+        # The provider is asked only while the saved sale doesn't know its answer.
+        is_due = self.saved["step"] == "charging"
+        if self.charge_id != "declined":
+            self.charges[sale["key"] if is_due else uuid.uuid4()] = sale["amount"], sale["currency"]
+        return answer(200, self.charge_id)
+
+    def sell(self, key=SELLER_KEY, give_up=False, timeout=PATIENCE_SECONDS):
+        self.replies = queue.SimpleQueue()
+        client = Client(self.driver, [self.url], key, timeout, strict=True)
+        self.driver.send(client.name, "sellBasket", [self.basket, give_up], self.replies)
+        return self.replies.get(timeout=STUCK_SECONDS)
+
+    def crash_at(self, moment, path_end=""):
+        """Each request has two moments: before and after it is carried out."""
+        moments = itertools.count()
+        self.crashes = lambda request: request.path.endswith(path_end) and next(moments) == moment
+
+    def taken(self):
+        """The letters of each show's seats that aren't free."""
+        maps = [self.site.ask("GET", f"/events/{event}/seatmap?consistency=linearizable")
+                for event in self.events]
+        return [one["availability"]["sections"]["S"]["A"].replace("A", "") for one in maps]
+
+    def orders(self):
+        return [order for event in self.events
+                for order in self.site.ask("GET", f"/events/{event}/orders")["data"]]
+
+
+@pytest.fixture
+def shop(driver, site):
+    shop = Shop(driver, site)
+    with Server(shop.serve) as server:
+        shop.url = server.url
+        shop.begin()
+        yield shop
+        if shop.abandoned:
+            driver.restart()
+    for connection in shop.abandoned:
+        connection.close()
+
+
+def set_status(status):
+    return lambda shop: shop.site.ask("PATCH", f"/events/{shop.events[1]}", {"status": status})
+
+
+def decline(shop):
+    shop.charge_id = "declined"
+
+
+def lose_hold(shop):
+    shop.site.ask("DELETE", f"/reservations/{shop.saved['parts'][1]['hold_id']}")
+
+
+def lose_lock(shop):
+    """Staff end the payment, and somebody else takes the seats."""
+    shop.site.ask("POST", f"/payments/{shop.saved['parts'][1]['payment_id']}", {"status": "failed"})
+    lose_hold(shop)
+    shop.site.hold(shop.events[1], *(f"S-A-{seat}" for seat in range(1, 7)), user_id="ben")
+
+
+# What happens before which step, the sale's failure, and whether the buyer is charged.
+STORIES = {
+    "sold": ({}, None, True),
+    "cancelled-after-charge": ({"booking": set_status("cancelled")}, "event_cancelled", True),
+    "cancelled-before-lock": ({"locking": set_status("cancelled")}, "hold_released", False),
+    "paused-before-hold": ({"holding": set_status("paused")}, "not_on_sale", False),
+    "ended-after-hold": ({"locking": set_status("ended")}, None, True),
+    "declined": ({"charging": decline}, "declined", False),
+    "hold-lost": ({"locking": lose_hold}, "hold_released", False),
+    "lock-lost": ({"booking": lose_lock}, "seats_unavailable", True),
+}
+
+
+def check_end(shop, story, sale):
+    _, failure, is_charged = STORIES[story]
+    assert sale == shop.saved
+    expect(sale, step="undone" if failure else "sold", failure=failure,
+           failed_part=None if failure in (None, "declined") else 1,
+           owed=2 * PRICE if failure and is_charged else 0)
+    assert list(shop.charges.values()) == [(2 * PRICE, "EUR")] * is_charged
+    others = "HHHHHH" if story == "lock-lost" else ""
+    assert shop.taken() == (["", others] if failure else ["B", "B"])
+    orders = shop.orders()
+    assert sale["refund_ids"] == [
+        refund["refund_id"] for order in orders for refund in order.get("open_refunds", [])]
+    if not failure:
+        assert [(one["order_id"], one["reference"], one["payment"]["reference"]) for one in orders
+                ] == [(part["order_id"], "Season 7", "ch_1") for part in sale["parts"]]
+
+
+@pytest.mark.parametrize("story", STORIES)
+def test_a_basket_is_sold_or_undone_and_stays_so(shop, story):
+    shop.before = dict(STORIES[story][0])
+    for _ in range(2):
+        check_end(shop, story, shop.sell()["result"])
+
+
+@pytest.mark.parametrize("story", [
+    story if story == "cancelled-after-charge" else pytest.param(story, marks=pytest.mark.slow)
+    for story in STORIES])
+def test_a_crash_before_or_after_any_step_leads_to_the_same_end(shop, story):
+    for moment in itertools.count():
+        shop.begin()
+        shop.before = dict(STORIES[story][0])
+        shop.crash_at(moment)
+        if "result" in (reply := shop.sell()):
+            break
+        expect(reply, error="Crash")
+        check_end(shop, story, shop.sell()["result"])
+    print(f"{story}: {moment} crashes")
+    assert moment >= 16
+
+
+def test_a_show_that_is_cancelled_while_locked_is_not_charged_for(shop):
+    shop.crash_at(3, "/commit")
+    expect(shop.sell(), error="Crash")
+    set_status("cancelled")(shop)
+    expect(shop.sell()["result"], failure="event_cancelled", owed=0)
+    assert (shop.taken(), shop.charges) == (["", ""], {})
+
+
+def test_giving_up_frees_unsaved_locks_even_while_a_group_is_down(shop):
+    shop.crash_at(3, "/commit")
+    expect(shop.sell(), error="Crash")
+    shop.refusals = {0: problem(503, "no_leader", Retry_After=60)}
+    expect(shop.sell(give_up=True), error="Unavailable")
+    assert shop.taken() == ["H", ""]
+    shop.refusals = {}
+    expect(shop.sell()["result"], step="undone", failure="given_up", owed=0)
+    assert (shop.taken(), shop.charges) == (["", ""], {})
+
+
+@pytest.mark.parametrize("refusal", [
+    problem(503, "no_leader", Retry_After=60), problem(401, "unauthenticated"),
+    answer(404, b"A proxy's page", "text/html")], ids=["503", "401", "proxy"])
+def test_a_paid_basket_waits_for_a_group_and_cannot_be_given_up(shop, refusal):
+    shop.before = {"booking": lambda _: shop.refusals.update({1: refusal})}
+    assert "error" in shop.sell() and shop.taken() == ["B", "H"]
+    shop.refusals = {}
+    check_end(shop, "sold", shop.sell(give_up=True)["result"])
+
+
+def test_a_basket_is_finished_after_a_group_was_killed(shop):
+    shop.crash_at(1, "/charge")
+    expect(shop.sell(), error="Crash")
+    group = shop.site.groups[1]
+    group.do("kill", "1")
+    group.do("start", "1")
+    group.await_ready(1)
+    check_end(shop, "sold", shop.sell()["result"])
+
+
+def test_a_worker_with_an_outdated_sale_does_not_undo_it(shop):
+    shop.sell()
+    shop.saved = None
+    check_end(shop, "sold", shop.sell()["result"])
+
+
+@pytest.mark.parametrize(("payment", "failure", "seat"), [
+    ({"paid": {"method": "cash", "reference": "R", "amount": PRICE, "currency": "EUR"}},
+     "hold_committed", "B"),
+    ({"paying": {}}, "payment_pending", "H")], ids=["paid", "paying"])
+def test_a_hold_that_somebody_else_pays_for_is_left_alone(shop, payment, failure, seat):
+    holds = [shop.site.hold(event, "S-A-1") for event in shop.events]
+    shop.basket["parts"] = [{"hold_id": hold} for hold in holds]
+    shop.site.ask("POST", f"/reservations/{holds[1]}/commit", payment | {"reference": "Season 7"})
+    expect(shop.sell(timeout=10)["result"], failure=failure, failed_part=1, owed=0)
+    assert (shop.taken(), shop.charges) == (["", seat], {})
+
+
+@pytest.mark.parametrize(("price", "charge_id", "seat", "charges"), [
+    (0, "ch_1", "B", []), (PRICE, "ch_1", "B", [(PRICE, "EUR")]), (PRICE, "declined", "", [])])
+def test_a_free_show_shares_the_fate_of_its_basket(shop, price, charge_id, seat, charges):
+    shop.begin({"prices": {"*": 0}}, {"prices": {"*": price}})
+    shop.charge_id = charge_id
+    expect(shop.sell()["result"], step="sold" if seat else "undone", owed=0)
+    assert (shop.taken(), list(shop.charges.values())) == ([seat, seat], charges)
+
+
+def test_money_that_staff_have_paid_out_is_not_owed_again(shop):
+    shop.crash_at(4, "linearizable")
+    expect(shop.sell(), error="Crash")
+    order = shop.site.ask("POST", f"/orders/{shop.saved['parts'][1]['order_id']}/cancel", {})
+    shop.site.ask("POST", f"/payments/{order['open_refunds'][0]['refund_id']}/refunded", {})
+    expect(shop.sell()["result"], failure="order_cancelled", owed=PRICE)
+    assert shop.taken() == ["", ""]
+
+
+@pytest.mark.parametrize("is_cancelled", [False, True])
+def test_tickets_that_staff_have_reissued_stay_with_the_buyer(shop, is_cancelled):
+    shop.crash_at(4, "linearizable")
+    expect(shop.sell(), error="Crash")
+    shop.site.ask("POST", f"/orders/{shop.saved['parts'][0]['order_id']}/reissue", {})
+    if is_cancelled:
+        set_status("cancelled")(shop)
+    expect(shop.sell()["result"], owed=PRICE * is_cancelled)
+    assert shop.taken() == ["B", "" if is_cancelled else "B"]
+
+
+@pytest.mark.parametrize(("second", "key", "failure"), [
+    ({"currency": "USD"}, SELLER_KEY, "mixed_currencies"), ({}, None, "forbidden"),
+    ({"on_sale_at": "2031-01-16T00:00:00Z"}, SELLER_KEY, "not_on_sale")])
+def test_a_basket_that_cannot_be_sold_keeps_no_seats(shop, second, key, failure):
+    shop.begin({}, second)
+    expect(shop.sell(key)["result"], failure=failure)
+    assert (shop.taken(), shop.charges) == (["", ""], {})
+
+
+def test_a_basket_refuses_an_exchange(shop):
+    order = shop.site.pay(shop.site.hold(shop.events[1], "S-A-1"))["order_id"]
+    shop.basket["parts"][1]["hold"]["exchange"] = {"order_id": order, "seat_ids": ["S-A-1"]}
+    expect(shop.sell()["result"], failure="exchange")
+    assert shop.taken() == ["", "B"]
+
+
+def test_a_charge_that_returns_no_id_is_neither_a_success_nor_a_decline(shop):
+    shop.charge_id = None
+    expect(shop.sell(), error="Misuse")
+    shop.charge_id = "ch_1"
+    check_end(shop, "sold", shop.sell()["result"])
+
+
+def test_a_malformed_basket_is_not_begun(shop):
+    good = shop.basket
+    for fields in [{"parts": []}, {"parts": [{"hold_id": "h"}] * 2}, {"parts": [{"event_id": "e"}]},
+                   {"key": ""}, {"reference": "r" * 129}]:
+        shop.basket = good | fields
+        expect(shop.sell(), error="Misuse")
+    assert shop.saved is None

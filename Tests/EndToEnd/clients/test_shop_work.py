@@ -1,0 +1,137 @@
+"""A shop's calls beyond the plain sale, on two real groups."""
+
+import base64
+import datetime
+import json
+import uuid
+
+import jwt
+import pytest
+from cluster import PATIENCE_SECONDS, wait_until
+from remote import Client, expect
+from standardwebhooks import Webhook
+from two_groups import PRICE, SELLER_KEY, TOKEN_SECRET
+
+SEAT = {"seat_ids": ["S-A-1"]}
+SECRET, OTHER_SECRET = (f"whsec_{base64.b64encode(byte * 32).decode()}" for byte in (b"\xfe", b"b"))
+SENT_AT = 1_800_000_000
+
+
+@pytest.fixture
+def connect(driver, site):
+    return lambda key, **options: Client(
+        driver, [site.url], key, PATIENCE_SECONDS, is_time_still=False, **options)
+
+
+def test_a_session_holds_without_a_user_id(connect, site):
+    session = site.ask("POST", "/sessions", {})
+    expect(connect(session["token"]).do("hold", site.show(1), "k", SEAT),
+           user_id=session["user_id"])
+
+
+def test_a_signed_token_buys_and_only_an_organizer_refunds_its_order(connect, site):
+    event, user, shop = site.show(1), f"zoë?/{uuid.uuid4()}", connect(SELLER_KEY)
+    claims = {"kid": "shop", "user_id": user}
+    buyer = connect(shop.do("signToken", TOKEN_SECRET, claims), strict=True)
+    hold = buyer.do("hold", event, "k", SEAT | {"holder": {"name": "Zoë", "language": "de"}})
+    assert buyer.do("liveHolds", event) == [buyer.do("readHold", hold["hold_id"])] == [hold]
+    assert shop.do("liveHolds", event, user) == [hold]
+    expect(buyer.do("paymentForm", event), provider="simulated")
+    order = buyer.do("buy", hold["hold_id"], "pay", {"payment_token": "tok_visa"})["order_id"]
+    assert [one["order_id"] for one in buyer.do("userOrders", user)] == [order]
+    expect(shop.attempt("refund", order, "r", {"amount": 100}), code="forbidden")
+    expect(connect(site.key).do("refund", order, "r", {"amount": 100}), refunded=100)
+
+    for limit, code in [({"event": site.show(1)}, "forbidden"), ({"seconds": -9999}, "unauthenticated")]:
+        token = shop.do("signToken", TOKEN_SECRET, claims | limit)
+        expect(connect(token).attempt("hold", event, "k2", SEAT), code=code)
+    token = shop.do("signToken", TOKEN_SECRET, claims | {"audience": "seats"})
+    expect(jwt.decode(token, TOKEN_SECRET.strip(), ["HS256"], audience="seats"), sub=user)
+
+
+def test_an_ignored_field_is_logged_without_secrets_and_the_call_succeeds(connect, site):
+    shop, holder = connect(SELLER_KEY), {"holder": {"name": "X", "email": "a@example,org"}}
+    held = shop.attempt("hold", site.show(0), "k", SEAT | holder | {"user_id": "x"})
+    [warning] = held["warnings"]
+    assert warning.startswith("Holdfast: POST /events/{id}/reservations: ignored field")
+    hold = held["result"]["hold_id"]
+    [warning] = shop.attempt("change", hold, "c", {"reference": "r", "cart": 1})["warnings"]
+    assert warning == 'Holdfast: PATCH /reservations/{id}: unknown field "cart"'
+    expect(shop.attempt("release", hold), warnings=[])
+
+
+def test_a_buyer_passes_the_waiting_room_and_shows_on_the_map(connect, site):
+    event = site.show(1)
+    site.ask("PUT", f"/events/{event}/queue", {"state": "paused"})
+    buyer = connect(connect(None).do("beginSession")["token"], strict=True)
+    expect(buyer.do("event", event), waiting_room=True)
+    ticket = buyer.do("joinQueue", event)["ticket"]
+    expect(connect(SELLER_KEY).do("joinQueue", event, "ben"), state="waiting", number=2)
+    expect(buyer.do("waitingRoom", event), state="paused", joined=2)
+    site.ask("PUT", f"/events/{event}/queue", {"state": "open"})
+    wait_until(lambda: buyer.do("queueTicket", event, ticket)["state"] == "admitted")
+    buyer.do("hold", event, "k", SEAT | {"queue_ticket": ticket})
+    site.ask("POST", f"/events/{event}/blocks",
+             {"seat_ids": ["S-A-2"], "blocked": True, "allotment": "fans"})
+    site.ask("PUT", f"/events/{event}/allotments/fans", {"code": "R&B"})
+    expect(buyer.do("seatMap", event)["availability"], sections={"S": {"A": "HXAAAA"}})
+    expect(buyer.do("seatMap", event, {"include": "availability", "code": "R&B"}),
+           allotment="fans", layout=None)
+
+
+def test_own_payments_and_payouts_reach_the_ledger_in_order_over_all_groups(connect, site):
+    shop, office = connect(SELLER_KEY, strict=True), connect(site.key)
+    events = [site.show(0), site.show(1)]
+    for event in events:
+        hold = site.hold(event, "S-A-1")
+        for status, result in [("failed", "failed"), ("succeeded", "confirmed")]:
+            order = shop.do("buy", hold, status, {"paying": {}})
+            expect(shop.do("reportPayment", order["payment_id"], status, "INV"), status=result)
+    [order] = shop.do("eventOrders", events[0], {"status": "confirmed", "q": "S-A-1"})
+    assert shop.do("eventOrders", events[0], {"q": "S-A-2"}) == []
+    for _ in range(2):
+        expect(shop.do("refund", order["order_id"], "r", {"amount": 500}), refund_owed=500)
+    [owed] = [one for one in office.do("owedRefunds") if one["event_id"] in events]
+    shop.do("reportRefund", owed["refund_id"], "BACK")
+    rows = [row for row in office.do("ledger") if row["event_id"] in events]
+    assert [(row["amount"], row["reference"]) for row in rows] == [
+        (PRICE, "INV"), (PRICE, "INV"), (-500, "BACK")]
+    assert office.do("ledger", rows[1]["at"].replace("Z", "+00:00"), rows[2]["at"]) == [rows[1]]
+
+
+def test_a_reissued_ticket_admits_once_and_the_old_one_never(connect, site):
+    event, office = site.show(1), connect(site.key, strict=True)
+    old = site.pay(site.hold(event, "S-A-1"))
+    expect(office.do("changeOrder", old["order_id"], {"reference": "R"}), reference="R")
+    new = office.do("reissue", old["order_id"], "k", {"holder": {"name": "Bo Müller"}})
+    expect(office.attempt("admit", event, "0", {"code": old["tickets"][0]["code"]}),
+           code="ticket_cancelled")
+    [found] = office.do("findTickets", event, "bo mül")
+    scan = {"code": new["tickets"][0]["code"], "gate": "North"}
+    assert found["code"] == scan["code"]
+    for _ in range(2):
+        expect(office.do("admit", event, "1", scan), seat_id="S-A-1", gate="North")
+    expect(office.attempt("admit", event, "2", scan), code="already_admitted")
+    office.do("checkOut", event, scan["code"])
+    expect(office.do("attendance", event), tickets=1, admitted=0, checked_out=1)
+
+
+def test_only_a_fresh_webhook_with_a_right_signature_is_accepted(connect):
+    shop, body = connect(None), '{"type": "order.confirmed", "data": {"name": "Zoë"}}'
+    moment = datetime.datetime.fromtimestamp(SENT_AT, datetime.UTC)
+    right, other = (Webhook(one).sign("msg_1", moment, body) for one in (SECRET, OTHER_SECRET))
+
+    def verify(secret=SECRET + "\n", text=body, age=0, **changed):
+        fields = {"Id": "msg_1", "Timestamp": str(SENT_AT), "Signature": right} | changed
+        headers = {f"Webhook-{name}": value for name, value in fields.items() if value}
+        return shop.attempt("verifyWebhook", secret, text, headers, SENT_AT + age)
+
+    for reply in [verify(), verify(age=300), verify(Signature=f"{other} {right}"),
+                  verify(f"{OTHER_SECRET}\r\n{SECRET}")]:
+        expect(reply, result=json.loads(body) | {"id": "msg_1"})
+    for reply in [verify(OTHER_SECRET), verify(text=body + " "), verify(age=301), verify(age=-301),
+                  verify(Id="msg_2"), verify(Timestamp=str(SENT_AT + 1)), verify(Timestamp="x"),
+                  *(verify(Signature=one) for one in (None, "v1,", "v1,é", right[:-2], right + "A"))]:
+        expect(reply, error="InvalidWebhook")
+    for secret in ("", "whsec_", "password"):
+        expect(verify(secret), error="Misuse")
