@@ -91,7 +91,7 @@ private let strict = ["handling=strict"]
     }
 
     @Test(arguments: [
-        (OpenCall.hold, "holder", "5"), (.hold, "holder", #"{"name":"Ann","email":"none"}"#),
+        (OpenCall.hold, "holder", "5"), (.hold, "holder", #"{"email":"none"}"#),
         (.hold, "reference", "{}"), (.hold, "reference", #""a\u0000""#), (.hold, "tickets", "2"),
         (.hold, "tickets", #"{"adult":"2"}"#), (.hold, "tickets", #"["adult"]"#),
         (.hold, "metadata", #"{"cart":{"id":1}}"#), (.hold, "metadata", #""text""#),
@@ -116,7 +116,7 @@ private let strict = ["handling=strict"]
     }
 
     @Test func anIgnoredValueLeavesNothingBehind() throws {
-        let more = #""holder":{"name":"Ann","email":"x"},"tickets":{"a":"b"},"reference":"r""#
+        let more = #""holder":{"name":"Ann","email":5},"tickets":{"a":"b"},"reference":"r""#
         guard case .submit(.write(.hold(let hold))) = try OpenCall.hold.decode(more).1 else {
             throw UnreadableResponse()
         }

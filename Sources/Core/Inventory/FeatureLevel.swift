@@ -107,6 +107,8 @@ extension FeatureLevel {
     var storesDateHistory: Bool { self >= .eleventh }
     /// Whether movements of money never change, and a lost dispute settles the refunds it covers.
     package var keepsLedger: Bool { self >= .eleventh }
+    /// Whether a request for lost tickets finds every spelling of its address.
+    var matchesAddressKeys: Bool { self >= .eleventh }
     /// Whether an exchange remembers that its holder was erased.
     var marksErasedHolders: Bool { self >= .eleventh }
     /// Whether an order can give back the fees of the orders that it has replaced.

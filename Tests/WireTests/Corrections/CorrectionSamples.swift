@@ -44,6 +44,10 @@ extension CommandSamples {
             { .feature(.resend($0)) }
         ).with(),
         CommandForms(
+            "unreleased", "resendTickets with a key",
+            ResendTickets(event: id(1), email: "JÖRG@bücher.example"), { .feature(.resend($0)) }
+        ).with(),
+        CommandForms(
             "6a18edf", "makeWish",
             MakeWish(event: id(1), user: "u", pick: SeatPick(quantity: 1), bits: 2),
             { .feature(.wishes(.make($0))) }

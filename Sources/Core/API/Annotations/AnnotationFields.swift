@@ -59,7 +59,9 @@ private struct HolderKind: FieldKind {
 
     func read(_ body: inout BodyReader) throws(JSONError) -> HolderBody {
         guard try body.json.isAtString() else {
-            return try ObjectKind(empty: HolderBody(), name: .holder).read(&body)
+            var holder = try ObjectKind(empty: HolderBody(), name: .holder).read(&body)
+            holder.checkAddress(&body)
+            return holder
         }
         return HolderBody(name: try HolderNameKind().read(&body))
     }
@@ -151,9 +153,7 @@ private struct HolderBody: RequestBody {
     var email: String?
     var language: String?
 
-    /// RFC 5321 §4.5.3.1.3, less the angle brackets.
-    private static let emailBytesMax = 254
-    private static let emailSchema = Schema.text(bytesMin: 0, bytesMax: emailBytesMax)
+    private static let emailSchema = Schema.text(bytesMin: 0, bytesMax: EmailAddress.bytesMax)
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("name", &name, HolderNameKind())
@@ -162,20 +162,25 @@ private struct HolderBody: RequestBody {
     }
 
     var holder: TicketHolder {
-        TicketHolder(
-            name: name?.visible.nilIfEmpty, email: email?.normalized.nilIfEmpty, language: language)
+        TicketHolder(name: name?.visible.nilIfEmpty, email: email, language: language)
     }
 
-    /// Payment providers reject a payment whose receipt would go to a malformed address.
-    func check() throws(Problem) {
-        guard var email = email?.normalized.nilIfEmpty else { return }
-        guard email.isPrintable(bytesMax: Self.emailBytesMax), email.withUTF8(Self.isAddress) else {
-            throw .invalid("holder.email", "must be an email address, such as name@example.com")
-        }
+    /// Leaves out an unfit address. Without a name, nothing would be left of the holder.
+    mutating func checkAddress(_ body: inout BodyReader) {
+        guard let typed = email else { return }
+        email = EmailAddress(typed)?.text
+        guard email == nil, var text = typed.normalized.nilIfEmpty else { return }
+        let problem = Problem.invalid(
+            "holder.email", "must be an email address, such as name@example.com")
+        let wasFit =
+            text.isPrintable(bytesMax: EmailAddress.bytesMax)
+            && text.withUTF8(Self.fitsReleasedRule)
+        guard wasFit || holder.name != nil else { return body.note(problem) }
+        body.ignored.addInvalid("email", problem, wasFit: wasFit)
     }
 
     /// A name, one `@`, and two or more labels between dots.
-    private static func isAddress(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
+    private static func fitsReleasedRule(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
         var (isInDomain, hasDot, isPartEmpty) = (false, false, true)
         for byte in text {
             switch Unicode.Scalar(byte) {

@@ -22,6 +22,8 @@ struct IgnoredFields: Sendable {
         /// `object` is the type of the field's object, so that a list's elements count as one.
         case unknown(object: ObjectIdentifier, meant: StaticString?)
         case misfit(Problem)
+        /// A release accepted the value, so even strict handling only warns.
+        case formerlyFit(Problem)
     }
 
     private var fields: [Field] = []
@@ -43,8 +45,8 @@ struct IgnoredFields: Sendable {
     }
 
     /// Adds a known field whose value doesn't fit.
-    mutating func addInvalid(_ name: String, _ problem: Problem) {
-        fields.append(Field(name: name, reason: .misfit(problem)))
+    mutating func addInvalid(_ name: String, _ problem: Problem, wasFit: Bool = false) {
+        fields.append(Field(name: name, reason: wasFit ? .formerlyFit(problem) : .misfit(problem)))
     }
 
     /// Why the value of a field of the object that is being read doesn't fit.
@@ -73,6 +75,7 @@ struct IgnoredFields: Sendable {
                 let problem = Problem.unknownField(field.path, use: meant)
                 if unknown == nil { unknown = problem } else { unknown?.errors += problem.errors }
             case .misfit(let problem): misfit = misfit ?? problem
+            case .formerlyFit: break
             }
         }
         return unknown ?? misfit
@@ -88,7 +91,7 @@ struct IgnoredFields: Sendable {
                 case .unknown(_, nil): "unknown field \"\(name)\""
                 case .unknown(_, let meant?):
                     "unknown field \"\(name)\"; did you mean \"\(meant)\"?"
-                case .misfit(let problem):
+                case .misfit(let problem), .formerlyFit(let problem):
                     "ignored field \"\(name)\"; "
                         + problem.firstError.escaped(bytesMax: Self.reasonBytesMax)
                 }

@@ -97,11 +97,12 @@ extension QueryParameters {
     private static let wordsMax = 8
 
     /// The parameter `q`, and its words.
-    func search() throws(Problem) -> (text: String, words: [String]) {
+    func search(findsAddresses: Bool = true) throws(Problem) -> (text: String, words: [String]) {
         let text = try text("q") ?? ""
         guard text.utf8.count <= Self.searchBytesMax else {
             throw .invalid("q", "must have at most \(Self.searchBytesMax) bytes")
         }
+        if findsAddresses, EmailAddress(text) != nil { return (text, [text]) }
         let words = Inventory.words(of: text)
         guard words.count <= Self.wordsMax else {
             throw .invalid("q", "must have at most \(Self.wordsMax) words")
@@ -110,7 +111,7 @@ extension QueryParameters {
     }
 
     func eventQuery() throws(Problem) -> EventQuery {
-        let words = try search().words
+        let words = try search(findsAddresses: false).words
         return EventQuery(
             from: try time("from"), to: try time("to"), words: words,
             after: try cursor(EventCursor.position), limit: try limit(Self.eventCounts) ?? 50)

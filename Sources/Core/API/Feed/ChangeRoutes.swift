@@ -82,6 +82,7 @@ extension NamedSchema {
         fields.maybe("payment_id", change.payment)
         fields.maybe("outcome", change.kind.outcome, as: .oneOf(["won", "lost"]))
         fields.maybe("refund", change.refundAtChange, .refund)
+        fields.maybe("refunded_order_id", change.refundedOrder)
     }
 
     fileprivate static let changePage = ResponseBody<(FeedPage, GroupID)>("ChangePage") {

@@ -9,6 +9,9 @@ extension NamedSchema {
         fields.include(order, .purchasedOrder)
         // Optional, because this schema also describes the answer to a purchase.
         fields.when(true) { $0.list("payments", order?.shownPayments, .payment) }
+        fields.when(fields.isForSeller && order?.history != nil) {
+            $0.include(order, .orderHistory)
+        }
     }
 
     /// The answer to a purchase has only the deciding payment.

@@ -8,9 +8,15 @@ extension RouteGroup {
         routes: [
             Route(
                 .readOrder, .get, "/orders/{id}", [.id(OrderID.self)], for: .buyer, "Read an order",
-                [.read], answers: [.json(.ok, .order)]
+                [.read],
+                query: [
+                    DescribedParameter(
+                        "expand", .word.saying("`history` adds removals and refunds, for sellers."))
+                ], answers: [.json(.ok, .order)]
             ) { request, _ throws(Problem) in
-                try request.read(.order(try request.id(.order)), normally: .linearizable)
+                let (order, query) = (try request.id(.order) as OrderID, try request.query())
+                request.incoming.wantsOrderHistory = (try? query.text("expand")) == "history"
+                return try request.read(.order(order), query, normally: .linearizable)
             },
             Route(
                 .amendOrder, .patch, "/orders/{id}", [.id(OrderID.self)], for: .seller,
@@ -70,6 +76,7 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in try request.readEventOrders() },
         ],
         documents: [
+            .seatRemoval, .orderRefund, .refundMovement,
             .newHolder, .cancellation, .order, .payment, .dispute, .orderPage, .refund, .ledgerRow,
             .ledgerPage,
         ])
@@ -154,7 +161,9 @@ extension NamedSchema {
 
 extension Rendering {
     func order(_ order: OrderView, _ replay: Replay) -> HTTPResponse {
-        uncached(
+        var order = order
+        if !incoming.wantsOrderHistory { order.history = nil }
+        return uncached(
             incoming.endpoint == .purchase ? .purchasedOrder : .order, order,
             revision: order.event.revision, replay)
     }

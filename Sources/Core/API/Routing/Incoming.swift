@@ -61,6 +61,7 @@ package struct Incoming: Sendable {
     package internal(set) var event: EventID?
     package internal(set) var consistency = Consistency.local
     var seatMapForm = SeatMapForm.full
+    var wantsOrderHistory = false
     /// How long a reader of the feed waits for the next change. Set by decoding.
     package internal(set) var changesWait = Milliseconds.zero
 

@@ -279,6 +279,8 @@ package struct OrderView: Sendable {
     /// The same for a dispute that was lost.
     package var hasLostDispute = false
     package var openRefunds: [OpenRefund] = []
+    /// Only in the answer to a read of this one order.
+    package var history: OrderHistory?
     /// Its number in its shard.
     package var number: UInt64 = 0
     package init(

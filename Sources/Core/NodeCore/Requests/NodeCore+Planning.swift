@@ -50,6 +50,10 @@ extension NodeCore {
             proposal(
                 .setAllotment(change.withoutIdleRemoval(at: members.featureLevel)),
                 of: change.event, .event)
+        case .feature(.resend(let request)):
+            proposal(
+                .feature(.resend(request.readable(at: members.featureLevel))), of: request.event,
+                .event)
         case .feature(let command):
             proposal(.feature(command), of: command.traits.event, .event)
         case .hold(let hold): plan(hold)

@@ -117,7 +117,9 @@ extension NodeCore {
                     ?? .outcome(.refused(inventory.refusal(ofMissing: id)))
             }
         case .order(let id):
-            found(id, .order) { inventory.order(id).map { .outcome(.order($0, .first)) } }
+            found(id, .order) {
+                inventory.order(id).map { .outcome(.order(inventory.withHistory($0), .first)) }
+            }
         case .orders(let query): .orders(page(query, in: organization))
         case .eventOrders(let query):
             found(query.event, .event) {

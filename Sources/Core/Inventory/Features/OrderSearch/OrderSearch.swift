@@ -10,6 +10,8 @@ package struct OrderSearch: Sendable {
     fileprivate static let effortPerOrder = 10
 
     private let text: String
+    /// Nil unless the text may be an email address.
+    private let addressKey: String?
     /// The ways to read the text as words. All words of one reading must be found.
     private let readings: [[[UInt8]]]
     private let code: TicketCode?
@@ -17,6 +19,7 @@ package struct OrderSearch: Sendable {
 
     package init(_ text: String) {
         self.text = text.normalized
+        addressKey = text.contains("@") ? EmailAddress.key(of: self.text) : nil
         let (bare, spelled) = (Inventory.words(of: text), Catalog.words(of: text, .spelled))
         readings = Set([bare, [bare.joined()], spelled.isEmpty ? bare : spelled]).map { words in
             words.map { Array($0.utf8) }
@@ -47,7 +50,9 @@ package struct OrderSearch: Sendable {
             && (text.utf8.count >= Self.idPrefixBytesMin || id.utf8.count == text.utf8.count)
     }
 
-    fileprivate func isAddress(_ email: String) -> Bool { email.lowercased() == text.lowercased() }
+    fileprivate func isAddress(_ email: String) -> Bool {
+        addressKey != nil && EmailAddress.key(of: email) == addressKey
+    }
 
     fileprivate func isIn(_ texts: [String]) -> Bool {
         if let sign = text.firstIndex(of: "@"), !text.contains(" ") {
@@ -55,7 +60,7 @@ package struct OrderSearch: Sendable {
             let wanted = text.lowercased()
             let isWhole = sign > text.startIndex && text[sign...].dropLast(2).contains(".")
             return texts.contains {
-                $0.lowercased() == wanted || !isWhole && $0.lowercased().contains(wanted)
+                isAddress($0) || !isWhole && $0.lowercased().contains(wanted)
             }
         }
         let name = SearchableName(texts)
@@ -85,7 +90,7 @@ extension OrderSearch.Pass {
         if let seat, row.seats.contains(seat) { return true }
         let holder = shard.annotations(ofHold: row.holdNumber).holder
         if let email = holder?.email {
-            effortLeft -= email.utf8.count
+            effortLeft -= email.utf8.count * (email.utf8.allSatisfy { $0 < 0x80 } ? 1 : 20)
             if search.isAddress(email) { return true }
         }
         return findsWords(in: [holder?.name].compactMap(\.self))

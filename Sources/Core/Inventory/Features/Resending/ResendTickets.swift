@@ -6,10 +6,30 @@ package struct ResendTickets: Hashable, Sendable {
     /// The address's hash, so that the log doesn't record who has asked. A collision does no harm,
     /// because tickets only go to their own order's address.
     var address: UInt64
+    /// The hash of the address's key, if that is another.
+    fileprivate var key: UInt64?
     package init(event: EventID, email: String) {
         self.event = event
         address = Self.hash(of: email)
+        let folded = EmailAddress.key(of: email)
+        let key = folded.hasSameUTF8(as: email) ? address : Self.hash(of: folded)
+        self.key = key == address ? nil : key
     }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.added(1, "address_key", &key, since: .eleventh)
+    }
+
+    package func readable(at level: FeatureLevel) -> Self {
+        var readable = self
+        if !level.matchesAddressKeys { readable.key = nil }
+        return readable
+    }
+
+    /// The hash by which addresses are compared.
+    fileprivate func wanted(at level: FeatureLevel) -> UInt64 { readable(at: level).key ?? address }
 
     /// The least time between two requests for one address that have an effect.
     static let interval = Milliseconds.seconds(600)
@@ -17,7 +37,7 @@ package struct ResendTickets: Hashable, Sendable {
     static let ordersMax = 20
 
     /// Only ASCII is folded, because Unicode's tables differ between versions.
-    fileprivate static func hash(of email: String) -> UInt64 {
+    private static func hash(of email: String) -> UInt64 {
         let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")
         var hash = StableHash(seed: 75)
         hash.combine(email.utf8.map { capitals ~= $0 ? $0 | 0x20 : $0 })
@@ -43,12 +63,14 @@ extension EventShard {
     mutating func performResending(
         _ command: ResendTickets, ofEvent index: EventIndex, at now: WallTime
     ) -> Outcome {
-        let tag = UInt32(truncatingIfNeeded: command.address)
+        let wanted = command.wanted(at: level)
+        let tag = UInt32(truncatingIfNeeded: wanted)
         let candidates = Set(
             events[index].addresses.filter { $0.tag == tag }.map { OrderIndex(packed: $0.order) })
         var found: [OrderIndex] = []
         for order in candidates.sorted(by: >) where found.count < ResendTickets.ordersMax {
-            guard orders[order].row.status == .confirmed, address(ofOrder: order) == command.address
+            guard orders[order].row.status == .confirmed,
+                request(forOrder: order)?.wanted(at: level) == wanted
             else { continue }
             found.append(order)
         }
@@ -64,12 +86,17 @@ extension EventShard {
     /// Called when the order is booked or loaded, and when its holder has changed.
     mutating func noteAddress(ofOrder index: OrderIndex) {
         guard !holdTerms.isEmpty, orders[index].row.status == .confirmed,
-            !isArchived(order: index), let address = address(ofOrder: index)
+            !isArchived(order: index), let request = request(forOrder: index)
         else { return }
-        events[orders[index].row.eventIndex].addresses.append(
-            OrderAddress(
-                tag: UInt32(truncatingIfNeeded: address),
-                order: UInt32(truncatingIfNeeded: index.position)))
+        func add(_ hash: UInt64) {
+            events[orders[index].row.eventIndex].addresses.append(
+                OrderAddress(
+                    tag: UInt32(truncatingIfNeeded: hash),
+                    order: UInt32(truncatingIfNeeded: index.position)))
+        }
+        // The list serves entries of every level.
+        add(request.address)
+        if let key = request.key { add(key) }
     }
 
     /// The order has lost seats, or has another address.
@@ -84,7 +111,9 @@ extension EventShard {
         }
     }
 
-    private func address(ofOrder index: OrderIndex) -> UInt64? {
-        annotations(ofHold: orders[index].row.holdNumber).holder?.email.map(ResendTickets.hash)
+    /// The request that names the order's address.
+    private func request(forOrder index: OrderIndex) -> ResendTickets? {
+        annotations(ofHold: orders[index].row.holdNumber).holder?.email
+            .map { ResendTickets(event: .blank, email: $0) }
     }
 }

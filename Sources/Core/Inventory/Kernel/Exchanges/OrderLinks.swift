@@ -78,7 +78,7 @@ extension EventShard {
     func holder(ofHold number: UInt64, user: String) -> HolderMarks? {
         let named = annotations(ofHold: number).holder
         if named == nil, holdTerms[forRules: number]?.isHolderErased == true { return nil }
-        return [user, named?.name?.lowercased(), named?.email?.lowercased()]
+        return [user, named?.name?.lowercased(), named?.email.map(EmailAddress.key)]
             .map { Array(($0 ?? "").utf8) }
     }
 

@@ -33,6 +33,8 @@ package struct FeedChange: Sendable {
     /// The subject of the change, as it is now.
     package var refund: RefundView?
     package var payment: PaymentID?
+    /// The order whose seats the refund is for, if that isn't the order that was paid.
+    package var refundedOrder: OrderID?
     /// The order that has replaced seats, if that is the change.
     package var movedTo: OrderID?
     /// Whether the order has lost seats without an exchange, or has another address.
@@ -73,6 +75,11 @@ extension Inventory {
             guard var change = eventShards[place].view(of: kept.row, at: at) else { return 0 }
             change.event = change.event.map(withPlace)
             change.order = change.order.map(withLinks)
+            if change.refund != nil {
+                let refund = RefundIndex(number: kept.row.subjectNumber)
+                let owed = beneficiary(ofRefund: refund, in: at.shard)?.id
+                change.refundedOrder = owed == change.order?.id ? nil : owed
+            }
             changes.append(change)
             return kept.row.seats.count + (change.event?.content.event.prices.count ?? 0)
         }

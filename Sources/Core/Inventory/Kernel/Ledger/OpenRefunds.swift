@@ -92,7 +92,7 @@ extension Inventory {
     }
 
     /// Follows a refund to the event that has passed it on, if that event's order is in memory.
-    private func beneficiary(ofRefund index: RefundIndex, in id: ShardID) -> OrderView? {
+    func beneficiary(ofRefund index: RefundIndex, in id: ShardID) -> OrderView? {
         read(id) { shard in
             guard shard.refunds.contains(index) else { return nil }
             let order = shard.beneficiary(ofRefund: index)
@@ -123,7 +123,7 @@ extension Inventory {
 
     /// The refunds of another event that this one was passed on to. They can still bounce after
     /// this one is confirmed.
-    private func refunds(making index: RefundIndex, in id: ShardID) -> [(ShardID, RefundIndex)]? {
+    func refunds(making index: RefundIndex, in id: ShardID) -> [(ShardID, RefundIndex)]? {
         read(id) { shard in
             let refund = shard.refunds[index].row
             guard shard.needsPassingOn(refund) else { return nil }
@@ -214,7 +214,7 @@ extension EventShard {
     }
 
     /// The refunds in the order's `refunded`, and those of money that didn't pay for it.
-    fileprivate func refunds(forOrder index: OrderIndex) -> [RefundIndex] {
+    func refunds(forOrder index: OrderIndex, settledToo: Bool = false) -> [RefundIndex] {
         let all = lineage(ofOrder: index)
         // A rebate goes with the seats when they are reissued.
         let issues = all.prefix(all.prefix { isReissue(order: $0) }.count + 1)
@@ -222,9 +222,9 @@ extension EventShard {
             all.flatMap { orders[$0].row.terms?.passedRefunds ?? [] }.flatMap(\.refunds))
         return all.flatMap { orders[$0].payments }.flatMap { payments[$0].refunds }.filter {
             let row = refunds[$0].row
-            guard row.status == .due || needsPassingOn(row), !passed.contains(row.number) else {
-                return false
-            }
+            guard settledToo || row.status == .due || needsPassingOn(row),
+                !passed.contains(row.number)
+            else { return false }
             let order = beneficiary(ofRefund: $0, or: all)
             guard row.reason == RefundReason.goodwill.rawValue else { return order == index }
             // In doubt, both orders call it owed.

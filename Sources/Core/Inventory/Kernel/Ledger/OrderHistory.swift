@@ -1,0 +1,76 @@
+package import Primitives
+
+/// What an order has lost since it was bought, and what has become of that money.
+package struct OrderHistory: Sendable {
+    /// Seats that were cancelled before the rest, or were moved to another event.
+    package struct Removal: Sendable {
+        package var at: WallTime
+        package var seats: [SeatIndex]
+        package var movedTo: OrderID?
+    }
+
+    /// A refund for the order's seats, whichever order's payment has the money.
+    package struct Refund: Sendable {
+        package var id: RefundID
+        /// When the order was corrected. Another event's payment learns of that later.
+        package var at: WallTime
+        package var amount: Int64
+        package var reason: String
+        package var open: OpenRefund?
+        package var movements: [Movement]
+    }
+
+    package var removals: [Removal] = []
+    package var refunds: [Refund] = []
+}
+
+extension Inventory {
+    package func withHistory(_ order: OrderView) -> OrderView {
+        var order = order
+        order.history = read(order.id.shard) { shard in
+            guard let index = shard.place(of: order.id) else { return nil }
+            let terms = shard.orders[index].row.terms
+            guard terms != nil || order.refunded > 0 || order.payments.contains(where: \.isSurplus)
+            else { return OrderHistory() }
+            return OrderHistory(
+                removals: terms?.removals ?? [],
+                refunds: shard.refunds(forOrder: index, settledToo: true).sorted().flatMap {
+                    history(ofRefund: $0, in: shard.id, at: shard.refunds[$0].row.createdAt)
+                })
+        }
+        return order
+    }
+
+    private func history(ofRefund index: RefundIndex, in id: ShardID, at time: WallTime)
+        -> [OrderHistory.Refund]
+    {
+        if let others = refunds(making: index, in: id) {
+            return others.flatMap { history(ofRefund: $1, in: $0, at: time) }
+        }
+        return read(id) { shard in
+            let row = shard.refunds[index].row
+            let movements = shard.movements(ofPayment: row.paymentIndex)
+            return [
+                OrderHistory.Refund(
+                    id: row.id, at: time, amount: row.amount, reason: row.reason,
+                    open: shard.openRefund(index),
+                    movements: movements.filter { $0.refund == row.number })
+            ]
+        } ?? []
+    }
+}
+
+extension OrderTerms {
+    fileprivate var removals: [OrderHistory.Removal] {
+        var all: [OrderHistory.Removal] = []
+        for moment in past {
+            guard case .seatsCancelled(let seats) = moment.change else { continue }
+            all.append(.init(at: moment.at, seats: seats))
+        }
+        for move in moves {
+            guard let time = move.movedAt else { continue }
+            all.append(.init(at: time, seats: move.seats, movedTo: move.successor?.id))
+        }
+        return all.sorted { $0.at < $1.at }
+    }
+}
