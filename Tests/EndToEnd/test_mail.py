@@ -2,8 +2,6 @@
 
 import asyncio
 import contextlib
-import email
-import email.policy
 import itertools
 import re
 import shutil
@@ -14,22 +12,12 @@ import pytest
 from aiosmtpd.controller import Controller
 from cluster import wait_until
 from commands import PROGRAMS, require, run, running
+from letters import parse, text_of
 from problems import await_problems, health
 from test_restore import restore_cluster
 
 HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 99}}]}]
 TITLE = "Œdipe, =?utf-8?q?x?=; <b> 劇場 " * 3
-
-
-def parse(content):
-    message = email.message_from_bytes(content, policy=email.policy.default)
-    for part in message.walk():
-        assert not part.defects and not any(value.defects for value in part.values()), content
-    return message
-
-
-def text_of(message):
-    return message.get_body().get_content()
 
 
 class Post:
@@ -128,7 +116,7 @@ def test_a_buyer_hears_of_everything_in_their_language_and_the_venues_time(post)
         post.wait("ann", "Die Veranstaltung fällt aus")
         assert "0.01 EUR" in text_of(post.wait("bob", "The show is cancelled"))
         wait_until(lambda: not list((post.folder / "cursor.outbox").iterdir()), "the outbox")
-        amounts = re.findall(r"(\S+) EUR", "".join(map(text_of, post.of("ann"))))
+        amounts = re.findall(r"(\S+) EUR (?:wurden|auf)", "".join(map(text_of, post.of("ann"))))
         assert amounts == ["5,50", "20,00"]
         assert len(post.of("bob")) == 2
 
@@ -141,12 +129,12 @@ def test_everybody_whose_tickets_change_hears_of_it(post):
         post.ask("PATCH", path, {"reference": "no news"})
         post.ask("POST", f"{path}/cancel", {"seat_ids": ["S-A-98"], "refund": 0})
         text = text_of(wait_until(lambda: post.of("ann")[1:], "the change")[0])
-        assert "A-99" in text and "A-98" not in text
+        assert "A-99: " in text and "no longer valid:\r\nStalls A-98\r" in text
         post.ask("PATCH", path, {"user_id": "bob", "holder": {"email": "bob@example.org"}})
         post.wait("bob", "Your tickets")
         post.ask("POST", f"{path}/reissue", {"holder": {"email": "cy@example.org"}})
         post.wait("cy", "Your new tickets")
-        post.wait("bob", "Your order is cancelled")
+        post.wait("bob", "Tickets passed on")
     assert len(post.of("ann")) == 2
 
 
@@ -157,15 +145,14 @@ def test_mail_follows_a_partial_exchange_a_corrected_address_and_a_renamed_venue
         venue = post.ask("GET", post.event)["venue_id"]
         post.ask("PATCH", f"/venues/{venue}", {"name": "The Rose"})
         post.buy("ann", exchange={"order_id": order["order_id"], "seat_ids": ["S-A-96"]})
-        [text] = wait_until(lambda: [
-            text for text in map(text_of, post.of("ann")) if "order has changed" in text])
-        assert "A-97" in text and "A-96" not in text and "The Rose" in text
+        text = text_of(post.wait("ann", "Your new tickets"))
+        assert "A-97: " in text and "A-96: " not in text and "The Rose" in text
         for user, order in [("bob", post.buy("typo")), ("cy", post.buy("none", holder=None))]:
             path = f"/orders/{order['order_id']}"
             new = post.ask("POST", f"{path}/reissue", {"holder": {"email": f"{user}@example.org"}})
             post.ask("POST", f"/orders/{new['order_id']}/refunds", {"amount": 550})
-            assert "5.50 EUR" in text_of(post.wait(user, "Your refund"))
-    assert not any("5.50" in text_of(message) for message in post.of("typo"))
+            assert re.search(r"\b5.50 EUR", text_of(post.wait(user, "Your refund")))
+    assert not any("refund" in text_of(message) for message in post.of("typo"))
 
 
 def test_wishes_flood_nobody_and_show_no_address_to_buyers(post):

@@ -214,7 +214,7 @@ def test_a_shop_with_its_own_certificate_sells_mails_and_admits(machine, browser
     assert not faults
 
     message = wait_until(lambda: list(machine.root.glob("root/*.eml")), "mail")[0].read_text()
-    assert "Globe Theatre" in message and "ada@example.org" in message
+    assert "Globe Theatre" in message and "ada@example.org" in message and "image/png" in message
     machine.run(f"systemctl is-enabled {SERVICES}; holdfast verify /var/lib/holdfast-backup")
     assert not machine.run("find /etc/holdfast*/ -type f -perm -o=r")
     # The second field has the address and the port. 0A means listening.

@@ -4,7 +4,7 @@ import re
 
 import pytest
 from cluster import wait_until
-from test_mail import parse, text_of
+from letters import parse, text_of
 from test_tokens import accept_tokens, token
 from try_buyer import HALL, NO_ROOM, PRICES, choose, open_event, see_ticket
 from try_organizer import enter, look, press, see, sign_in

@@ -75,7 +75,7 @@ final class ChangeReader {
     /// The thing as it is now. Nil if the cluster no longer has it.
     func document(_ path: String) throws(CommandFailure) -> JSONValue? {
         try read(
-            "\(path)?consistency=linearizable", "a document",
+            "\(path)\(path.contains("?") ? "&" : "?")consistency=linearizable", "a document",
             unless: ["not_found", "event_archived"]
         ) { $0?["code"] == nil ? $0 : nil }
     }

@@ -10,7 +10,7 @@ package enum MailCommand {
 
         Follows GET /changes, and writes to buyers about their tickets, exchanges, refunds and
         offers, and about shows that move or are cancelled. A message can arrive twice, always with
-        the same Message-ID.
+        the same Message-ID. Tickets have QR codes if the program qrencode is installed.
 
         OPTIONS
           --key-file FILE     file with a seller's key

@@ -2,6 +2,7 @@ import API
 import CommandSupport
 import HTTPConnections
 import HTTPProtocol
+import Inventory
 import Primitives
 import SystemIO
 
@@ -14,12 +15,13 @@ struct MailFollower {
     private var account: MailAccount
     private let sendmail: Sendmail
     private let sender: Correspondent
-    private let shop: String
-    /// The last venue that was read in this turn. A stadium's document has megabytes.
-    private var venue: Letter.Venue?
+    private let lookup: Lookup
+    private let writer: LetterWriter
+    private var pictures = QRPictures()
+    private var calendarClock = CalendarClock()
 
     /// The runs of `sendmail` that take long.
-    private var slow: [Notice: Sendmail.Delivery] = [:]
+    private var slow: [Notice: ChildProcess] = [:]
     /// When offers were sent in the last hour, by event and address.
     private var offers: [[String]: [String: MonotonicTime]] = [:]
 
@@ -34,7 +36,7 @@ struct MailFollower {
             throw UsageError("--from: must be an address, or a name and <address>")
         }
         self.sender = sender
-        shop = try arguments.needed("--shop-url").withoutTrailingSlashes
+        let shop = try arguments.needed("--shop-url").withoutTrailingSlashes
         guard HTTPURL(shop) != nil else {
             throw UsageError("--shop-url: must be an http or https URL without a fragment")
         }
@@ -42,6 +44,8 @@ struct MailFollower {
         sendmail = try Sendmail(arguments.value("--sendmail") ?? "/usr/sbin/sendmail")
         account = MailAccount(perMinuteMax: try arguments.integer("--per-minute", in: 1...100_000))
         reader = try ChangeReader(arguments)
+        lookup = Lookup(reader, sender)
+        writer = LetterWriter(lookup, shopURL: shop)
         try Tunnel.requireLibrary(for: reader.nodes)
         // The outbox has the ids of orders, and these are secrets.
         FileSystem.hideNewFiles()
@@ -64,8 +68,8 @@ struct MailFollower {
                 report("continuing at the moment that the cluster was restored to", as: .warning)
                 continue
             }
-            venue = nil
-            let notices = Notice.all(in: page.changes)
+            lookup.beginTurn()
+            let notices = page.changes.flatMap(Notice.all)
             for notice in notices where notice.kind == .newDate { try addressAllBuyers(notice) }
             try outbox.add(notices.filter { $0.kind != .newDate })
             try file.save(.after(page.next))
@@ -93,21 +97,27 @@ struct MailFollower {
     }
 
     private mutating func addressAllBuyers(_ notice: Notice) throws {
-        let orders = "/events/\(notice.event)/orders?status=confirmed&consistency=linearizable"
-        var path: String? = orders
-        while let next = path,
-            let page = try reader.read(
-                next, "orders", unless: ["not_found"], { $0?["data"] == nil ? nil : $0 })
-        {
-            try outbox.add(page.list("data").compactMap(notice.addressed))
-            path = page["next_cursor"]?.text.map { "\(orders)&cursor=\(percentEncoded($0))" }
+        try lookup.confirmedOrders(of: notice.event) {
+            try outbox.add($0.compactMap(notice.addressed))
         }
     }
 
     private mutating func send(_ notice: Notice) throws {
-        guard let letter = try letter(for: notice) else { return try outbox.remove(notice) }
+        do {
+            guard let letter = try writer.letter(for: notice, in: outbox) else {
+                return try outbox.remove(notice)
+            }
+            try send(letter, for: notice)
+        } catch let early as LetterWriter.TooEarly {
+            if outbox.wait(with: notice, at: SystemClock.monotonicNow()) {
+                report("\(notice.name) waits for \(early.awaited)")
+            }
+        }
+    }
+
+    private mutating func send(_ letter: Letter, for notice: Notice) throws {
         if notice.kind == .offer {
-            let key = [notice.event, letter.recipient.address.lowercased()]
+            let key = [notice.event, EmailAddress.key(of: letter.recipient.text)]
             guard offers[key]?[notice.id] != nil || offers[key]?.count ?? 0 < Self.offersPerHourMax
             else {
                 report("\(notice.name) is dropped, because its address gets too many")
@@ -115,14 +125,17 @@ struct MailFollower {
             }
             offers[key, default: [:]][notice.id] = SystemClock.monotonicNow()
         }
+        let message = MailMessage(
+            letter, for: notice, from: sender, pictures: pictures.draw(letter.tickets.map(\.code)),
+            revisedAt: calendarClock.next(
+                for: letter.recipient, at: max(notice.at, SystemClock.wallNow())))
         // A stop between sending and removing would repeat the message.
         StopSignal.block()
         defer { StopSignal.unblock() }
         var result: Result<Void, MailFailure>?
         account.noteAttempt(at: SystemClock.monotonicNow())
         do throws(MailFailure) {
-            slow[notice] = try sendmail.begin(
-                MailMessage(letter, from: sender).bytes, timeout: account.timeout)
+            slow[notice] = try sendmail.begin(message.bytes, timeout: account.timeout)
             result = slow[notice]?.result(within: Self.patience)
         } catch {
             result = .failure(error)
@@ -149,42 +162,5 @@ struct MailFollower {
         let pause = try outbox.postpone(notice, for: failure.cause, at: now, SystemClock.wallNow())
         let next = pause.map { "retrying in \($0.rawValue / 1_000) s" } ?? "giving up"
         report("\(story); \(next)", as: .warning)
-    }
-
-    /// The wish or order whose holder gets the message.
-    private func subject(of notice: Notice) throws(CommandFailure) -> JSONValue? {
-        let place = notice.kind == .offer ? "/events/\(notice.event)/wishes" : "/orders"
-        guard var subject = try reader.document("\(place)/\(notice.subject)") else { return nil }
-        // A refund belongs to the order that was paid for, whose buyer may have a newer address.
-        while notice.kind == .refund, subject["status"]?.text == "cancelled",
-            let id = subject["moved_to"]?.text, let next = try reader.document("/orders/\(id)"),
-            next["user_id"] == subject["user_id"], next["holder"]?["email"] != nil
-        {
-            subject = next
-        }
-        return subject
-    }
-
-    /// Nil if there is no address or nothing to say any more.
-    private mutating func letter(for notice: Notice) throws(CommandFailure) -> Letter? {
-        let events = "/events/\(notice.event)"
-        guard let event = try reader.document(events), let id = event["venue_id"]?.text else {
-            return nil
-        }
-        if venue?.id != id { venue = try reader.document("/venues/\(id)").map(Letter.Venue.init) }
-        guard let venue, let subject = try subject(of: notice),
-            let address = subject["holder"]?["email"]?.text
-        else { return nil }
-        // The new order's tickets say everything, if they go to the same address.
-        if notice.kind == .replacement, let next = subject["moved_to"]?.text,
-            try reader.document("/orders/\(next)")?["holder"]?["email"]?.text == address
-        {
-            return nil
-        }
-        guard let recipient = Correspondent(address: address) else {
-            report("\(notice.name) is dropped, because no server would take its address")
-            return nil
-        }
-        return Letter(notice, to: recipient, about: subject, event, venue, shop: shop)
     }
 }

@@ -1,4 +1,5 @@
 import HTTPProtocol
+import Inventory
 import Primitives
 
 /// A message that is still to be sent. It has only ids and numbers. The address and the tickets are
@@ -6,7 +7,17 @@ import Primitives
 struct Notice: Hashable {
     /// The most urgent first.
     enum Kind: String, CaseIterable {
-        case offer, tickets, newTickets, refund, cancellation, replacement, newDate
+        case offer, tickets
+        /// Somebody has asked for the tickets again.
+        case copy
+        case newTickets
+        /// Money is given back without any seat.
+        case refund
+        case cancellation, replacement, newDate
+        /// A refund has arrived or failed.
+        case settlement
+        /// The order's payment makes a refund for another order.
+        case payer
 
         var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
     }
@@ -18,53 +29,76 @@ struct Notice: Hashable {
     /// An order's id, or a wish's.
     var subject: String
     var at: WallTime
-    /// The amount that the change has refunded, or a show's former start in milliseconds.
+    /// The amount that is due back, or a show's former start in milliseconds.
     var number: Int64 = 0
+    /// The order that has taken seats of the subject, or whose refund the subject pays.
+    var otherOrder: String?
+    var refund: String?
+
+    /// Whether a refund has succeeded, so that nothing is due.
+    var isAboutArrival: Bool { refund != nil && number == 0 }
+
+    func concerns(_ other: Refund) -> Bool {
+        if let refund { return other.id == refund }
+        // Version 6a18edf saved notices of all refunds, with an amount and without an id.
+        return other.at == at && (other.reason == .goodwill || number > 0)
+    }
 
     /// For the log, which gets no address and no secret.
     var name: String { "\(id) (\(kind))" }
 }
 
 extension Notice {
-    /// The notices of some changes. Each refund is named once, if possible with the cancellation
-    /// that has caused it. The notice of a new date has no subject yet.
-    static func all(in changes: [ChangePage.Change]) -> [Notice] {
-        var notices: [Notice] = []
-        for var notice in changes.compactMap(Notice.init) {
-            while [.cancellation, .newTickets].contains(notice.kind), let last = notices.last,
-                (last.kind, last.subject, last.at) == (.refund, notice.subject, notice.at)
-            {
-                notice.number += notices.removeLast().number
-            }
-            notices.append(notice)
-        }
-        return notices
-    }
-
-    private init?(_ change: ChangePage.Change) {
+    /// The notice of a new date has no subject yet.
+    static func all(for change: ChangePage.Change) -> [Notice] {
         let (document, order) = (change.document, change.document["order"])
         guard let at = document.time("at"),
             let event = (order ?? document["event"])?["event_id"]?.text
-        else { return nil }
-        self.init(
+        else { return [] }
+        var notice = Notice(
             id: change.id, kind: .tickets, event: event,
-            subject: (order?["order_id"] ?? document["wish"]?["wish_id"])?.text ?? "", at: at)
+            subject: (order?["order_id"] ?? document["wish"]?["wish_id"])?.text ?? "", at: at,
+            otherOrder: document["moved_to"]?.text)
         switch change.type {
-        case "order.confirmed", "tickets.requested": break
-        case "order.changed" where document["tickets_changed"] ?? document["moved_to"] != nil:
-            kind = .newTickets
-        case "order.cancelled" where order?.time("confirmed_at") != nil:
-            kind = document["moved_to"] == nil ? .cancellation : .replacement
-        case "refund.due": (kind, number) = (.refund, document["refund"]?["amount"]?.integer ?? 0)
-        case "wish.offered" where document["wish"]?["holder"]?["email"] != nil: kind = .offer
+        case "order.confirmed": break
+        case "tickets.requested": notice.kind = .copy
+        case "order.changed" where notice.otherOrder != nil,
+            "order.cancelled" where notice.otherOrder != nil:
+            notice.kind = .replacement
+        case "order.changed" where document["tickets_changed"] != nil: notice.kind = .newTickets
+        case "order.changed" where order?.money("refunded") != 0: notice.kind = .refund
+        case "order.cancelled" where order?.time("confirmed_at") != nil: notice.kind = .cancellation
+        case "refund.due", "refund.succeeded", "refund.failed": return notice.forRefund(in: change)
+        case "wish.offered" where document["wish"]?["holder"]?["email"] != nil: notice.kind = .offer
         case "event.changed":
-            guard let former = document.time("former_starts_at") else { return nil }
-            (kind, number) = (.newDate, former.rawValue)
-        default: return nil
+            guard let former = document.time("former_starts_at") else { return [] }
+            (notice.kind, notice.number) = (.newDate, former.rawValue)
+        default: return []
         }
         // A reissue may have added the address.
-        if kind == .refund, order?["moved_to"] != nil { return }
-        if let order, order["holder"]?["email"] == nil { return nil }
+        if notice.kind == .refund, order?["moved_to"] != nil { return [notice] }
+        return order != nil && order?["holder"]?["email"] == nil ? [] : [notice]
+    }
+
+    /// A refund that becomes due is named in the letter about its cause, if it has a cause.
+    private func forRefund(in change: ChangePage.Change) -> [Notice] {
+        guard let refund = change.document["refund"], let order = change.document["order"] else {
+            return []
+        }
+        let (isDue, other) = (
+            change.type == "refund.due", change.document["refunded_order_id"]?.text
+        )
+        guard order["holder"]?["email"] != nil || order["moved_to"] != nil,
+            isDue || refund.time("created_at") != at
+        else { return [] }
+        var notice = self
+        notice.refund = refund["refund_id"]?.text
+        notice.number = change.type == "refund.succeeded" ? 0 : refund.money("amount")
+        var toPayer = notice.copy(for: subject)
+        (toPayer.kind, toPayer.otherOrder) = (.payer, other)
+        (notice.kind, notice.subject) = (isDue ? .refund : .settlement, other ?? subject)
+        return (!isDue || Refund(refund).isSurplus ? [notice] : [])
+            + (other == nil ? [] : [toPayer])
     }
 
     /// The notice of a new date for one order. Nil if the buyer has no address, or bought later.
@@ -72,6 +106,11 @@ extension Notice {
         guard let id = order["order_id"]?.text, order["holder"]?["email"] != nil,
             order.time("confirmed_at").map({ $0 <= at }) == true
         else { return nil }
+        return copy(for: id)
+    }
+
+    /// A further message about the same change.
+    private func copy(for id: String) -> Notice {
         var notice = self
         notice.subject = id
         notice.id = "msg_\(Hex.encode(SHA256.first128(Array("\(self.id) \(id)".utf8))))"
@@ -80,17 +119,23 @@ extension Notice {
 
     /// The whole notice is its file's name, so a crash can't leave half of it.
     var fileName: String {
-        [id, kind.rawValue, event, subject, "\(at.rawValue)", "\(number)"].joined(separator: ".")
+        let more = otherOrder ?? refund == nil ? [] : [otherOrder ?? "", refund ?? ""]
+        return ([id, kind.rawValue, event, subject, "\(at.rawValue)", "\(number)"] + more)
+            .joined(separator: ".")
     }
 
     init?(fileName: String) {
-        let parts = fileName.split(separator: ".").map(String.init)
-        guard parts.count == 6, let kind = Kind(rawValue: parts[1]), let at = Int64(parts[4]),
+        let parts = fileName.split(separator: ".", omittingEmptySubsequences: false).map(
+            String.init)
+        guard [6, 8].contains(parts.count), let kind = Kind(rawValue: parts[1]),
+            let at = Int64(parts[4]),
             let number = Int64(parts[5])
         else { return nil }
         self.init(
             id: parts[0], kind: kind, event: parts[2], subject: parts[3], at: WallTime(at),
             number: number)
+        let more = parts.dropFirst(6).map { $0.isEmpty ? nil : $0 }
+        if !more.isEmpty { (otherOrder, refund) = (more[0], more[1]) }
     }
 }
 

@@ -9,6 +9,8 @@ struct Outbox {
         var nextAt = MonotonicTime(nanoseconds: 0)
         /// The attempts that the message itself was to blame for.
         var ownCount = 0
+        /// How often its letter couldn't be written yet.
+        var earlyCount: Int64 = 0
         var firstFailedAt: MonotonicTime?
     }
 
@@ -32,12 +34,20 @@ struct Outbox {
 
     var isEmpty: Bool { notices.isEmpty }
 
+    func hasTickets(of order: String) -> Bool {
+        notices.keys.contains { $0.kind == .tickets && $0.subject == order }
+    }
+
     /// The notices are durable when this returns.
     mutating func add(_ new: [Notice]) throws(DiskError) {
-        for notice in new where notices.updateValue(Attempts(), forKey: notice) == nil {
+        guard !new.isEmpty else { return }
+        // An earlier version may have saved the same change under another name.
+        let known = Set(notices.keys.map(\.id))
+        for notice in new where !known.contains(notice.id) {
+            notices[notice] = Attempts()
             disk.close(try disk.open("\(folder)/\(notice.fileName)", mode: .create))
         }
-        if !new.isEmpty { try disk.sync(directory: folder) }
+        try disk.sync(directory: folder)
     }
 
     /// First attempts come before further ones, and urgent notices before the others.
@@ -53,6 +63,15 @@ struct Outbox {
     mutating func remove(_ notice: Notice) throws(DiskError) {
         notices[notice] = nil
         try disk.remove("\(folder)/\(notice.fileName)")
+    }
+
+    /// For a letter that can't be written yet. The pause grows to about a minute.
+    /// - Returns: true once, when the notice has waited for long enough to be worth a log line.
+    mutating func wait(with notice: Notice, at now: MonotonicTime) -> Bool {
+        let count = notices[notice]?.earlyCount ?? 0
+        notices[notice]?.earlyCount += 1
+        notices[notice]?.nextAt = now + Milliseconds(250 << min(count, 8))
+        return count == 4
     }
 
     /// Puts the notice behind the others.

@@ -1,0 +1,58 @@
+import Inventory
+import Primitives
+
+/// A show in the iCalendar format (RFC 5545). An entry for the same show with a higher sequence
+/// replaces it, or takes it back (RFC 5546 §3.2.1 and §3.2.5).
+struct CalendarEntry {
+    let show: Show
+    /// Nil if the entry is taken back.
+    let link: String?
+
+    /// For a show without an end. Calendars would otherwise give it no length.
+    private static let usualLength = Milliseconds.seconds(7_200)
+
+    var method: String { link == nil ? "CANCEL" : "PUBLISH" }
+
+    func bytes(from sender: Correspondent, at time: WallTime) -> [UInt8] {
+        // Seconds since 2020, because it must fit 31 bits (RFC 5545 §3.3.8).
+        let sequence = max(0, time.rawValue / 1_000 - 1_577_836_800)
+        // A parameter has no escapes, and RFC 6868 gives `^` a meaning.
+        let name = show.seller.name.unicodeScalars.filter { !"\"\\^".unicodeScalars.contains($0) }
+        let lines =
+            [
+                "BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Holdfast//Tickets//EN",
+                "METHOD:\(method)", "BEGIN:VEVENT", "UID:\(show.id)@\(sender.domain)",
+                "SEQUENCE:\(sequence)", "DTSTAMP:\(Self.text(time))",
+                "ORGANIZER;CN=\"\(String(name))\":mailto:\(sender.address)",
+                "DTSTART:\(Self.text(show.start))",
+                "DTEND:\(Self.text(show.end ?? show.start + Self.usualLength))",
+                "SUMMARY:\(Self.escaped(show.title))",
+                "LOCATION:\(Self.escaped(show.place.joined(separator: ", ")))",
+            ] + (link.map { ["STATUS:CONFIRMED", "URL:\($0)"] } ?? ["STATUS:CANCELLED"])
+            + ["END:VEVENT", "END:VCALENDAR"]
+        // A line has at most 75 bytes, and goes on after a space (§3.1).
+        return lines.flatMap { ($0.pieces(bytesMax: 74).joined(separator: "\r\n ") + "\r\n").utf8 }
+    }
+
+    private static func text(_ time: WallTime) -> String {
+        time.text.prefix(19).filter { $0 != "-" && $0 != ":" } + "Z"
+    }
+
+    private static func escaped(_ text: String) -> String {
+        text.oneLine.unicodeScalars.map { "\\;,".unicodeScalars.contains($0) ? "\\\($0)" : "\($0)" }
+            .joined()
+    }
+}
+
+/// Gives each calendar entry for one address a later second than the entry before it.
+struct CalendarClock {
+    private var latest: [String: WallTime] = [:]
+
+    mutating func next(for address: EmailAddress, at now: WallTime) -> WallTime {
+        let key = EmailAddress.key(of: address.text)
+        latest = latest.filter { $0.value + .seconds(1) > now }
+        let time = latest[key].map { $0 + .seconds(1) } ?? now
+        latest[key] = time
+        return time
+    }
+}

@@ -1,0 +1,173 @@
+import Glibc
+import Inventory
+import Primitives
+
+/// The sender's name and address.
+struct Correspondent {
+    let name: String?
+    /// As a header has it.
+    let address: String
+    /// As it was typed, because the ids of calendar entries must stay the same.
+    let domain: String
+
+    private init?(name: String? = nil, address: String) {
+        // Unlike a buyer, the sender may be at a host without a dot, such as localhost.
+        let ending = address.hasSuffix(".") ? "x" : ".x"
+        guard let fit = EmailAddress(address + ending) else { return nil }
+        self.name = name?.isEmpty == false ? name?.oneLine : nil
+        self.address = String(fit.inHeader.dropLast(ending.count))
+        domain = String(address.split(separator: "@").last ?? "")
+    }
+
+    /// `tickets@globe.example`, or `Globe Theatre <tickets@globe.example>`.
+    init?(typed text: String) {
+        guard text.hasSuffix(">"), let sign = text.lastIndex(of: "<") else {
+            self.init(address: text)
+            return
+        }
+        let name = text[..<sign].split { $0 == " " || $0 == "\"" }.joined(separator: " ")
+        self.init(name: name, address: String(text[sign...].dropFirst().dropLast()))
+    }
+}
+
+/// A letter as a MIME message. Lines end with a line feed, as `sendmail` expects.
+struct MailMessage {
+    let bytes: [UInt8]
+
+    /// Its header's lines, an empty line, and its body.
+    private typealias Part = [String]
+
+    /// - Parameters:
+    ///   - pictures: PNG files, by their tickets' codes.
+    ///   - revisedAt: the time of its calendar entries.
+    init(
+        _ letter: Letter, for notice: Notice, from sender: Correspondent,
+        pictures: [String: [UInt8]], revisedAt: WallTime
+    ) {
+        var (names, images) = ([String: String](), [Part]())
+        for (number, ticket) in zip(1..., letter.tickets) {
+            guard let picture = pictures[ticket.code] else { continue }
+            let id = "\(number).\(notice.id)@holdfast"
+            names[ticket.code] = id
+            images.append(
+                ["Content-ID: <\(id)>"]
+                    + Self.file("ticket-\(number).png", "image/png", "inline", picture))
+        }
+        let page = [Self.text("html", letter.html(pictures: names))] + images
+        let versions = [
+            Self.text("plain", letter.text),
+            Self.multipart("related", "; type=\"text/html\"", page),
+        ]
+        let entries = letter.calendar.map {
+            Self.file(
+                $0.link == nil ? "cancel.ics" : "event.ics",
+                "text/calendar; charset=utf-8; method=\($0.method)", "attachment",
+                $0.bytes(from: sender, at: revisedAt))
+        }
+        var lines = [
+            "From: \(Self.phrase(sender.name ?? letter.seller.name))\n <\(sender.address)>",
+            "To: \(letter.recipient.inHeader)", "Subject: \(Self.words(letter.subject))",
+            "Date: \(Self.date(notice.at))", "Message-ID: <\(notice.id)@\(sender.domain)>",
+            "Auto-Submitted: auto-generated", "Content-Language: \(letter.words.language)",
+            "MIME-Version: 1.0",
+        ]
+        if let address = letter.seller.replyAddress { lines += ["Reply-To: \(address.inHeader)"] }
+        lines += Self.multipart(
+            "mixed", "", [Self.multipart("alternative", "", versions)] + entries)
+        bytes = Array((lines.joined(separator: "\n") + "\n").utf8)
+    }
+
+    private static func text(_ subtype: String, _ text: String) -> Part {
+        [
+            "Content-Type: text/\(subtype); charset=utf-8",
+            "Content-Transfer-Encoding: quoted-printable", "", quotedPrintable(text),
+        ]
+    }
+
+    private static func file(_ name: String, _ type: String, _ place: String, _ bytes: [UInt8])
+        -> Part
+    {
+        [
+            "Content-Type: \(type)", "Content-Disposition: \(place); filename=\"\(name)\"",
+            "Content-Transfer-Encoding: base64", "",
+        ] + Base64.encode(bytes).pieces(bytesMax: 76)
+    }
+
+    private static func multipart(_ subtype: String, _ parameters: String, _ parts: [Part]) -> Part
+    {
+        guard parts.count > 1 else { return parts[0] }
+        // Neither encoding can contain `=_`.
+        let boundary = "=_\(subtype)"
+        return ["Content-Type: multipart/\(subtype); boundary=\"\(boundary)\"\(parameters)", ""]
+            + parts.flatMap { ["--\(boundary)"] + $0 } + ["--\(boundary)--"]
+    }
+
+    private static func phrase(_ name: String) -> String {
+        let isPlain = name.utf8.allSatisfy { isalnum(Int32($0)) != 0 || $0 == UInt8(ascii: " ") }
+        return isPlain ? name : encoded(name)
+    }
+
+    private static func words(_ text: String) -> String {
+        let isPlain = text.utf8.allSatisfy { 0x20..<0x7f ~= $0 } && !text.contains("=?")
+        return isPlain && text.utf8.count < 70 ? text : encoded(text)
+    }
+
+    /// RFC 2047 §2. With 39 bytes, a word and the field's name stay within 76 characters.
+    private static func encoded(_ text: String) -> String {
+        text.oneLine.pieces(bytesMax: 39)
+            .map { "=?utf-8?b?\(Base64.encode(Array($0.utf8)))?=" }.joined(separator: "\n ")
+    }
+
+    /// RFC 2045 §6.7.
+    private static func quotedPrintable(_ text: String) -> String {
+        text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map {
+            line in
+            var (done, current) = ("", "")
+            for (place, byte) in line.enumerated() {
+                let isPlain =
+                    0x21..<0x7f ~= byte && byte != UInt8(ascii: "=")
+                    || byte == UInt8(ascii: " ") && place < line.count - 1
+                let piece =
+                    isPlain ? "\(Unicode.Scalar(byte))" : "=\(Hex.encode([byte]).uppercased())"
+                if current.utf8.count + piece.utf8.count > 75 {
+                    (done, current) = (done + current + "=\n", "")
+                }
+                current += piece
+            }
+            return done + current
+        }.joined(separator: "\n")
+    }
+
+    /// RFC 5322 §3.3. The program never sets a locale, so the names are English.
+    private static func date(_ time: WallTime) -> String {
+        var (seconds, parts) = (Int(time.rawValue / 1_000), tm())
+        gmtime_r(&seconds, &parts)
+        var text = [UInt8](repeating: 0, count: 64)
+        let count = strftime(&text, 64, "%a, %d %b %Y %H:%M:%S +0000", &parts)
+        return String(decoding: text[..<count], as: UTF8.self)
+    }
+}
+
+extension String {
+    /// With spaces in place of line breaks and other controls.
+    var oneLine: String {
+        String(
+            UnicodeScalarView(
+                unicodeScalars.map {
+                    $0.properties.generalCategory == .control || "\u{2028}"..."\u{2029}" ~= $0
+                        ? " " : $0
+                }))
+    }
+
+    /// Cuts only between code points.
+    func pieces(bytesMax: Int) -> [String] {
+        var pieces = [""]
+        for scalar in unicodeScalars {
+            if pieces[pieces.count - 1].utf8.count + scalar.utf8.count > bytesMax {
+                pieces.append("")
+            }
+            pieces[pieces.count - 1].unicodeScalars.append(scalar)
+        }
+        return pieces
+    }
+}

@@ -1,0 +1,68 @@
+extension Wording {
+    static let english = Wording(
+        language: "en",
+        tickets: "Your tickets",
+        newTickets: "Your new tickets",
+        offer: "We have seats for you",
+        newDate: "New date",
+        showCancelled: "The show is cancelled",
+        orderCancelled: "Your order is cancelled",
+        refund: "Your refund",
+        changed: "Your order has changed",
+        passedOn: "Tickets passed on",
+        order: "Order number:",
+        total: "Total:",
+        open: "Open your tickets online",
+        pay: "Pay or decline",
+        questions: "If you have questions, contact us:",
+        keep: "Show this mail at the door. Anyone who has its links or codes can use your "
+            + "seats.",
+        issued: "These tickets were issued for you. They replace earlier ones, which no "
+            + "longer work.",
+        replaced: "Your earlier tickets for these seats were replaced, and no longer work:",
+        givenAway: "These tickets were passed on to another person or address, so your codes "
+            + "for them no longer work:",
+        notValid: "These tickets are no longer valid:",
+        validBelow: "The tickets below are valid.",
+        othersStay: "This doesn’t affect the tickets of your other orders.",
+        ask: "If you didn’t ask for these seats, don’t pay for them.",
+        payBy: { "They are reserved for you until \($0)." },
+        moved: { "The show has moved from \($0) to \($1). Your tickets stay valid." },
+        money: Money(
+            refunded: { "\($0) has been refunded." },
+            chargedBack: {
+                "The bank has already returned \($0), because the payment was disputed."
+            },
+            underWay: {
+                "We are arranging a refund of \($0) to the card or account that paid. It "
+                    + "can take several days."
+            },
+            delayed: { "The refund of \($0) is delayed. Contact us if it doesn’t arrive." },
+            disputed: {
+                "The payment is disputed, so the refund of \($0) waits for the bank’s decision."
+            },
+            failed: {
+                "The refund of \($0) to the card or account that paid has failed. Please "
+                    + "contact us, so that we can pay it another way."
+            },
+            collect: {
+                "We owe you \($0). Please collect it at the box office, and bring your "
+                    + "order number."
+            },
+            owed: {
+                "We owe you \($0). Please contact us with your order number to arrange the "
+                    + "payment."
+            },
+            due: {
+                "This order’s payment has a refund of \($0). Contact us if you haven’t "
+                    + "received it."
+            },
+            owedInAll: { "In all, \($0) is still to be paid back for this order." },
+            surcharge: { "You have paid a difference of \($0)." },
+            toPayer: { "This concerns tickets for \($0) that were paid for with your order." },
+            surplus: "We received a payment that didn’t buy any tickets.",
+            nothing: "There is no refund for this cancellation."),
+        weekdays: "Sunday Monday Tuesday Wednesday Thursday Friday Saturday",
+        months: "January February March April May June July August September October November "
+            + "December", date: { "\($0), \($1) \($2) \($3)" })
+}

@@ -1,0 +1,68 @@
+extension Wording {
+    static let french = Wording(
+        language: "fr",
+        tickets: "Vos billets",
+        newTickets: "Vos nouveaux billets",
+        offer: "Nous avons des places pour vous",
+        newDate: "Nouvelle date",
+        showCancelled: "L’événement est annulé",
+        orderCancelled: "Votre commande est annulée",
+        refund: "Votre remboursement",
+        changed: "Votre commande a été modifiée",
+        passedOn: "Billets transférés",
+        order: "Numéro de commande :",
+        total: "Total :",
+        open: "Ouvrir vos billets en ligne",
+        pay: "Payer ou refuser",
+        questions: "Pour toute question, contactez-nous :",
+        keep: "Présentez cet e-mail à l’entrée. Toute personne qui a ses liens ou ses "
+            + "codes peut utiliser vos places.",
+        issued: "Ces billets ont été émis pour vous. Ils en remplacent d’autres, qui ne "
+            + "sont plus valables.",
+        replaced:
+            "Vos anciens billets pour ces places ont été remplacés et ne sont plus valables :",
+        givenAway: "Ces billets ont été transférés à une autre personne ou adresse. Vos codes "
+            + "pour ces places ne sont plus valables :",
+        notValid: "Ces billets ne sont plus valables :",
+        validBelow: "Les billets ci-dessous sont valables.",
+        othersStay: "Les billets de vos autres commandes ne sont pas concernés.",
+        ask: "Si vous n’avez pas demandé ces places, ne les payez pas.",
+        payBy: { "Elles sont réservées jusqu’au \($0)." },
+        moved: { "L’événement est déplacé du \($0) au \($1). Vos billets restent valables." },
+        money: Money(
+            refunded: { "La somme de \($0) a été remboursée." },
+            chargedBack: { "La banque a déjà restitué \($0), car le paiement a été contesté." },
+            underWay: {
+                "Nous procédons au remboursement de \($0) sur le moyen de paiement utilisé. "
+                    + "Cela peut prendre quelques jours."
+            },
+            delayed: { "Le remboursement de \($0) est retardé. Contactez-nous s’il n’arrive pas." },
+            disputed: {
+                "Le paiement est contesté. Le remboursement de \($0) attend la décision de "
+                    + "la banque."
+            },
+            failed: {
+                "Le remboursement de \($0) sur le moyen de paiement utilisé a échoué. "
+                    + "Contactez-nous pour que nous puissions le verser autrement."
+            },
+            collect: {
+                "Nous vous devons \($0). Venez retirer cette somme à la billetterie, avec "
+                    + "votre numéro de commande."
+            },
+            owed: {
+                "Nous vous devons \($0). Contactez-nous avec votre numéro de commande pour "
+                    + "convenir du versement."
+            },
+            due: {
+                "Le paiement de cette commande donne lieu à un remboursement de \($0). "
+                    + "Contactez-nous si vous ne l’avez pas reçu."
+            },
+            owedInAll: { "Au total, il reste \($0) à rembourser pour cette commande." },
+            surcharge: { "Vous avez payé une différence de \($0)." },
+            toPayer: { "Il s’agit de billets pour \($0) qui ont été payés avec votre commande." },
+            surplus: "Nous avons reçu un paiement pour lequel aucun billet n’a été émis.",
+            nothing: "Cette annulation ne donne pas lieu à un remboursement."),
+        weekdays: "dimanche lundi mardi mercredi jeudi vendredi samedi",
+        months: "janvier février mars avril mai juin juillet août septembre octobre novembre "
+            + "décembre", date: { "\($0) \($1 == 1 ? "1er" : "\($1)") \($2) \($3)" })
+}

@@ -1,0 +1,77 @@
+extension Wording {
+    static let german = Wording(
+        language: "de",
+        tickets: "Ihre Tickets",
+        newTickets: "Ihre neuen Tickets",
+        offer: "Wir haben Plätze für Sie",
+        newDate: "Neuer Termin",
+        showCancelled: "Die Veranstaltung fällt aus",
+        orderCancelled: "Ihre Bestellung ist storniert",
+        refund: "Ihre Erstattung",
+        changed: "Ihre Bestellung wurde geändert",
+        passedOn: "Tickets weitergegeben",
+        order: "Bestellnummer:",
+        total: "Summe:",
+        open: "Tickets online öffnen",
+        pay: "Bezahlen oder ablehnen",
+        questions: "Bei Fragen erreichen Sie uns hier:",
+        keep: "Zeigen Sie diese E-Mail am Einlass. Jeder, der die Links oder Codes hat, "
+            + "kann Ihre Plätze nutzen.",
+        issued: "Diese Tickets wurden für Sie ausgestellt. Sie ersetzen frühere, die nicht "
+            + "mehr gelten.",
+        replaced: "Ihre bisherigen Tickets für diese Plätze wurden ersetzt und gelten nicht mehr:",
+        givenAway: "Diese Tickets wurden an eine andere Person oder Adresse weitergegeben. "
+            + "Ihre Codes dafür gelten nicht mehr:",
+        notValid: "Diese Tickets gelten nicht mehr:",
+        validBelow: "Die folgenden Tickets sind gültig.",
+        othersStay: "Die Tickets Ihrer anderen Bestellungen sind davon nicht betroffen.",
+        ask: "Wenn Sie diese Plätze nicht angefragt haben, bezahlen Sie bitte nicht.",
+        payBy: { "Sie sind bis \($0) reserviert." },
+        moved: {
+            "Die Veranstaltung wurde von \($0) auf \($1) verlegt. Ihre Tickets bleiben "
+                + "gültig."
+        },
+        money: Money(
+            refunded: { "\($0) wurden erstattet." },
+            chargedBack: {
+                "Die Bank hat \($0) bereits zurückgebucht, weil die Zahlung angefochten wurde."
+            },
+            underWay: {
+                "Wir veranlassen eine Erstattung von \($0) auf das verwendete "
+                    + "Zahlungsmittel. Das kann einige Tage dauern."
+            },
+            delayed: {
+                "Die Erstattung von \($0) verzögert sich. Bitte melden Sie sich, falls sie "
+                    + "ausbleibt."
+            },
+            disputed: {
+                "Die Zahlung wurde angefochten. Die Erstattung von \($0) ruht, bis die Bank "
+                    + "entschieden hat."
+            },
+            failed: {
+                "Die Erstattung von \($0) auf das verwendete Zahlungsmittel ist "
+                    + "fehlgeschlagen. Bitte melden Sie sich, damit wir den Betrag anders "
+                    + "auszahlen können."
+            },
+            collect: {
+                "Ihnen stehen \($0) zu. Bitte holen Sie den Betrag mit Ihrer Bestellnummer "
+                    + "an der Kasse ab."
+            },
+            owed: {
+                "Ihnen stehen \($0) zu. Bitte melden Sie sich für die Auszahlung mit Ihrer "
+                    + "Bestellnummer bei uns."
+            },
+            due: {
+                "Zur Zahlung dieser Bestellung gibt es eine Erstattung von \($0). Bitte "
+                    + "melden Sie sich, falls Sie sie nicht erhalten haben."
+            },
+            owedInAll: { "Insgesamt stehen für diese Bestellung noch \($0) zur Erstattung aus." },
+            surcharge: { "Sie haben einen Aufpreis von \($0) bezahlt." },
+            toPayer: { "Es geht um Tickets für \($0), die mit Ihrer Bestellung bezahlt wurden." },
+            surplus: "Wir haben eine Zahlung erhalten, für die keine Tickets gebucht wurden.",
+            nothing: "Für diese Stornierung gibt es keine Erstattung."),
+        weekdays: "Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag",
+        months:
+            "Januar Februar März April Mai Juni Juli August September Oktober November Dezember",
+        date: { "\($0), \($1). \($2) \($3)" })
+}

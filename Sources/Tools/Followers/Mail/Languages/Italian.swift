@@ -1,0 +1,69 @@
+extension Wording {
+    static let italian = Wording(
+        language: "it",
+        tickets: "I tuoi biglietti",
+        newTickets: "I tuoi nuovi biglietti",
+        offer: "Abbiamo dei posti per te",
+        newDate: "Nuova data",
+        showCancelled: "L’evento è annullato",
+        orderCancelled: "Il tuo ordine è annullato",
+        refund: "Il tuo rimborso",
+        changed: "Il tuo ordine è cambiato",
+        passedOn: "Biglietti trasferiti",
+        order: "Numero d’ordine:",
+        total: "Totale:",
+        open: "Apri i tuoi biglietti online",
+        pay: "Paga o rifiuta",
+        questions: "Per qualsiasi domanda, contattaci:",
+        keep: "Mostra questa e-mail all’ingresso. Chiunque abbia i suoi link o codici può "
+            + "usare i tuoi posti.",
+        issued: "Questi biglietti sono stati emessi per te. Ne sostituiscono altri, che non "
+            + "sono più validi.",
+        replaced: "I tuoi biglietti precedenti per questi posti sono stati sostituiti e non "
+            + "sono più validi:",
+        givenAway: "Questi biglietti sono stati trasferiti a un’altra persona o a un altro "
+            + "indirizzo. I tuoi codici per questi posti non sono più validi:",
+        notValid: "Questi biglietti non sono più validi:",
+        validBelow: "I biglietti qui sotto sono validi.",
+        othersStay: "Questo non riguarda i biglietti degli altri tuoi ordini.",
+        ask: "Se non hai richiesto questi posti, non pagarli.",
+        payBy: { "Sono riservati fino a \($0)." },
+        moved: { "L’evento è stato spostato da \($0) a \($1). I biglietti restano validi." },
+        money: Money(
+            refunded: { "L’importo di \($0) è stato rimborsato." },
+            chargedBack: {
+                "La banca ha già stornato \($0), perché il pagamento è stato contestato."
+            },
+            underWay: {
+                "Stiamo disponendo un rimborso di \($0) sul metodo di pagamento usato. Può "
+                    + "richiedere alcuni giorni."
+            },
+            delayed: { "Il rimborso di \($0) è in ritardo. Contattaci se non arriva." },
+            disputed: {
+                "Il pagamento è contestato. Il rimborso di \($0) attende la decisione della "
+                    + "banca."
+            },
+            failed: {
+                "Il rimborso di \($0) sul metodo di pagamento usato non è riuscito. "
+                    + "Contattaci, così potremo pagarlo in un altro modo."
+            },
+            collect: {
+                "Ti dobbiamo \($0). Ritira l’importo in biglietteria, con il tuo numero d’ordine."
+            },
+            owed: {
+                "Ti dobbiamo \($0). Contattaci con il tuo numero d’ordine per concordare il "
+                    + "pagamento."
+            },
+            due: {
+                "Per il pagamento di questo ordine è previsto un rimborso di \($0). "
+                    + "Contattaci se non l’hai ricevuto."
+            },
+            owedInAll: { "In totale, restano da rimborsare \($0) per questo ordine." },
+            surcharge: { "Hai pagato una differenza di \($0)." },
+            toPayer: { "Si tratta di biglietti per \($0) pagati con il tuo ordine." },
+            surplus: "Abbiamo ricevuto un pagamento per cui non sono stati emessi biglietti.",
+            nothing: "Per questo annullamento non è previsto un rimborso."),
+        weekdays: "domenica lunedì martedì mercoledì giovedì venerdì sabato",
+        months: "gennaio febbraio marzo aprile maggio giugno luglio agosto settembre ottobre "
+            + "novembre dicembre", date: { "\($0) \($1) \($2) \($3)" })
+}

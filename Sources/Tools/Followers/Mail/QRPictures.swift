@@ -1,0 +1,51 @@
+import Primitives
+import SystemIO
+
+/// Has the program `qrencode` draw tickets' codes.
+struct QRPictures {
+    /// The last fault that was logged, so that it isn't repeated for each message.
+    private var reported: String?
+    /// A program that hangs would otherwise hold up every message.
+    private var retryAt = MonotonicTime.zero
+
+    private static let timeout = Milliseconds.seconds(10)
+    private static let pauseAfterTimeout = Milliseconds.seconds(300)
+    /// The white margin is a part of the picture, so it can be scanned on a dark page.
+    private static let options = ["-t", "PNG", "-l", "M", "-s", "16", "-m", "4", "-o", "-"]
+
+    /// PNG files by their codes. There are none if the program is missing or fails.
+    mutating func draw(_ codes: [String]) -> [String: [UInt8]] {
+        guard !codes.isEmpty, SystemClock.monotonicNow() >= retryAt else { return [:] }
+        do throws(MailFailure) {
+            guard let program = ChildProcess.find("qrencode") else {
+                throw MailFailure(reason: "qrencode is not installed")
+            }
+            var pictures: [String: [UInt8]] = [:]
+            for code in codes { pictures[code] = try draw(code, with: program) }
+            reported = nil
+            return pictures
+        } catch {
+            if reported != error.reason {
+                report("tickets are sent without QR codes: \(error.reason)", as: .warning)
+            }
+            reported = error.reason
+            return [:]
+        }
+    }
+
+    private mutating func draw(_ code: String, with program: String) throws(MailFailure) -> [UInt8]
+    {
+        // Other users of the machine could read the code if it were an argument.
+        let run = try ChildProcess(
+            program, Self.options, input: Array(code.utf8), keeping: .output, timeout: Self.timeout)
+        guard case .exited(let status, let bytes) = run.end(within: Self.timeout + Self.timeout)
+        else {
+            retryAt = SystemClock.monotonicNow() + Self.pauseAfterTimeout
+            throw MailFailure(reason: "qrencode hung or crashed")
+        }
+        guard status == 0, bytes.dropFirst().starts(with: "PNG".utf8),
+            bytes.count < ChildProcess.keptBytesMax
+        else { throw MailFailure(reason: "qrencode exited with \(status), without a picture") }
+        return bytes
+    }
+}

@@ -1,0 +1,298 @@
+"""What the mail says. test_mail.py has how it is delivered."""
+
+import collections
+import datetime
+import random
+import re
+
+import pytest
+from cluster import wait_until
+from letters import (
+    SHOP,
+    Theatre,
+    codes_in,
+    codes_of,
+    entries_in,
+    expect,
+    parts_of,
+    person,
+    text_of,
+)
+from paid_shop import open_shop
+from test_statements import await_wait, end_dispute, set_balance
+
+SLOW_REFUND = "tok_refund_slow_600000"
+
+
+@pytest.fixture(scope="module")
+def cluster(start_cluster):
+    cluster = start_cluster(node_count=1)
+    cluster.reconfigure('"data_dir"', '"seats_per_hold_max": 100, "data_dir"')
+    return cluster
+
+
+@pytest.fixture
+def globe(cluster, tmp_path):
+    with Theatre(cluster, tmp_path).mailing() as theatre:
+        yield theatre
+
+
+def by_name(messages):
+    named = {message["To"].split("@")[0]: message for message in messages}
+    assert len(named) == len(messages)
+    return named
+
+
+def test_the_mail_names_the_shop_the_prices_the_street_and_whom_to_ask(globe):
+    order = globe.buy(count=2, tickets={"S-A-2": "child"})
+    message = globe.only(
+        "Your tickets: Hamlet", "Globe Theatre", "Adult, 40.00 EUR", "Child, 15.00 EUR",
+        "Total: 55.00 EUR", "include VAT", order["number"], "21 Bankside", "020 7946 0000")
+    assert message["From"] == "Globe Theatre <box@localhost>"
+    assert message["Reply-To"] == "help@globe.example" and "#7a1f2b" in text_of(message, "html")
+
+
+def test_a_hundred_seats_fit_into_one_small_mail(globe):
+    order = globe.buy(count=100)
+    (message,) = globe.news()
+    assert len(parts_of(message, "image/png")) == 100 and codes_in(message) == codes_of(order)
+    assert len(message.as_bytes()) < 1_000_000
+    # Gmail hides the rest of a longer page.
+    assert len(parts_of(message, "text/html")[0].as_bytes()) < 100_000
+
+
+def test_tickets_go_out_if_qrencode_is_missing_or_broken(cluster, tmp_path):
+    with Theatre(cluster, tmp_path).mailing(env={"PATH": str(tmp_path)}) as globe:
+        for reason in ("qrencode is not installed", "qrencode exited with 3"):
+            order = globe.buy()
+            (message,) = globe.news()
+            assert reason in (tmp_path / "mail.log").read_text()
+            assert codes_in(message) == codes_of(order) and "<img" not in text_of(message, "html")
+            (tmp_path / "qrencode").write_text("#!/bin/sh\nexit 3\n")
+            (tmp_path / "qrencode").chmod(0o755)
+
+
+def test_a_holder_without_a_language_gets_the_shops(globe):
+    globe.ask("PUT", "/shop", SHOP | {"language": "de"})
+    globe.buy(pay="cash")
+    globe.only("Ihre Tickets: Hamlet", "Summe: 40,00 EUR")
+    globe.buy(holder={"email": "a@example.org", "language": "fr"})
+    globe.only("Vos billets: Hamlet")
+
+
+def test_a_moved_show_names_both_dates(globe):
+    globe.buy()
+    globe.news()
+    globe.ask("PATCH", f"/events/{globe.hamlet}", {"starts_at": "2031-07-01T18:00:00Z"})
+    globe.only("New date: Hamlet", "from Thursday, 16 January 2031", "to Tuesday, 1 July 2031")
+
+
+def test_calendars_follow_a_move_an_exchange_and_a_cancellation(globe):
+    order, second = globe.buy(), globe.buy()
+    first = entries_in(globe.news()[-1])["PUBLISH"]
+    assert first["ORGANIZER"].params["CN"] == "Globe Theatre" and first.end > first.start
+    assert first["LOCATION"] == "Hamlet Hall, 21 Bankside, London"
+    globe.act(second, "cancel", refund=0)
+    assert not entries_in(globe.only("Your order is cancelled: Hamlet", "no refund", "other order"))
+    globe.ask("PATCH", f"/events/{globe.hamlet}",
+              {"starts_at": "2031-07-01T18:00:00Z", "ends_at": "2031-07-01T23:00:00Z"})
+    moved = entries_in(globe.only("New date: Hamlet"))["PUBLISH"]
+    assert (moved.start.month, moved.end.hour) == (7, 23)
+    new = globe.exchange(order, globe.tosca)
+    both = entries_in(globe.only("Your new tickets: Tosca"))
+    globe.act(new, "cancel")
+    last = entries_in(globe.only("Your order is cancelled: Tosca"))["CANCEL"]
+    for earlier, later in [(first, moved), (moved, both["CANCEL"]), (both["PUBLISH"], last)]:
+        assert earlier["UID"] == later["UID"] and earlier["SEQUENCE"] < later["SEQUENCE"]
+    assert last["STATUS"] == "CANCELLED" and last["UID"] != first["UID"]
+
+
+def test_cash_is_called_refunded_only_after_its_payout(globe):
+    order = globe.buy(pay="cash")
+    globe.news()
+    globe.ask("PATCH", f"/events/{globe.hamlet}", {"status": "cancelled"})
+    wait_until(lambda: globe.read(order)["refund_owed"])
+    message = globe.only("The show is cancelled: Hamlet", "We owe you 40.00 EUR", "collect it")
+    assert "refunded" not in text_of(message)
+    globe.pay_out(order)
+    globe.only("Your refund: Hamlet", "40.00 EUR has been refunded")
+
+
+def test_the_buyer_hears_of_a_refund_that_bounces_at_another_show(globe):
+    order = globe.exchange(globe.buy(event=globe.tosca, pay="tok_refund_fails", amounts={
+        "S-A-1": 4000}))
+    globe.act(order, "cancel")
+    await_wait(globe, order, "payout")
+    message = globe.news()[-1]
+    assert re.search("refund of 40.00 EUR .* has failed", text_of(message))
+    assert "Tosca" not in text_of(message)
+    globe.pay_out(order)
+    globe.only("Your refund: Hamlet", "40.00 EUR has been refunded")
+
+
+def test_a_moved_seats_refund_goes_to_its_show_and_its_corrected_address(globe):
+    old = globe.buy(count=2, pay=SLOW_REFUND)
+    globe.news()
+    new = globe.exchange(old, globe.tosca)
+    message = globe.only("Your new tickets: Tosca", "Stalls A-1", "arranging a refund of 10.00 EUR")
+    assert codes_in(message) == codes_of(new, globe.read(old))
+    globe.ask("PATCH", f"/orders/{new['order_id']}", {"holder": {"email": "new@example.org"}})
+    assert codes_in(globe.only("Your tickets: Tosca")) == codes_of(new)
+    globe.ask("PATCH", f"/events/{globe.tosca}", {"status": "cancelled"})
+    wait_until(lambda: globe.read(new)["refund_owed"])
+    message = globe.only("The show is cancelled: Tosca", "arranging a refund of 30.00 EUR")
+    assert message["To"] == "new@example.org" and not re.search("Hamlet|refunded", text_of(message))
+
+
+def test_tickets_that_are_passed_on_are_not_called_cancelled(globe):
+    old = globe.buy(count=2, pay=SLOW_REFUND)
+    globe.news()
+    new = globe.act(old, "reissue", **person("bob"))
+    mail = by_name(globe.news())
+    expect(mail["ann"], "Tickets passed on: Hamlet", "Stalls A-1, Stalls A-2")
+    assert "cancel" not in text_of(mail["ann"]) and codes_in(mail["bob"]) == codes_of(new)
+    globe.act(new, "cancel", seat_ids=["S-A-1"])
+    mail = by_name(globe.news())
+    expect(mail["bob"], "Your order has changed: Hamlet", "40.00 EUR to the card or account that")
+    expect(mail["ann"], "Your refund: Hamlet", "40.00 EUR", old["number"])
+    assert not codes_in(mail["ann"]) and "ord_" not in text_of(mail["ann"])
+
+
+def test_a_buyer_sees_no_history(globe):
+    order = globe.act(globe.buy(pay="cash"), "cancel")
+    buyer = globe.cluster.client(globe.ask("POST", "/keys", {"name": "b", "role": "buyer"})["key"])
+    path = f"/orders/{order['order_id']}?expand=history"
+    assert globe.ask("GET", path)["refunds"][0]["open"] == order["open_refunds"][0]
+    assert "refunds" not in buyer.call("GET", path).json | globe.read(order)
+
+
+def test_a_releases_outbox_is_sent_once(cluster, tmp_path):
+    globe = Theatre(cluster, tmp_path)
+    ann, bob, cy, dee, eve = (
+        globe.buy(name, 2, pay="cash") for name in ("ann", "bob", "cy", "dee", "eve"))
+    globe.outbox.mkdir()
+    for order, kind, amount, verb, body in [
+            (ann, "tickets", 0, "refunds", {"amount": 1}),
+            (bob, "cancellation", 8000, "cancel", {}),
+            (cy, "refund", 500, "refunds", {"amount": 500}),
+            (dee, "newTickets", 4000, "cancel", {"seat_ids": dee["seat_ids"][:1]}),
+            (eve, "replacement", 0, "reissue", person("fay"))]:
+        cursor = globe.ask("GET", "/changes?after=latest")["next"]
+        globe.act(order, verb, **body)
+        time = globe.ask("GET", f"/changes?after={cursor}")["data"][-1]["at"]
+        at = round(datetime.datetime.fromisoformat(time).timestamp() * 1000)
+        name = f"msg_{kind}.{kind}.{globe.hamlet}.{order['order_id']}.{at}.{amount}"
+        (globe.outbox / name).touch()
+    with globe.mailing():
+        mail = by_name(globe.news())
+    assert len(mail) == 5 and mail["ann"]["Message-ID"] == "<msg_tickets@localhost>"
+    expect(mail["bob"], "Your order is cancelled: Hamlet", "owe you 80.00")
+    expect(mail["cy"], "Your refund: Hamlet", "owe you 5.00")
+    expect(mail["dee"], "Your order has changed: Hamlet", "owe you 40.00")
+    expect(mail["eve"], "Tickets passed on: Hamlet", "Stalls A-9")
+
+
+def test_a_crash_while_sending_loses_no_notice(cluster, tmp_path):
+    with Theatre(cluster, tmp_path).mailing() as globe:
+        old = globe.buy(count=3, pay="cash")
+        globe.act(old, "refunds", amount=300)
+        globe.news()
+    for name in ("bob", "cy"):
+        globe.exchange(globe.read(old), globe.hamlet, name, pay="cash")
+    globe.pay_out(old)
+    working = (tmp_path / "sendmail").read_text()
+    (tmp_path / "sendmail").write_text(f"#!/bin/sh\nkill -9 $PPID; touch {tmp_path}/crashed\n")
+    with globe.mailing():
+        wait_until((tmp_path / "crashed").exists, "the crash")
+    (tmp_path / "sendmail").write_text(working)
+    with globe.mailing():
+        texts = [text_of(message) for message in globe.news()]
+    passages = ["Bob", "Cy", "work:\nStalls A-1", "work:\nStalls A-2", "3.00 EUR has been refunded"]
+    assert [sum(passage in text for text in texts) for passage in passages] == [1] * len(texts)
+
+
+@pytest.mark.slow
+def test_a_disputed_refund_waits_for_the_bank(tmp_path_factory, tmp_path):
+    with (open_shop(tmp_path_factory.mktemp("stripe"), "stripe") as shop,
+          Theatre(shop, tmp_path).mailing() as globe):
+        set_balance(shop, 0)
+        for evidence, end in [("losing", "already returned 40.00"), ("winning", "has failed")]:
+            order = globe.buy(pay="pm_card_createDispute")
+            wait_until(lambda order=order: globe.read(order).get("disputed"))
+            await_wait(globe, globe.act(order, "cancel"), "dispute")
+            assert "waits for the bank" in text_of(globe.news()[-1])
+            end_dispute(globe, order, evidence)
+            wait_until(lambda order=order: all(
+                one["waits_for"] == "payout" for one in globe.read(order).get("open_refunds", [])))
+            assert end in text_of(globe.news()[-1])
+
+
+def correct(globe, dice, orders):
+    """Makes one random correction. Returns the names of the people whom it concerns."""
+    valid = [order for order in map(globe.read, orders) if order["tickets"]]
+    name, show = dice.choice(["ann", "bob", "cy"]), dice.choice([globe.hamlet, globe.tosca])
+    if len(valid) < 2:
+        orders.append(globe.buy(name, 3, show, "cash"))
+        return {name}
+    order = dice.choice(valid)
+    name = dice.choice([name, order["user_id"]])
+    verb = dice.choice(["exchange", "exchange", "exchange", "reissue", "refunds", "part", "cancel"])
+    if verb == "exchange":
+        orders.append(globe.exchange(order, show, name, pay="cash"))
+    elif verb == "reissue":
+        orders.append(globe.act(order, verb, **person(name)))
+    else:
+        part = {"seat_ids": order["seat_ids"][:1]} | dice.choice([{}, {"refund": 700}])
+        body = {"refunds": {"amount": dice.randint(1, 99)}, "part": part, "cancel": {}}[verb]
+        globe.act(order, verb.replace("part", "cancel"), **body)
+        return {order["user_id"]}
+    return {name, order["user_id"]}
+
+
+def audit(globe, orders, messages):
+    """Reads each person's mail in order, and compares what they believe with the cluster."""
+    codes, calendar, owed = {}, {}, collections.Counter()
+    for message in messages:
+        name, text = message["To"].split("@")[0], text_of(message)
+        own = [order for order in orders if order["user_id"] == name]
+        everything = text + text_of(message, "html") + str(entries_in(message))
+        assert set(re.findall(r"ord_\w+", everything)) <= {order["order_id"] for order in own}
+        assert codes_in(message) <= codes_of(*own) and "refunded" not in text
+        for seats in re.findall(r"no longer \w+:\n(.+)", text):
+            for seat in seats.split(", "):
+                codes.pop((name, seat), None)
+        codes |= {(name, seat): code for seat, code in re.findall(r"(Stalls \S+): (\w+)", text)}
+        owed[name] += cents(r"We owe you (\S+)", text)
+        assert cents(r"Adult, (\S+)", text) == cents(r"Total: (\S+)", text)
+        for method, entry in entries_in(message).items():
+            key = (name, entry["UID"].split("@")[0])
+            calendar[key] = max(calendar.get(key, (0, "")), (entry["SEQUENCE"], method))
+    valid = [order for order in map(globe.read, orders) if order["tickets"]]
+    assert {(name, code) for (name, _), code in codes.items()} == {
+        (order["user_id"], code) for order in valid for code in codes_of(order)}
+    assert {key for key, (_, method) in calendar.items() if method == "PUBLISH"} == {
+        (order["user_id"], order["event_id"]) for order in valid}
+    for row in globe.ask("GET", "/ledger/owed")["data"]:
+        if row["event_id"] in (globe.hamlet, globe.tosca):
+            owed[row["holder"]["name"].lower()] -= row["amount"]
+    assert not any(owed.values())
+
+
+def cents(pattern, text):
+    return sum(int(amount.replace(".", "")) for amount in re.findall(pattern, text))
+
+
+@pytest.mark.parametrize("is_late", [False, True], ids=["at once", "late"])
+@pytest.mark.parametrize(
+    "seed", [1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 12))])
+def test_random_corrections_leave_everybody_their_codes_and_sums(cluster, tmp_path, seed, is_late):
+    dice, orders, messages = random.Random(seed), [], []
+    with Theatre(cluster, tmp_path).mailing() as globe:
+        for _ in range(3 if is_late else 14):
+            names = correct(globe, dice, orders)
+            messages += (news := globe.news())
+            assert set(by_name(news)) == names
+    for _ in range(30 if is_late else 0):
+        correct(globe, dice, orders)
+    with globe.mailing():
+        audit(globe, orders, messages + globe.news())
