@@ -29,462 +29,486 @@ static const unsigned char page_5[] = {
 };
 
 static const unsigned char page_6[] = {
-#embed "../buyer/event.js"
+#embed "../buyer/embed.js"
 };
 
 static const unsigned char page_7[] = {
-#embed "../buyer/first.js"
+#embed "../buyer/event.js"
 };
 
 static const unsigned char page_8[] = {
-#embed "../buyer/geometry.js"
+#embed "../buyer/first.js"
 };
 
 static const unsigned char page_9[] = {
-#embed "../buyer/gestures.js"
+#embed "../buyer/frame.css"
 };
 
 static const unsigned char page_10[] = {
-#embed "../buyer/hall.js"
+#embed "../buyer/frame.html"
 };
 
 static const unsigned char page_11[] = {
-#embed "../buyer/holder.js"
+#embed "../buyer/frame.js"
 };
 
 static const unsigned char page_12[] = {
-#embed "../buyer/home.js"
+#embed "../buyer/geometry.js"
 };
 
 static const unsigned char page_13[] = {
-#embed "../buyer/identity.js"
+#embed "../buyer/gestures.js"
 };
 
 static const unsigned char page_14[] = {
-#embed "../buyer/index.html"
+#embed "../buyer/hall.js"
 };
 
 static const unsigned char page_15[] = {
-#embed "../buyer/lettering.js"
+#embed "../buyer/holder.js"
 };
 
 static const unsigned char page_16[] = {
-#embed "../buyer/list.js"
+#embed "../buyer/home.js"
 };
 
 static const unsigned char page_17[] = {
-#embed "../buyer/map.js"
+#embed "../buyer/identity.js"
 };
 
 static const unsigned char page_18[] = {
-#embed "../buyer/memory.js"
+#embed "../buyer/index.html"
 };
 
 static const unsigned char page_19[] = {
-#embed "../buyer/offers.js"
+#embed "../buyer/language.js"
 };
 
 static const unsigned char page_20[] = {
-#embed "../buyer/offline.js"
+#embed "../buyer/lettering.js"
 };
 
 static const unsigned char page_21[] = {
-#embed "../buyer/order.js"
+#embed "../buyer/list.js"
 };
 
 static const unsigned char page_22[] = {
-#embed "../buyer/orphans.js"
+#embed "../buyer/map.js"
 };
 
 static const unsigned char page_23[] = {
-#embed "../buyer/paint.js"
+#embed "../buyer/memory.js"
 };
 
 static const unsigned char page_24[] = {
-#embed "../buyer/picker.js"
+#embed "../buyer/offers.js"
 };
 
 static const unsigned char page_25[] = {
-#embed "../buyer/plan.js"
+#embed "../buyer/offline.js"
 };
 
 static const unsigned char page_26[] = {
-#embed "../buyer/play.js"
+#embed "../buyer/order.js"
 };
 
 static const unsigned char page_27[] = {
-#embed "../buyer/presale.js"
+#embed "../buyer/orphans.js"
 };
 
 static const unsigned char page_28[] = {
-#embed "../buyer/progress.js"
+#embed "../buyer/paint.js"
 };
 
 static const unsigned char page_29[] = {
-#embed "../buyer/purchase.js"
+#embed "../buyer/picker.js"
 };
 
 static const unsigned char page_30[] = {
-#embed "../buyer/qr.js"
+#embed "../buyer/plan.js"
 };
 
 static const unsigned char page_31[] = {
-#embed "../buyer/queue.js"
+#embed "../buyer/play.js"
 };
 
 static const unsigned char page_32[] = {
-#embed "../buyer/reach.js"
+#embed "../buyer/presale.js"
 };
 
 static const unsigned char page_33[] = {
-#embed "../buyer/resend.js"
+#embed "../buyer/progress.js"
 };
 
 static const unsigned char page_34[] = {
-#embed "../buyer/sale.js"
+#embed "../buyer/purchase.js"
 };
 
 static const unsigned char page_35[] = {
-#embed "../buyer/seats.js"
+#embed "../buyer/qr.js"
 };
 
 static const unsigned char page_36[] = {
-#embed "../buyer/shelf.js"
+#embed "../buyer/queue.js"
 };
 
 static const unsigned char page_37[] = {
-#embed "../buyer/shop.css"
+#embed "../buyer/reach.js"
 };
 
 static const unsigned char page_38[] = {
-#embed "../buyer/shop.js"
+#embed "../buyer/resend.js"
 };
 
 static const unsigned char page_39[] = {
-#embed "../buyer/strings.de.js"
+#embed "../buyer/sale.js"
 };
 
 static const unsigned char page_40[] = {
-#embed "../buyer/strings.en.js"
+#embed "../buyer/seats.js"
 };
 
 static const unsigned char page_41[] = {
-#embed "../buyer/strings.es.js"
+#embed "../buyer/selection.js"
 };
 
 static const unsigned char page_42[] = {
-#embed "../buyer/strings.fr.js"
+#embed "../buyer/shelf.js"
 };
 
 static const unsigned char page_43[] = {
-#embed "../buyer/strings.it.js"
+#embed "../buyer/shop.css"
 };
 
 static const unsigned char page_44[] = {
-#embed "../buyer/style.css"
+#embed "../buyer/shop.js"
 };
 
 static const unsigned char page_45[] = {
-#embed "../buyer/ticket.js"
+#embed "../buyer/strings.de.js"
 };
 
 static const unsigned char page_46[] = {
-#embed "../buyer/trouble.js"
+#embed "../buyer/strings.en.js"
 };
 
 static const unsigned char page_47[] = {
-#embed "../buyer/venue.js"
+#embed "../buyer/strings.es.js"
 };
 
 static const unsigned char page_48[] = {
-#embed "../buyer/wish.js"
+#embed "../buyer/strings.fr.js"
 };
 
 static const unsigned char page_49[] = {
-#embed "../buyer/wishes.js"
+#embed "../buyer/strings.it.js"
 };
 
 static const unsigned char page_50[] = {
-#embed "../buyer/words.js"
+#embed "../buyer/style.css"
 };
 
 static const unsigned char page_51[] = {
-#embed "../buyer/worker.js"
+#embed "../buyer/ticket.js"
 };
 
 static const unsigned char page_52[] = {
-#embed "../common/address.js"
+#embed "../buyer/trouble.js"
 };
 
 static const unsigned char page_53[] = {
-#embed "../common/api.js"
+#embed "../buyer/venue.js"
 };
 
 static const unsigned char page_54[] = {
-#embed "../common/dom.js"
+#embed "../buyer/wish.js"
 };
 
 static const unsigned char page_55[] = {
-#embed "../common/groups.js"
+#embed "../buyer/wishes.js"
 };
 
 static const unsigned char page_56[] = {
-#embed "../common/health.js"
+#embed "../buyer/words.js"
 };
 
 static const unsigned char page_57[] = {
-#embed "../common/times.js"
+#embed "../buyer/worker.js"
 };
 
 static const unsigned char page_58[] = {
-#embed "../demo/earnest.svg"
+#embed "../common/address.js"
 };
 
 static const unsigned char page_59[] = {
-#embed "../demo/logo.svg"
+#embed "../common/api.js"
 };
 
 static const unsigned char page_60[] = {
-#embed "../demo/snow-queen.svg"
+#embed "../common/dom.js"
 };
 
 static const unsigned char page_61[] = {
-#embed "../demo/tempest.svg"
+#embed "../common/groups.js"
 };
 
 static const unsigned char page_62[] = {
-#embed "../demo/terms.txt"
+#embed "../common/health.js"
 };
 
 static const unsigned char page_63[] = {
-#embed "../door/app.js"
+#embed "../common/times.js"
 };
 
 static const unsigned char page_64[] = {
-#embed "../door/camera.js"
+#embed "../demo/earnest.svg"
 };
 
 static const unsigned char page_65[] = {
-#embed "../door/decoder.js"
+#embed "../demo/logo.svg"
 };
 
 static const unsigned char page_66[] = {
-#embed "../door/entry.js"
+#embed "../demo/snow-queen.svg"
 };
 
 static const unsigned char page_67[] = {
-#embed "../door/gate.js"
+#embed "../demo/tempest.svg"
 };
 
 static const unsigned char page_68[] = {
-#embed "../door/guests.js"
+#embed "../demo/terms.txt"
 };
 
 static const unsigned char page_69[] = {
-#embed "../door/index.html"
+#embed "../door/app.js"
 };
 
 static const unsigned char page_70[] = {
-#embed "../door/keyboard.js"
+#embed "../door/camera.js"
 };
 
 static const unsigned char page_71[] = {
-#embed "../door/scanner.js"
+#embed "../door/decoder.js"
 };
 
 static const unsigned char page_72[] = {
-#embed "../door/session.js"
+#embed "../door/entry.js"
 };
 
 static const unsigned char page_73[] = {
-#embed "../door/setup.js"
+#embed "../door/gate.js"
 };
 
 static const unsigned char page_74[] = {
-#embed "../door/store.js"
+#embed "../door/guests.js"
 };
 
 static const unsigned char page_75[] = {
-#embed "../door/style.css"
+#embed "../door/index.html"
 };
 
 static const unsigned char page_76[] = {
-#embed "../door/sync.js"
+#embed "../door/keyboard.js"
 };
 
 static const unsigned char page_77[] = {
-#embed "../door/verdict.js"
+#embed "../door/scanner.js"
 };
 
 static const unsigned char page_78[] = {
-#embed "../door/words.js"
+#embed "../door/session.js"
 };
 
 static const unsigned char page_79[] = {
-#embed "../door/worker.js"
+#embed "../door/setup.js"
 };
 
 static const unsigned char page_80[] = {
-#embed "../editor/board.js"
+#embed "../door/store.js"
 };
 
 static const unsigned char page_81[] = {
-#embed "../editor/controls.js"
+#embed "../door/style.css"
 };
 
 static const unsigned char page_82[] = {
-#embed "../editor/desk.js"
+#embed "../door/sync.js"
 };
 
 static const unsigned char page_83[] = {
-#embed "../editor/dialogs.js"
+#embed "../door/verdict.js"
 };
 
 static const unsigned char page_84[] = {
-#embed "../editor/editor.js"
+#embed "../door/words.js"
 };
 
 static const unsigned char page_85[] = {
-#embed "../editor/edits.js"
+#embed "../door/worker.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "../editor/faults.js"
+#embed "../editor/board.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "../editor/geometry.js"
+#embed "../editor/controls.js"
 };
 
 static const unsigned char page_88[] = {
-#embed "../editor/hall.js"
+#embed "../editor/desk.js"
 };
 
 static const unsigned char page_89[] = {
-#embed "../editor/handles.js"
+#embed "../editor/dialogs.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "../editor/keys.js"
+#embed "../editor/editor.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "../editor/layout.js"
+#embed "../editor/edits.js"
 };
 
 static const unsigned char page_92[] = {
-#embed "../editor/numbering.js"
+#embed "../editor/faults.js"
 };
 
 static const unsigned char page_93[] = {
-#embed "../editor/paint.js"
+#embed "../editor/geometry.js"
 };
 
 static const unsigned char page_94[] = {
-#embed "../editor/panel.js"
+#embed "../editor/hall.js"
 };
 
 static const unsigned char page_95[] = {
-#embed "../editor/parts.js"
+#embed "../editor/handles.js"
 };
 
 static const unsigned char page_96[] = {
-#embed "../editor/picking.js"
+#embed "../editor/keys.js"
 };
 
 static const unsigned char page_97[] = {
-#embed "../editor/reading.js"
+#embed "../editor/layout.js"
 };
 
 static const unsigned char page_98[] = {
-#embed "../editor/saving.js"
+#embed "../editor/numbering.js"
 };
 
 static const unsigned char page_99[] = {
-#embed "../editor/style.css"
+#embed "../editor/paint.js"
 };
 
 static const unsigned char page_100[] = {
-#embed "../editor/writing.js"
+#embed "../editor/panel.js"
 };
 
 static const unsigned char page_101[] = {
-#embed "../operator/app.js"
+#embed "../editor/parts.js"
 };
 
 static const unsigned char page_102[] = {
-#embed "../operator/ask.js"
+#embed "../editor/picking.js"
 };
 
 static const unsigned char page_103[] = {
-#embed "../operator/audit.js"
+#embed "../editor/reading.js"
 };
 
 static const unsigned char page_104[] = {
-#embed "../operator/charts.js"
+#embed "../editor/saving.js"
 };
 
 static const unsigned char page_105[] = {
-#embed "../operator/day.js"
+#embed "../editor/style.css"
 };
 
 static const unsigned char page_106[] = {
-#embed "../operator/drill.js"
+#embed "../editor/writing.js"
 };
 
 static const unsigned char page_107[] = {
-#embed "../operator/event.js"
+#embed "../operator/app.js"
 };
 
 static const unsigned char page_108[] = {
-#embed "../operator/group.js"
+#embed "../operator/ask.js"
 };
 
 static const unsigned char page_109[] = {
-#embed "../operator/history.js"
+#embed "../operator/audit.js"
 };
 
 static const unsigned char page_110[] = {
-#embed "../operator/index.html"
+#embed "../operator/charts.js"
 };
 
 static const unsigned char page_111[] = {
-#embed "../operator/live.js"
+#embed "../operator/day.js"
 };
 
 static const unsigned char page_112[] = {
-#embed "../operator/members.js"
+#embed "../operator/drill.js"
 };
 
 static const unsigned char page_113[] = {
-#embed "../operator/metrics.js"
+#embed "../operator/event.js"
 };
 
 static const unsigned char page_114[] = {
-#embed "../operator/minutes.js"
+#embed "../operator/group.js"
 };
 
 static const unsigned char page_115[] = {
-#embed "../operator/nodes.js"
+#embed "../operator/history.js"
 };
 
 static const unsigned char page_116[] = {
-#embed "../operator/overview.js"
+#embed "../operator/index.html"
 };
 
 static const unsigned char page_117[] = {
-#embed "../operator/queue.js"
+#embed "../operator/live.js"
 };
 
 static const unsigned char page_118[] = {
-#embed "../operator/rates.js"
+#embed "../operator/members.js"
 };
 
 static const unsigned char page_119[] = {
-#embed "../operator/runbook.js"
+#embed "../operator/metrics.js"
 };
 
 static const unsigned char page_120[] = {
+#embed "../operator/minutes.js"
+};
+
+static const unsigned char page_121[] = {
+#embed "../operator/nodes.js"
+};
+
+static const unsigned char page_122[] = {
+#embed "../operator/overview.js"
+};
+
+static const unsigned char page_123[] = {
+#embed "../operator/queue.js"
+};
+
+static const unsigned char page_124[] = {
+#embed "../operator/rates.js"
+};
+
+static const unsigned char page_125[] = {
+#embed "../operator/runbook.js"
+};
+
+static const unsigned char page_126[] = {
 #embed "../../Documentation/Operations/Runbook/Backups.md"
 ,
 #embed "../../Documentation/Operations/Runbook/Cluster.md"
@@ -508,235 +532,235 @@ static const unsigned char page_120[] = {
 #embed "../../Documentation/Operations/Runbook/Upgrade.md"
 };
 
-static const unsigned char page_121[] = {
+static const unsigned char page_127[] = {
 #embed "../operator/session.js"
 };
 
-static const unsigned char page_122[] = {
+static const unsigned char page_128[] = {
 #embed "../operator/strings.de.js"
 };
 
-static const unsigned char page_123[] = {
+static const unsigned char page_129[] = {
 #embed "../operator/strings.en.js"
 };
 
-static const unsigned char page_124[] = {
+static const unsigned char page_130[] = {
 #embed "../operator/style.css"
 };
 
-static const unsigned char page_125[] = {
+static const unsigned char page_131[] = {
 #embed "../operator/verdict.js"
 };
 
-static const unsigned char page_126[] = {
+static const unsigned char page_132[] = {
 #embed "../operator/watch.js"
 };
 
-static const unsigned char page_127[] = {
+static const unsigned char page_133[] = {
 #embed "../operator/words.js"
 };
 
-static const unsigned char page_128[] = {
+static const unsigned char page_134[] = {
 #embed "../organizer/admissions.js"
 };
 
-static const unsigned char page_129[] = {
+static const unsigned char page_135[] = {
 #embed "../organizer/allotments.js"
 };
 
-static const unsigned char page_130[] = {
+static const unsigned char page_136[] = {
 #embed "../organizer/amounts.js"
 };
 
-static const unsigned char page_131[] = {
+static const unsigned char page_137[] = {
 #embed "../organizer/app.js"
 };
 
-static const unsigned char page_132[] = {
+static const unsigned char page_138[] = {
 #embed "../organizer/basket.js"
 };
 
-static const unsigned char page_133[] = {
+static const unsigned char page_139[] = {
 #embed "../organizer/booking.js"
 };
 
-static const unsigned char page_134[] = {
+static const unsigned char page_140[] = {
 #embed "../organizer/cancel.js"
 };
 
-static const unsigned char page_135[] = {
+static const unsigned char page_141[] = {
 #embed "../organizer/change.js"
 };
 
-static const unsigned char page_136[] = {
+static const unsigned char page_142[] = {
 #embed "../organizer/controls.js"
 };
 
-static const unsigned char page_137[] = {
+static const unsigned char page_143[] = {
 #embed "../organizer/corrections.js"
 };
 
-static const unsigned char page_138[] = {
+static const unsigned char page_144[] = {
 #embed "../organizer/counter.js"
 };
 
-static const unsigned char page_139[] = {
+static const unsigned char page_145[] = {
 #embed "../organizer/details.js"
 };
 
-static const unsigned char page_140[] = {
+static const unsigned char page_146[] = {
 #embed "../organizer/doubts.js"
 };
 
-static const unsigned char page_141[] = {
+static const unsigned char page_147[] = {
 #embed "../organizer/downloads.js"
 };
 
-static const unsigned char page_142[] = {
+static const unsigned char page_148[] = {
 #embed "../organizer/fields.js"
 };
 
-static const unsigned char page_143[] = {
+static const unsigned char page_149[] = {
 #embed "../organizer/figures.js"
 };
 
-static const unsigned char page_144[] = {
+static const unsigned char page_150[] = {
 #embed "../organizer/halls.js"
 };
 
-static const unsigned char page_145[] = {
+static const unsigned char page_151[] = {
 #embed "../organizer/index.html"
 };
 
-static const unsigned char page_146[] = {
+static const unsigned char page_152[] = {
 #embed "../organizer/ledger.js"
 };
 
-static const unsigned char page_147[] = {
+static const unsigned char page_153[] = {
 #embed "../organizer/lists.js"
 };
 
-static const unsigned char page_148[] = {
+static const unsigned char page_154[] = {
 #embed "../organizer/newshow.js"
 };
 
-static const unsigned char page_149[] = {
+static const unsigned char page_155[] = {
 #embed "../organizer/order.js"
 };
 
-static const unsigned char page_150[] = {
+static const unsigned char page_156[] = {
 #embed "../organizer/orders.js"
 };
 
-static const unsigned char page_151[] = {
+static const unsigned char page_157[] = {
 #embed "../organizer/payouts.js"
 };
 
-static const unsigned char page_152[] = {
+static const unsigned char page_158[] = {
 #embed "../organizer/pictures.js"
 };
 
-static const unsigned char page_153[] = {
+static const unsigned char page_159[] = {
 #embed "../organizer/presales.js"
 };
 
-static const unsigned char page_154[] = {
+static const unsigned char page_160[] = {
 #embed "../organizer/prices.js"
 };
 
-static const unsigned char page_155[] = {
+static const unsigned char page_161[] = {
 #embed "../organizer/problems.js"
 };
 
-static const unsigned char page_156[] = {
+static const unsigned char page_162[] = {
 #embed "../organizer/queue.js"
 };
 
-static const unsigned char page_157[] = {
+static const unsigned char page_163[] = {
 #embed "../organizer/run.js"
 };
 
-static const unsigned char page_158[] = {
+static const unsigned char page_164[] = {
 #embed "../organizer/runlists.js"
 };
 
-static const unsigned char page_159[] = {
+static const unsigned char page_165[] = {
 #embed "../organizer/sales.js"
 };
 
-static const unsigned char page_160[] = {
+static const unsigned char page_166[] = {
 #embed "../organizer/saving.js"
 };
 
-static const unsigned char page_161[] = {
+static const unsigned char page_167[] = {
 #embed "../organizer/seating.js"
 };
 
-static const unsigned char page_162[] = {
+static const unsigned char page_168[] = {
 #embed "../organizer/session.js"
 };
 
-static const unsigned char page_163[] = {
+static const unsigned char page_169[] = {
 #embed "../organizer/shop.js"
 };
 
-static const unsigned char page_164[] = {
+static const unsigned char page_170[] = {
 #embed "../organizer/show.js"
 };
 
-static const unsigned char page_165[] = {
+static const unsigned char page_171[] = {
 #embed "../organizer/shows.js"
 };
 
-static const unsigned char page_166[] = {
+static const unsigned char page_172[] = {
 #embed "../organizer/signin.js"
 };
 
-static const unsigned char page_167[] = {
+static const unsigned char page_173[] = {
 #embed "../organizer/status.js"
 };
 
-static const unsigned char page_168[] = {
+static const unsigned char page_174[] = {
 #embed "../organizer/style.css"
 };
 
-static const unsigned char page_169[] = {
+static const unsigned char page_175[] = {
 #embed "../organizer/takings.js"
 };
 
-static const unsigned char page_170[] = {
+static const unsigned char page_176[] = {
 #embed "../organizer/till.js"
 };
 
-static const unsigned char page_171[] = {
+static const unsigned char page_177[] = {
 #embed "../organizer/types.js"
 };
 
-static const unsigned char page_172[] = {
+static const unsigned char page_178[] = {
 #embed "../organizer/wishes.js"
 };
 
-static const unsigned char page_173[] = {
+static const unsigned char page_179[] = {
 #embed "../organizer/zones.js"
 };
 
-static const unsigned char page_174[] = {
+static const unsigned char page_180[] = {
 #embed "../payment/form.js"
 };
 
-static const unsigned char page_175[] = {
+static const unsigned char page_181[] = {
 #embed "../payment/razorpay.js"
 };
 
-static const unsigned char page_176[] = {
+static const unsigned char page_182[] = {
 #embed "../payment/script.js"
 };
 
-static const unsigned char page_177[] = {
+static const unsigned char page_183[] = {
 #embed "../payment/simulated.js"
 };
 
-static const unsigned char page_178[] = {
+static const unsigned char page_184[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -747,179 +771,185 @@ static const struct holdfast_page pages[] = {
     {"buyer/choice.js", page_3, sizeof page_3},
     {"buyer/clock.js", page_4, sizeof page_4},
     {"buyer/colour.js", page_5, sizeof page_5},
-    {"buyer/event.js", page_6, sizeof page_6},
-    {"buyer/first.js", page_7, sizeof page_7},
-    {"buyer/geometry.js", page_8, sizeof page_8},
-    {"buyer/gestures.js", page_9, sizeof page_9},
-    {"buyer/hall.js", page_10, sizeof page_10},
-    {"buyer/holder.js", page_11, sizeof page_11},
-    {"buyer/home.js", page_12, sizeof page_12},
-    {"buyer/identity.js", page_13, sizeof page_13},
-    {"buyer/index.html", page_14, sizeof page_14},
-    {"buyer/lettering.js", page_15, sizeof page_15},
-    {"buyer/list.js", page_16, sizeof page_16},
-    {"buyer/map.js", page_17, sizeof page_17},
-    {"buyer/memory.js", page_18, sizeof page_18},
-    {"buyer/offers.js", page_19, sizeof page_19},
-    {"buyer/offline.js", page_20, sizeof page_20},
-    {"buyer/order.js", page_21, sizeof page_21},
-    {"buyer/orphans.js", page_22, sizeof page_22},
-    {"buyer/paint.js", page_23, sizeof page_23},
-    {"buyer/picker.js", page_24, sizeof page_24},
-    {"buyer/plan.js", page_25, sizeof page_25},
-    {"buyer/play.js", page_26, sizeof page_26},
-    {"buyer/presale.js", page_27, sizeof page_27},
-    {"buyer/progress.js", page_28, sizeof page_28},
-    {"buyer/purchase.js", page_29, sizeof page_29},
-    {"buyer/qr.js", page_30, sizeof page_30},
-    {"buyer/queue.js", page_31, sizeof page_31},
-    {"buyer/reach.js", page_32, sizeof page_32},
-    {"buyer/resend.js", page_33, sizeof page_33},
-    {"buyer/sale.js", page_34, sizeof page_34},
-    {"buyer/seats.js", page_35, sizeof page_35},
-    {"buyer/shelf.js", page_36, sizeof page_36},
-    {"buyer/shop.css", page_37, sizeof page_37},
-    {"buyer/shop.js", page_38, sizeof page_38},
-    {"buyer/strings.de.js", page_39, sizeof page_39},
-    {"buyer/strings.en.js", page_40, sizeof page_40},
-    {"buyer/strings.es.js", page_41, sizeof page_41},
-    {"buyer/strings.fr.js", page_42, sizeof page_42},
-    {"buyer/strings.it.js", page_43, sizeof page_43},
-    {"buyer/style.css", page_44, sizeof page_44},
-    {"buyer/ticket.js", page_45, sizeof page_45},
-    {"buyer/trouble.js", page_46, sizeof page_46},
-    {"buyer/venue.js", page_47, sizeof page_47},
-    {"buyer/wish.js", page_48, sizeof page_48},
-    {"buyer/wishes.js", page_49, sizeof page_49},
-    {"buyer/words.js", page_50, sizeof page_50},
-    {"buyer/worker.js", page_51, sizeof page_51},
-    {"common/address.js", page_52, sizeof page_52},
-    {"common/api.js", page_53, sizeof page_53},
-    {"common/dom.js", page_54, sizeof page_54},
-    {"common/groups.js", page_55, sizeof page_55},
-    {"common/health.js", page_56, sizeof page_56},
-    {"common/times.js", page_57, sizeof page_57},
-    {"demo/earnest.svg", page_58, sizeof page_58},
-    {"demo/logo.svg", page_59, sizeof page_59},
-    {"demo/snow-queen.svg", page_60, sizeof page_60},
-    {"demo/tempest.svg", page_61, sizeof page_61},
-    {"demo/terms.txt", page_62, sizeof page_62},
-    {"door/app.js", page_63, sizeof page_63},
-    {"door/camera.js", page_64, sizeof page_64},
-    {"door/decoder.js", page_65, sizeof page_65},
-    {"door/entry.js", page_66, sizeof page_66},
-    {"door/gate.js", page_67, sizeof page_67},
-    {"door/guests.js", page_68, sizeof page_68},
-    {"door/index.html", page_69, sizeof page_69},
-    {"door/keyboard.js", page_70, sizeof page_70},
-    {"door/scanner.js", page_71, sizeof page_71},
-    {"door/session.js", page_72, sizeof page_72},
-    {"door/setup.js", page_73, sizeof page_73},
-    {"door/store.js", page_74, sizeof page_74},
-    {"door/style.css", page_75, sizeof page_75},
-    {"door/sync.js", page_76, sizeof page_76},
-    {"door/verdict.js", page_77, sizeof page_77},
-    {"door/words.js", page_78, sizeof page_78},
-    {"door/worker.js", page_79, sizeof page_79},
-    {"editor/board.js", page_80, sizeof page_80},
-    {"editor/controls.js", page_81, sizeof page_81},
-    {"editor/desk.js", page_82, sizeof page_82},
-    {"editor/dialogs.js", page_83, sizeof page_83},
-    {"editor/editor.js", page_84, sizeof page_84},
-    {"editor/edits.js", page_85, sizeof page_85},
-    {"editor/faults.js", page_86, sizeof page_86},
-    {"editor/geometry.js", page_87, sizeof page_87},
-    {"editor/hall.js", page_88, sizeof page_88},
-    {"editor/handles.js", page_89, sizeof page_89},
-    {"editor/keys.js", page_90, sizeof page_90},
-    {"editor/layout.js", page_91, sizeof page_91},
-    {"editor/numbering.js", page_92, sizeof page_92},
-    {"editor/paint.js", page_93, sizeof page_93},
-    {"editor/panel.js", page_94, sizeof page_94},
-    {"editor/parts.js", page_95, sizeof page_95},
-    {"editor/picking.js", page_96, sizeof page_96},
-    {"editor/reading.js", page_97, sizeof page_97},
-    {"editor/saving.js", page_98, sizeof page_98},
-    {"editor/style.css", page_99, sizeof page_99},
-    {"editor/writing.js", page_100, sizeof page_100},
-    {"operator/app.js", page_101, sizeof page_101},
-    {"operator/ask.js", page_102, sizeof page_102},
-    {"operator/audit.js", page_103, sizeof page_103},
-    {"operator/charts.js", page_104, sizeof page_104},
-    {"operator/day.js", page_105, sizeof page_105},
-    {"operator/drill.js", page_106, sizeof page_106},
-    {"operator/event.js", page_107, sizeof page_107},
-    {"operator/group.js", page_108, sizeof page_108},
-    {"operator/history.js", page_109, sizeof page_109},
-    {"operator/index.html", page_110, sizeof page_110},
-    {"operator/live.js", page_111, sizeof page_111},
-    {"operator/members.js", page_112, sizeof page_112},
-    {"operator/metrics.js", page_113, sizeof page_113},
-    {"operator/minutes.js", page_114, sizeof page_114},
-    {"operator/nodes.js", page_115, sizeof page_115},
-    {"operator/overview.js", page_116, sizeof page_116},
-    {"operator/queue.js", page_117, sizeof page_117},
-    {"operator/rates.js", page_118, sizeof page_118},
-    {"operator/runbook.js", page_119, sizeof page_119},
-    {"operator/runbook.txt", page_120, sizeof page_120},
-    {"operator/session.js", page_121, sizeof page_121},
-    {"operator/strings.de.js", page_122, sizeof page_122},
-    {"operator/strings.en.js", page_123, sizeof page_123},
-    {"operator/style.css", page_124, sizeof page_124},
-    {"operator/verdict.js", page_125, sizeof page_125},
-    {"operator/watch.js", page_126, sizeof page_126},
-    {"operator/words.js", page_127, sizeof page_127},
-    {"organizer/admissions.js", page_128, sizeof page_128},
-    {"organizer/allotments.js", page_129, sizeof page_129},
-    {"organizer/amounts.js", page_130, sizeof page_130},
-    {"organizer/app.js", page_131, sizeof page_131},
-    {"organizer/basket.js", page_132, sizeof page_132},
-    {"organizer/booking.js", page_133, sizeof page_133},
-    {"organizer/cancel.js", page_134, sizeof page_134},
-    {"organizer/change.js", page_135, sizeof page_135},
-    {"organizer/controls.js", page_136, sizeof page_136},
-    {"organizer/corrections.js", page_137, sizeof page_137},
-    {"organizer/counter.js", page_138, sizeof page_138},
-    {"organizer/details.js", page_139, sizeof page_139},
-    {"organizer/doubts.js", page_140, sizeof page_140},
-    {"organizer/downloads.js", page_141, sizeof page_141},
-    {"organizer/fields.js", page_142, sizeof page_142},
-    {"organizer/figures.js", page_143, sizeof page_143},
-    {"organizer/halls.js", page_144, sizeof page_144},
-    {"organizer/index.html", page_145, sizeof page_145},
-    {"organizer/ledger.js", page_146, sizeof page_146},
-    {"organizer/lists.js", page_147, sizeof page_147},
-    {"organizer/newshow.js", page_148, sizeof page_148},
-    {"organizer/order.js", page_149, sizeof page_149},
-    {"organizer/orders.js", page_150, sizeof page_150},
-    {"organizer/payouts.js", page_151, sizeof page_151},
-    {"organizer/pictures.js", page_152, sizeof page_152},
-    {"organizer/presales.js", page_153, sizeof page_153},
-    {"organizer/prices.js", page_154, sizeof page_154},
-    {"organizer/problems.js", page_155, sizeof page_155},
-    {"organizer/queue.js", page_156, sizeof page_156},
-    {"organizer/run.js", page_157, sizeof page_157},
-    {"organizer/runlists.js", page_158, sizeof page_158},
-    {"organizer/sales.js", page_159, sizeof page_159},
-    {"organizer/saving.js", page_160, sizeof page_160},
-    {"organizer/seating.js", page_161, sizeof page_161},
-    {"organizer/session.js", page_162, sizeof page_162},
-    {"organizer/shop.js", page_163, sizeof page_163},
-    {"organizer/show.js", page_164, sizeof page_164},
-    {"organizer/shows.js", page_165, sizeof page_165},
-    {"organizer/signin.js", page_166, sizeof page_166},
-    {"organizer/status.js", page_167, sizeof page_167},
-    {"organizer/style.css", page_168, sizeof page_168},
-    {"organizer/takings.js", page_169, sizeof page_169},
-    {"organizer/till.js", page_170, sizeof page_170},
-    {"organizer/types.js", page_171, sizeof page_171},
-    {"organizer/wishes.js", page_172, sizeof page_172},
-    {"organizer/zones.js", page_173, sizeof page_173},
-    {"payment/form.js", page_174, sizeof page_174},
-    {"payment/razorpay.js", page_175, sizeof page_175},
-    {"payment/script.js", page_176, sizeof page_176},
-    {"payment/simulated.js", page_177, sizeof page_177},
-    {"payment/stripe.js", page_178, sizeof page_178},
+    {"buyer/embed.js", page_6, sizeof page_6},
+    {"buyer/event.js", page_7, sizeof page_7},
+    {"buyer/first.js", page_8, sizeof page_8},
+    {"buyer/frame.css", page_9, sizeof page_9},
+    {"buyer/frame.html", page_10, sizeof page_10},
+    {"buyer/frame.js", page_11, sizeof page_11},
+    {"buyer/geometry.js", page_12, sizeof page_12},
+    {"buyer/gestures.js", page_13, sizeof page_13},
+    {"buyer/hall.js", page_14, sizeof page_14},
+    {"buyer/holder.js", page_15, sizeof page_15},
+    {"buyer/home.js", page_16, sizeof page_16},
+    {"buyer/identity.js", page_17, sizeof page_17},
+    {"buyer/index.html", page_18, sizeof page_18},
+    {"buyer/language.js", page_19, sizeof page_19},
+    {"buyer/lettering.js", page_20, sizeof page_20},
+    {"buyer/list.js", page_21, sizeof page_21},
+    {"buyer/map.js", page_22, sizeof page_22},
+    {"buyer/memory.js", page_23, sizeof page_23},
+    {"buyer/offers.js", page_24, sizeof page_24},
+    {"buyer/offline.js", page_25, sizeof page_25},
+    {"buyer/order.js", page_26, sizeof page_26},
+    {"buyer/orphans.js", page_27, sizeof page_27},
+    {"buyer/paint.js", page_28, sizeof page_28},
+    {"buyer/picker.js", page_29, sizeof page_29},
+    {"buyer/plan.js", page_30, sizeof page_30},
+    {"buyer/play.js", page_31, sizeof page_31},
+    {"buyer/presale.js", page_32, sizeof page_32},
+    {"buyer/progress.js", page_33, sizeof page_33},
+    {"buyer/purchase.js", page_34, sizeof page_34},
+    {"buyer/qr.js", page_35, sizeof page_35},
+    {"buyer/queue.js", page_36, sizeof page_36},
+    {"buyer/reach.js", page_37, sizeof page_37},
+    {"buyer/resend.js", page_38, sizeof page_38},
+    {"buyer/sale.js", page_39, sizeof page_39},
+    {"buyer/seats.js", page_40, sizeof page_40},
+    {"buyer/selection.js", page_41, sizeof page_41},
+    {"buyer/shelf.js", page_42, sizeof page_42},
+    {"buyer/shop.css", page_43, sizeof page_43},
+    {"buyer/shop.js", page_44, sizeof page_44},
+    {"buyer/strings.de.js", page_45, sizeof page_45},
+    {"buyer/strings.en.js", page_46, sizeof page_46},
+    {"buyer/strings.es.js", page_47, sizeof page_47},
+    {"buyer/strings.fr.js", page_48, sizeof page_48},
+    {"buyer/strings.it.js", page_49, sizeof page_49},
+    {"buyer/style.css", page_50, sizeof page_50},
+    {"buyer/ticket.js", page_51, sizeof page_51},
+    {"buyer/trouble.js", page_52, sizeof page_52},
+    {"buyer/venue.js", page_53, sizeof page_53},
+    {"buyer/wish.js", page_54, sizeof page_54},
+    {"buyer/wishes.js", page_55, sizeof page_55},
+    {"buyer/words.js", page_56, sizeof page_56},
+    {"buyer/worker.js", page_57, sizeof page_57},
+    {"common/address.js", page_58, sizeof page_58},
+    {"common/api.js", page_59, sizeof page_59},
+    {"common/dom.js", page_60, sizeof page_60},
+    {"common/groups.js", page_61, sizeof page_61},
+    {"common/health.js", page_62, sizeof page_62},
+    {"common/times.js", page_63, sizeof page_63},
+    {"demo/earnest.svg", page_64, sizeof page_64},
+    {"demo/logo.svg", page_65, sizeof page_65},
+    {"demo/snow-queen.svg", page_66, sizeof page_66},
+    {"demo/tempest.svg", page_67, sizeof page_67},
+    {"demo/terms.txt", page_68, sizeof page_68},
+    {"door/app.js", page_69, sizeof page_69},
+    {"door/camera.js", page_70, sizeof page_70},
+    {"door/decoder.js", page_71, sizeof page_71},
+    {"door/entry.js", page_72, sizeof page_72},
+    {"door/gate.js", page_73, sizeof page_73},
+    {"door/guests.js", page_74, sizeof page_74},
+    {"door/index.html", page_75, sizeof page_75},
+    {"door/keyboard.js", page_76, sizeof page_76},
+    {"door/scanner.js", page_77, sizeof page_77},
+    {"door/session.js", page_78, sizeof page_78},
+    {"door/setup.js", page_79, sizeof page_79},
+    {"door/store.js", page_80, sizeof page_80},
+    {"door/style.css", page_81, sizeof page_81},
+    {"door/sync.js", page_82, sizeof page_82},
+    {"door/verdict.js", page_83, sizeof page_83},
+    {"door/words.js", page_84, sizeof page_84},
+    {"door/worker.js", page_85, sizeof page_85},
+    {"editor/board.js", page_86, sizeof page_86},
+    {"editor/controls.js", page_87, sizeof page_87},
+    {"editor/desk.js", page_88, sizeof page_88},
+    {"editor/dialogs.js", page_89, sizeof page_89},
+    {"editor/editor.js", page_90, sizeof page_90},
+    {"editor/edits.js", page_91, sizeof page_91},
+    {"editor/faults.js", page_92, sizeof page_92},
+    {"editor/geometry.js", page_93, sizeof page_93},
+    {"editor/hall.js", page_94, sizeof page_94},
+    {"editor/handles.js", page_95, sizeof page_95},
+    {"editor/keys.js", page_96, sizeof page_96},
+    {"editor/layout.js", page_97, sizeof page_97},
+    {"editor/numbering.js", page_98, sizeof page_98},
+    {"editor/paint.js", page_99, sizeof page_99},
+    {"editor/panel.js", page_100, sizeof page_100},
+    {"editor/parts.js", page_101, sizeof page_101},
+    {"editor/picking.js", page_102, sizeof page_102},
+    {"editor/reading.js", page_103, sizeof page_103},
+    {"editor/saving.js", page_104, sizeof page_104},
+    {"editor/style.css", page_105, sizeof page_105},
+    {"editor/writing.js", page_106, sizeof page_106},
+    {"operator/app.js", page_107, sizeof page_107},
+    {"operator/ask.js", page_108, sizeof page_108},
+    {"operator/audit.js", page_109, sizeof page_109},
+    {"operator/charts.js", page_110, sizeof page_110},
+    {"operator/day.js", page_111, sizeof page_111},
+    {"operator/drill.js", page_112, sizeof page_112},
+    {"operator/event.js", page_113, sizeof page_113},
+    {"operator/group.js", page_114, sizeof page_114},
+    {"operator/history.js", page_115, sizeof page_115},
+    {"operator/index.html", page_116, sizeof page_116},
+    {"operator/live.js", page_117, sizeof page_117},
+    {"operator/members.js", page_118, sizeof page_118},
+    {"operator/metrics.js", page_119, sizeof page_119},
+    {"operator/minutes.js", page_120, sizeof page_120},
+    {"operator/nodes.js", page_121, sizeof page_121},
+    {"operator/overview.js", page_122, sizeof page_122},
+    {"operator/queue.js", page_123, sizeof page_123},
+    {"operator/rates.js", page_124, sizeof page_124},
+    {"operator/runbook.js", page_125, sizeof page_125},
+    {"operator/runbook.txt", page_126, sizeof page_126},
+    {"operator/session.js", page_127, sizeof page_127},
+    {"operator/strings.de.js", page_128, sizeof page_128},
+    {"operator/strings.en.js", page_129, sizeof page_129},
+    {"operator/style.css", page_130, sizeof page_130},
+    {"operator/verdict.js", page_131, sizeof page_131},
+    {"operator/watch.js", page_132, sizeof page_132},
+    {"operator/words.js", page_133, sizeof page_133},
+    {"organizer/admissions.js", page_134, sizeof page_134},
+    {"organizer/allotments.js", page_135, sizeof page_135},
+    {"organizer/amounts.js", page_136, sizeof page_136},
+    {"organizer/app.js", page_137, sizeof page_137},
+    {"organizer/basket.js", page_138, sizeof page_138},
+    {"organizer/booking.js", page_139, sizeof page_139},
+    {"organizer/cancel.js", page_140, sizeof page_140},
+    {"organizer/change.js", page_141, sizeof page_141},
+    {"organizer/controls.js", page_142, sizeof page_142},
+    {"organizer/corrections.js", page_143, sizeof page_143},
+    {"organizer/counter.js", page_144, sizeof page_144},
+    {"organizer/details.js", page_145, sizeof page_145},
+    {"organizer/doubts.js", page_146, sizeof page_146},
+    {"organizer/downloads.js", page_147, sizeof page_147},
+    {"organizer/fields.js", page_148, sizeof page_148},
+    {"organizer/figures.js", page_149, sizeof page_149},
+    {"organizer/halls.js", page_150, sizeof page_150},
+    {"organizer/index.html", page_151, sizeof page_151},
+    {"organizer/ledger.js", page_152, sizeof page_152},
+    {"organizer/lists.js", page_153, sizeof page_153},
+    {"organizer/newshow.js", page_154, sizeof page_154},
+    {"organizer/order.js", page_155, sizeof page_155},
+    {"organizer/orders.js", page_156, sizeof page_156},
+    {"organizer/payouts.js", page_157, sizeof page_157},
+    {"organizer/pictures.js", page_158, sizeof page_158},
+    {"organizer/presales.js", page_159, sizeof page_159},
+    {"organizer/prices.js", page_160, sizeof page_160},
+    {"organizer/problems.js", page_161, sizeof page_161},
+    {"organizer/queue.js", page_162, sizeof page_162},
+    {"organizer/run.js", page_163, sizeof page_163},
+    {"organizer/runlists.js", page_164, sizeof page_164},
+    {"organizer/sales.js", page_165, sizeof page_165},
+    {"organizer/saving.js", page_166, sizeof page_166},
+    {"organizer/seating.js", page_167, sizeof page_167},
+    {"organizer/session.js", page_168, sizeof page_168},
+    {"organizer/shop.js", page_169, sizeof page_169},
+    {"organizer/show.js", page_170, sizeof page_170},
+    {"organizer/shows.js", page_171, sizeof page_171},
+    {"organizer/signin.js", page_172, sizeof page_172},
+    {"organizer/status.js", page_173, sizeof page_173},
+    {"organizer/style.css", page_174, sizeof page_174},
+    {"organizer/takings.js", page_175, sizeof page_175},
+    {"organizer/till.js", page_176, sizeof page_176},
+    {"organizer/types.js", page_177, sizeof page_177},
+    {"organizer/wishes.js", page_178, sizeof page_178},
+    {"organizer/zones.js", page_179, sizeof page_179},
+    {"payment/form.js", page_180, sizeof page_180},
+    {"payment/razorpay.js", page_181, sizeof page_181},
+    {"payment/script.js", page_182, sizeof page_182},
+    {"payment/simulated.js", page_183, sizeof page_183},
+    {"payment/stripe.js", page_184, sizeof page_184},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -52,7 +52,7 @@ export class Hall {
       : words.mouseHint(/Mac/.test(navigator.platform) ? "⌘" : words.controlKey);
     const frame = make("div.map", {}, canvas, this.#here, this.#tip);
     // A flat or small hall needs less height.
-    frame.style.maxHeight = `min(75vh, ${(box.bottom - box.top) * 2.25}rem)`;
+    frame.style.maxHeight = `min(var(--map-height, 75vh), ${(box.bottom - box.top) * 2.25}rem)`;
     frame.style.aspectRatio = `${box.right - box.left} / ${box.bottom - box.top}`;
     fill(this.#picture,
       make("div.tools", {}, make("div", {}, this.#title, make("p.hint", {}, hint)), tools),

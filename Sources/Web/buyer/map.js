@@ -30,7 +30,6 @@ export class SeatMap {
    */
   constructor(canvas, scene, { choose, enter, point, moved }, signal) {
     Object.assign(this, { canvas, scene, choose, enter, point, moved });
-    this.painter = new Painter(canvas, scene);
     listen(canvas, {
       move: (dx, dy) => this.#move(dx, dy),
       zoom: (factor, x, y) => this.zoom(factor, x, y, 0),
@@ -42,7 +41,7 @@ export class SeatMap {
     resizing.observe(canvas);
     signal.addEventListener("abort", () => resizing.disconnect());
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => {
-      this.painter.readColours();
+      this.painter?.readColours();
       this.redraw();
     }, { signal });
   }
@@ -65,7 +64,7 @@ export class SeatMap {
 
   #paint() {
     const { venue, plan } = this.scene, { scale } = this.#camera, isWhole = this.#isWhole;
-    if (!scale) return;
+    if (!scale || !this.painter) return;
     const hasSeats = scale >= (venue.isDrawn && venue.count <= fewSeatsMax ? dotsFrom : mouseFrom);
     const [x, y] = this.#inPlan(0, 0);
     const named = this.painter.paint({ x, y, scale, hasSeats, ratio: this.#size.ratio },
@@ -82,6 +81,8 @@ export class SeatMap {
   #resize() {
     const { width, height } = this.canvas.getBoundingClientRect();
     if (!width) return;
+    // The painter reads styles, which Firefox doesn't compute in a hidden frame.
+    this.painter ??= new Painter(this.canvas, this.scene);
     const ratio = Math.min(devicePixelRatio, 2);
     this.#size = { width, height, ratio };
     this.canvas.width = Math.round(width * ratio);

@@ -4,6 +4,8 @@ import { call, fetchAnywhere, pause, Refusal } from "../common/api.js";
 export const free = 0, held = 1, booked = 2, blocked = 3;
 const letters = "AHBX";
 const pollEveryMs = 10_000;
+/** An edge keeps a map for this long. */
+const mapLifeMs = 5_000;
 
 export class Seats {
   /** The state of each seat, by its number. */
@@ -45,37 +47,46 @@ export class Seats {
     for (let seat = 0; seat < this.states.length; seat += 1) {
       this.states[seat] = (bytes[12 + (seat >> 2)] >> ((seat & 3) * 2)) & 3;
     }
-    this.free = this.venue.sections.map(({ first, count }) =>
-      this.states.subarray(first, first + count).reduce((sum, state) => sum + (state === free), 0));
+    this.free = freeBySection(this);
   }
 
   /**
    * Calls `tell(what, data)` until the signal comes: `seats` with the numbers of those that have
    * changed, or with null when any may have; `event` and `queue` with what the API sends.
-   * `fetch` rather than EventSource, as it can say what is known already.
+   * `refused` comes with a `Refusal` if the map may no longer be read. While `mayStream` returns
+   * false, this polls.
    */
-  async follow(tell, signal) {
+  async follow(tell, signal, mayStream = () => true) {
     while (!signal.aborted) {
       const visit = await whileVisible(signal);
       try {
-        const response = await fetchAnywhere(`/events/${this.event}/stream`, {
-          headers: { ...this.authorization, "Last-Event-ID": this.#place },
-          signal: visit, cache: "no-store",
-        });
-        if (response.ok) await this.#read(response.body, tell);
-        // As many follow events as may at this node: look now and then, and try again.
-        if ([429, 503].includes(response.status)) {
-          await this.#poll(tell, visit).catch(() => {});
-          // A node that is only starting names a shorter time. So does a 429, but that lasts.
-          const named = response.status === 503 && Number(response.headers.get("Retry-After"));
-          await pause(named * 1_000 || pollEveryMs);
-        }
-      } catch {
+        if (mayStream()) await this.#stream(tell, visit);
+        else await pause(mapLifeMs).then(() => this.#poll(tell, visit));
+      } catch (error) {
+        if ([401, 403, 404, 410].includes(error.status)) tell("refused", error);
         // The tab is hidden, the node has ended, or the network: what was missed is told later.
       }
       // Not all at once, when a node with thousands of listeners has ended.
       if (!signal.aborted) await pause(500 + Math.random() * 1_500);
     }
+  }
+
+  /**
+   * Uses `fetch`, because EventSource can't say what is already known.
+   * @param {(what: string, data: unknown) => void} tell @param {AbortSignal} signal
+   */
+  async #stream(tell, signal) {
+    const response = await fetchAnywhere(`/events/${this.event}/stream`, {
+      headers: { ...this.authorization, "Last-Event-ID": this.#place }, signal, cache: "no-store",
+    });
+    const { ok, status, headers } = response;
+    if (ok) return this.#read(response.body, tell);
+    if (![429, 503].includes(status)) throw new Refusal(status, await response.json());
+    // As many follow events as may at this node: look now and then, and try again.
+    await this.#poll(tell, signal).catch(() => {});
+    // A node that is only starting names a shorter time. So does a 429, but that lasts.
+    const named = status === 503 && Number(headers.get("Retry-After"));
+    return pause(named * 1_000 || pollEveryMs);
   }
 
   /** Reads all that a stream would have sent. */
@@ -136,6 +147,33 @@ export class Seats {
     if (change) this.free[this.venue.sectionOf[seat]] += change;
   }
 }
+
+/** The hall with only an allotment's seats free. */
+export class AllotmentSeats extends Seats {
+  /**
+   * @param {string} event @param {unknown} venue
+   * @param {{allotment: string, code: string}} [access]
+   */
+  constructor(event, venue, access) {
+    super(event, venue);
+    this.query = `&${new URLSearchParams(access)}`;
+  }
+
+  /** @param {AbortSignal} signal @param {boolean} [isNewest] */
+  async load(signal, isNewest) {
+    const open = new Seats(this.event, this.venue), withCode = new Seats(this.event, this.venue);
+    withCode.query = this.query;
+    await Promise.all([open, withCode].map((map) => map.load(signal, isNewest)));
+    this.venue = open.venue;
+    this.states = withCode.states.map((state, seat) =>
+      (state === free && open.states[seat] !== blocked ? blocked : state));
+    this.free = freeBySection(this);
+  }
+}
+
+/** @param {Seats} seats @returns {number[]} */
+const freeBySection = ({ venue, states }) => venue.sections.map(({ first, count }) =>
+  states.subarray(first, first + count).reduce((sum, state) => sum + (state === free), 0));
 
 /**
  * Waits until the tab is seen, and returns a signal that comes when it no longer is. Browsers make
