@@ -194,10 +194,14 @@ extension Attempt {
 
     static let refunds = [
         ("succeeded", ObserveRefund.Word.succeeded), ("failed", .failed), ("paid out", .paidOut),
+        ("delayed", .delayed),
     ].map { name, word in
-        Attempt(name) { show, _ in
-            show.refunds.map {
-                .observeRefund(ObserveRefund(refund: $0.id, reference: "late", word: word))
+        Attempt(name) { show, sale in
+            guard word != .delayed || sale.level >= .eleventh else { return [] }
+            return show.refunds.map {
+                let wait: RefundWait? = word == .delayed ? .balance : nil
+                return .observeRefund(
+                    ObserveRefund(refund: $0.id, reference: "late", word: word, wait: wait))
             }
         }
     }

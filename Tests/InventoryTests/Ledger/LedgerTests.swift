@@ -81,6 +81,9 @@ func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) thro
     books.cancel()
     books.report(.failed, wait: .dispute)
     #expect(books.owed == ["dispute 1000"] && books.world.inventory.refundsByHand.bounced.isEmpty)
+    #expect(books.world.inventory.refundsByHand.unexplained.count == 1)
+    books.dispute(.open)
+    #expect(books.world.inventory.refundsByHand.unexplained.isEmpty)
     books.dispute(.won)
     #expect(books.owed == ["payout 1000"])
 }

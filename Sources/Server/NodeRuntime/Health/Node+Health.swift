@@ -110,6 +110,10 @@ extension Node {
                 about: core.blockedRefunds,
                 "The payment provider holds back refunds. Top up your balance there, or follow "
                     + "\"Refunds due\" in the runbook.")
+            + findings(
+                about: byHand.unexplained,
+                "A refund waits for a dispute that the payment provider hasn't reported. Pay "
+                    + "nothing, and check that the provider's webhook sends disputes.")
     }
 
     /// One for each organization, because a cancelled show may have thousands of refunds.

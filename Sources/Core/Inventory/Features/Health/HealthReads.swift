@@ -13,15 +13,18 @@ extension Inventory {
     }
 
     /// The due refunds that a person has to pay out: how many are for money that a seller took,
-    /// and those that the provider or a bank has sent back.
-    package var refundsByHand: (sellersCount: Int, bounced: [RefundID]) {
-        var found = (sellersCount: 0, bounced: [RefundID]())
+    /// and those that the provider or a bank has sent back. `unexplained` are those that the
+    /// provider has refused because of a dispute that it hasn't reported.
+    package var refundsByHand: (sellersCount: Int, bounced: [RefundID], unexplained: [RefundID]) {
+        var found = (sellersCount: 0, bounced: [RefundID](), unexplained: [RefundID]())
         for shard in eventShards.indices {
             for index in eventShards[shard].dueRefunds.numbers {
                 let refund = eventShards[shard].refunds[index].row
                 let payment = eventShards[shard].payments[refund.paymentIndex].row
                 if payment.provider == PaymentRow.external {
                     found.sellersCount += 1
+                } else if refund.wait == .dispute, payment.disputes.isEmpty {
+                    found.unexplained.append(refund.id)
                 } else if refund.failedAt != nil || !payment.disputes.isEmpty,
                     [.payout, .review].contains(openRefund(refund.id)?.wait)
                 {
