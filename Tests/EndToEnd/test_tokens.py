@@ -10,7 +10,7 @@ import jwt
 import pytest
 
 HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 9}}]}]
-SECRETS = {"old": "o" * 64, "new": "n" * 64, "globe": "g" * 64}
+SECRETS = {"old": "o" * 64, "new": "n" * 64, "shared": "s" * 64, "globe": "g" * 64}
 LIMITS = [{"calls": "holds", "by": by, "quota": 20, "window_seconds": 86400}
           for by in ("user", "key")]
 
@@ -20,6 +20,7 @@ def accept_tokens(cluster, open_sales):
     for kid, secret in SECRETS.items():
         (cluster.folder / kid).write_text(secret + "\n")
         entries.append({"kid": kid, "secret_file": f"../{kid}"})
+    entries[-2]["audience"] = "tickets"
     entries[-1]["organization"] = "globe"
     settings = {"open_sales": open_sales, "buyer_tokens": entries, "limits": LIMITS}
     cluster.reconfigure('"open_sales": true', json.dumps(settings)[1:-1])
@@ -93,12 +94,28 @@ FORGERIES = {
     "unknown kid": {"kid": "other", "secret": SECRETS["old"]}, "no sub": {"sub": None},
     "no kid": {"kid": None, "secret": SECRETS["old"]}, "wrong kid": {"secret": SECRETS["new"]},
     "crit": {"headers": {"crit": ["x"], "x": 1}}, "session's id": {"user": "hfu_" + "0" * 26},
-    "odd event": {"event": 7}}
+    "odd event": {"event": 7}, "expired in milliseconds": {"exp": 1_700_000_000_000},
+    "no aud": {"kid": "shared"}, "other aud": {"kid": "shared", "aud": ["mail"]}}
 
 
 @pytest.mark.parametrize("name", FORGERIES)
 def test_forged_token_is_refused(shop, name):
     assert call(shop, token(**FORGERIES[name]), "GET", "/events")[0] == 401
+
+
+@pytest.mark.parametrize(("claims", "status"), [
+    ('"exp": 9.9E9', 200), ('"exp": 1.1e+9', 401), ('"exp": 9.9e12, "nbf": 1700000000000', 200),
+    ('"exp": 9900000000, "nbf": null', 200), ('"exp": 9900000000, "event": null', 401),
+    ('"exp": 1e999', 401), ('"exp": -1e-128', 401), ('"exp": 9223372036854775807', 200)])
+def test_times_are_read_as_other_libraries_write_them(shop, claims, status):
+    text = f'{{"sub": "ann", {claims}}}'.encode()
+    signed = jwt.PyJWS().encode(text, SECRETS["old"], headers={"kid": "old"})
+    assert call(shop, signed, "GET", "/events")[0] == status
+
+
+def test_aud_counts_only_if_the_secret_has_an_audience(shop):
+    for kid, aud in [("shared", "tickets"), ("shared", ["mail", "tickets"]), ("old", "mail")]:
+        assert call(shop, token(kid=kid, aud=aud), "GET", "/events")[0] == 200
 
 
 def test_token_acts_for_nobody_else_and_only_as_a_buyer(shop):

@@ -28,7 +28,7 @@ extension Answer {
         case .unknownSeats(let positions, .main): "unknown seats \(positions)"
         case .unknownSeats(let positions, let list): "unknown seats \(positions), \(list)"
         case .feature(let answer): "\(answer)"
-        case .holds(let holds): "\(holds.count) holds"
+        case .holds(let holds, _): "\(holds.count) holds"
         case .notLeader: "not leader"
         case .unavailable(.stale): "stale"
         case .unavailable(let reason): "\(reason)"

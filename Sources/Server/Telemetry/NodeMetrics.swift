@@ -150,7 +150,7 @@ package enum PurchaseOutcome: Int, MetricLabel {
 
 /// The calls that are limited together.
 package enum LimitedCalls: Int, MetricLabel {
-    case holds, commits, reads, queue, backOffice, joins, wishes, payments, door
+    case holds, commits, reads, queue, backOffice, joins, wishes, payments, door, unpaidSeats
 
     package static var name: String { "calls" }
 }

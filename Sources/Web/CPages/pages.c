@@ -629,138 +629,142 @@ static const unsigned char page_150[] = {
 };
 
 static const unsigned char page_151[] = {
-#embed "../organizer/index.html"
+#embed "../organizer/holds.js"
 };
 
 static const unsigned char page_152[] = {
-#embed "../organizer/ledger.js"
+#embed "../organizer/index.html"
 };
 
 static const unsigned char page_153[] = {
-#embed "../organizer/lists.js"
+#embed "../organizer/ledger.js"
 };
 
 static const unsigned char page_154[] = {
-#embed "../organizer/newshow.js"
+#embed "../organizer/lists.js"
 };
 
 static const unsigned char page_155[] = {
-#embed "../organizer/order.js"
+#embed "../organizer/newshow.js"
 };
 
 static const unsigned char page_156[] = {
-#embed "../organizer/orders.js"
+#embed "../organizer/order.js"
 };
 
 static const unsigned char page_157[] = {
-#embed "../organizer/payouts.js"
+#embed "../organizer/orders.js"
 };
 
 static const unsigned char page_158[] = {
-#embed "../organizer/pictures.js"
+#embed "../organizer/payouts.js"
 };
 
 static const unsigned char page_159[] = {
-#embed "../organizer/presales.js"
+#embed "../organizer/pictures.js"
 };
 
 static const unsigned char page_160[] = {
-#embed "../organizer/prices.js"
+#embed "../organizer/presales.js"
 };
 
 static const unsigned char page_161[] = {
-#embed "../organizer/problems.js"
+#embed "../organizer/prices.js"
 };
 
 static const unsigned char page_162[] = {
-#embed "../organizer/queue.js"
+#embed "../organizer/problems.js"
 };
 
 static const unsigned char page_163[] = {
-#embed "../organizer/run.js"
+#embed "../organizer/queue.js"
 };
 
 static const unsigned char page_164[] = {
-#embed "../organizer/runlists.js"
+#embed "../organizer/run.js"
 };
 
 static const unsigned char page_165[] = {
-#embed "../organizer/sales.js"
+#embed "../organizer/runlists.js"
 };
 
 static const unsigned char page_166[] = {
-#embed "../organizer/saving.js"
+#embed "../organizer/sales.js"
 };
 
 static const unsigned char page_167[] = {
-#embed "../organizer/seating.js"
+#embed "../organizer/saving.js"
 };
 
 static const unsigned char page_168[] = {
-#embed "../organizer/session.js"
+#embed "../organizer/seating.js"
 };
 
 static const unsigned char page_169[] = {
-#embed "../organizer/shop.js"
+#embed "../organizer/session.js"
 };
 
 static const unsigned char page_170[] = {
-#embed "../organizer/show.js"
+#embed "../organizer/shop.js"
 };
 
 static const unsigned char page_171[] = {
-#embed "../organizer/shows.js"
+#embed "../organizer/show.js"
 };
 
 static const unsigned char page_172[] = {
-#embed "../organizer/signin.js"
+#embed "../organizer/shows.js"
 };
 
 static const unsigned char page_173[] = {
-#embed "../organizer/status.js"
+#embed "../organizer/signin.js"
 };
 
 static const unsigned char page_174[] = {
-#embed "../organizer/style.css"
+#embed "../organizer/status.js"
 };
 
 static const unsigned char page_175[] = {
-#embed "../organizer/takings.js"
+#embed "../organizer/style.css"
 };
 
 static const unsigned char page_176[] = {
-#embed "../organizer/till.js"
+#embed "../organizer/takings.js"
 };
 
 static const unsigned char page_177[] = {
-#embed "../organizer/types.js"
+#embed "../organizer/till.js"
 };
 
 static const unsigned char page_178[] = {
-#embed "../organizer/wishes.js"
+#embed "../organizer/types.js"
 };
 
 static const unsigned char page_179[] = {
-#embed "../organizer/zones.js"
+#embed "../organizer/wishes.js"
 };
 
 static const unsigned char page_180[] = {
-#embed "../payment/form.js"
+#embed "../organizer/zones.js"
 };
 
 static const unsigned char page_181[] = {
-#embed "../payment/razorpay.js"
+#embed "../payment/form.js"
 };
 
 static const unsigned char page_182[] = {
-#embed "../payment/script.js"
+#embed "../payment/razorpay.js"
 };
 
 static const unsigned char page_183[] = {
-#embed "../payment/simulated.js"
+#embed "../payment/script.js"
 };
 
 static const unsigned char page_184[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_185[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -916,40 +920,41 @@ static const struct holdfast_page pages[] = {
     {"organizer/fields.js", page_148, sizeof page_148},
     {"organizer/figures.js", page_149, sizeof page_149},
     {"organizer/halls.js", page_150, sizeof page_150},
-    {"organizer/index.html", page_151, sizeof page_151},
-    {"organizer/ledger.js", page_152, sizeof page_152},
-    {"organizer/lists.js", page_153, sizeof page_153},
-    {"organizer/newshow.js", page_154, sizeof page_154},
-    {"organizer/order.js", page_155, sizeof page_155},
-    {"organizer/orders.js", page_156, sizeof page_156},
-    {"organizer/payouts.js", page_157, sizeof page_157},
-    {"organizer/pictures.js", page_158, sizeof page_158},
-    {"organizer/presales.js", page_159, sizeof page_159},
-    {"organizer/prices.js", page_160, sizeof page_160},
-    {"organizer/problems.js", page_161, sizeof page_161},
-    {"organizer/queue.js", page_162, sizeof page_162},
-    {"organizer/run.js", page_163, sizeof page_163},
-    {"organizer/runlists.js", page_164, sizeof page_164},
-    {"organizer/sales.js", page_165, sizeof page_165},
-    {"organizer/saving.js", page_166, sizeof page_166},
-    {"organizer/seating.js", page_167, sizeof page_167},
-    {"organizer/session.js", page_168, sizeof page_168},
-    {"organizer/shop.js", page_169, sizeof page_169},
-    {"organizer/show.js", page_170, sizeof page_170},
-    {"organizer/shows.js", page_171, sizeof page_171},
-    {"organizer/signin.js", page_172, sizeof page_172},
-    {"organizer/status.js", page_173, sizeof page_173},
-    {"organizer/style.css", page_174, sizeof page_174},
-    {"organizer/takings.js", page_175, sizeof page_175},
-    {"organizer/till.js", page_176, sizeof page_176},
-    {"organizer/types.js", page_177, sizeof page_177},
-    {"organizer/wishes.js", page_178, sizeof page_178},
-    {"organizer/zones.js", page_179, sizeof page_179},
-    {"payment/form.js", page_180, sizeof page_180},
-    {"payment/razorpay.js", page_181, sizeof page_181},
-    {"payment/script.js", page_182, sizeof page_182},
-    {"payment/simulated.js", page_183, sizeof page_183},
-    {"payment/stripe.js", page_184, sizeof page_184},
+    {"organizer/holds.js", page_151, sizeof page_151},
+    {"organizer/index.html", page_152, sizeof page_152},
+    {"organizer/ledger.js", page_153, sizeof page_153},
+    {"organizer/lists.js", page_154, sizeof page_154},
+    {"organizer/newshow.js", page_155, sizeof page_155},
+    {"organizer/order.js", page_156, sizeof page_156},
+    {"organizer/orders.js", page_157, sizeof page_157},
+    {"organizer/payouts.js", page_158, sizeof page_158},
+    {"organizer/pictures.js", page_159, sizeof page_159},
+    {"organizer/presales.js", page_160, sizeof page_160},
+    {"organizer/prices.js", page_161, sizeof page_161},
+    {"organizer/problems.js", page_162, sizeof page_162},
+    {"organizer/queue.js", page_163, sizeof page_163},
+    {"organizer/run.js", page_164, sizeof page_164},
+    {"organizer/runlists.js", page_165, sizeof page_165},
+    {"organizer/sales.js", page_166, sizeof page_166},
+    {"organizer/saving.js", page_167, sizeof page_167},
+    {"organizer/seating.js", page_168, sizeof page_168},
+    {"organizer/session.js", page_169, sizeof page_169},
+    {"organizer/shop.js", page_170, sizeof page_170},
+    {"organizer/show.js", page_171, sizeof page_171},
+    {"organizer/shows.js", page_172, sizeof page_172},
+    {"organizer/signin.js", page_173, sizeof page_173},
+    {"organizer/status.js", page_174, sizeof page_174},
+    {"organizer/style.css", page_175, sizeof page_175},
+    {"organizer/takings.js", page_176, sizeof page_176},
+    {"organizer/till.js", page_177, sizeof page_177},
+    {"organizer/types.js", page_178, sizeof page_178},
+    {"organizer/wishes.js", page_179, sizeof page_179},
+    {"organizer/zones.js", page_180, sizeof page_180},
+    {"payment/form.js", page_181, sizeof page_181},
+    {"payment/razorpay.js", page_182, sizeof page_182},
+    {"payment/script.js", page_183, sizeof page_183},
+    {"payment/simulated.js", page_184, sizeof page_184},
+    {"payment/stripe.js", page_185, sizeof page_185},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -1,11 +1,15 @@
 // The form for what buyers learn about the seller.
 import { fill, make } from "../common/dom.js";
 import { notAnswering } from "../common/groups.js";
-import { bound, card, choice, entry, form, link, Mistake, title, toast } from "./controls.js";
+import { bound, card, choice, entry, form, link, Mistake, select, title, toast }
+  from "./controls.js";
 import { pictureEntry, webAddress } from "./pictures.js";
 import { askEach, newest } from "./session.js";
 
 const usualColor = "#1d4ed8";
+const languages = new Map([
+  ["", "English"], ["de", "Deutsch"], ["es", "Español"], ["fr", "Français"], ["it", "Italiano"],
+]);
 
 /**
  * Each group has its own copy of the shop. A new group's is empty.
@@ -27,6 +31,8 @@ export async function showShop(main, _, signal) {
     text(name, { inputMode: "url", placeholder: "https://", maxLength: 1_000 });
   const color = text("color", { type: "color" });
   color.value = shop.color ?? usualColor;
+  const tag = shop.language ?? "";
+  const language = select([...new Map([[tag, tag], ...languages])], tag);
   async function work() {
     const trimmed = (/** @type {string} */ name) => shop[name]?.trim() || null;
     if (!trimmed("name")) throw new Mistake("Give the shop a name.", "name");
@@ -35,7 +41,7 @@ export async function showShop(main, _, signal) {
         .map((name) => [name, trimmed(name)])),
       ...Object.fromEntries(["logo_url", "terms_url", "privacy_url"]
         .map((name) => [name, webAddress(shop[name] ?? "", name)])),
-      email_required: shop.email_required,
+      email_required: shop.email_required, ...(language.value && { language: language.value }),
     };
     const { missing } = await askEach("PUT", "/shop", { body });
     if (missing.length > 0) {
@@ -53,6 +59,7 @@ export async function showShop(main, _, signal) {
         entry("Link to your terms", address("terms_url")),
         entry("Link to your privacy policy", address("privacy_url")),
         entry("Note on prices", text("price_note"), "For example: Prices include VAT."),
+        entry("Language of mail", language, "For sales at the box office."),
         choice("Buyers must give an email address",
           bound(shop, "email_required", { type: "checkbox" })))),
   ], { label: "Save", work }));

@@ -5,6 +5,7 @@ import { presalesOf } from "./allotments.js";
 import { cancellationNotice } from "./cancel.js";
 import { explain, hint, link, note, title } from "./controls.js";
 import { showDetails } from "./details.js";
+import { showHolds } from "./holds.js";
 import { showLists } from "./lists.js";
 import { showOrdersOfShow } from "./orders.js";
 import { showPresales, strandedNotices } from "./presales.js";
@@ -28,6 +29,7 @@ const tabs = new Map([
   ["sales", ["Sales", showSales]],
   ["orders", ["Orders", showOrdersOfShow]],
   ["sell", ["Box office", showBoxOffice]],
+  ["holds", ["Baskets", showHolds]],
   ["details", ["Details", showDetails]],
   ["presales", ["Presales", showPresales]],
   ["queue", ["Waiting room", showQueue]],

@@ -10,6 +10,10 @@ extension RowSample {
         let shops = RowSample("6a18edf shops", shard: .system) {
             $0.features.shops = [Shop(of: nil), shop]
         }
+        shop.language = "de"
+        let german = RowSample("unreleased shop with a language", shard: .system) {
+            $0.features.shops = [shop]
+        }
         let events = others(
             "6a18edf event", \.events, event(1, seats: 5),
             ["described": { ($0.content.description, $0.content.imageURL) = ("A\nplay", "/i") }])
@@ -17,6 +21,6 @@ extension RowSample {
             "6a18edf allotment", \.features.allotments.rows,
             AllotmentRow(eventNumber: 1, number: 1, name: "a"),
             ["then public": { $0.then = .public }])
-        return [shops] + events + allotments
+        return [shops, german] + events + allotments
     }()
 }

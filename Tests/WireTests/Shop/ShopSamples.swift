@@ -18,6 +18,8 @@ extension CommandSamples {
                     (shop.priceNote, shop.requiresEmail) = ("VAT", true)
                 }
             ]),
+            CommandForms("unreleased", "setShop", Shop(of: nil), system: { .setShop($0) })
+                .only(["language": { $0.language = "de" }]),
             CommandForms("6a18edf", "publishVenue", publication, system: { .publishVenue($0) })
                 .only(["address": { $0.address = "a" }]),
             CommandForms(

@@ -77,7 +77,8 @@ private struct HolderNameKind: FieldKind {
     }
 }
 
-private struct LanguageKind: FieldKind {
+struct LanguageKind: FieldKind {
+    var name = "holder.language"
     var remark: StaticString? = "The language of mail, such as de or de-CH."
     var schema: Schema { .text(bytesMin: 2, bytesMax: Self.bytesMax) }
 
@@ -93,7 +94,7 @@ private struct LanguageKind: FieldKind {
             }
         }
         if !isPlain || !(2...Self.bytesMax ~= tag.utf8.count) {
-            body.note(.invalid("holder.language", "must be a language tag, such as de or de-CH"))
+            body.note(.invalid(name, "must be a language tag, such as de or de-CH"))
         }
         return tag
     }

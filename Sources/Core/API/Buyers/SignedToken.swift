@@ -29,8 +29,13 @@ final class SignedToken {
         guard event != nil || claims.event == nil else {
             throw .invalidToken("has an event that is not an event's id")
         }
+        if let audience = secret.audience, !claims.names(audience) {
+            throw .invalidToken("has no aud that names this service")
+        }
+        guard let start = claims.notBefore ?? .null == .null ? .zero : Self.time(claims.notBefore)
+        else { throw .invalidToken("has an nbf that is not a time") }
         self.text = Array(text)
-        validFrom = claims.notBefore.map { Self.time($0) ?? WallTime(.max) } ?? .zero
+        validFrom = start
         validUntil = end
         buyer = Buyer(user: user, isSigned: true)
         guard secret.organization != nil || event != nil else { return }
@@ -45,20 +50,32 @@ final class SignedToken {
         return Credential(role: .buyer, issued: requester, buyer: buyer)
     }
 
-    /// Seconds, which may have a fraction.
+    /// RFC 7519 asks for seconds, but JavaScript's and Java's clocks give milliseconds. Read as
+    /// seconds, those would be 30,000 years ahead.
     private static func time(_ claim: JSONValue?) -> WallTime? {
-        var seconds = claim?.integer
-        if case .number(let text)? = claim, let whole = text.split(separator: ".").first,
-            !text.lowercased().contains("e")
-        {
-            seconds = Int64(whole)
-        }
-        return seconds.map { WallTime(min(max($0, 0), 1 << 40) * 1_000) }
+        var number = claim?.integer
+        if case .number(let text)? = claim { number = wholePart(of: text) }
+        return number.map { WallTime($0 < 1_000_000_000_000 ? max($0, 0) * 1_000 : $0) }
+    }
+
+    /// Java writes large numbers as `1.9E9`. Nil if the number doesn't fit.
+    private static func wholePart(of text: String) -> Int64? {
+        let halves = text.lowercased().split(separator: "e")
+        let parts = halves[0].split(separator: ".")
+        guard let exponent = halves.count > 1 ? Int8(halves[1]) : 0 else { return nil }
+        let digits = parts.joined() + String(repeating: "0", count: Int(Int8.max))
+        let count = parts[0].count + Int(exponent)
+        return count > 0 ? Int64(digits.prefix(count)) : 0
     }
 }
 
 private struct Claims {
-    var subject, expiry, notBefore, event: JSONValue?
+    var subject, expiry, notBefore, event, audience: JSONValue?
+
+    func names(_ wanted: String) -> Bool {
+        guard case .array(let all)? = audience else { return audience?.text == wanted }
+        return all.contains { $0.text == wanted }
+    }
 
     init(_ bytes: [UInt8]) throws(JSONError) {
         var reader = JSONReader(bytes)
@@ -69,6 +86,7 @@ private struct Claims {
             case "exp": try reader.read(into: &expiry)
             case "nbf": try reader.read(into: &notBefore)
             case "event": try reader.read(into: &event)
+            case "aud": try reader.read(into: &audience)
             default: try reader.skipValue()
             }
         }

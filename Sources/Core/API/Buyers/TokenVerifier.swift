@@ -7,10 +7,14 @@ package struct TokenSecret: Hashable, Sendable {
     package var id: String
     package var secret: [UInt8]
     package var organization: String?
-    package init(id: String, secret: [UInt8], organization: String? = nil) {
+    /// If set, a token's `aud` must name it.
+    package var audience: String?
+    package init(id: String, secret: [UInt8], organization: String? = nil, audience: String? = nil)
+    {
         self.id = id
         self.secret = secret
         self.organization = organization
+        self.audience = audience
     }
 
     /// Whether the text can be a `kid` or an organization.

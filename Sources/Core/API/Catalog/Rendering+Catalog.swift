@@ -77,7 +77,7 @@ extension Rendering {
             if let tag { headers.add("ETag", tag.headerValue) }
             switch incoming.consistency {
             // A shared cache must not give an organization's list to the public.
-            case .local where incoming.organization != nil && configuration.openSales:
+            case .local where incoming.organization != nil && configuration.hasPublicCatalog:
                 headers.add("Cache-Control", "private, no-cache")
             case .local: headers.add("Cache-Control", cacheControl)
             case .linearizable: headers.add("Cache-Control", "no-store")
@@ -89,7 +89,7 @@ extension Rendering {
 
     /// The request headers on which the answer depends.
     private var vary: HTTPHeaderValue? {
-        switch (incoming.endpoint, configuration.openSales) {
+        switch (incoming.endpoint, configuration.hasPublicCatalog) {
         case (.readSeatMap, true): "Accept"
         case (.readSeatMap, false): "Accept, Authorization"
         case (_, true): nil
@@ -118,9 +118,11 @@ extension Rendering {
 }
 
 extension APIConfiguration {
+    var hasPublicCatalog: Bool { openSales || openReads }
+
     /// Shared caches may keep only answers that need no key.
     func cacheControl(_ age: String) -> HTTPHeaderValue {
-        HTTPHeaderValue((openSales ? "public, " : "private, ") + age) ?? "no-store"
+        HTTPHeaderValue((hasPublicCatalog ? "public, " : "private, ") + age) ?? "no-store"
     }
 }
 

@@ -28,6 +28,8 @@ package struct APIConfiguration: Equatable, Sendable {
     package var watched: [WatchedProgram] = []
     /// Whether buyers need no key.
     package var openSales = false
+    /// Whether the reads that `isOpenRead` names need no key.
+    package var openReads = false
     /// Origins whose pages may make buyers' calls, besides this API's own.
     package var corsOrigins: [WebOrigin] = []
     /// Whether health, metrics and cluster status need no key. Otherwise they need an operator's.

@@ -35,14 +35,14 @@ extension Route {
     }
 
     private func roles(_ configuration: APIConfiguration) -> String {
-        guard configuration.needsKey(for: access) else { return "No key required." }
+        guard configuration.needsKey(for: self) else { return "No key required." }
         let roles = KeyRole.allCases.filter(isOpen).map(\.rawValue)
         return "Requires a key with role \(roles.joined(separator: ", "))."
     }
 
     private func security(_ configuration: APIConfiguration) -> [JSONValue] {
         let key: JSONValue = .members([("key", .array([]))])
-        if configuration.needsKey(for: access) { return [key] }
+        if configuration.needsKey(for: self) { return [key] }
         // If buyers need no key, it is optional, because a seller's key still allows more.
         return access == .buyer || endpoint == .listProblems ? [.object([]), key] : []
     }
@@ -107,10 +107,10 @@ extension Route {
     func problems(_ configuration: APIConfiguration) -> [(status: HTTPStatus, code: ProblemCode)] {
         var codes: [ProblemCode] = [.malformedRequest, .targetTooLong]
         if takesBody || !parameters.isEmpty { codes.append(.invalidField) }
-        if configuration.needsKey(for: access) || access == .buyer {
+        if configuration.needsKey(for: self) || access == .buyer {
             codes.append(.unauthenticated)
         }
-        if configuration.needsKey(for: access) { codes.append(.forbidden) }
+        if configuration.needsKey(for: self) { codes.append(.forbidden) }
         if "\(path)".contains("{"), !traits.contains(.anyName) { codes.append(.notFound) }
         if configuration.groupCount > 1 { codes.append(.wrongGroup) }
         if takesBody { codes += [.contentTooLarge, .unsupportedMediaType] }

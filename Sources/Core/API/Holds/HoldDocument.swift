@@ -5,7 +5,7 @@ import Primitives
 
 extension NamedSchema {
     static let hold = ResponseBody<HoldView>("Hold") { $1.hold($0) }
-    static let holdList = hold.list("HoldList")
+    static let holdList = hold.page("HoldList")
 
     static let exchangedSeats = ResponseBody<(terms: HoldTermsView, Layout)>("ExchangedSeats") {
         subject, fields in

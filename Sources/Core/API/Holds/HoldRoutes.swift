@@ -18,19 +18,13 @@ extension RouteGroup {
             ) { request, draw throws(Problem) in .write(try request.newHold(draw)) },
             Route(
                 .listUserHolds, .get, "/events/{id}/reservations", for: .keyedBuyer,
-                "List a user's live holds", [.read, .long, .forOwnUser],
-                query: [DescribedParameter("user_id", .text(), isRequired: true)],
+                "List a user's live holds, or everybody's", [.read, .long, .forOwnUser],
+                query: [
+                    DescribedParameter("user_id", .text()), .limit(QueryParameters.orderCounts),
+                    .cursor,
+                ],
                 answers: [.json(.ok, .holdList)]
-            ) { request, _ throws(Problem) in
-                let event: EventID = try request.id(.event)
-                guard
-                    let named = try request.query().text("user_id") ?? request.incoming.buyer?.user
-                else { throw .invalid("user_id", "is missing") }
-                try FieldRule.requireID(named, "user_id")
-                let user = try request.incoming.user(named: named)
-                return try request.read(
-                    .userHolds(user: user, of: event), normally: .linearizable)
-            },
+            ) { request, _ throws(Problem) in try request.holdList() },
             Route(
                 .readHold, .get, "/reservations/{id}", [.id(HoldID.self)], for: .buyer,
                 "Read a hold", [.read], answers: [.json(.ok, .hold)], refusals: [.eventArchived]
@@ -95,6 +89,22 @@ private struct HoldChangeBody: RequestBody {
 }
 
 extension Request {
+    fileprivate mutating func holdList() throws(Problem) -> Decision {
+        let event: EventID = try id(.event)
+        let query = try query()
+        if let named = try query.text("user_id") ?? incoming.buyer?.user {
+            try FieldRule.requireID(named, "user_id")
+            let user = try incoming.user(named: named)
+            return try read(.userHolds(user: user, of: event), query, normally: .linearizable)
+        }
+        guard incoming.isByOrganizer else { throw .invalid("user_id", "is missing") }
+        let counts = QueryParameters.orderCounts
+        let page = ReadOperation.liveHolds(
+            of: event, after: try query.cursor(HoldCursor.number) ?? 0,
+            limit: try query.limit(counts) ?? counts.upperBound)
+        return try read(page, query, normally: .linearizable)
+    }
+
     fileprivate mutating func holdChange() throws(Problem) -> WriteOperation {
         let hold: HoldID = try id(.hold)
         let key = try incoming.idempotencyKey()

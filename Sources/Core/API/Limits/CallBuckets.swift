@@ -32,16 +32,16 @@ package struct CallBuckets: Sendable {
         buckets = Array(repeating: Bucket(), count: capacity)
     }
 
-    /// Takes one call from the quota that `code` names.
+    /// Takes calls from the quota that `code` names.
     /// - Returns: nil if the call is allowed. Otherwise how long to wait, and nothing is taken.
     mutating func take(
-        _ limit: CallLimit, from code: UInt64, at now: MonotonicTime
+        _ limit: CallLimit, count: Int = 1, from code: UInt64, at now: MonotonicTime
     ) -> Milliseconds? {
         let window = limit.windowNanoseconds
         let index = index(of: code)
         // The bucket may have belonged to another caller.
         let wholeAt = buckets[index].caller == code ? buckets[index].wholeAt : 0
-        let next = max(wholeAt, now.nanoseconds) + limit.callNanoseconds
+        let next = max(wholeAt, now.nanoseconds) + limit.callNanoseconds * UInt64(count)
         guard next <= now.nanoseconds + window else {
             let wait = next - now.nanoseconds - window
             return Milliseconds(Int64((wait + 999_999) / 1_000_000))
@@ -50,11 +50,11 @@ package struct CallBuckets: Sendable {
         return nil
     }
 
-    /// Puts back a call that was taken.
-    mutating func giveBack(_ limit: CallLimit, to code: UInt64) {
+    /// Puts back calls that were taken.
+    mutating func giveBack(_ limit: CallLimit, count: Int = 1, to code: UInt64) {
         let index = index(of: code)
         guard buckets[index].caller == code else { return }
-        buckets[index].wholeAt -= min(buckets[index].wholeAt, limit.callNanoseconds)
+        buckets[index].wholeAt -= min(buckets[index].wholeAt, limit.callNanoseconds * UInt64(count))
     }
 
     /// Names a caller's quota under the limit with this index.

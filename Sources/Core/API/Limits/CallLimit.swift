@@ -20,6 +20,8 @@ package enum CallClass: String, CaseIterable, Sendable {
     case payments
     /// Scans, and the lists that scanners read.
     case door
+    /// Seats that were held, and haven't been paid for.
+    case unpaidSeats = "unpaid_seats"
 
     /// The class that includes this one, or this one itself.
     var broad: CallClass {
@@ -27,7 +29,7 @@ package enum CallClass: String, CaseIterable, Sendable {
         case .joins, .wishes: .queue
         case .payments: .commits
         case .door: .backOffice
-        case .holds, .commits, .reads, .queue, .backOffice: self
+        case .holds, .commits, .reads, .queue, .backOffice, .unpaidSeats: self
         }
     }
 }
@@ -48,7 +50,7 @@ package enum CallerKind: String, CaseIterable, Sendable {
 package struct CallLimit: Hashable, Sendable {
     package var calls: CallClass
     package var caller: CallerKind
-    /// The number of calls, at least 1.
+    /// The number of calls or seats, at least 1.
     package var quota: Int
     /// The time in which an empty quota refills, at least 1.
     package var windowSeconds: Int

@@ -7,12 +7,12 @@ package import Primitives
 /// when its body is decoded. If it is refused, it may still use up a little of its broad class.
 package struct CallQuotas: Sendable {
     /// One call's cost under the limit with this index.
-    private typealias Charge = (limit: Int, quota: UInt64)
+    typealias Charge = (limit: Int, quota: UInt64)
 
-    private let rules: CallRules
-    private var buckets: CallBuckets
-    /// Nil unless payments are limited.
-    private var notes: HoldNotes?
+    let rules: CallRules
+    var buckets: CallBuckets
+    /// Nil unless commits, payments or seats are limited.
+    var notes: HoldNotes?
 
     /// Nil if there are no limits.
     /// - Parameter key: at least 16 random bytes.
@@ -20,7 +20,9 @@ package struct CallQuotas: Sendable {
         guard !rules.limits.isEmpty else { return nil }
         self.rules = rules.limitingDoor()
         buckets = CallBuckets(key: SipHash.Key(key))
-        if isLimited(.payments) { notes = HoldNotes(key: SipHash.Key(key)) }
+        if [.commits, .payments, .unpaidSeats].contains(where: isLimited) {
+            notes = HoldNotes(key: SipHash.Key(key))
+        }
     }
 
     /// Counts a call against the quota of its address or key, which is read from the request's
@@ -34,13 +36,20 @@ package struct CallQuotas: Sendable {
         guard var calls = incoming.endpoint.callClass else { return nil }
         // A buyer's own orders are no work for the back office.
         if incoming.buyer != nil, calls == .backOffice { calls = .reads }
+        // Repeating a commit is how a buyer learns what their bank has decided.
+        if calls == .payments, isLimited(.commits), let hold = HoldID(incoming.parameter),
+            notes?[hold, .waiting] != nil
+        {
+            calls = .reads
+        }
         let counted = calls == .door ? calls : calls.broad
         return take(charges(counted, of: incoming, from: peer), at: now)
     }
 
     /// Counts a call against the quotas that depend on its body: its user's, and those of joins,
     /// wishes and payments.
-    /// - Parameter peer: as above. Only needed if the call `isLimitedAfterDecoding`.
+    /// - Parameter peer: nil if another node counts the address. Only needed if the call
+    ///   `isLimitedAfterDecoding`.
     /// - Returns: why the call is refused, or nil.
     package mutating func take(
         _ operation: Operation, of incoming: Incoming, from peer: IPAddress?,
@@ -52,10 +61,7 @@ package struct CallQuotas: Sendable {
         if case .hold(let hold) = write {
             let user = incoming.name(ofUser: hold.user)
             // A till may name the same user for all its buyers, so its holds count one by one.
-            if notes != nil, !incoming.isBySeller {
-                let code = buckets.code(of: user, 0)
-                notes?[HoldID(beside: hold.event, bits: hold.holdBits), .user] = code
-            }
+            if !incoming.isBySeller { noteUser(of: hold, incoming) }
             return take(charges(calls, by: .user, user), at: now)
         }
         if case .purchase(let payment) = write, case .token = payment.form, notes != nil {
@@ -67,14 +73,18 @@ package struct CallQuotas: Sendable {
         return take(own + charges(calls.broad, by: .user, user), at: now)
     }
 
-    /// A commit was answered with the order, so its latest attempt tested no card in vain.
-    package mutating func giveBackPayment(of incoming: Incoming) {
+    mutating func noteUser(of hold: NewHold, _ incoming: Incoming) {
+        guard notes != nil else { return }
+        let code = buckets.code(of: incoming.name(ofUser: hold.user), 0)
+        notes?[HoldID(beside: hold.event, bits: hold.holdBits), .user] = code
+    }
+
+    /// Notes the answer to a commit. An attempt that succeeds has tested no card in vain.
+    package mutating func note(_ status: HTTPStatus, ofCommit incoming: Incoming) {
         guard let hold = HoldID(incoming.parameter) else { return }
-        for (place, limit) in rules.limits.enumerated() where limit.calls == .payments {
-            guard let quota = notes?[hold, .charge(limit: place)] else { continue }
-            notes?[hold, .charge(limit: place)] = nil
-            buckets.giveBack(limit, to: quota)
-        }
+        if status == .accepted { notes?[hold, .waiting] = 1 }
+        if status == .paymentRequired || status == .gone { notes?[hold, .waiting] = nil }
+        if status == .ok { giveBack(.payments, count: 1, of: hold) }
     }
 
     /// Repetitions are free, because a hold gets at most one payment for each idempotency key.
@@ -83,11 +93,7 @@ package struct CallQuotas: Sendable {
     ) -> Problem? {
         let hold = payment.hold
         guard notes?[hold, .attempt(key: payment.key)] == nil else { return nil }
-        // If the user isn't known, the hold stands for them.
-        let user = notes?[hold, .user].map { UInt128($0) } ?? hold.bits
-        let charges =
-            charges(.payments, by: .user, withUnsafeBytes(of: user) { Array($0) })
-            + charges(.payments, of: incoming, from: peer)
+        let charges = charges(.payments, for: hold, of: incoming, from: peer)
         if let problem = take(charges, at: now) { return problem }
         notes?[hold, .attempt(key: payment.key)] = 1
         for charge in charges { notes?[hold, .charge(limit: charge.limit)] = charge.quota }
@@ -96,19 +102,43 @@ package struct CallQuotas: Sendable {
 
     /// Takes all or nothing. Otherwise a user who is refused would still use up the quota of an
     /// address that others share.
-    private mutating func take(_ charges: [Charge], at now: MonotonicTime) -> Problem? {
-        for (count, charge) in charges.enumerated() {
+    mutating func take(_ charges: [Charge], count: Int = 1, at now: MonotonicTime) -> Problem? {
+        for (place, charge) in charges.enumerated() {
             let limit = rules.limits[charge.limit]
-            guard let wait = buckets.take(limit, from: charge.quota, at: now) else { continue }
-            for taken in charges[..<count] {
-                buckets.giveBack(rules.limits[taken.limit], to: taken.quota)
+            if let wait = buckets.take(limit, count: count, from: charge.quota, at: now) {
+                giveBack(charges[..<place], count: count)
+                return Problem(limit, wait: wait)
             }
-            return Problem(limit, wait: wait)
         }
         return nil
     }
 
-    private func isLimited(_ calls: CallClass) -> Bool {
+    mutating func giveBack(_ charges: some Sequence<Charge>, count: Int) {
+        for charge in charges {
+            buckets.giveBack(rules.limits[charge.limit], count: count, to: charge.quota)
+        }
+    }
+
+    /// Gives back what was noted for the hold, once.
+    mutating func giveBack(_ calls: CallClass, count: Int, of hold: HoldID) {
+        for (place, limit) in rules.limits.enumerated() where limit.calls == calls {
+            guard let quota = notes?[hold, .charge(limit: place)] else { continue }
+            notes?[hold, .charge(limit: place)] = nil
+            buckets.giveBack(limit, count: count, to: quota)
+        }
+    }
+
+    /// The charges for the hold's user and the call's sender. If the user isn't known, the hold
+    /// stands for them.
+    func charges(
+        _ calls: CallClass, for hold: HoldID, of incoming: Incoming, from peer: IPAddress?
+    ) -> [Charge] {
+        let user = notes?[hold, .user].map { UInt128($0) } ?? hold.bits
+        return charges(calls, by: .user, withUnsafeBytes(of: user) { Array($0) })
+            + charges(calls, of: incoming, from: peer)
+    }
+
+    package func isLimited(_ calls: CallClass) -> Bool {
         rules.limits.contains { $0.calls == calls }
     }
 
@@ -148,6 +178,12 @@ extension Incoming {
     /// Whether the call's address may still count once its body is decoded.
     package var isLimitedAfterDecoding: Bool {
         caller == .anonymous && endpoint.callClass != endpoint.callClass?.broad
+    }
+
+    /// Whether a later call can give back what this one takes from its address's quota. An edge may
+    /// send the two to different nodes, but both reach the leader.
+    package var isCountedByLeader: Bool {
+        endpoint.callClass == .holds || endpoint.callClass == .payments
     }
 
     /// Two organizations may have users with the same id.

@@ -53,6 +53,7 @@ package struct WebPages: Sendable {
         pages[Self.membersPath] = isOpen ? members : Self.list([])
         let settings = """
             export const isOpenSale = \(configuration.openSales);
+            export const areReadsOpen = \(configuration.openReads);
             export const sendsMail = \(configuration.sendsMail);
             """
         pages[Self.settingsPath] = Page(Array(settings.utf8), Self.settingsPath)
@@ -166,7 +167,8 @@ package struct WebPages: Sendable {
                     .with(.retryAfter(seconds: 1)))
         }
         return incoming.json(.ok, .paymentForm, paymentForm.members) { headers in
-            headers.add("Cache-Control", configuration.cacheControl("max-age=60"))
+            let isPublic = configuration.openSales
+            headers.add("Cache-Control", isPublic ? "public, max-age=60" : "private, max-age=60")
         }
     }
 

@@ -124,11 +124,14 @@ extension Problem {
 
     /// The caller's quota is used up for this long.
     package init(_ limit: CallLimit, wait: Milliseconds) {
-        let seconds = Int((wait.rawValue + 999) / 1_000)
-        self.init(
-            .rateLimited,
-            "You can make at most \(limit.quota) of these calls every \(limit.windowSeconds) s. "
-                + "Nothing was done.")
+        var seconds = Int((wait.rawValue + 999) / 1_000)
+        var rule = "make at most \(limit.quota) of these calls"
+        if limit.calls == .unpaidSeats {
+            // Others at the same address may pay at any moment.
+            seconds = min(seconds, 60)
+            rule = "hold at most \(limit.quota) seats without paying"
+        }
+        self.init(.rateLimited, "You can \(rule) every \(limit.windowSeconds) s. Nothing was done.")
         hint = .limited(limit, seconds: seconds)
     }
 }

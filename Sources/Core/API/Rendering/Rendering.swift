@@ -46,7 +46,7 @@ struct Rendering {
         case .unfinished: unexpected(answer)
         case .orders(let page): orders(page)
         case .status(let status): self.status(status)
-        case .holds(let holds): uncached(.holdList, holds)
+        case .holds(let holds, let next): uncached(.holdList, (holds, next.map(HoldCursor.text)))
         case .unknownSeats(let positions, let list):
             incoming.problemResponse(incoming.unknownSeats(positions, list))
         case .notLeader(let hint): redirect(hint)

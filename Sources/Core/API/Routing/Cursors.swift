@@ -71,6 +71,17 @@ enum OrderCursor {
     }
 }
 
+/// The number of a hold.
+enum HoldCursor {
+    private static let form = CursorForm(number: 14)
+
+    static func text(_ number: UInt64) -> String { form.text { $0.u64(number) } }
+
+    static func number(_ text: String) -> UInt64? {
+        form.position(text) { reader throws(ByteReaderError) in try reader.u64() }
+    }
+}
+
 /// A position among an event's orders.
 enum EventOrderCursor {
     private static let form = CursorForm(number: 3)

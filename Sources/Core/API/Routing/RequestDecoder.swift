@@ -161,7 +161,7 @@ package final class RequestDecoder: Sendable {
     private func credential(
         of head: RequestHead, for route: Route, _ keys: () -> KnownKeys?
     ) throws(Problem) -> Credential {
-        let needsKey = configuration.needsKey(for: route.access)
+        let needsKey = configuration.needsKey(for: route)
         let isPublic = route.access == .open || route.access == .monitoring && !needsKey
         guard let authorization = head.fields.first("authorization") else {
             guard needsKey else { return Credential() }
@@ -264,11 +264,11 @@ package final class RequestDecoder: Sendable {
 }
 
 extension APIConfiguration {
-    func needsKey(for access: Access) -> Bool {
-        switch access {
+    func needsKey(for route: Route) -> Bool {
+        switch route.access {
         case .open: false
         case .monitoring: !openMonitoring
-        case .buyer: !openSales
+        case .buyer: !(openSales || openReads && route.isOpenRead)
         case .keyedBuyer, .seller, .organizer, .organizerOrOperator, .door, .operator, .admin: true
         case .sellerOrOperator: true
         }

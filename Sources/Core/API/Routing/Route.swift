@@ -101,6 +101,12 @@ final class Route: Sendable {
 extension Route {
     var isRead: Bool { traits.contains(.read) }
 
+    /// Whether the answer is the same for all buyers, or is the order that a mail links to.
+    var isOpenRead: Bool {
+        access == .buyer && traits.contains(.tagged) || endpoint == .followEvent
+            || endpoint == .readOrder
+    }
+
     /// Whether the call may keep a thread busy for milliseconds, without changing anything.
     var waitsForTurn: Bool {
         traits.contains(.long) && method == .get

@@ -59,6 +59,7 @@ private struct ShopBody: RequestBody {
         fields.nullable("logo_url", &shop.logoURL, .link)
         fields.nullable("color", &shop.color, .color)
         fields.nullable("email_required", &requiresEmail, .flag)
+        fields.added { $0.nullable("language", &shop.language, LanguageKind(name: "language")) }
     }
 }
 
@@ -79,5 +80,6 @@ extension NamedSchema {
         fields.nullable("logo_url", shop?.logoURL)
         fields.nullable("color", shop?.color)
         fields.always("email_required", shop?.requiresEmail)
+        fields.nullable("language", shop?.language)
     }
 }

@@ -40,7 +40,7 @@ package enum Answer: Sendable {
     case changesForgotten
     indirect case status(StatusView)
     /// A user's live holds for one event.
-    case holds([HoldView])
+    case holds([HoldView], next: UInt64? = nil)
     indirect case feature(FeatureAnswer)
     /// Positions in one of the request's seat lists that name no seat in the event's layout.
     case unknownSeats([Int], SeatList = .main)

@@ -249,6 +249,8 @@ package enum ReadOperation: Sendable {
     case followedSeats(EventID)
     /// A user's live holds for one event.
     case userHolds(user: String, of: EventID)
+    /// Everybody's holds, after the hold with this number.
+    case liveHolds(of: EventID, after: UInt64, limit: Int)
     case hold(HoldID)
     case order(OrderID)
     case orders(OrderQuery)

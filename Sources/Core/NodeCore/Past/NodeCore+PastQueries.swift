@@ -55,7 +55,7 @@ extension NodeCore {
             return seat(named: name, at: event).map {
                 inventory.queries(forHistoryOf: $0, at: event)
             } ?? []
-        case .venue, .event, .events, .layout, .seatMap, .followedSeats, .userHolds,
+        case .venue, .event, .events, .layout, .seatMap, .followedSeats, .userHolds, .liveHolds,
             .feature(.allotments), .feature(.venues), .feature(.waitingRoom), .feature(.eventLog),
             .feature(.keys), .feature(.drawing), .feature(.shop), .feature(.door),
             .feature(.wishes), .feature(.openRefunds):

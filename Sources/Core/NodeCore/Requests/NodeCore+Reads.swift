@@ -109,6 +109,10 @@ extension NodeCore {
             }
         case .userHolds(let user, let id):
             found(id, .event) { inventory.holds(ofUser: user, at: id).map { .holds($0) } }
+        case .liveHolds(let id, let last, let limit):
+            found(id, .event) {
+                inventory.liveHolds(at: id, after: last, limit: limit).map(Answer.holds)
+            }
         case .hold(let id):
             // This uses the log's time, because by its own clock this node could consider a hold
             // expired too early.

@@ -17,13 +17,14 @@ extension NodeConfiguration {
             case (.commits, .user), (.reads, .user), (.backOffice, .user), (.door, .user):
                 throw object.error(
                     "by",
-                    .inconsistent(
-                        "only holds, queue, joins, wishes and payments can be limited by user"))
+                    .inconsistent("these calls name no user, so limit them by address or key"))
+            case (.unpaidSeats, .key):
+                throw object.error("by", .inconsistent("seats are limited by address or by user"))
             case (.backOffice, .address), (.door, .address):
                 throw object.error(
                     "by", .inconsistent("these calls need a key, so limit them by key"))
             case (.holds, _), (.commits, _), (.reads, _), (.queue, _), (.backOffice, .key),
-                (.joins, _), (.wishes, _), (.payments, _), (.door, .key):
+                (.joins, _), (.wishes, _), (.payments, _), (.door, .key), (.unpaidSeats, _):
                 callRules.limits.append(limit)
             }
             try object.finish()
@@ -53,8 +54,9 @@ extension NodeConfiguration {
             where !TokenSecret.isName(name) {
                 throw object.error(key, .badForm(expected: "1 to 128 bytes of printable text"))
             }
+            let audience = try object.optionalText("audience")
             api.tokenSecrets += try object.secretFile("secret_file").saved.readings.map {
-                TokenSecret(id: id, secret: $0, organization: organization)
+                TokenSecret(id: id, secret: $0, organization: organization, audience: audience)
             }
             try object.finish()
         }

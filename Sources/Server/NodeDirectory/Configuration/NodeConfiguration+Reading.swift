@@ -163,6 +163,7 @@ extension NodeConfiguration {
         try root.read("shutdown_delay_ms", 0...600_000, .milliseconds, into: &shutdownDelay)
         try root.read("leader_routing", into: &api.leaderRouting)
         try root.read("open_sales", into: &api.openSales)
+        try root.read("open_reads", into: &api.openReads)
         try root.read("sends_mail", into: &api.sendsMail)
         api.watched = try root.texts("watch").map { word throws(ConfigurationError) in
             guard let program = WatchedProgram(rawValue: word) else {

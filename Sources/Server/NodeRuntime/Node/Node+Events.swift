@@ -168,7 +168,11 @@ extension Node {
 
     private func settled(_ payment: PaymentID, _ status: PaymentStatus) {
         switch status {
-        case .succeeded: metrics.payments[.succeeded].add()
+        case .succeeded:
+            metrics.payments[.succeeded].add()
+            // The buyer may never ask again.
+            handler?.limiter?.giveBackSeats(
+                of: core.inventory.payment(payment).flatMap { core.inventory.order($0.order) })
         case .declined: metrics.payments[.declined].add()
         case .cancelled: metrics.payments[.cancelled].add()
         case .pending, .cancelling: break

@@ -1,6 +1,7 @@
 import API
 import HTTPConnections
 import HTTPProtocol
+import Inventory
 import NodeCore
 import Primitives
 import Synchronization
@@ -12,12 +13,14 @@ import Telemetry
 final class CallLimiter: Sendable {
     private let quotas: Mutex<CallQuotas>
     private let metrics: NodeMetrics
+    let countsSeats: Bool
 
     /// Returns nil if there are no limits, so that no call needs checking.
     init?(_ rules: CallRules, _ metrics: NodeMetrics) {
         guard let quotas = CallQuotas(rules, key: SecureRandom.bytes(count: 16)) else {
             return nil
         }
+        countsSeats = quotas.isLimited(.unpaidSeats)
         self.quotas = Mutex(quotas)
         self.metrics = metrics
     }
@@ -32,24 +35,42 @@ final class CallLimiter: Sendable {
     }
 
     /// The refusal of a call that exceeds a quota chosen by its body. Nil if it is admitted.
-    /// - Parameter server: supplies the address, if the request came from a client.
     func refusal(
-        of operation: Operation, _ incoming: Incoming, from origin: Origin,
-        on server: HTTPServer<RequestHandler>?, at now: MonotonicTime
+        of operation: Operation, _ incoming: Incoming, from peer: IPAddress?, at now: MonotonicTime
     ) -> HTTPResponse? {
-        var peer: IPAddress?
-        if case .client(let place) = origin, incoming.isLimitedAfterDecoding {
-            // Clients that have hung up share one quota, or hanging up would escape the limit.
-            peer = IPAddress(server?.clientAddress(of: place.connection) ?? .ipv4(0, port: 0))
-        }
         let problem = quotas.withLock { $0.take(operation, of: incoming, from: peer, at: now) }
         return problem.map { response(to: incoming, $0) }
     }
 
-    /// A payment that has succeeded doesn't count.
+    /// The refusal of a request for too many unpaid seats. Nil if it is admitted.
+    func takeSeats(
+        of operation: Operation, for request: inout PendingRequest, from peer: IPAddress?,
+        at now: MonotonicTime
+    ) -> HTTPResponse? {
+        let incoming = request.incoming
+        do {
+            request.seats = try quotas.withLock { quotas throws(Problem) in
+                try quotas.takeSeats(of: operation, incoming, from: peer, at: now)
+            }
+            return nil
+        } catch {
+            return response(to: incoming, error)
+        }
+    }
+
+    func settleSeats(of request: inout PendingRequest, with answer: Answer) {
+        if let seats = request.seats.take() { quotas.withLock { $0.settle(seats, with: answer) } }
+        if case .outcome(.order(let order, _)) = answer { giveBackSeats(of: order) }
+    }
+
+    func giveBackSeats(of order: @autoclosure () -> OrderView?) {
+        guard countsSeats, let order = order() else { return }
+        quotas.withLock { $0.giveBackSeats(of: order) }
+    }
+
     func note(_ response: HTTPResponse, to incoming: Incoming) {
-        guard incoming.endpoint == .purchase, response.status == .ok else { return }
-        quotas.withLock { $0.giveBackPayment(of: incoming) }
+        guard incoming.endpoint == .purchase else { return }
+        quotas.withLock { $0.note(response.status, ofCommit: incoming) }
     }
 
     private func response(to incoming: Incoming, _ problem: Problem) -> HTTPResponse {
@@ -63,12 +84,34 @@ final class CallLimiter: Sendable {
 extension RequestHandler {
     /// Whether the user may make this call. If not, sends the refusal.
     func isTaken(_ decision: Decision, _ incoming: Incoming, _ origin: Origin) -> Bool {
-        guard let limiter, case .submit(let operation) = decision,
-            let refusal = limiter.refusal(
-                of: operation, incoming, from: origin, on: server, at: loop.now)
+        guard let limiter, case .submit(let operation) = decision else { return true }
+        let isCounted = incoming.isLimitedAfterDecoding && (mayLead || !incoming.isCountedByLeader)
+        let peer = isCounted ? sender(of: incoming, origin) : nil
+        guard let refusal = limiter.refusal(of: operation, incoming, from: peer, at: loop.now)
         else { return true }
         finish(refusal, incoming, origin, since: loop.now)
         return false
+    }
+
+    /// Whether the caller may take the operation's seats. If not, sends the refusal.
+    func takesSeats(of operation: Operation, for request: inout PendingRequest) -> Bool {
+        guard let limiter, limiter.countsSeats, request.incoming.endpoint.callClass == .holds,
+            mayLead
+        else { return true }
+        let peer = sender(of: request.incoming, request.origin)
+        guard
+            let refusal = limiter.takeSeats(of: operation, for: &request, from: peer, at: loop.now)
+        else { return true }
+        finish(refusal, request.incoming, request.origin, since: request.startedAt)
+        return false
+    }
+
+    /// The other end of the connection over which the request has reached the cluster.
+    func sender(of incoming: Incoming, _ origin: Origin) -> IPAddress? {
+        guard incoming.caller == .anonymous else { return nil }
+        guard case .client(let place) = origin else { return incoming.head.forwardedSender }
+        // Clients that have hung up share one quota, or hanging up would escape the limit.
+        return IPAddress(server?.clientAddress(of: place.connection) ?? .ipv4(0, port: 0))
     }
 }
 
@@ -84,6 +127,7 @@ extension CallClass {
         case .wishes: .wishes
         case .payments: .payments
         case .door: .door
+        case .unpaidSeats: .unpaidSeats
         }
     }
 }

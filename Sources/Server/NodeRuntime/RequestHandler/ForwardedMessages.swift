@@ -20,7 +20,17 @@ extension ForwardRequest {
             body: body)
     }
 
+    fileprivate static let senderHeader: StaticString = "holdfast-sender"
+
+    /// Tells the leader the other end of the client's connection.
+    mutating func name(sender: IPAddress?) {
+        guard let sender else { return }
+        headers.append(
+            ForwardHeader(name: "\(Self.senderHeader)", value: "\(sender.high) \(sender.low)"))
+    }
+
     private static let droppedHeaders: [StaticString] = [
+        senderHeader,
         // RFC 9110 §7.6.1, plus the headers that frame the body.
         "connection", "keep-alive", "transfer-encoding", "content-length", "te", "trailer",
         "upgrade", "expect", "proxy-connection",
@@ -52,6 +62,16 @@ extension ForwardRequest {
         parser.bodyBytesMax = body.count
         guard case .body(let body) = parser.next() else { return nil }
         return (head, body)
+    }
+}
+
+extension RequestHead {
+    /// Only to be trusted if a peer has forwarded the request.
+    var forwardedSender: IPAddress? {
+        let halves = fields.first(ForwardRequest.senderHeader)?.split(separator: UInt8(ascii: " "))
+            .compactMap { UInt64(String(decoding: $0, as: UTF8.self)) }
+        guard let halves, halves.count == 2 else { return nil }
+        return IPAddress(high: halves[0], low: halves[1])
     }
 }
 

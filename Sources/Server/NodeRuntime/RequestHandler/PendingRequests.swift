@@ -37,6 +37,7 @@ struct PendingRequest {
     var isStreaming = false
     /// Whether its answer has waited for other nodes to learn a change of keys.
     var wasDelayed = false
+    var seats: SeatCharge?
 
     func attributed(_ operation: Operation) -> Operation {
         // An event's followers share one request, which must not depend on the first one's key.

@@ -44,16 +44,17 @@ package final class RequestHandler {
     /// This handler's share of the gauge of connections.
     private var countedConnections = 0
     /// Requests that wait for the leader's answer. The sweep is idle if there are none.
-    private var forwardedCount = 0
+    var forwardedCount = 0
     var feedReaderCount = 0
     /// The number of clients that are receiving a public list.
     var listReaderCount = 0
     private(set) var followers: Followers?
     /// This handler's share of the gauge of followers.
     private var countedFollowers = 0
-    private var leaderless: LeaderlessRequests
+    var leaderless: LeaderlessRequests
     /// The leader at the start of the latest term.
-    private var leader: NodeID?
+    private(set) var leader: NodeID?
+    var mayLead: Bool { leader == nil || leader == decoder.configuration.node }
     private(set) var state = State.serving
 
     enum State {
@@ -75,7 +76,7 @@ package final class RequestHandler {
     }
 
     /// How long a forwarded request may take. It exceeds all of the leader's own timeouts.
-    private let forwardTimeout: Milliseconds
+    let forwardTimeout: Milliseconds
     /// How long to wait for forwarded requests while this node shuts down.
     private static let lastForwardTimeout = Milliseconds(2_500)
     private static let sweepInterval = Milliseconds(250)
@@ -206,11 +207,9 @@ package final class RequestHandler {
             if incoming.endpoint == .readiness, case .leaving = state {
                 return finish(incoming.leaving, incoming, origin, since: start)
             }
-            ask(
-                operation,
-                for: PendingRequest(
-                    incoming: incoming, origin: origin, body: body, startedAt: start, memory: memory
-                ))
+            var request = PendingRequest(
+                incoming: incoming, origin: origin, body: body, startedAt: start, memory: memory)
+            if takesSeats(of: operation, for: &request) { ask(operation, for: request) }
         }
     }
 
@@ -273,7 +272,7 @@ package final class RequestHandler {
         return response
     }
 
-    private func give(_ response: HTTPResponse, to origin: Origin) {
+    func give(_ response: HTTPResponse, to origin: Origin) {
         switch origin {
         case .client(let place):
             server?.respond(at: place, with: response)
@@ -291,60 +290,6 @@ package final class RequestHandler {
             } else {
                 followers?.end(event)
             }
-        }
-    }
-
-    // MARK: forwarding
-
-    private func forward(_ request: PendingRequest, to leader: NodeID) {
-        var request = request
-        request.waiting = .forLeader(leader, until: loop.now + forwardTimeout)
-        let id = pending.insert(request)
-        forwardedCount += 1
-        node.forward(
-            ForwardRequest(request.incoming.head, body: request.body, id: id.rawValue),
-            to: leader)
-    }
-
-    /// Resubmits the requests that found no leader, in case there is one by now.
-    private func resubmitLeaderless() {
-        for request in leaderless.removeAll() {
-            take(
-                request.incoming, request.body, from: request.origin, since: request.startedAt,
-                isRepeated: true)
-        }
-    }
-
-    /// Handles a client's request that a peer has forwarded to this node.
-    func receiveForward(_ forward: ForwardRequest, from peer: NodeID) {
-        let origin = Origin.peer(peer, forward: forward.id)
-        guard let (head, body) = forward.parsed() else {
-            let refusal = decoder.problemResponse(
-                Problem(.malformedRequest, "The forwarded request can't be read."), of: nil,
-                random: { random.nextUInt128() })
-            return give(counted(refusal, of: nil), to: origin)
-        }
-        if let refusal = refusalUnderOverload(of: head) { return give(refusal, to: origin) }
-        switch decoder.admit(head, random: { random.nextUInt128() }, keys: { knownKeys() }) {
-        case .refused(let response): give(counted(response, of: head), to: origin)
-        case .admitted(let incoming, _):
-            if let refusal = limiter?.refusal(of: incoming, from: nil, at: loop.now) {
-                return finish(refusal, incoming, origin, since: loop.now)
-            }
-            take(incoming, body, from: origin, since: loop.now)
-        }
-    }
-
-    /// Fails the forwarded requests whose leader and deadline match. Their outcome is unknown.
-    private func giveUp(where fits: (NodeID, MonotonicTime) -> Bool) {
-        guard forwardedCount > 0 else { return }
-        let lost = pending.removeAll { request in
-            guard case .forLeader(let leader, let until) = request.waiting else { return false }
-            return fits(leader, until)
-        }
-        for request in lost {
-            forwardedCount -= 1
-            respond(to: request, with: .outcomeUnknown)
         }
     }
 
@@ -367,7 +312,8 @@ package final class RequestHandler {
 extension RequestHandler: HandlerInterface {
     /// Does nothing if the request is no longer pending.
     package func receiveReply(_ reply: Reply) {
-        guard let request = pending.remove(reply.id) else { return }
+        guard var request = pending.remove(reply.id) else { return }
+        limiter?.settleSeats(of: &request, with: reply.answer)
         guard request.hasTurn else { return receive(reply, for: request) }
         endTurn(of: request) {
             hasRoomForOutput
@@ -396,30 +342,6 @@ extension RequestHandler: HandlerInterface {
                 respond(to: request, with: reply)
             }
         }
-    }
-
-    func receiveForwardResponse(_ response: ForwardResponse) {
-        guard let request = takeForwarded(RequestID(response.id)) else { return }
-        guard let answer = response.response else {
-            return respond(to: request, with: .outcomeUnknown)
-        }
-        if answer.lacksLeader, case .forLeader(let former, _) = request.waiting,
-            leaderless.keep(request, led: loop.now, at: loop.now)
-        {
-            // Its successor may already be known.
-            if let leader, leader != former { leads(leader) }
-            return
-        }
-        finish(answer, request.incoming, request.origin, since: request.startedAt)
-    }
-
-    func notForwarded(_ id: RequestID) { notForwarded(id, .noLeader) }
-
-    /// - Parameter reason: why the request wasn't sent.
-    func notForwarded(_ id: RequestID, _ reason: Unavailability) {
-        guard let request = takeForwarded(id) else { return }
-        if reason == .noLeader, leaderless.keep(request, led: loop.now, at: loop.now) { return }
-        respond(to: request, with: .unavailable(reason))
     }
 
     /// Acts in a separate turn, because the node is in the middle of one.
@@ -489,11 +411,5 @@ extension RequestHandler: HandlerInterface {
             state = .drained
             node.handlerDrained()
         }
-    }
-
-    private func takeForwarded(_ id: RequestID) -> PendingRequest? {
-        guard pending.isForwarded(id), let request = pending.remove(id) else { return nil }
-        forwardedCount -= 1
-        return request
     }
 }

@@ -288,6 +288,10 @@ struct NewCluster {
         return """
                     { "calls": "holds", "by": "address", "quota": 200, "window_seconds": 60 },
                     { "calls": "commits", "by": "address", "quota": 200, "window_seconds": 60 },
+                    { "calls": "queue", "by": "address", "quota": 1200, "window_seconds": 60 },
+                    { "calls": "reads", "by": "address", "quota": 6000, "window_seconds": 60 },
+                    { "calls": "unpaid_seats", "by": "address", "quota": 60, \
+            "window_seconds": 3600 },
 
             """
     }

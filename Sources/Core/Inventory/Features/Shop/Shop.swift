@@ -6,6 +6,8 @@ package struct Shop: Hashable, Sendable {
     package var organization: String
     package var name, contact, termsURL, privacyURL, priceNote, logoURL, color: String?
     package var requiresEmail = false
+    /// For mail to holders who have no language of their own.
+    package var language: String?
 
     package init(of organization: String?) { self.organization = organization ?? "" }
 
@@ -15,7 +17,9 @@ package struct Shop: Hashable, Sendable {
     /// One list serves the command and the row.
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {}
+    ) throws(Visitor.Fault) {
+        try visitor.added(1, "language", &language, since: .eleventh)
+    }
 }
 
 /// The shops of all organizations.

@@ -51,6 +51,15 @@ extension Inventory {
         return eventShards[place].holds(ofUser: user, event: event)
     }
 
+    /// The holds that keep seats from being sold, oldest first, and the number after which the list
+    /// continues. Nil if the event isn't known.
+    package func liveHolds(at id: EventID, after last: UInt64, limit: Int)
+        -> ([HoldView], next: UInt64?)?
+    {
+        guard let (place, event) = locate(id) else { return nil }
+        return eventShards[place].liveHolds(of: event, after: last, limit: limit)
+    }
+
     /// The event's orders, oldest first: after the first `skipped`, at most `limit` with this
     /// status, and how many were looked at so far. Nil if the event isn't known.
     /// - Parameter hasSeats: whether the caller needs each seat with its price, for example for a
@@ -85,6 +94,27 @@ extension EventShard {
             .filter { [.held, .paymentPending].contains(status(ofHold: $0, at: now)) }
             .sorted { holds[$0].row.number < holds[$1].row.number }
             .map { view(ofHold: $0, at: now) }
+    }
+
+    /// Goes through the event's seats, because the shard may have a million other holds.
+    fileprivate func liveHolds(of index: EventIndex, after last: UInt64, limit: Int)
+        -> ([HoldView], next: UInt64?)
+    {
+        let event = events[index]
+        var slots: [UInt64: HoldSlot] = [:]
+        for seat in event.states.indices {
+            guard let slot = event.claim(of: SeatIndex(UInt32(seat))), holds[slot].row.number > last
+            else { continue }
+            let status = status(ofHold: slot, at: clock)
+            if status == .held || status == .paymentPending { slots[holds[slot].row.number] = slot }
+        }
+        var partsLeft = Inventory.partsShownMax
+        let page = slots.sorted { $0.key < $1.key }.prefix(limit).prefix { _, slot in
+            defer { partsLeft -= holds[slot].row.seats.count }
+            return partsLeft > 0
+        }
+        let next = page.count < slots.count ? page.last?.key : nil
+        return (page.map { view(ofHold: $0.value, at: clock) }, next)
     }
 
     static let ordersScannedMax = 10_000

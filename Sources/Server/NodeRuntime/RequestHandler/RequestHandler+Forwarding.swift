@@ -1,0 +1,93 @@
+import API
+import HTTPProtocol
+import NodeCore
+import Primitives
+import SystemIO
+import Wire
+
+/// Requests that go to the leader, and those that peers send here.
+extension RequestHandler {
+    func forward(_ request: PendingRequest, to leader: NodeID) {
+        var request = request
+        request.waiting = .forLeader(leader, until: loop.now + forwardTimeout)
+        let id = pending.insert(request)
+        forwardedCount += 1
+        var forward = ForwardRequest(request.incoming.head, body: request.body, id: id.rawValue)
+        if limiter != nil, request.incoming.isCountedByLeader {
+            forward.name(sender: sender(of: request.incoming, request.origin))
+        }
+        node.forward(forward, to: leader)
+    }
+
+    /// Resubmits the requests that found no leader, in case there is one by now.
+    func resubmitLeaderless() {
+        for request in leaderless.removeAll() {
+            take(
+                request.incoming, request.body, from: request.origin, since: request.startedAt,
+                isRepeated: true)
+        }
+    }
+
+    /// Handles a client's request that a peer has forwarded to this node.
+    func receiveForward(_ forward: ForwardRequest, from peer: NodeID) {
+        let origin = Origin.peer(peer, forward: forward.id)
+        guard let (head, body) = forward.parsed() else {
+            let refusal = decoder.problemResponse(
+                Problem(.malformedRequest, "The forwarded request can't be read."), of: nil,
+                random: { random.nextUInt128() })
+            return give(counted(refusal, of: nil), to: origin)
+        }
+        if let refusal = refusalUnderOverload(of: head) { return give(refusal, to: origin) }
+        switch decoder.admit(head, random: { random.nextUInt128() }, keys: { knownKeys() }) {
+        case .refused(let response): give(counted(response, of: head), to: origin)
+        case .admitted(let incoming, _):
+            if let refusal = limiter?.refusal(of: incoming, from: nil, at: loop.now) {
+                return finish(refusal, incoming, origin, since: loop.now)
+            }
+            take(incoming, body, from: origin, since: loop.now)
+        }
+    }
+
+    /// Fails the forwarded requests whose leader and deadline match. Their outcome is unknown.
+    func giveUp(where fits: (NodeID, MonotonicTime) -> Bool) {
+        guard forwardedCount > 0 else { return }
+        let lost = pending.removeAll { request in
+            guard case .forLeader(let leader, let until) = request.waiting else { return false }
+            return fits(leader, until)
+        }
+        for request in lost {
+            forwardedCount -= 1
+            respond(to: request, with: .outcomeUnknown)
+        }
+    }
+
+    func receiveForwardResponse(_ response: ForwardResponse) {
+        guard let request = takeForwarded(RequestID(response.id)) else { return }
+        guard let answer = response.response else {
+            return respond(to: request, with: .outcomeUnknown)
+        }
+        if answer.lacksLeader, case .forLeader(let former, _) = request.waiting,
+            leaderless.keep(request, led: loop.now, at: loop.now)
+        {
+            // Its successor may already be known.
+            if let leader, leader != former { leads(leader) }
+            return
+        }
+        finish(answer, request.incoming, request.origin, since: request.startedAt)
+    }
+
+    func notForwarded(_ id: RequestID) { notForwarded(id, .noLeader) }
+
+    /// - Parameter reason: why the request wasn't sent.
+    func notForwarded(_ id: RequestID, _ reason: Unavailability) {
+        guard let request = takeForwarded(id) else { return }
+        if reason == .noLeader, leaderless.keep(request, led: loop.now, at: loop.now) { return }
+        respond(to: request, with: .unavailable(reason))
+    }
+
+    private func takeForwarded(_ id: RequestID) -> PendingRequest? {
+        guard pending.isForwarded(id), let request = pending.remove(id) else { return nil }
+        forwardedCount -= 1
+        return request
+    }
+}
