@@ -3,7 +3,7 @@ import { money } from "../buyer/words.js";
 import { newKey } from "../common/api.js";
 import { make } from "../common/dom.js";
 import { total, worth } from "./amounts.js";
-import { Mistake, select } from "./controls.js";
+import { holderOf, Mistake, select } from "./controls.js";
 import { moneyBack } from "./order.js";
 import { inOrder, seatName } from "./seating.js";
 import { keep, kept } from "./session.js";
@@ -66,7 +66,7 @@ export class Basket {
 
   /** @returns {import("./booking.js").Booking} */
   booking() {
-    const lines = this.lines(), { email, method } = this.fields, name = this.fields.name.trim();
+    const lines = this.lines(), { method } = this.fields, holder = holderOf(this.fields);
     if (lines.length === 0) throw new Mistake("Choose seats on the map first.");
     // Without a charge, the new seats together cost exactly what the returned ones did.
     let credit = worth(this.returned?.seats ?? []);
@@ -81,7 +81,7 @@ export class Basket {
       seat_ids: lines.map(({ id }) => id), ...this.source,
       tickets: lines[0].type && Object.fromEntries(lines.map(({ id, type }) => [id, type.id])),
       amounts: this.isWaived ? Object.fromEntries(amounts) : undefined,
-      holder: name || email ? { name: name || null, email: email || null } : undefined,
+      holder: holder.name || holder.email ? holder : undefined,
       exchange: order && {
         order_id: order.order_id, seat_ids: this.returned?.seats.map((seat) => seat.seat_id),
       },

@@ -1,4 +1,5 @@
 // Fields, buttons, forms and questions, and what they say when something goes wrong.
+import { EMAIL_FIELD, emailAddress } from "../common/address.js";
 import { NoAnswer, Refusal } from "../common/api.js";
 import { make } from "../common/dom.js";
 
@@ -91,6 +92,24 @@ export function bound(fields, name, properties) {
   const property = element.type === "checkbox" ? "checked" : "value";
   element.oninput = () => { fields[name] = element[property]; };
   return Object.assign(element, { [property]: fields[name] ?? "" });
+}
+
+/**
+ * The entries for the person whom tickets are for. `holderOf` reads them.
+ * @param {{name?: string, email?: string}} fields
+ */
+export const holderEntries = (fields, suffix = "") => [
+  entry(`Name${suffix}`, bound(fields, "name", { id: "holder-name", maxLength: 256 })),
+  entry(`Email${suffix}`, bound(fields, "email", { id: "holder-email", ...EMAIL_FIELD })),
+];
+
+/** @param {{name?: string, email?: string, language?: string}} fields */
+export function holderOf({ name, email: typed, language }) {
+  const email = emailAddress(typed ?? "");
+  if (typed?.trim() && !email) {
+    throw new Mistake("Enter an address such as ann@example.org, or none.", "holder-email");
+  }
+  return { name: name?.trim() || null, email, language };
 }
 
 /**

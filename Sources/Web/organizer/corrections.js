@@ -5,7 +5,9 @@ import { fill, make } from "../common/dom.js";
 import { sendsMail } from "../common/settings.js";
 import { parseAmount, total, worth } from "./amounts.js";
 import { book, unanswered } from "./booking.js";
-import { button, choice, entry, input, Mistake, question, select, toast } from "./controls.js";
+import {
+  button, choice, entry, holderEntries, holderOf, input, Mistake, question, select, toast,
+} from "./controls.js";
 import { moneyBack } from "./order.js";
 import { numberOf, seatName } from "./seating.js";
 import { ask, refresh } from "./session.js";
@@ -41,11 +43,10 @@ async function sendAgain({ event_id: event, holder }) {
 /** @param {Order} order */
 function askToReissue({ order_id: id, holder: former }) {
   const idempotencyKey = newKey(), keepsUser = input({ type: "checkbox" });
-  const name = input({ value: former?.name ?? "", maxLength: 256 });
-  const email = input({ value: former?.email ?? "", type: "email" });
+  const fields = { ...former };
   question("Reissue the tickets?", [
     make("p", {}, "The seats get new tickets with a new link. The old tickets stop working."),
-    entry("Name", name), entry("Email", email),
+    holderEntries(fields),
     choice("Also show the new tickets in the first buyer’s browser or account", keepsUser),
   ], {
     label: "Reissue",
@@ -53,9 +54,7 @@ function askToReissue({ order_id: id, holder: former }) {
       const wanted = {
         // Anybody who has a user's session can list that user's tickets.
         user_id: keepsUser.checked ? undefined : `box-office-${idempotencyKey}`,
-        holder: {
-          name: name.value.trim() || null, email: email.value || null, language: former?.language,
-        },
+        holder: holderOf(fields),
       };
       const { body } = await ask("POST", `/orders/${id}/reissue`, { body: wanted, idempotencyKey });
       toast("Reissued. The buyer needs the new ticket.");

@@ -3,7 +3,8 @@ import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
 import { parseAmount, worth } from "./amounts.js";
 import {
-  button, card, choice, counted, entry, hint, input, link, Mistake, note, question, title, toast,
+  button, card, choice, counted, entry, hint, holderEntries, holderOf, input, link, Mistake, note,
+  question, title, toast,
 } from "./controls.js";
 import { correctionButtons } from "./corrections.js";
 import { table } from "./figures.js";
@@ -200,17 +201,14 @@ function facts(order, show) {
 
 /** @param {Order} order */
 function rename(order) {
-  const name = input({ value: order.holder?.name ?? "", maxLength: 256 });
-  const email = input({ value: order.holder?.email ?? "", type: "email" });
+  const fields = { ...order.holder };
   question("Change name or email", [
     make("p", {}, "The tickets stay the same. To hand them to somebody else, reissue them."),
-    entry("Name", name), entry("Email", email),
+    holderEntries(fields),
   ], {
     label: "Save",
     async work() {
-      const holder = { name: name.value.trim() || null, email: email.value || null,
-        language: order.holder?.language };
-      await ask("PATCH", `/orders/${order.order_id}`, { body: { holder } });
+      await ask("PATCH", `/orders/${order.order_id}`, { body: { holder: holderOf(fields) } });
       refresh();
     },
   });

@@ -7,7 +7,8 @@ import { worth } from "./amounts.js";
 import { Basket, basketLines } from "./basket.js";
 import { abandon, book, unanswered } from "./booking.js";
 import {
-  bound, button, card, counted, entry, explain, form, hint, link, note, select, title, toast,
+  button, card, counted, entry, explain, form, hint, holderEntries, link, note, select, title,
+  toast,
 } from "./controls.js";
 import { bestSeats, chosenPresale, sourceEntry, whoseSeat } from "./counter.js";
 import { admissionsOf, usedWarning, withOrigins } from "./order.js";
@@ -133,10 +134,9 @@ function showCounter(panel, staged, { seats, basket, presale }, signal) {
       throw error;
     }
   }
-  const element = form([list, !returned && make("div.pair", {},
-    entry("Name (optional)", bound(fields, "name", { maxLength: 256 })),
-    entry("Email (optional)", bound(fields, "email", { type: "email" })),
-  )], { label: returned ? "Exchange seats" : "Sell tickets", work });
+  const element = form([
+    list, !returned && make("div.pair", {}, holderEntries(fields, " (optional)")),
+  ], { label: returned ? "Exchange seats" : "Sell tickets", work });
   element.oninput = () => basket.remember();
   method.onchange = changed;
   const submit = /** @type {HTMLElement} */ (element.querySelector("[type=submit]"));

@@ -74,3 +74,18 @@ def test_first_buyer_cannot_list_tickets_that_were_handed_on(browser, cluster):
         press(page, "Reissue")
         see(page, "the earlier order")
     assert [one["tickets"] for one in cluster.ask("GET", "/users/first/orders")["data"]] == [[]]
+
+
+def test_the_box_office_takes_the_addresses_that_the_api_takes(browser, cluster):
+    event = cluster.make_event("Addresses", HALL, {"*": 3000})
+    with visit(browser, f"{cluster.url}/organize#show/{event}/sell", refusals=[404]) as page:
+        sign_in(page, cluster.key)
+        for begin, end in (("Best 1 seat", "Sell tickets"), ("Change name or email", "Save"),
+                           ("Reissue tickets", "Reissue")):
+            press(page, begin)
+            page.locator(".items li").wait_for()
+            address = f"JÖRG.{end[:4]}@bücher.example"
+            for typed, shown in (("ann@home", "Enter an address such as"), (address, address)):
+                page.get_by_role("textbox", name="Email").fill(typed)
+                press(page, end)
+                see(page, shown)
