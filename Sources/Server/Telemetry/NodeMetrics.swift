@@ -144,6 +144,8 @@ package enum WaitingRoomStage: Int, MetricLabel {
 /// How a request to commit a hold was answered. `pending` is a 202: the payment is still under way.
 package enum PurchaseOutcome: Int, MetricLabel {
     case confirmed, replayed, pending, declined, gone, refused, redirected, unavailable, unknown
+    /// A guest will pay at the box office.
+    case reserved
 
     package static var name: String { "outcome" }
 }

@@ -22,5 +22,11 @@ extension RowSample {
             AllotmentRow(eventNumber: 1, number: 1, name: "a"),
             ["then public": { $0.then = .public }])
         return [shops, german] + events + allotments
+            + others(
+                "unreleased event", \.events, event(1, seats: 5),
+                ["with sellers' types": { $0.content.sellersTypes = ["school"] }])
+            + others(
+                "unreleased payment", \.payments, payment(1, order: 1),
+                ["reserved": { $0.reservedUntil = WallTime(9) }])
     }()
 }

@@ -10,6 +10,10 @@ extension CommandSamples {
             event: id(1), owner: "o", bodyHash: 3, name: "n", venue: venue, startsAt: WallTime(9),
             onSaleAt: nil, currency: "EUR", prices: [],
             ttl: HoldTTL(minSeconds: 1, defaultSeconds: 2, maxSeconds: 3), maxSeatsPerUser: nil)
+        let checkout = BeginPayment(
+            hold: id(1), key: "k", token: "", provider: "external", payment: id(2), order: id(3),
+            deadline: .seconds(9), deadlineRule: .free)
+        let report = SettlePayment(payment: id(2), isPaid: true, reference: "r")
         let forms: [[Sample]] = [
             CommandForms("6a18edf", "setShop", Shop(of: nil), system: { .setShop($0) }).with([
                 "everything": { shop in
@@ -20,6 +24,14 @@ extension CommandSamples {
             ]),
             CommandForms("unreleased", "setShop", Shop(of: nil), system: { .setShop($0) })
                 .only(["language": { $0.language = "de" }]),
+            CommandForms("unreleased", "createEvent", event, { .createEvent($0) })
+                .only(["sellers' types": { $0.sellersTypes = ["school"] }]),
+            CommandForms("unreleased", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
+                .only(["sellers' types": { $0.sellersTypes = ["school"] }]),
+            CommandForms("unreleased", "beginCheckout", checkout, { .beginPayment($0) })
+                .only(["reservation": { $0.isReservation = true }]),
+            CommandForms("unreleased", "settlePayment", report, { .settlePayment($0) })
+                .only(["method": { $0.method = "cash" }]),
             CommandForms("6a18edf", "publishVenue", publication, system: { .publishVenue($0) })
                 .only(["address": { $0.address = "a" }]),
             CommandForms(

@@ -52,7 +52,8 @@ extension NamedSchema {
         fields.always("revision", view?.revision.rawValue)
         fields.always("waiting_room", view?.needsTicket)
         fields.nullable("ends_at", content?.event.endsAt)
-        fields.list("ticket_types", content?.event.ticketTypes, .shownType)
+        let types = content?.ticketTypes.map { ($0, content?.event.sellersTypes?.contains($0.id)) }
+        fields.list("ticket_types", types, .shownType)
         fields.nullable("cancel_at", content?.cancelAt)
         fields.nullable("description", content?.event.description)
         fields.nullable("image_url", content?.event.imageURL)
@@ -71,10 +72,13 @@ extension NamedSchema {
         fields.always("max", ttl?.maxSeconds)
     }
 
-    private static let shownType = ResponseBody<TicketType>(ticketType.name) { type, fields in
+    private static let shownType = ResponseBody<(TicketType, isForSellers: Bool?)>(ticketType.name)
+    { subject, fields in
+        let type = subject?.0
         fields.always("id", type?.id)
         fields.always("name", type?.name)
         fields.maybe("prices", type?.prices.isEmpty == false ? Prices(list: type?.prices) : nil)
+        fields.ifTrue("sellers_only", subject?.isForSellers)
     }
 
     static let eventPage = event.page("EventPage")

@@ -19,7 +19,7 @@ struct EventBody: RequestBody {
     private var isListed: Bool?
     private var isPaused: Bool?
     private var endsAt: WallTime?
-    private var ticketTypes: [TicketType]?
+    private var ticketTypes: TicketTypeList?
     private var description, imageURL: String?
     private var draft = DraftIndicators()
 
@@ -98,7 +98,9 @@ struct EventBody: RequestBody {
         command.terms = terms
         command.endsAt = endsAt
         (command.description, command.imageURL) = (description, imageURL)
-        command.ticketTypes = ticketTypes ?? []
+        try ticketTypes?.checkDefault()
+        command.ticketTypes = ticketTypes?.types ?? []
+        command.sellersTypes = ticketTypes?.sellersTypes
         return command
     }
 }

@@ -42,6 +42,9 @@ package struct APIConfiguration: Equatable, Sendable {
     package var venueBodyBytesMax: Int = 16 * 1_024 * 1_024
     /// The most seat ids in one request, at least 1.
     package var seatsPerRequestMax: Int = 10
+    /// The same for keys from `seller` up, if it differs.
+    package var sellerSeatsPerRequestMax: Int?
+    var seatsOfAnyRequestMax: Int { max(seatsPerRequestMax, sellerSeatsPerRequestMax ?? 0) }
     /// The TTL of events that don't set one. `minSeconds` and `maxSeconds` are also the widest
     /// limits that an event may set.
     package var holdTTL = HoldTTL(minSeconds: 1, defaultSeconds: 600, maxSeconds: 900)

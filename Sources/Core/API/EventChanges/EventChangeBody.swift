@@ -9,7 +9,7 @@ struct EventChangeBody: RequestBody {
     let bounds: HoldTTL
     var change: AmendEvent
     private var ttl: TTLBody?
-    private var ticketTypes: [TicketType]??
+    private var ticketTypes: TicketTypeList??
 
     init(of event: EventID, bounds: HoldTTL) {
         self.bounds = bounds
@@ -35,12 +35,15 @@ struct EventChangeBody: RequestBody {
         }
     }
 
+    func check() throws(Problem) { try ticketTypes??.checkDefault() }
+
     /// The command for the state of the event that the client has seen.
     func command(seen revision: Revision?) -> AmendEvent {
         var command = change
         command.name = change.name?.visible
         command.ttl = ttl?.value
-        command.ticketTypes = ticketTypes.map { $0 ?? [] }
+        command.ticketTypes = ticketTypes.map { $0?.types ?? [] }
+        command.sellersTypes = ticketTypes??.sellersTypes
         command.seen = revision
         if change.status == .cancelled { command.cancelAt = nil }
         return command

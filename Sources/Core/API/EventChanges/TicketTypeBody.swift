@@ -9,11 +9,13 @@ private struct TicketTypeBody: RequestBody {
     var id = ""
     var name = ""
     var prices: [SectionPrice]?
+    var isForSellers: Bool?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("id", &id, .text(.text(bytesMax: Self.idBytesMax)))
         fields.required("name", &name, .name)
         fields.nullable("prices", &prices, PricesKind(mayBeEmpty: true))
+        fields.added { $0.nullable("sellers_only", &isForSellers, .flag) }
     }
 
     /// Ids are ASCII, so two ids that look the same are the same.
@@ -24,18 +26,29 @@ private struct TicketTypeBody: RequestBody {
 }
 
 /// An event's `ticket_types`.
+struct TicketTypeList {
+    var types: [TicketType] = []
+    var sellersTypes: [String]?
+
+    /// Not a lenient check, because the event would then be sold without its types.
+    func checkDefault() throws(Problem) {
+        guard let first = types.first, sellersTypes?.contains(first.id) == true else { return }
+        throw .unprocessable("ticket_types[0].sellers_only", "can't be set for the default type")
+    }
+}
+
 struct TicketTypesKind: FieldKind {
     var remark: StaticString? = "The first type is the default."
     var schema: Schema { .list(of: .named(.ticketType), 0...TicketType.countMax) }
 
-    func read(_ body: inout BodyReader) throws(JSONError) -> [TicketType] {
+    func read(_ body: inout BodyReader) throws(JSONError) -> TicketTypeList {
         let field = body.json.path
         let sent = try ObjectsKind(
             empty: TicketTypeBody(), name: .ticketType, counts: 0...TicketType.countMax
         ).read(&body)
         guard sent.count <= TicketType.countMax else {
             body.note(.unprocessable(field, "must have at most \(TicketType.countMax) types"))
-            return []
+            return TicketTypeList()
         }
         for (place, type) in sent.enumerated() {
             if !type.hasValidID {
@@ -45,7 +58,12 @@ struct TicketTypesKind: FieldKind {
                 body.note(.unprocessable("\(field)[\(place)].id", "repeats an earlier id"))
             }
         }
-        return sent.map { TicketType(id: $0.id, name: $0.name.visible, prices: $0.prices ?? []) }
+        let marked = sent.filter { $0.isForSellers == true }.map(\.id)
+        return TicketTypeList(
+            types: sent.map {
+                TicketType(id: $0.id, name: $0.name.visible, prices: $0.prices ?? [])
+            },
+            sellersTypes: marked.isEmpty ? nil : marked)
     }
 }
 

@@ -105,9 +105,14 @@ struct AmountsKind: FieldKind {
 }
 
 extension Request {
+    var seatsPerHoldMax: Int {
+        (incoming.isBySeller ? configuration.sellerSeatsPerRequestMax : nil)
+            ?? configuration.seatsPerRequestMax
+    }
+
     mutating func newHold(_ draw: () -> UInt128) throws(Problem) -> WriteOperation {
         let event: EventID = try id(.event)
-        var hold = try body(HoldBody(seatsMax: configuration.seatsPerRequestMax))
+        var hold = try body(HoldBody(seatsMax: seatsPerHoldMax))
         if hold.tickets != nil, let problem = hold.ticketsProblem {
             guard incoming.ignore("tickets", for: problem) else { throw problem }
             hold.tickets = nil
@@ -146,10 +151,10 @@ extension NamedSchema {
                 """#
             ),
         ]
-    ) { HoldBody(seatsMax: $0.seatsPerRequestMax).schema.withEither("seat_ids", "pick") }
+    ) { HoldBody(seatsMax: $0.seatsOfAnyRequestMax).schema.withEither("seat_ids", "pick") }
 
-    static let pick = NamedSchema("Pick") { PickBody(seatsMax: $0.seatsPerRequestMax).schema }
+    static let pick = NamedSchema("Pick") { PickBody(seatsMax: $0.seatsOfAnyRequestMax).schema }
     static let exchange = NamedSchema("Exchange") {
-        ExchangeBody(seatsMax: $0.seatsPerRequestMax).schema
+        ExchangeBody(seatsMax: $0.seatsOfAnyRequestMax).schema
     }
 }

@@ -108,7 +108,7 @@ extension Request {
     fileprivate mutating func holdChange() throws(Problem) -> WriteOperation {
         let hold: HoldID = try id(.hold)
         let key = try incoming.idempotencyKey()
-        let seatsMax = configuration.seatsPerRequestMax
+        let seatsMax = seatsPerHoldMax
         let change = try body(HoldChangeBody(seatsMax: seatsMax))
         if change.amounts != nil { try incoming.requireSeller("amounts") }
         func operation(_ key: String?) -> WriteOperation {
@@ -135,6 +135,6 @@ extension NamedSchema {
             ("named", #"{"holder": {"name": "A. Buyer", "email": "buyer@example.com"}}"#),
         ]
     ) {
-        HoldChangeBody(seatsMax: $0.seatsPerRequestMax).schema.with("minProperties", .integer(1))
+        HoldChangeBody(seatsMax: $0.seatsOfAnyRequestMax).schema.with("minProperties", .integer(1))
     }
 }

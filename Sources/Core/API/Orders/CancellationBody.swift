@@ -53,7 +53,7 @@ extension Request {
         let id: OrderID = try id(.order)
         // The request can be repeated without a key, but a key must be well formed.
         _ = try incoming.idempotencyKey()
-        let all = CancellationBody(seatsMax: configuration.seatsPerRequestMax)
+        let all = CancellationBody(seatsMax: configuration.seatsOfAnyRequestMax)
         let wanted = bytes.isEmpty ? all : try body(all)
         if !wanted.limits.isEmpty {
             guard case .found(let order) = incoming.notes.order else {

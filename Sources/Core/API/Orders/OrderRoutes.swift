@@ -154,7 +154,7 @@ extension NamedSchema {
             ("all", "{}"), ("one_seat", #"{"seat_ids": ["STALLS-A-2"]}"#),
             ("no_refund", #"{"refund": 0}"#),
         ]
-    ) { CancellationBody(seatsMax: $0.seatsPerRequestMax).schema }
+    ) { CancellationBody(seatsMax: $0.seatsOfAnyRequestMax).schema }
 
     fileprivate static let orderPage = order.page("OrderPage")
 }

@@ -50,7 +50,7 @@ struct PurchaseBody: RequestBody {
         }
         if let paying {
             try incoming.requireSeller("paying")
-            return .paying(seconds: paying.seconds)
+            return try paying.form()
         }
         return .token(token ?? "")
     }
@@ -76,15 +76,28 @@ private struct PaidBody: RequestBody {
     }
 }
 
-/// `"paying": {"seconds"?}`
+/// `"paying": {"seconds"?, "reservation"?}`
 private struct PayingBody: RequestBody {
     var seconds: UInt32?
+    var isReservation: Bool?
 
-    /// How long a seller may take to collect the money. At most a week.
-    private static let secondsRange: ClosedRange<UInt32> = 1...604_800
+    private static let week: UInt32 = 604_800
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.nullable("seconds", &seconds, IntegerKind(Self.secondsRange))
+        fields.nullable("seconds", &seconds, IntegerKind(1...PurchaseForm.reservationSecondsMax))
+        fields.added { $0.nullable("reservation", &isReservation, .flag) }
+    }
+
+    func form() throws(Problem) -> PurchaseForm {
+        if isReservation == true {
+            return .paying(
+                seconds: seconds ?? PurchaseForm.reservationSecondsMax, isReservation: true)
+        }
+        guard seconds ?? 0 <= Self.week else {
+            throw .invalid(
+                "paying.seconds", "must be at most \(Self.week), except for a reservation")
+        }
+        return .paying(seconds: seconds)
     }
 }
 

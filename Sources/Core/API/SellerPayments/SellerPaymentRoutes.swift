@@ -22,7 +22,7 @@ extension RouteGroup {
                     .settlePayment(
                         SettlePayment(
                             payment: payment, isPaid: outcome.isPaid,
-                            reference: outcome.reference ?? "")))
+                            reference: outcome.reference ?? "", method: outcome.method)))
             },
             Route(
                 .payOutRefund, .post, "/payments/{id}/refunded", [.id(RefundID.self)],
@@ -40,13 +40,14 @@ extension RouteGroup {
 /// `POST /payments/{id}`
 private struct PaymentOutcomeBody: RequestBody {
     var isPaid = false
-    var reference: String?
+    var reference, method: String?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required(
             "status", &isPaid,
             .choice([("succeeded", true), ("failed", false)], "must be succeeded or failed"))
         fields.nullable("reference", &reference, .idOrEmpty)
+        fields.added { $0.nullable("method", &method, .id) }
     }
 }
 

@@ -66,9 +66,7 @@ extension NodeCore {
                 ?? proposal(.correctOrder(command), of: command.order, .order)
         case .erasePersonalData(let erasure):
             inventory.nextStep(of: erasure).map { .step($0) } ?? .answer(.outcome(.done))
-        case .settlePayment(let settlement):
-            (settlement.isPaid ? pledge(forLate: settlement.payment, settlement.reference) : nil)
-                ?? proposal(.settlePayment(settlement), of: settlement.payment, .payment)
+        case .settlePayment(let settlement): plan(settlement)
         case .payOutRefund(let refund, let reference): planPayout(of: refund, reference)
         case .cancelOrder(let order, let seats?, let amount, _):
             settlement(of: order) ?? planPart(of: order, seats, for: amount)
@@ -114,6 +112,11 @@ extension NodeCore {
             if let annotations = hold.annotations { command.annotations = readable(annotations) }
             addClaims(of: hold, to: &command)
             let plan = Plan.propose(.shard(hold.event.shard, .hold(command)))
+            if let fares = options?.fares, !hold.isBySeller,
+                let refusal = refusal(ofBuyers: fares, in: .hold(command), at: hold.event)
+            {
+                return .refuse(refusal)
+            }
             if members.featureLevel == .current { return plan }
             // A ticket proves that the members can read tickets.
             command.ticketBits = nil
@@ -227,6 +230,12 @@ extension NodeCore {
             } catch {
                 return .answer(error.answer)
             }
+            let event = hold.event.content.event.event
+            if !amendment.isBySeller,
+                let refusal = refusal(ofBuyers: command.fares, in: .amendHold(command), at: event)
+            {
+                return .refuse(refusal)
+            }
             return proposal(.amendHold(command), of: amendment.hold, .hold)
         case (.failure(let unknown), _): return .answer(.unknownSeats(unknown.positions))
         case (_, .failure(let unknown)): return .answer(.unknownSeats(unknown.positions, .added))
@@ -281,7 +290,8 @@ extension NodeCore {
                 currency: currency)
             booking.annotations = command.annotations
             return .bookPaid(booking)
-        case .paying(let seconds):
+        case .paying(let seconds, let isReservation):
+            if isReservation { command.isReservation = true }
             command.provider = PaymentRow.external
             command.deadline =
                 seconds.map { .seconds(Int64($0)) } ?? configuration.sellerPaymentTimeout
@@ -433,7 +443,7 @@ extension Plan {
 
 extension Outcome {
     /// Whether this answers a request whose key was used before.
-    fileprivate var isKeyReplay: Bool {
+    var isKeyReplay: Bool {
         switch self {
         case .venue(_, .replayed), .event(_, .replayed), .hold(_, .replayed),
             .payment(_, .replayed), .refused(.paymentDeclined), .refused(.idempotencyKeyReused):

@@ -14,6 +14,14 @@ extension NodeCore {
         }
     }
 
+    mutating func plan(_ report: SettlePayment) -> Plan {
+        var settlement = report
+        // Earlier versions ignore the method.
+        if !members.featureLevel.keepsLedger { settlement.method = nil }
+        return (settlement.isPaid ? pledge(forLate: settlement.payment, settlement.reference) : nil)
+            ?? proposal(.settlePayment(settlement), of: settlement.payment, .payment)
+    }
+
     /// A person may only pay out a refund that no provider can return. They may report it twice.
     mutating func planPayout(of id: RefundID, _ reference: String) -> Plan {
         guard isOurs(id), let refund = inventory.refund(id), !refund.isPassedOn,

@@ -19,6 +19,21 @@ extension NodeCore {
         return choices.values.sorted { $0.seat < $1.seat }
     }
 
+    /// For buyers, the sellers' types don't exist. The rules can't check that, because commands
+    /// don't always say who has sent them.
+    mutating func refusal(ofBuyers choices: [FareChoice], in command: ShardCommand, at id: EventID)
+        -> Refusal?
+    {
+        guard !choices.isEmpty, let content = inventory.event(id)?.content,
+            let barred = content.event.sellersTypes,
+            let choice = choices.first(where: { $0.type.map(barred.contains) == true }),
+            judge(.shard(id.shard, command))?.isKeyReplay != true
+        else { return nil }
+        let offered = content.ticketTypes.map(\.id).filter { !barred.contains($0) }
+        return .fareInvalid(
+            .unknownType(seat: content.layout.seatName(choice.seat), known: offered))
+    }
+
     /// Adds an amendment's fares and annotations to its command. Earlier versions ignored them
     /// beside other changes, so such a request still works while members are older.
     func resolveDetails(

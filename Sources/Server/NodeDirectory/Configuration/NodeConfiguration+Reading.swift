@@ -98,6 +98,9 @@ extension NodeConfiguration {
         try root.read(
             "ended_holds_bytes_max", 1_048_576...6_442_450_944, into: &core.endedHoldBytesMax)
         try root.read("seats_per_hold_max", 1...100, into: &api.seatsPerRequestMax)
+        var sellersMax = api.seatsPerRequestMax
+        try root.read("seller_seats_per_hold_max", 1...100, into: &sellersMax)
+        if sellersMax != api.seatsPerRequestMax { api.sellerSeatsPerRequestMax = sellersMax }
         try ttl.finish()
         try root.read("archive_after_days", 0...36_500, .days, into: &core.retirement.archiveAge)
         try root.read("history_days", 0...36_500, .days, into: &core.retirement.purgeAge)

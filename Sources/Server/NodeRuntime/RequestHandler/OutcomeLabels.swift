@@ -40,6 +40,8 @@ extension PurchaseOutcome {
         switch answer {
         case .outcome(.order(_, .first)): self = .confirmed
         case .outcome(.order(_, .replayed)): self = .replayed
+        case .paymentAwaits(let order, _) where order.payments.last?.isReservation == true:
+            self = .reserved
         case .paymentUnderWay, .paymentAwaits: self = .pending
         case .outcome(.refused(.paymentDeclined)): self = .declined
         case .outcome(.refused(.holdExpired)), .outcome(.refused(.holdReleased)),

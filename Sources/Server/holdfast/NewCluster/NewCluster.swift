@@ -225,6 +225,8 @@ struct NewCluster {
 
             // If true, buyers need no key. The built-in buyer's page depends on that.
             "open_sales": \(shop != nil),
+            // The box office sells to groups.
+            "seller_seats_per_hold_max": 100,
         \(shopSettings)
             // Rate limits. Those by address apply only to callers without a key.
             "limits": [

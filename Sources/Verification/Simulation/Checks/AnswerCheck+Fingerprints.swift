@@ -304,7 +304,7 @@ extension NewPayment {
                 BookPaid(
                     hold: hold, key: key, payment: payment, order: order, method: method,
                     reference: reference, amount: amount, currency: currency))
-        case .paying(let seconds):
+        case .paying(let seconds, _):
             return .beginPayment(
                 BeginPayment(
                     hold: hold, key: key, token: "", provider: PaymentRow.external,

@@ -114,9 +114,10 @@ extension EventShard {
             guard case .refund(let amount) = correction.action else { return }
             log(.orderRefunded, of: correction.order, subject: "\(amount)", at: now)
         case .settlePayment(let word):
-            // Only for payments of other keys, because a checkout has failures by the thousand.
+            // Leaves out a checkout's own payments, because they fail by the thousand.
             guard level.logsSettlements, let index = paymentIndex(word.payment),
                 payments[index].row.seller?.hasSameUTF8(as: signer ?? "") != true
+                    || payments[index].row.reservedUntil != nil
             else { return }
             log(
                 word.isPaid ? .paymentSucceeded : .paymentFailed,

@@ -67,6 +67,8 @@ package struct CreateEvent: Hashable, Sendable {
     /// Until then the show counts as running.
     package var endsAt: WallTime?
     package var ticketTypes: [TicketType] = []
+    /// The ids of the types that only sellers may choose. Never empty.
+    package var sellersTypes: [String]?
     package var description, imageURL: String?
     package var terms = InitialTerms()
     package init(
@@ -85,6 +87,12 @@ package struct CreateEvent: Hashable, Sendable {
         self.prices = prices
         self.ttl = ttl
         self.maxSeatsPerUser = maxSeatsPerUser
+    }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.added(1, "sellers_only_types", &sellersTypes, since: .eleventh)
     }
 }
 

@@ -16,6 +16,8 @@ package struct BeginPayment: Hashable, Sendable {
     /// The time from the payment's start until `deadlineRule` applies.
     package var deadline: Milliseconds
     package var deadlineRule: DeadlineRule
+    /// True or nil. A reservation also ends with its show.
+    package var isReservation: Bool?
     @Rare package var annotations: Annotations?
     package init(
         hold: HoldID, key: String, token: String, provider: String, payment: PaymentID,
@@ -29,6 +31,12 @@ package struct BeginPayment: Hashable, Sendable {
         self.order = order
         self.deadline = deadline
         self.deadlineRule = deadlineRule
+    }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.added(1, "reservation", &isReservation, since: .eleventh)
     }
 }
 

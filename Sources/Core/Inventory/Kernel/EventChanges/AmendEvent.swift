@@ -59,10 +59,18 @@ package struct AmendEvent: Hashable, Sendable {
     package var endsAt: WallTime??
     /// Replaces all types.
     package var ticketTypes: [TicketType]?
+    /// As in `CreateEvent`. It is replaced together with the types.
+    package var sellersTypes: [String]?
     /// Pauses the sale now, and cancels the event at this time. Removing it takes both back.
     package var cancelAt: WallTime??
     package var description, imageURL: String??
     package init(event: EventID) { self.event = event }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.added(1, "sellers_only_types", &sellersTypes, since: .eleventh)
+    }
 
     /// The same change without the removal of fields that no event has at this level. A client that
     /// sends back the whole event asks to remove them, and older members couldn't read that.

@@ -77,6 +77,7 @@ extension EventShard {
             findClaims(ofEvent: index)
         }
         noteSchedule(ofEvent: index)
+        moveReservations(ofEvent: index, from: before)
         if events[index].isCancelled { noteCancellation(ofEvent: index) }
         let hasMoved = level.reportsFormerStarts && row.content.startsAt != before.content.startsAt
         noteChange(
@@ -137,6 +138,7 @@ extension AmendEvent {
         row.content.startsAt = startsAt ?? row.content.startsAt
         row.content.endsAt = endsAt ?? row.content.endsAt
         row.content.ticketTypes = ticketTypes ?? row.content.ticketTypes
+        if ticketTypes != nil { row.content.sellersTypes = sellersTypes }
         row.content.onSaleAt = onSaleAt ?? row.content.onSaleAt
         row.content.ttl = ttl ?? row.content.ttl
         row.content.maxSeatsPerUser = maxSeatsPerUser ?? row.content.maxSeatsPerUser

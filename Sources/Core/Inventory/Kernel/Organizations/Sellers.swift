@@ -38,9 +38,13 @@ extension Inventory {
         return eventShards[place].onlySeller(ofOrder: index)?.hasSameUTF8(as: owner) ?? false
     }
 
-    /// The key that began the payment. Nil if a buyer did, or if it wasn't recorded.
+    /// The key that began the payment. Nil if a buyer did, if it wasn't recorded, or for a
+    /// reservation, which belongs to all tills.
     package func seller(of id: PaymentID) -> String? {
-        read(id.shard) { shard in shard.paymentIndex(id).flatMap { shard.payments[$0].row.seller } }
+        read(id.shard) { shard in
+            let row = shard.paymentIndex(id).map { shard.payments[$0].row }
+            return row?.reservedUntil == nil ? row?.seller : nil
+        }
     }
 
     /// Whether this key began the payment that is refunded. Nil if there is no such refund.

@@ -196,6 +196,8 @@ package struct PaymentRow: Hashable, Sendable {
     package var storedMovements: [Movement]?
     /// `Movement.entry` of the money that it took.
     package var paidEntry: Int64 = 0
+    /// Set for a reservation: its deadline, unless the show ends before.
+    package var reservedUntil: WallTime?
     package init(
         number: UInt64, id: PaymentID, orderNumber: UInt64, key: String, token: String,
         provider: String, status: PaymentStatus, amount: Int64, createdAt: WallTime,
@@ -236,6 +238,7 @@ extension PaymentRow {
         try visitor.added("seller", &seller, since: .ninth)
         try visitor.added("movements", &storedMovements, since: .eleventh)
         try visitor.added("paid_index", nonzero: &paidEntry, since: .eleventh)
+        try visitor.added("reserved_until", &reservedUntil, since: .eleventh)
     }
 }
 

@@ -35,9 +35,17 @@ package struct SettlePayment: Hashable, Sendable {
     package var isPaid: Bool
     /// The seller's own id for the payment.
     package var reference: String
-    package init(payment: PaymentID, isPaid: Bool, reference: String) {
+    package var method: String?
+    package init(payment: PaymentID, isPaid: Bool, reference: String, method: String? = nil) {
         self.payment = payment
         self.isPaid = isPaid
         self.reference = reference
+        self.method = method
+    }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.added(1, "method", &method, since: .eleventh)
     }
 }

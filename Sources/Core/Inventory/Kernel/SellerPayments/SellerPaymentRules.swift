@@ -85,6 +85,9 @@ extension EventShard {
             currency: currency(ofPayment: index), reference: command.reference,
             refund: RefundID(beside: payment.id, bits: 0))
         switch plan(ofSuccess: success, index, at: now) {
+        // Another till was faster, so this one has to return the money.
+        case nil where payment.reservedUntil != nil && payment.reference != command.reference:
+            return .refuse(.holdCommitted(orders[order].row.id))
         case nil: return replay
         case .book?: return .perform(.book(index))
         case .giveBack(_, let reason)? where payment.status.isOpen && level.owesSellersMoney:
@@ -117,6 +120,7 @@ extension EventShard {
         switch plan {
         case .book(let payment):
             index = payment
+            noteTill(of: index, method: command.method)
             settle(index, as: .succeeded, command.reference, at: now)
             postCapture(of: payments[index].row.amount, to: index, at: now)
             book(orderIndex(ofPayment: index), at: now)
@@ -126,6 +130,7 @@ extension EventShard {
             failOrder(ofPayment: index, at: now)
         case .giveBack(let payment, let reason):
             index = payment
+            noteTill(of: index, method: command.method)
             settle(index, as: .succeeded, command.reference, at: now)
             postCapture(of: payments[index].row.amount, to: index, at: now)
             failOrder(ofPayment: index, at: now)
