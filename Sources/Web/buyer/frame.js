@@ -2,7 +2,7 @@
 // Browsers may deny storage to another site's frame, so nothing here may import memory.js.
 import { call, everyCall, Refusal } from "../common/api.js";
 import { fill, make, write } from "../common/dom.js";
-import { isOpenSale } from "../common/settings.js";
+import { areReadsOpen, isOpenSale } from "../common/settings.js";
 import { everySecond, learnTime, serverTime } from "./clock.js";
 import { Hall } from "./hall.js";
 import { loadDrawing } from "./plan.js";
@@ -43,7 +43,7 @@ function configure(next) {
   const old = settings, isNewSelection = next.serial !== old?.serial;
   settings = isNewSelection ? next : { ...next, selected: old.selected };
   // An edge caches only the reads that have no credential.
-  everyCall.key = isOpenSale ? "" : next.token;
+  everyCall.key = isOpenSale || areReadsOpen ? "" : next.token;
   if (!old) view.style.setProperty("--map-height", `${next.windowHeight * 0.65}px`);
   if (next.code !== old?.code || (next.token !== old.token && !selection)) start();
   else selection?.configure(settings, isNewSelection);

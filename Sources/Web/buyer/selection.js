@@ -16,8 +16,9 @@ const inOrder = (seats) => [...seats].sort((one, other) => one - other);
 function summarize(scene, lost) {
   const { venue, currency } = scene, chosen = inOrder(scene.chosen);
   const id = (/** @type {number} */ seat) => venue.id(seat);
-  /** @type {{id: string}[]} */
-  const types = venue.event.ticket_types ?? [];
+  /** @type {{id: string, sellers_only?: boolean}[]} */
+  const allTypes = venue.event.ticket_types ?? [];
+  const types = allTypes.filter((type) => !type.sellers_only);
   const seats = chosen.map((seat) => ({
     seat_id: id(seat), name: venue.name(seat), price: venue.priceAs(seat, types[0]),
     prices: Object.fromEntries(types.map((type) => [type.id, venue.priceAs(seat, type)])),
@@ -35,6 +36,8 @@ export class SeatSelection {
   #title = make("h2", { tabIndex: -1 }, words.yourChoice);
   #list = make("ul.seats");
   element = make("section.selection", {}, this.#alert, this.#title, this.#list);
+  /** Follows the seat that was pressed last, so that a keyboard can skip the rest of the hall. */
+  #shortcut = make("button.quiet.skip", { onclick: () => this.#title.focus() }, words.toSelection);
   #max = 0;
   #isClosed = false;
   /** @type {number[]} The seats that the alert names. */
@@ -106,6 +109,7 @@ export class SeatSelection {
       this.#tell(this.#perBuyer > this.#max ? words.seatsMax(this.#max)
         : words.seatsPerBuyer(this.#perBuyer));
     }
+    document.activeElement?.closest(".list button:not(.skip)")?.after(this.#shortcut);
     this.#show();
   }
 

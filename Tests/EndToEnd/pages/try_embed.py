@@ -1,0 +1,217 @@
+"""<holdfast-seats> in a page of another site."""
+
+import json
+import re
+
+import pytest
+from cluster import ROOT, wait_until
+from embedding import HALL, Site, assign, await_event, element, hold, seats
+from holdfast import sign_token
+from playwright.sync_api import expect
+from try_firefox import firefox
+from try_hall import FIND_PATCHES, SEAT_COLOUR
+from try_map import draw_stadium, make_stadium
+from visit import check_accessibility
+
+SECRET = "s" * 64
+TYPES = [{"id": "adult", "name": "Adult"}, {"id": "child", "name": "Child", "prices": {"*": 2000}}]
+
+
+@pytest.fixture(scope="module")
+def site():
+    with Site() as site:
+        yield site
+
+
+def allow(cluster, site, **settings):
+    (cluster.folder / "secret").write_text(SECRET)
+    settings |= {"open_sales": False, "cors_origins": [site.origin],
+                 "buyer_tokens": [{"kid": "shop", "secret_file": "../secret"}]}
+    cluster.reconfigure('"open_sales": true', json.dumps(settings)[1:-1])
+    return cluster
+
+
+@pytest.fixture(scope="module")
+def cluster(start_cluster, site):
+    return allow(start_cluster(node_count=1), site, open_reads=True)
+
+
+@pytest.fixture
+def event(cluster):
+    return cluster.make_event("Lear", HALL, {"*": 4500}, ticket_types=TYPES)
+
+
+def press(page, *keys):
+    for key in keys:
+        page.keyboard.press(key)
+
+
+def test_a_keyboard_selects_seats_and_the_page_gets_the_guides_event(browser, cluster, site, event):
+    guide = (ROOT / "Sources/Documentation/Guides/OwnShop.md").read_text()
+    with site.showing(browser, cluster.url, element(event, 'max="2"')) as (page, frame):
+        frame.locator("canvas.whole").wait_for()
+        expect(page.locator("iframe")).to_have_attribute("title", re.compile("seats: Lear"))
+        assert page.evaluate("[seen.ready.length, seen.change.length]") == [1, 0]
+        press(page, "Tab")
+        expect(frame.get_by_label("Zoom in")).to_be_focused()
+        press(page, "Tab", "Tab")
+        for opened in (".section", ".section details", ".seat"):
+            press(page, "Tab", "Enter")
+            frame.locator(opened).first.wait_for()
+        press(page, "Tab", "Tab", "Space")
+        assert await_event(page, "change") == json.loads(re.search("```json([^`]+)", guide)[1])
+        expect(frame.locator("#news")).to_have_text("Stalls, row A, seat 2: selected")
+        press(page, *["Tab", "Tab", "Space"] * 2)
+        expect(frame.get_by_role("alert")).to_contain_text("up to 2 seats")
+        press(page, "Tab", "Enter")
+        expect(frame.get_by_role("heading", name="Your selection")).to_be_focused()
+        assign(page, selected=await_event(page, "change", seat_ids=seats(2, 3))["shifted"])
+        await_event(page, "change", seat_ids=seats(1, 2), orphans=[], shifted=None)
+        check_accessibility(page.frames[1], "the embedded map")
+        page.frames[1].wait_for_function("() => innerHeight >= document.body.scrollHeight")
+        frame.get_by_label("Remove Stalls, row A, seat 1").press("Enter")
+        expect(frame.get_by_role("heading", name="Your selection")).to_be_focused()
+        frame.locator("summary", has_text="Pit").press("Enter")
+        frame.get_by_text("Choose standing tickets").press("Enter")
+        page.wait_for_function("map.selected[1]?.startsWith('PIT-')")
+
+
+def test_the_selection_follows_sales_prices_and_properties(browser, cluster, site, event):
+    early = f"<script>map.selected = {[*seats(3, 4, 5, 6, 7), 'NO-1']}; map.max = 4</script>"
+    with site.showing(browser, cluster.url, element(event) + early, "type=module") as (page, frame):
+        await_event(page, "change", seat_ids=seats(3, 4, 5, 6), orphans=[])
+        hold(cluster, event, seats(1))
+        await_event(page, "change", orphans=seats(2))
+        hold(cluster, event, seats(6))
+        await_event(page, "change", seat_ids=seats(3, 4, 5), lost=seats(6))
+        expect(frame.get_by_role("alert")).to_contain_text("seat 6")
+        assign(page, mine=seats(5, 6))
+        await_event(page, "change", seat_ids=seats(3, 4), lost=[])
+        expect(frame.get_by_role("alert")).to_have_count(0)
+        cluster.ask("PATCH", f"/events/{event}", {"prices": {"*": 5000}})
+        await_event(page, "change", amount=10_000)
+        assign(page, lang="de-CH")
+        page.wait_for_function("seen.change.at(-1).seats[1].name.includes('Reihe A')")
+        assign(page, event=cluster.make_event("Other", HALL, {"*": 100}))
+        await_event(page, "change", seat_ids=[])
+        assign(page, selected=seats(1))
+        await_event(page, "change", amount=100)
+
+
+def test_the_map_says_why_an_event_is_not_on_sale(browser, cluster, site):
+    event = cluster.make_event("Later", HALL, {"*": 4500}, on_sale_at="2031-01-01T10:00:00Z")
+    with site.showing(browser, cluster.url, element(event), refusals=[404]) as (page, frame):
+        expect(frame.locator(".note")).to_contain_text("On sale from")
+        assign(page, selected=seats(1))
+        for status, selected in [("paused", seats(1)), ("ended", []), ("cancelled", [])]:
+            cluster.ask("PATCH", f"/events/{event}", {"status": status})
+            expect(frame.locator(".note")).to_contain_text(status)
+            expect(frame.locator("canvas")).to_be_visible(visible=bool(selected))
+            await_event(page, "change", seat_ids=selected)
+        assign(page, event="../shop")
+        await_event(page, "error", code="not_found")
+
+
+def test_a_presales_code_opens_its_seats(browser, cluster, site, event):
+    cluster.ask("POST", f"/events/{event}/blocks",
+                {"seat_ids": seats(1, 2, 3), "blocked": True, "allotment": "fans"})
+    cluster.ask("PUT", f"/events/{event}/allotments/fans", {"code": "SNOW&ICE"})
+    html = element(event, 'code="RAIN"')
+    with site.showing(browser, cluster.url, html, refusals=[403]) as (page, frame):
+        await_event(page, "error", code="forbidden")
+        expect(frame.get_by_role("alert")).to_contain_text("This code")
+        page.clock.install()
+        assign(page, code="snow&ice", selected=seats(1, 9))
+        await_event(page, "change", seat_ids=seats(1), allotment="fans")
+        hold(cluster, event, seats(3), allotment="fans", code="snow&ice")
+        wait_until(lambda: page.clock.fast_forward(5_000) or await_event(page, "change")["orphans"])
+        assign(page, code=None)
+        await_event(page, "change", seat_ids=[], allotment=None)
+
+
+@pytest.mark.slow
+def test_eight_maps_load_and_stay_current_without_sending_a_token(browser, cluster, site, event):
+    with site.showing(browser, cluster.url, element(event, 'token="bad"') * 8) as (page, _):
+        page.wait_for_function("seen.ready.length === 8")
+        page.evaluate("map[7].selected = ['STALLS-A-3']")
+        await_event(page, "change", orphans=[])
+        hold(cluster, event, seats(1))
+        await_event(page, "change", orphans=seats(2))
+        assert page.evaluate("[...map].map((one) => one.selected.length)") == [0] * 7 + [1]
+
+
+def test_an_origin_that_is_not_listed_gets_no_map(browser, cluster, site, event):
+    site.publish(cluster.url, element(event))
+    with browser.new_context() as context:
+        page, paths = context.new_page(), []
+        page.clock.install()
+        page.on("request", lambda request: paths.append(request.url))
+        with page.expect_console_message(lambda message: "frame-ancestors" in message.text):
+            page.goto(site.url)
+        page.clock.fast_forward(10_000)
+        await_event(page, "error", code="frame_unavailable")
+        assert page.inner_text("body") == "No map"
+        assert not [path for path in paths if event in path]
+        for origin, allowed in [(site.url, None), (site.origin, site.origin)]:
+            got = page.request.get(f"{cluster.url}/pages/buyer/embed.js",
+                                   headers={"Origin": origin})
+            assert got.headers.get("access-control-allow-origin") == allowed
+        for path, allowed in [("/", "'none'"), ("/pages/buyer/frame.html", site.origin)]:
+            got = page.request.get(cluster.url + path)
+            assert got.headers["content-security-policy"].endswith(f"frame-ancestors {allowed}")
+            assert 'src="/pages/' not in got.text(), "the page isn't joined"
+
+
+def test_a_private_map_asks_for_a_new_token_and_keeps_its_selection(browser, start_cluster, site):
+    cluster = allow(start_cluster(node_count=1), site)
+    event = cluster.make_event("Private", HALL, {"*": 4500})
+
+    def token(seconds):
+        return sign_token(SECRET, kid="shop", user_id="ann", seconds=seconds, event=event)
+
+    with site.showing(browser, cluster.url, element(event), refusals=[401, 503]) as (page, frame):
+        await_event(page, "error", code="unauthenticated")
+        assign(page, token=token(3600), selected=seats(3))
+        await_event(page, "change", seat_ids=seats(3))
+        assign(page, token=token(-3600))
+        # A stream's token is checked only when it begins.
+        cluster.do("kill", "1")
+        cluster.do("start", "1")
+        expect(frame.get_by_role("alert")).to_contain_text("expired")
+        assign(page, token=token(3600))
+        hold(cluster, event, seats(1))
+        await_event(page, "change", seat_ids=seats(3), orphans=seats(2))
+
+
+@pytest.mark.slow
+def test_a_finger_selects_a_seat_in_a_stadium(browser, cluster, site):
+    event = make_stadium(cluster)
+    draw_stadium(cluster, event)
+    options = {"phone": True, "reduced_motion": "reduce"}
+    with site.showing(browser, cluster.url, element(event), **options) as (page, frame):
+        box = frame.locator("canvas.whole").bounding_box()
+        page.touchscreen.tap(box["x"] + box["width"] / 2, box["y"] + box["height"] * 0.87)
+        patches = frame.locator("canvas:not(.whole)").evaluate(FIND_PATCHES, SEAT_COLOUR)
+        (left, top), (right, bottom) = patches[len(patches) // 2]
+        corner = page.locator("iframe").bounding_box()
+        page.touchscreen.tap(corner["x"] + (left + right) / 2, corner["y"] + (top + bottom) / 2)
+        assert hold(cluster, event, await_event(page, "change")["seat_ids"])["amount"] == 5000
+        assign(page, selected=["S60-25-54"])
+        await_event(page, "change", orphans=["S60-25-55"])
+
+
+@pytest.mark.slow
+def test_firefox_draws_a_map_that_loaded_hidden_and_none_for_others(cluster, site, event, tmp_path):
+    with firefox(tmp_path) as send:
+        def run(script):
+            return send("ExecuteScript", script=script, sandbox=None)
+
+        send("Navigate", url=site.publish(cluster.url, element(event, "hidden"), "type=module"))
+        wait_until(lambda: run("return seen.ready.length"))
+        (frame,) = run("map.hidden = false; return map.shadowRoot.lastChild").values()
+        send("SwitchToFrame", element=frame)
+        send("FindElement", using="css selector", value="canvas.whole")
+        site.publish(cluster.url, element(event))
+        send("Navigate", url=site.url)
+        assert wait_until(lambda: run("return seen.error[0]?.code")) == "frame_unavailable"
+        assert run("return seen.ready") == []
