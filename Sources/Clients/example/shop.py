@@ -1,0 +1,150 @@
+"""A shop with its own login and checkout. Documentation/Guides/OwnShop.md walks through it."""
+
+import os
+import sqlite3
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from pathlib import Path
+from uuid import NAMESPACE_URL, uuid4, uuid5
+
+import holdfast
+from flask import Flask, abort, flash, redirect, render_template, request, session
+from flask.typing import ResponseReturnValue as Response
+
+FOLDER = Path(os.environ["SHOP_FOLDER"])
+NODES = os.environ["SHOP_NODES"].split()
+SEATS_MAX = 6
+REFUSALS = {
+    "seats_unavailable": "Someone else has taken one of these seats. Please choose again.",
+    "hold_expired": "Your time ran out. Please choose again.",
+    "not_on_sale": "These seats aren't on sale right now.",
+    "payment_declined": "Your card was declined. Please try another one.",
+}
+
+
+def secret(name: str) -> str:
+    return (FOLDER / name).read_text().strip()
+
+
+client = holdfast.Client(NODES, secret("buyer-key"), strict=True)
+cashier = holdfast.Client(NODES, secret("seller-key"), strict=True)
+app = Flask(__name__)
+app.config.update(SECRET_KEY=secret("cookie-secret"), SESSION_COOKIE_SAMESITE="Lax")
+app.jinja_env.globals.update(holdfast_url=NODES[0], seats_max=SEATS_MAX, new_key=uuid4)
+
+
+@contextmanager
+def transaction() -> Iterator[sqlite3.Connection]:
+    with closing(sqlite3.connect(FOLDER / "shop.db")) as database, database:
+        database.executescript("""
+            CREATE TABLE IF NOT EXISTS webhooks (id PRIMARY KEY);
+            CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY, user_id, number, status);""")
+        yield database
+
+
+@app.before_request
+def require_login() -> Response | None:
+    is_allowed = "user_id" in session or request.endpoint in ("log_in", "receive_webhook")
+    return None if is_allowed else render_template("login.html")
+
+
+@app.post("/login")
+def log_in() -> Response:
+    """Stands in for your login, and believes anybody."""
+    session["user_id"] = request.form["customer"]
+    return redirect("/")
+
+
+@app.get("/")
+def show_home() -> Response:
+    with transaction() as database:
+        query = "SELECT id, number, status FROM orders WHERE user_id = ?"
+        orders = database.execute(query, [session["user_id"]]).fetchall()
+    return render_template("home.html", events=client.read_all("/events"), orders=orders)
+
+
+@app.get("/events/<event_id>")
+def show_map(event_id: str) -> Response:
+    holds = client.live_holds(event_id, session["user_id"])
+    mine = [seat for hold in holds for seat in hold["seat_ids"]]
+    return render_template("event.html", event=client.event(event_id), holds=holds, mine=mine)
+
+
+@app.post("/events/<event_id>")
+def hold_seats(event_id: str) -> Response:
+    seat_ids = request.form.getlist("seat")
+    if not 0 < len(seat_ids) <= SEATS_MAX:
+        abort(400)
+    # A form that is sent twice gets the same hold. After "Back", other seats get another one.
+    key = str(uuid5(NAMESPACE_URL, repr([request.form["key"], seat_ids])))
+    hold = client.hold(event_id, key=key, user_id=session["user_id"], seat_ids=seat_ids)
+    return redirect(f"/holds/{hold['hold_id']}")
+
+
+def require_owner(record: holdfast.Hold | holdfast.Order) -> None:
+    if record["user_id"] != session["user_id"]:
+        abort(404)
+
+
+@app.get("/holds/<hold_id>")
+def show_checkout(hold_id: str) -> Response:
+    require_owner(hold := client.read_hold(hold_id))
+    return render_template("checkout.html", hold=hold)
+
+
+def charge(card: str, amount: int, currency: str, idempotency_key: str) -> bool:
+    """Stands in for your payment provider."""
+    app.logger.info("Charging %d %s for %s", amount, currency, idempotency_key)
+    return card == "good"
+
+
+@app.post("/holds/<hold_id>")
+def pay(hold_id: str) -> Response:
+    require_owner(client.read_hold(hold_id))
+    # This locks the seats until the report, so the hold can't expire while the card is charged.
+    order = cashier.buy(hold_id, key=request.form["key"], paying={})
+    if order["status"] == "pending":
+        payment_id = order["payment_id"]
+        is_paid = charge(request.form["card"], order["amount"], order["currency"], payment_id)
+        order = cashier.report_payment(payment_id, "succeeded" if is_paid else "failed")
+    if order["status"] == "confirmed":
+        return redirect(f"/orders/{order['order_id']}")
+    flash(REFUSALS["payment_declined"])
+    return redirect(request.path)
+
+
+@app.get("/orders/<order_id>")
+def show_tickets(order_id: str) -> Response:
+    require_owner(order := client.order(order_id))
+    return render_template("tickets.html", order=order)
+
+
+@app.post("/hooks")
+def receive_webhook() -> Response:
+    try:
+        hook = holdfast.verify_webhook(secret("hook-secret"), request.get_data(), request.headers)
+    except holdfast.InvalidWebhook:
+        abort(400)
+    with transaction() as database:
+        added = database.execute("INSERT OR IGNORE INTO webhooks VALUES (?)", [hook["id"]])
+        if added.rowcount and hook["type"].startswith("order."):
+            query = "REPLACE INTO orders VALUES (:order_id, :user_id, :number, :status)"
+            database.execute(query, hook["data"]["order"])
+    return "", 204
+
+
+@app.errorhandler(holdfast.Problem)
+def explain_refusal(problem: holdfast.Problem) -> Response:
+    app.logger.warning("Holdfast refused: %s", problem)
+    flash(REFUSALS.get(problem.code, "Sorry, that didn't work."))
+    if request.method == "POST":
+        return redirect(request.path)
+    return render_template("page.html"), problem.status
+
+
+@app.errorhandler(holdfast.HoldfastError)
+def ask_to_repeat(error: holdfast.HoldfastError) -> Response:
+    """A reload sends the same form with the same key, so nothing happens twice."""
+    app.logger.warning("Holdfast didn't answer: %s", error)
+    flash("This is taking longer than usual. Please reload this page.")
+    return render_template("page.html"), 503

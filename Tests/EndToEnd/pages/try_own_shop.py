@@ -1,0 +1,153 @@
+"""The example shop, started with the commands of its guide."""
+
+import contextlib
+import re
+from urllib.request import urlopen
+
+import pytest
+from cluster import ROOT, wait_until
+from commands import require, run, running
+from embedding import HALL, hold, map_in, seats
+from holdfast import HoldfastError
+from playwright.sync_api import expect
+from ports import free_port
+from try_firefox import firefox
+from visit import visit
+
+GUIDE = (ROOT / "Sources/Documentation/Guides/OwnShop.md").read_text()
+NODE_COUNT = 3
+TO_ROW = [".list > summary", ".section > summary", ".section details > summary"]
+
+
+@pytest.fixture(scope="module")
+def shop(cluster):
+    require("openssl", "openssl")
+    port = free_port()
+    text = re.sub(r"\b5000\b", str(port), GUIDE).replace(".holdfast/", f"{cluster.folder}/")
+    text = re.sub(r":810(\d)", lambda node: f":{cluster.base_port + int(node[1])}", text)
+    text = re.sub(r"scripts/cluster \w+", rf"\g<0> --dir {cluster.folder}", text)
+    keys, settings, flask, webhooks = re.findall(r"```sh\n([^`]+)", text)
+    options = {"cwd": ROOT, "env": cluster.environment}
+    run("bash", "-ec", keys + settings, **options)
+
+    def address():
+        with contextlib.suppress(OSError), urlopen(f"http://localhost:{port}", timeout=60) as got:
+            return got.url
+
+    with running("bash", "-ec", flask, **options):
+        url = wait_until(address, "the shop")
+        with running("bash", "-ec", webhooks, **options):
+            yield url
+
+
+@pytest.fixture
+def event(cluster, shop):
+    return cluster.make_event("Lear", HALL, {"*": 4500})
+
+
+@contextlib.contextmanager
+def dead_leader(cluster):
+    """Kills the leader, which is then also the node that the map came from."""
+    def leads():
+        return cluster.ask("GET", "/cluster/status", at=cluster.nodes[0])["role"] == "leader"
+
+    def hand_over():
+        with contextlib.suppress(HoldfastError):
+            cluster.ask("POST", "/cluster/transfer", {"to": "1"})
+
+    wait_until(lambda: leads() or hand_over(), "node 1 to lead")
+    cluster.do("kill", "1")
+    try:
+        yield
+    finally:
+        cluster.do("start", "1")
+        cluster.await_ready(1)
+
+
+def log_in(page, customer):
+    page.get_by_label("Customer number").fill(customer)
+    page.get_by_role("button").click()
+    page.get_by_text("Your orders").wait_for()
+
+
+def await_text(page, url, text):
+    wait_until(lambda: text in page.request.get(url).text(), text)
+
+
+def test_the_guide_quotes_the_example():
+    files = ["shop.py", "templates/event.html"]
+    source = "".join((ROOT / "Sources/Clients/example" / file).read_text() for file in files)
+    lines = "".join(re.findall(r"```(?:python|js)\n([^`]+)", GUIDE)).splitlines()
+    assert lines and not [line for line in lines if line.strip() not in source]
+
+
+def test_the_example_sells_in_chromium_while_the_leader_dies(browser, cluster, shop, event):
+    with visit(browser, shop, refusals=[503]) as page:
+        log_in(page, "17")
+        page.click(f"[href$={event}]")
+        frame = map_in(page)
+        for selector in [*TO_ROW, ".seat:nth-child(3)", ".seat:nth-child(4)"]:
+            frame.locator(selector).first.press("Enter")
+        with dead_leader(cluster):
+            hold(cluster, event, seats(1))
+            page.get_by_text("Move my seats").click()
+            expect(page.locator("#gap")).to_be_hidden()
+            page.click("#reserve")
+            page.get_by_label("Card").select_option("bad")
+            page.click("#pay")
+            expect(page.get_by_role("alert")).to_contain_text("declined")
+            page.get_by_text("Pay 90.00 EUR").click()
+            expect(page.locator("code")).to_have_count(2)
+            order = cluster.client().order(page.url.split("/")[-1])
+            assert (order["user_id"], order["seat_ids"]) == ("17", seats(2, 3))
+            await_text(page, shop, "is confirmed")
+            cluster.client().cancel(order["order_id"])
+            await_text(page, shop, "is cancelled")
+
+
+def test_the_example_repeats_nothing_and_refuses_strangers(browser, shop, event):
+    with visit(browser, shop) as page:
+        def post(url, **form):
+            return page.request.post(url, form=form)
+
+        log_in(page, "18")
+        show = f"{shop}/events/{event}"
+        (checkout,) = {post(show, key="a", seat="STALLS-A-1").url for _ in range(2)}
+        assert "Someone else" in post(show, key="b", seat="STALLS-A-1").text()
+        assert 'map.mine = ["STALLS-A-1"]' in page.request.get(show).text()
+        for _ in range(2):
+            assert "card was declined" in post(checkout, key="c", card="bad").text()
+        (tickets,) = {post(checkout, key=key, card="good").url for key in "dde"}
+        assert "/orders/" in tickets
+        post(f"{shop}/login", customer="19")
+        assert [page.request.get(url).status for url in (checkout, tickets)] == [404, 404]
+        assert post(f"{shop}/hooks", type="order.confirmed").status == 400
+
+
+@pytest.mark.slow
+def test_the_example_sells_in_firefox_while_the_leader_dies(cluster, shop, event, tmp_path):
+    with firefox(tmp_path) as send:
+        def find(selector):
+            (element,) = send("FindElement", using="css selector", value=selector).values()
+            return element
+
+        send("Navigate", url=shop)
+        send("ElementSendKeys", id=find("input"), text="20")
+        send("ElementClick", id=find("button"))
+        send("ElementClick", id=find(f"[href$={event}]"))
+        script = """return document.querySelector("holdfast-seats")?.shadowRoot
+            ?.querySelector("iframe:not([hidden])")"""
+        (frame,) = wait_until(lambda: send("ExecuteScript", script=script)).values()
+        send("SwitchToFrame", element=frame)
+        find("canvas.whole")
+        for selector in [*TO_ROW, ".seat:nth-child(3)"]:
+            send("ElementSendKeys", id=find(selector), text=" ")
+        send("SwitchToParentFrame")
+        with dead_leader(cluster):
+            hold(cluster, event, seats(1))
+            find("#gap:not([hidden])")
+            send("ElementClick", id=find("#reserve"))
+            send("ElementClick", id=find("#pay"))
+            code = send("GetElementText", id=find("code"))
+            order = cluster.client().order(send("GetCurrentURL").split("/")[-1])
+            assert order["tickets"] == [{"seat_id": "STALLS-A-3", "code": code}]
