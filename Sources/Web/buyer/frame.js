@@ -144,6 +144,7 @@ function follow({ venue, seats, allotment }, update, signal) {
     };
     // The stream knows only the public map.
     const mayStream = () => !allotment && (sharesOneConnection || settings.mayStream);
+    seats.mayHaveMissedEvent = true;
     seats.follow(tell, signal, mayStream).then(resolve);
   });
 }

@@ -14,6 +14,9 @@ export class Seats {
   #place = "";
   /** More parameters for the map's address, each after an `&`. */
   query = "";
+  /** Whether to read the event once a stream is open. Streams repeat only the seats' changes. */
+  mayHaveMissedEvent = document.hidden;
+  #eventsTold = 0;
 
   /** @param {string} [key] for staff, whose pages also work where sales aren't open */
   constructor(event, venue, key) {
@@ -66,6 +69,7 @@ export class Seats {
         if ([401, 403, 404, 410].includes(error.status)) tell("refused", error);
         // The tab is hidden, the node has ended, or the network: what was missed is told later.
       }
+      this.mayHaveMissedEvent = true;
       // Not all at once, when a node with thousands of listeners has ended.
       if (!signal.aborted) await pause(500 + Math.random() * 1_500);
     }
@@ -80,6 +84,7 @@ export class Seats {
       headers: { ...this.authorization, "Last-Event-ID": this.#place }, signal, cache: "no-store",
     });
     const { ok, status, headers } = response;
+    if (ok && this.mayHaveMissedEvent) this.#catchUp(tell, signal).catch(() => {});
     if (ok) return this.#read(response.body, tell);
     if (![429, 503].includes(status)) throw new Refusal(status, await response.json());
     // As many follow events as may at this node: look now and then, and try again.
@@ -87,6 +92,13 @@ export class Seats {
     // A node that is only starting names a shorter time. So does a 429, but that lasts.
     const named = status === 503 && Number(headers.get("Retry-After"));
     return pause(named * 1_000 || pollEveryMs);
+  }
+
+  /** @param {(what: string, data: unknown) => void} tell @param {AbortSignal} signal */
+  async #catchUp(tell, signal) {
+    const told = this.#eventsTold, headers = this.authorization;
+    const { body } = await call("GET", `/events/${this.event}`, { headers, signal });
+    if (told === this.#eventsTold) tell("event", body);
   }
 
   /** Reads all that a stream would have sent. */
@@ -128,6 +140,7 @@ export class Seats {
       this.#takeAll(data.availability.sections);
       tell("seats", null);
     } else {
+      if (fields.event === "event") this.#eventsTold += 1;
       tell(fields.event, data);
     }
   }

@@ -112,6 +112,19 @@ def test_the_map_says_why_an_event_is_not_on_sale(browser, cluster, site):
         await_event(page, "error", code="not_found")
 
 
+def test_a_tab_learns_of_a_pause_that_began_while_it_was_hidden(browser, cluster, site, event):
+    hide = """(value) => {
+        Object.defineProperty(document, "hidden", { value, configurable: true });
+        document.dispatchEvent(new Event("visibilitychange"));
+    }"""
+    with site.showing(browser, cluster.url, element(event)) as (page, frame):
+        frame.locator("canvas.whole").wait_for()
+        page.frames[1].evaluate(hide, True)
+        cluster.ask("PATCH", f"/events/{event}", {"status": "paused"})
+        page.frames[1].evaluate(hide, False)
+        expect(frame.locator(".note")).to_contain_text("paused")
+
+
 def test_a_presales_code_opens_its_seats(browser, cluster, site, event):
     cluster.ask("POST", f"/events/{event}/blocks",
                 {"seat_ids": seats(1, 2, 3), "blocked": True, "allotment": "fans"})
