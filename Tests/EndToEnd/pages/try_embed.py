@@ -202,7 +202,7 @@ def test_a_finger_selects_a_seat_in_a_stadium(browser, cluster, site):
     draw_stadium(cluster, event)
     options = {"phone": True, "reduced_motion": "reduce"}
     with site.showing(browser, cluster.url, element(event), **options) as (page, frame):
-        box = frame.locator("canvas.whole").bounding_box()
+        box = frame.locator("canvas.whole[aria-label^='Seat map']").bounding_box()
         page.touchscreen.tap(box["x"] + box["width"] / 2, box["y"] + box["height"] * 0.87)
         patches = frame.locator("canvas:not(.whole)").evaluate(FIND_PATCHES, SEAT_COLOUR)
         (left, top), (right, bottom) = patches[len(patches) // 2]

@@ -86,7 +86,7 @@ def test_the_example_sells_in_chromium_while_the_leader_dies(browser, cluster, s
         log_in(page, "17")
         page.click(f"[href$={event}]")
         frame = map_in(page)
-        for selector in [*TO_ROW, ".seat:nth-child(3)", ".seat:nth-child(4)"]:
+        for selector in [*TO_ROW, ".seat:text-is('3')", ".seat:text-is('4')"]:
             frame.locator(selector).first.press("Enter")
         with dead_leader(cluster):
             hold(cluster, event, seats(1))
