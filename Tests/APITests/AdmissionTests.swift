@@ -47,7 +47,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     ),
     ([.listUserOrders, .issueKey, .listKeys, .revokeKey], [401, 403, 403, 403, 403, 403, 200]),
     ([.setAllotment, .listAllotments, .setShop], [401, 403, 403, 200, 403, 403, 200]),
-    ([.issueCertificate], [401, 403, 403, 200, 403, 403, 200]),
+    ([.issueCertificate, .listOpenWishes], [401, 403, 403, 200, 403, 403, 200]),
     ([.readCertificate], [200, 200, 200, 200, 200, 200, 200]),
     ([.setQueue, .setWishes], [401, 403, 403, 200, 200, 403, 200]),
     ([.joinQueue, .readTicket], [401, 200, 200, 200, 403, 403, 200]),

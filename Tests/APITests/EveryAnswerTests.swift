@@ -34,7 +34,7 @@ func sampleTarget(of endpoint: Endpoint) -> String {
         case .revokeKey: key.content.id.text
         case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries: Sample.eventText
         case .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
-            .listBallotResults, .readBallotHall:
+            .listBallotResults, .readBallotHall, .listOpenWishes:
             Sample.eventText
         case .settlePayment: Sample.paymentText
         case .payOutRefund: Sample.refundText
@@ -113,6 +113,7 @@ private let reads: [(Endpoint, Answer)] = [
     (.readDrawing, .outcome(.feature(.drawing(drawing)))),
     (.readWishes, .outcome(.wishes(.list(Sample.wishList)))),
     (.readWish, .outcome(.wishes(.wish(Sample.wish, .first)))),
+    (.listOpenWishes, .feature(.openWishes([Sample.wish], next: 200))),
     (.readBallotHall, .feature(.ballotHall(Sample.ballotHall))),
     (.readAttendance, .feature(.attendance(attendance))),
     (.listTickets, .feature(.tickets(tickets))),

@@ -61,7 +61,7 @@ struct WorstCalls {
         case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries:
             waitingRoom(endpoint)
         case .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
-            .listBallotResults, .readBallotHall:
+            .listBallotResults, .readBallotHall, .listOpenWishes:
             wishes(endpoint)
         case .health, .readiness, .leadership, .metrics, .clusterStatus, .addMember,
             .removeMember, .transferLeadership, .flush, .beginSnapshot, .backup, .readLog,

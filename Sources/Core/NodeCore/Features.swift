@@ -35,6 +35,7 @@ package enum FeatureAnswer: Sendable {
     case tickets(TicketPage)
     case eventOfTicket(EventView)
     case ballotHall(HallRow)
+    case openWishes([WishView], next: Int?)
     indirect case ledger(LedgerPage)
     case openRefunds(OpenRefundPage)
 }

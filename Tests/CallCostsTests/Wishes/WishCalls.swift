@@ -42,6 +42,7 @@ extension WorstCalls {
             [Call(endpoint, "many who wait") { "\(path)/\(Fixture.wish($0, of: event).text)" }]
         case .listBallotEntries: [Call(endpoint, "many who wait", path + "/entries")]
         case .listBallotResults: [Call(endpoint, "many who wait", path + "/results")]
+        case .listOpenWishes: [Call(endpoint, "many who wait", path + "/open")]
         case .readBallotHall: [Call(endpoint, "a great hall", path + "/hall")]
         default: []
         }

@@ -38,7 +38,7 @@ extension SampleSale {
         "readWishes $wished", "readWish $wished $wish", "listBallotEntries $wished",
         "listBallotResults $wished", "readBallotHall $wished", "withdrawWish $wished $wish",
         "readCertificate $closed $certificate", "letOut $event $code", "erasePersonalData ann",
-        "readTicketEvent $event $code",
+        "readTicketEvent $event $code", "listOpenWishes $wished",
         "readLedger", "listOpenRefunds", "listChanges", "listChanges as:$ann",
         "listEventOrders $event",
         "listEventOrders $event as:$till",

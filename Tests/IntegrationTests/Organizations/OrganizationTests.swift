@@ -68,6 +68,7 @@ private struct Belongings {
             ("withdrawWish", .delete(event + "/wishes/\(wish)")),
             ("listBallotEntries", .get(event + "/wishes/entries")),
             ("listBallotResults", .get(event + "/wishes/results")),
+            ("listOpenWishes", .get(event + "/wishes/open")),
             ("readBallotHall", .get(event + "/wishes/hall")),
             ("hold", tenant.hold(5)), ("listUserHolds", .get(event + "/reservations?user_id=u")),
             ("readHold", .get(hold)), ("amendHold", Call(.patch, hold, #"{"extend_seconds":9}"#)),

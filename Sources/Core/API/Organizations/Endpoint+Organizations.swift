@@ -23,7 +23,7 @@ extension Endpoint {
             .readDrawing, .admitGuests, .letOut, .readAttendance, .listTickets, .searchTickets,
             .readTicketEvent, .readLedger, .listOpenRefunds,
             .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
-            .listBallotResults, .readBallotHall, .listProblems, .reportHealth:
+            .listBallotResults, .readBallotHall, .listOpenWishes, .listProblems, .reportHealth:
             .sale
         case .metrics, .clusterStatus, .addMember, .removeMember, .transferLeadership, .flush,
             .beginSnapshot, .backup, .readLog, .killNode, .readLastDay:

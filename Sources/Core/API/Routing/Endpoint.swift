@@ -10,7 +10,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case setShop, readShop
     case setQueue, readQueue, joinQueue, readTicket, listDrawEntries
     case setWishes, readWishes, makeWish, readWish, withdrawWish
-    case listBallotEntries, listBallotResults, readBallotHall
+    case listBallotEntries, listBallotResults, readBallotHall, listOpenWishes
     case hold, listUserHolds, readHold, amendHold, releaseHold
     case purchase, readPaymentForm
     case settlePayment, payOutRefund

@@ -46,6 +46,8 @@ extension NamedSchema {
         fields.maybe("holder", wish?.holder, .shownHolder)
     }
 
+    static let wishPage = wish.page("WishPage")
+
     private static let wishedPick = ResponseBody<WishView>(pick.name) { wish, fields in
         let (pick, all) = (wish?.pick, wish?.event.layout.sections ?? [])
         let sections = pick?.sections.map { all[Int($0)].id }

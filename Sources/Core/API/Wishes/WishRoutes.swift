@@ -62,9 +62,19 @@ extension RouteGroup {
                 .readBallotHall, "/events/{id}/wishes/hall", "Read what a ballot had to give",
                 .hall,
                 [.read, .long], .json(.ok, .ballotHall)),
+            Route(
+                .listOpenWishes, .get, "/events/{id}/wishes/open", for: .organizer,
+                "List the wishes that wait or have an offer", [.read, .long], query: [.cursor],
+                answers: [.json(.ok, .wishPage)], refusals: [.eventArchived]
+            ) { request, _ throws(Problem) in
+                let skipped = try request.query().cursor(EventOrderCursor.skipped) ?? 0
+                let event: EventID = try request.id(.event)
+                return try request.read(.feature(.wishes(event, .openWishes(skipped: skipped))))
+            },
         ],
         documents: [
             .wishSettings, .newWish, .wishList, .ballotProgress, .wish, .wishOffer, .ballotHall,
+            .wishPage,
         ],
         problem: { refusal, _ in
             if case .feature(.wishes(let refusal)) = refusal { refusal.problem } else { nil }
@@ -75,6 +85,8 @@ extension RouteGroup {
             case .outcome(.feature(.wishes(.wish(let wish, let replay)))):
                 rendering.wish(wish, replay)
             case .feature(.ballotHall(let hall)): rendering.uncached(.ballotHall, hall)
+            case .feature(.openWishes(let wishes, let next)):
+                rendering.uncached(.wishPage, (wishes, next.map(EventOrderCursor.text)))
             default: nil
             }
         })

@@ -130,7 +130,8 @@ extension ReadOperation {
         case .feature(.waitingRoom(.queue(let event))), .feature(.shop(let event?)):
             .init(.event(event), .sale, eventKeys: .anyEvent, sellers: .anySale)
         case .feature(.door(let event, _)), .feature(.wishes(let event, .lines)),
-            .feature(.wishes(let event, .hall)), .liveHolds(let event, _, _):
+            .feature(.wishes(let event, .hall)), .feature(.wishes(let event, .openWishes)),
+            .liveHolds(let event, _, _):
             .init(.event(event), .backOffice, eventKeys: .ownEvent, sellers: .anySale)
         case .feature(.allotments(let event)), .feature(.seatHistory(_, let event)),
             .feature(.eventLog(let event, _, _)), .feature(.certificate(_, let event, _)),

@@ -6,7 +6,7 @@ package enum WishRead: Sendable {
     /// A page of a ballot's public record, starting at a line.
     case lines(BallotList, from: Int)
     case hall
-
+    case openWishes(skipped: Int)
 }
 
 extension NodeCore {
@@ -18,6 +18,9 @@ extension NodeCore {
             case .wish(let id):
                 return .outcome(.wishes(.wish(try inventory.wish(id, of: event), .first)))
             case .hall: return .feature(.ballotHall(try inventory.ballotHall(of: event)))
+            case .openWishes(let skipped):
+                let page = try inventory.openWishes(of: event, skipping: skipped)
+                return .feature(.openWishes(page.wishes, next: page.next))
             case .lines(let kind, let first):
                 let (text, next) = try inventory.lines(of: kind, at: event, from: first)
                 let rest = next.map {

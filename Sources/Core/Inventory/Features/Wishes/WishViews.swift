@@ -170,6 +170,25 @@ extension Inventory {
         return eventShards[shard].view(ofWish: place, list, at: eventShards[shard].clock)
     }
 
+    /// The wishes that wait or have an offer, among the next few in order of arrival.
+    package func openWishes(
+        of event: EventID, skipping skipped: Int
+    ) throws(Refusal) -> (wishes: [WishView], next: Int?) {
+        let (shard, list) = try wishList(of: event)
+        let wishesPerPageMax = 200
+        let rest = (0..<eventShards[shard].wishes.lists[list].wishes.count).dropFirst(skipped)
+        var found: [WishView] = []
+        for position in rest.prefix(wishesPerPageMax) {
+            let wish = eventShards[shard].view(
+                ofWish: WishIndex(position: position), list, at: eventShards[shard].clock)
+            switch wish.state {
+            case .waiting, .offered: found.append(wish)
+            case .served, .over: break
+            }
+        }
+        return (found, rest.dropFirst(wishesPerPageMax).first)
+    }
+
     /// Over all events: the wishes that wait, and the lots that wait for their public value.
     package var wishCounts: (waiting: Int, pendingDraws: Int) {
         eventShards.indices.reduce(into: (0, 0)) { counts, shard in
