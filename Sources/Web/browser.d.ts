@@ -7,7 +7,7 @@ declare module "*/nodes.js" {
 
 /** Each node generates this module from its settings. */
 declare module "*/settings.js" {
-  export const isOpenSale: boolean, sendsMail: boolean;
+  export const isOpenSale: boolean, areReadsOpen: boolean, sendsMail: boolean;
 }
 
 interface Array<T> {

@@ -209,306 +209,314 @@ static const unsigned char page_50[] = {
 };
 
 static const unsigned char page_51[] = {
-#embed "../buyer/ticket.js"
+#embed "../buyer/switcher.js"
 };
 
 static const unsigned char page_52[] = {
-#embed "../buyer/trouble.js"
+#embed "../buyer/ticket.js"
 };
 
 static const unsigned char page_53[] = {
-#embed "../buyer/venue.js"
+#embed "../buyer/trouble.js"
 };
 
 static const unsigned char page_54[] = {
-#embed "../buyer/wish.js"
+#embed "../buyer/unpaid.js"
 };
 
 static const unsigned char page_55[] = {
-#embed "../buyer/wishes.js"
+#embed "../buyer/venue.js"
 };
 
 static const unsigned char page_56[] = {
-#embed "../buyer/words.js"
+#embed "../buyer/wish.js"
 };
 
 static const unsigned char page_57[] = {
-#embed "../buyer/worker.js"
+#embed "../buyer/wishes.js"
 };
 
 static const unsigned char page_58[] = {
-#embed "../common/address.js"
+#embed "../buyer/words.js"
 };
 
 static const unsigned char page_59[] = {
-#embed "../common/api.js"
+#embed "../buyer/worker.js"
 };
 
 static const unsigned char page_60[] = {
-#embed "../common/dom.js"
+#embed "../common/address.js"
 };
 
 static const unsigned char page_61[] = {
-#embed "../common/groups.js"
+#embed "../common/api.js"
 };
 
 static const unsigned char page_62[] = {
-#embed "../common/health.js"
+#embed "../common/dom.js"
 };
 
 static const unsigned char page_63[] = {
-#embed "../common/times.js"
+#embed "../common/groups.js"
 };
 
 static const unsigned char page_64[] = {
-#embed "../demo/earnest.svg"
+#embed "../common/health.js"
 };
 
 static const unsigned char page_65[] = {
-#embed "../demo/logo.svg"
+#embed "../common/times.js"
 };
 
 static const unsigned char page_66[] = {
-#embed "../demo/snow-queen.svg"
+#embed "../demo/earnest.svg"
 };
 
 static const unsigned char page_67[] = {
-#embed "../demo/tempest.svg"
+#embed "../demo/logo.svg"
 };
 
 static const unsigned char page_68[] = {
-#embed "../demo/terms.txt"
+#embed "../demo/snow-queen.svg"
 };
 
 static const unsigned char page_69[] = {
-#embed "../door/app.js"
+#embed "../demo/tempest.svg"
 };
 
 static const unsigned char page_70[] = {
-#embed "../door/camera.js"
+#embed "../demo/terms.txt"
 };
 
 static const unsigned char page_71[] = {
-#embed "../door/decoder.js"
+#embed "../door/app.js"
 };
 
 static const unsigned char page_72[] = {
-#embed "../door/entry.js"
+#embed "../door/camera.js"
 };
 
 static const unsigned char page_73[] = {
-#embed "../door/gate.js"
+#embed "../door/decoder.js"
 };
 
 static const unsigned char page_74[] = {
-#embed "../door/guests.js"
+#embed "../door/entry.js"
 };
 
 static const unsigned char page_75[] = {
-#embed "../door/index.html"
+#embed "../door/gate.js"
 };
 
 static const unsigned char page_76[] = {
-#embed "../door/keyboard.js"
+#embed "../door/guests.js"
 };
 
 static const unsigned char page_77[] = {
-#embed "../door/scanner.js"
+#embed "../door/index.html"
 };
 
 static const unsigned char page_78[] = {
-#embed "../door/session.js"
+#embed "../door/keyboard.js"
 };
 
 static const unsigned char page_79[] = {
-#embed "../door/setup.js"
+#embed "../door/scanner.js"
 };
 
 static const unsigned char page_80[] = {
-#embed "../door/store.js"
+#embed "../door/session.js"
 };
 
 static const unsigned char page_81[] = {
-#embed "../door/style.css"
+#embed "../door/setup.js"
 };
 
 static const unsigned char page_82[] = {
-#embed "../door/sync.js"
+#embed "../door/store.js"
 };
 
 static const unsigned char page_83[] = {
-#embed "../door/verdict.js"
+#embed "../door/style.css"
 };
 
 static const unsigned char page_84[] = {
-#embed "../door/words.js"
+#embed "../door/sync.js"
 };
 
 static const unsigned char page_85[] = {
-#embed "../door/worker.js"
+#embed "../door/verdict.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "../editor/board.js"
+#embed "../door/words.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "../editor/controls.js"
+#embed "../door/worker.js"
 };
 
 static const unsigned char page_88[] = {
-#embed "../editor/desk.js"
+#embed "../editor/board.js"
 };
 
 static const unsigned char page_89[] = {
-#embed "../editor/dialogs.js"
+#embed "../editor/controls.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "../editor/editor.js"
+#embed "../editor/desk.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "../editor/edits.js"
+#embed "../editor/dialogs.js"
 };
 
 static const unsigned char page_92[] = {
-#embed "../editor/faults.js"
+#embed "../editor/editor.js"
 };
 
 static const unsigned char page_93[] = {
-#embed "../editor/geometry.js"
+#embed "../editor/edits.js"
 };
 
 static const unsigned char page_94[] = {
-#embed "../editor/hall.js"
+#embed "../editor/faults.js"
 };
 
 static const unsigned char page_95[] = {
-#embed "../editor/handles.js"
+#embed "../editor/geometry.js"
 };
 
 static const unsigned char page_96[] = {
-#embed "../editor/keys.js"
+#embed "../editor/hall.js"
 };
 
 static const unsigned char page_97[] = {
-#embed "../editor/layout.js"
+#embed "../editor/handles.js"
 };
 
 static const unsigned char page_98[] = {
-#embed "../editor/numbering.js"
+#embed "../editor/keys.js"
 };
 
 static const unsigned char page_99[] = {
-#embed "../editor/paint.js"
+#embed "../editor/layout.js"
 };
 
 static const unsigned char page_100[] = {
-#embed "../editor/panel.js"
+#embed "../editor/numbering.js"
 };
 
 static const unsigned char page_101[] = {
-#embed "../editor/parts.js"
+#embed "../editor/paint.js"
 };
 
 static const unsigned char page_102[] = {
-#embed "../editor/picking.js"
+#embed "../editor/panel.js"
 };
 
 static const unsigned char page_103[] = {
-#embed "../editor/reading.js"
+#embed "../editor/parts.js"
 };
 
 static const unsigned char page_104[] = {
-#embed "../editor/saving.js"
+#embed "../editor/picking.js"
 };
 
 static const unsigned char page_105[] = {
-#embed "../editor/style.css"
+#embed "../editor/reading.js"
 };
 
 static const unsigned char page_106[] = {
-#embed "../editor/writing.js"
+#embed "../editor/saving.js"
 };
 
 static const unsigned char page_107[] = {
-#embed "../operator/app.js"
+#embed "../editor/style.css"
 };
 
 static const unsigned char page_108[] = {
-#embed "../operator/ask.js"
+#embed "../editor/writing.js"
 };
 
 static const unsigned char page_109[] = {
-#embed "../operator/audit.js"
+#embed "../operator/app.js"
 };
 
 static const unsigned char page_110[] = {
-#embed "../operator/charts.js"
+#embed "../operator/ask.js"
 };
 
 static const unsigned char page_111[] = {
-#embed "../operator/day.js"
+#embed "../operator/audit.js"
 };
 
 static const unsigned char page_112[] = {
-#embed "../operator/drill.js"
+#embed "../operator/charts.js"
 };
 
 static const unsigned char page_113[] = {
-#embed "../operator/event.js"
+#embed "../operator/day.js"
 };
 
 static const unsigned char page_114[] = {
-#embed "../operator/group.js"
+#embed "../operator/drill.js"
 };
 
 static const unsigned char page_115[] = {
-#embed "../operator/history.js"
+#embed "../operator/event.js"
 };
 
 static const unsigned char page_116[] = {
-#embed "../operator/index.html"
+#embed "../operator/group.js"
 };
 
 static const unsigned char page_117[] = {
-#embed "../operator/live.js"
+#embed "../operator/history.js"
 };
 
 static const unsigned char page_118[] = {
-#embed "../operator/members.js"
+#embed "../operator/index.html"
 };
 
 static const unsigned char page_119[] = {
-#embed "../operator/metrics.js"
+#embed "../operator/live.js"
 };
 
 static const unsigned char page_120[] = {
-#embed "../operator/minutes.js"
+#embed "../operator/members.js"
 };
 
 static const unsigned char page_121[] = {
-#embed "../operator/nodes.js"
+#embed "../operator/metrics.js"
 };
 
 static const unsigned char page_122[] = {
-#embed "../operator/overview.js"
+#embed "../operator/minutes.js"
 };
 
 static const unsigned char page_123[] = {
-#embed "../operator/queue.js"
+#embed "../operator/nodes.js"
 };
 
 static const unsigned char page_124[] = {
-#embed "../operator/rates.js"
+#embed "../operator/overview.js"
 };
 
 static const unsigned char page_125[] = {
-#embed "../operator/runbook.js"
+#embed "../operator/queue.js"
 };
 
 static const unsigned char page_126[] = {
+#embed "../operator/rates.js"
+};
+
+static const unsigned char page_127[] = {
+#embed "../operator/runbook.js"
+};
+
+static const unsigned char page_128[] = {
 #embed "../../Documentation/Operations/Runbook/Backups.md"
 ,
 #embed "../../Documentation/Operations/Runbook/Cluster.md"
@@ -532,239 +540,239 @@ static const unsigned char page_126[] = {
 #embed "../../Documentation/Operations/Runbook/Upgrade.md"
 };
 
-static const unsigned char page_127[] = {
+static const unsigned char page_129[] = {
 #embed "../operator/session.js"
 };
 
-static const unsigned char page_128[] = {
+static const unsigned char page_130[] = {
 #embed "../operator/strings.de.js"
 };
 
-static const unsigned char page_129[] = {
+static const unsigned char page_131[] = {
 #embed "../operator/strings.en.js"
 };
 
-static const unsigned char page_130[] = {
+static const unsigned char page_132[] = {
 #embed "../operator/style.css"
 };
 
-static const unsigned char page_131[] = {
+static const unsigned char page_133[] = {
 #embed "../operator/verdict.js"
 };
 
-static const unsigned char page_132[] = {
+static const unsigned char page_134[] = {
 #embed "../operator/watch.js"
 };
 
-static const unsigned char page_133[] = {
+static const unsigned char page_135[] = {
 #embed "../operator/words.js"
 };
 
-static const unsigned char page_134[] = {
+static const unsigned char page_136[] = {
 #embed "../organizer/admissions.js"
 };
 
-static const unsigned char page_135[] = {
+static const unsigned char page_137[] = {
 #embed "../organizer/allotments.js"
 };
 
-static const unsigned char page_136[] = {
+static const unsigned char page_138[] = {
 #embed "../organizer/amounts.js"
 };
 
-static const unsigned char page_137[] = {
+static const unsigned char page_139[] = {
 #embed "../organizer/app.js"
 };
 
-static const unsigned char page_138[] = {
+static const unsigned char page_140[] = {
 #embed "../organizer/basket.js"
 };
 
-static const unsigned char page_139[] = {
+static const unsigned char page_141[] = {
 #embed "../organizer/booking.js"
 };
 
-static const unsigned char page_140[] = {
+static const unsigned char page_142[] = {
 #embed "../organizer/cancel.js"
 };
 
-static const unsigned char page_141[] = {
+static const unsigned char page_143[] = {
 #embed "../organizer/change.js"
 };
 
-static const unsigned char page_142[] = {
+static const unsigned char page_144[] = {
 #embed "../organizer/controls.js"
 };
 
-static const unsigned char page_143[] = {
+static const unsigned char page_145[] = {
 #embed "../organizer/corrections.js"
 };
 
-static const unsigned char page_144[] = {
+static const unsigned char page_146[] = {
 #embed "../organizer/counter.js"
 };
 
-static const unsigned char page_145[] = {
+static const unsigned char page_147[] = {
 #embed "../organizer/details.js"
 };
 
-static const unsigned char page_146[] = {
+static const unsigned char page_148[] = {
 #embed "../organizer/doubts.js"
 };
 
-static const unsigned char page_147[] = {
+static const unsigned char page_149[] = {
 #embed "../organizer/downloads.js"
 };
 
-static const unsigned char page_148[] = {
+static const unsigned char page_150[] = {
 #embed "../organizer/fields.js"
 };
 
-static const unsigned char page_149[] = {
+static const unsigned char page_151[] = {
 #embed "../organizer/figures.js"
 };
 
-static const unsigned char page_150[] = {
+static const unsigned char page_152[] = {
 #embed "../organizer/halls.js"
 };
 
-static const unsigned char page_151[] = {
+static const unsigned char page_153[] = {
 #embed "../organizer/holds.js"
 };
 
-static const unsigned char page_152[] = {
+static const unsigned char page_154[] = {
 #embed "../organizer/index.html"
 };
 
-static const unsigned char page_153[] = {
+static const unsigned char page_155[] = {
 #embed "../organizer/ledger.js"
 };
 
-static const unsigned char page_154[] = {
+static const unsigned char page_156[] = {
 #embed "../organizer/lists.js"
 };
 
-static const unsigned char page_155[] = {
+static const unsigned char page_157[] = {
 #embed "../organizer/newshow.js"
 };
 
-static const unsigned char page_156[] = {
+static const unsigned char page_158[] = {
 #embed "../organizer/order.js"
 };
 
-static const unsigned char page_157[] = {
+static const unsigned char page_159[] = {
 #embed "../organizer/orders.js"
 };
 
-static const unsigned char page_158[] = {
+static const unsigned char page_160[] = {
 #embed "../organizer/payouts.js"
 };
 
-static const unsigned char page_159[] = {
+static const unsigned char page_161[] = {
 #embed "../organizer/pictures.js"
 };
 
-static const unsigned char page_160[] = {
+static const unsigned char page_162[] = {
 #embed "../organizer/presales.js"
 };
 
-static const unsigned char page_161[] = {
+static const unsigned char page_163[] = {
 #embed "../organizer/prices.js"
 };
 
-static const unsigned char page_162[] = {
+static const unsigned char page_164[] = {
 #embed "../organizer/problems.js"
 };
 
-static const unsigned char page_163[] = {
+static const unsigned char page_165[] = {
 #embed "../organizer/queue.js"
 };
 
-static const unsigned char page_164[] = {
+static const unsigned char page_166[] = {
 #embed "../organizer/run.js"
 };
 
-static const unsigned char page_165[] = {
+static const unsigned char page_167[] = {
 #embed "../organizer/runlists.js"
 };
 
-static const unsigned char page_166[] = {
+static const unsigned char page_168[] = {
 #embed "../organizer/sales.js"
 };
 
-static const unsigned char page_167[] = {
+static const unsigned char page_169[] = {
 #embed "../organizer/saving.js"
 };
 
-static const unsigned char page_168[] = {
+static const unsigned char page_170[] = {
 #embed "../organizer/seating.js"
 };
 
-static const unsigned char page_169[] = {
+static const unsigned char page_171[] = {
 #embed "../organizer/session.js"
 };
 
-static const unsigned char page_170[] = {
+static const unsigned char page_172[] = {
 #embed "../organizer/shop.js"
 };
 
-static const unsigned char page_171[] = {
+static const unsigned char page_173[] = {
 #embed "../organizer/show.js"
 };
 
-static const unsigned char page_172[] = {
+static const unsigned char page_174[] = {
 #embed "../organizer/shows.js"
 };
 
-static const unsigned char page_173[] = {
+static const unsigned char page_175[] = {
 #embed "../organizer/signin.js"
 };
 
-static const unsigned char page_174[] = {
+static const unsigned char page_176[] = {
 #embed "../organizer/status.js"
 };
 
-static const unsigned char page_175[] = {
+static const unsigned char page_177[] = {
 #embed "../organizer/style.css"
 };
 
-static const unsigned char page_176[] = {
+static const unsigned char page_178[] = {
 #embed "../organizer/takings.js"
 };
 
-static const unsigned char page_177[] = {
+static const unsigned char page_179[] = {
 #embed "../organizer/till.js"
 };
 
-static const unsigned char page_178[] = {
+static const unsigned char page_180[] = {
 #embed "../organizer/types.js"
 };
 
-static const unsigned char page_179[] = {
+static const unsigned char page_181[] = {
 #embed "../organizer/wishes.js"
 };
 
-static const unsigned char page_180[] = {
+static const unsigned char page_182[] = {
 #embed "../organizer/zones.js"
 };
 
-static const unsigned char page_181[] = {
+static const unsigned char page_183[] = {
 #embed "../payment/form.js"
 };
 
-static const unsigned char page_182[] = {
+static const unsigned char page_184[] = {
 #embed "../payment/razorpay.js"
 };
 
-static const unsigned char page_183[] = {
+static const unsigned char page_185[] = {
 #embed "../payment/script.js"
 };
 
-static const unsigned char page_184[] = {
+static const unsigned char page_186[] = {
 #embed "../payment/simulated.js"
 };
 
-static const unsigned char page_185[] = {
+static const unsigned char page_187[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -820,141 +828,143 @@ static const struct holdfast_page pages[] = {
     {"buyer/strings.fr.js", page_48, sizeof page_48},
     {"buyer/strings.it.js", page_49, sizeof page_49},
     {"buyer/style.css", page_50, sizeof page_50},
-    {"buyer/ticket.js", page_51, sizeof page_51},
-    {"buyer/trouble.js", page_52, sizeof page_52},
-    {"buyer/venue.js", page_53, sizeof page_53},
-    {"buyer/wish.js", page_54, sizeof page_54},
-    {"buyer/wishes.js", page_55, sizeof page_55},
-    {"buyer/words.js", page_56, sizeof page_56},
-    {"buyer/worker.js", page_57, sizeof page_57},
-    {"common/address.js", page_58, sizeof page_58},
-    {"common/api.js", page_59, sizeof page_59},
-    {"common/dom.js", page_60, sizeof page_60},
-    {"common/groups.js", page_61, sizeof page_61},
-    {"common/health.js", page_62, sizeof page_62},
-    {"common/times.js", page_63, sizeof page_63},
-    {"demo/earnest.svg", page_64, sizeof page_64},
-    {"demo/logo.svg", page_65, sizeof page_65},
-    {"demo/snow-queen.svg", page_66, sizeof page_66},
-    {"demo/tempest.svg", page_67, sizeof page_67},
-    {"demo/terms.txt", page_68, sizeof page_68},
-    {"door/app.js", page_69, sizeof page_69},
-    {"door/camera.js", page_70, sizeof page_70},
-    {"door/decoder.js", page_71, sizeof page_71},
-    {"door/entry.js", page_72, sizeof page_72},
-    {"door/gate.js", page_73, sizeof page_73},
-    {"door/guests.js", page_74, sizeof page_74},
-    {"door/index.html", page_75, sizeof page_75},
-    {"door/keyboard.js", page_76, sizeof page_76},
-    {"door/scanner.js", page_77, sizeof page_77},
-    {"door/session.js", page_78, sizeof page_78},
-    {"door/setup.js", page_79, sizeof page_79},
-    {"door/store.js", page_80, sizeof page_80},
-    {"door/style.css", page_81, sizeof page_81},
-    {"door/sync.js", page_82, sizeof page_82},
-    {"door/verdict.js", page_83, sizeof page_83},
-    {"door/words.js", page_84, sizeof page_84},
-    {"door/worker.js", page_85, sizeof page_85},
-    {"editor/board.js", page_86, sizeof page_86},
-    {"editor/controls.js", page_87, sizeof page_87},
-    {"editor/desk.js", page_88, sizeof page_88},
-    {"editor/dialogs.js", page_89, sizeof page_89},
-    {"editor/editor.js", page_90, sizeof page_90},
-    {"editor/edits.js", page_91, sizeof page_91},
-    {"editor/faults.js", page_92, sizeof page_92},
-    {"editor/geometry.js", page_93, sizeof page_93},
-    {"editor/hall.js", page_94, sizeof page_94},
-    {"editor/handles.js", page_95, sizeof page_95},
-    {"editor/keys.js", page_96, sizeof page_96},
-    {"editor/layout.js", page_97, sizeof page_97},
-    {"editor/numbering.js", page_98, sizeof page_98},
-    {"editor/paint.js", page_99, sizeof page_99},
-    {"editor/panel.js", page_100, sizeof page_100},
-    {"editor/parts.js", page_101, sizeof page_101},
-    {"editor/picking.js", page_102, sizeof page_102},
-    {"editor/reading.js", page_103, sizeof page_103},
-    {"editor/saving.js", page_104, sizeof page_104},
-    {"editor/style.css", page_105, sizeof page_105},
-    {"editor/writing.js", page_106, sizeof page_106},
-    {"operator/app.js", page_107, sizeof page_107},
-    {"operator/ask.js", page_108, sizeof page_108},
-    {"operator/audit.js", page_109, sizeof page_109},
-    {"operator/charts.js", page_110, sizeof page_110},
-    {"operator/day.js", page_111, sizeof page_111},
-    {"operator/drill.js", page_112, sizeof page_112},
-    {"operator/event.js", page_113, sizeof page_113},
-    {"operator/group.js", page_114, sizeof page_114},
-    {"operator/history.js", page_115, sizeof page_115},
-    {"operator/index.html", page_116, sizeof page_116},
-    {"operator/live.js", page_117, sizeof page_117},
-    {"operator/members.js", page_118, sizeof page_118},
-    {"operator/metrics.js", page_119, sizeof page_119},
-    {"operator/minutes.js", page_120, sizeof page_120},
-    {"operator/nodes.js", page_121, sizeof page_121},
-    {"operator/overview.js", page_122, sizeof page_122},
-    {"operator/queue.js", page_123, sizeof page_123},
-    {"operator/rates.js", page_124, sizeof page_124},
-    {"operator/runbook.js", page_125, sizeof page_125},
-    {"operator/runbook.txt", page_126, sizeof page_126},
-    {"operator/session.js", page_127, sizeof page_127},
-    {"operator/strings.de.js", page_128, sizeof page_128},
-    {"operator/strings.en.js", page_129, sizeof page_129},
-    {"operator/style.css", page_130, sizeof page_130},
-    {"operator/verdict.js", page_131, sizeof page_131},
-    {"operator/watch.js", page_132, sizeof page_132},
-    {"operator/words.js", page_133, sizeof page_133},
-    {"organizer/admissions.js", page_134, sizeof page_134},
-    {"organizer/allotments.js", page_135, sizeof page_135},
-    {"organizer/amounts.js", page_136, sizeof page_136},
-    {"organizer/app.js", page_137, sizeof page_137},
-    {"organizer/basket.js", page_138, sizeof page_138},
-    {"organizer/booking.js", page_139, sizeof page_139},
-    {"organizer/cancel.js", page_140, sizeof page_140},
-    {"organizer/change.js", page_141, sizeof page_141},
-    {"organizer/controls.js", page_142, sizeof page_142},
-    {"organizer/corrections.js", page_143, sizeof page_143},
-    {"organizer/counter.js", page_144, sizeof page_144},
-    {"organizer/details.js", page_145, sizeof page_145},
-    {"organizer/doubts.js", page_146, sizeof page_146},
-    {"organizer/downloads.js", page_147, sizeof page_147},
-    {"organizer/fields.js", page_148, sizeof page_148},
-    {"organizer/figures.js", page_149, sizeof page_149},
-    {"organizer/halls.js", page_150, sizeof page_150},
-    {"organizer/holds.js", page_151, sizeof page_151},
-    {"organizer/index.html", page_152, sizeof page_152},
-    {"organizer/ledger.js", page_153, sizeof page_153},
-    {"organizer/lists.js", page_154, sizeof page_154},
-    {"organizer/newshow.js", page_155, sizeof page_155},
-    {"organizer/order.js", page_156, sizeof page_156},
-    {"organizer/orders.js", page_157, sizeof page_157},
-    {"organizer/payouts.js", page_158, sizeof page_158},
-    {"organizer/pictures.js", page_159, sizeof page_159},
-    {"organizer/presales.js", page_160, sizeof page_160},
-    {"organizer/prices.js", page_161, sizeof page_161},
-    {"organizer/problems.js", page_162, sizeof page_162},
-    {"organizer/queue.js", page_163, sizeof page_163},
-    {"organizer/run.js", page_164, sizeof page_164},
-    {"organizer/runlists.js", page_165, sizeof page_165},
-    {"organizer/sales.js", page_166, sizeof page_166},
-    {"organizer/saving.js", page_167, sizeof page_167},
-    {"organizer/seating.js", page_168, sizeof page_168},
-    {"organizer/session.js", page_169, sizeof page_169},
-    {"organizer/shop.js", page_170, sizeof page_170},
-    {"organizer/show.js", page_171, sizeof page_171},
-    {"organizer/shows.js", page_172, sizeof page_172},
-    {"organizer/signin.js", page_173, sizeof page_173},
-    {"organizer/status.js", page_174, sizeof page_174},
-    {"organizer/style.css", page_175, sizeof page_175},
-    {"organizer/takings.js", page_176, sizeof page_176},
-    {"organizer/till.js", page_177, sizeof page_177},
-    {"organizer/types.js", page_178, sizeof page_178},
-    {"organizer/wishes.js", page_179, sizeof page_179},
-    {"organizer/zones.js", page_180, sizeof page_180},
-    {"payment/form.js", page_181, sizeof page_181},
-    {"payment/razorpay.js", page_182, sizeof page_182},
-    {"payment/script.js", page_183, sizeof page_183},
-    {"payment/simulated.js", page_184, sizeof page_184},
-    {"payment/stripe.js", page_185, sizeof page_185},
+    {"buyer/switcher.js", page_51, sizeof page_51},
+    {"buyer/ticket.js", page_52, sizeof page_52},
+    {"buyer/trouble.js", page_53, sizeof page_53},
+    {"buyer/unpaid.js", page_54, sizeof page_54},
+    {"buyer/venue.js", page_55, sizeof page_55},
+    {"buyer/wish.js", page_56, sizeof page_56},
+    {"buyer/wishes.js", page_57, sizeof page_57},
+    {"buyer/words.js", page_58, sizeof page_58},
+    {"buyer/worker.js", page_59, sizeof page_59},
+    {"common/address.js", page_60, sizeof page_60},
+    {"common/api.js", page_61, sizeof page_61},
+    {"common/dom.js", page_62, sizeof page_62},
+    {"common/groups.js", page_63, sizeof page_63},
+    {"common/health.js", page_64, sizeof page_64},
+    {"common/times.js", page_65, sizeof page_65},
+    {"demo/earnest.svg", page_66, sizeof page_66},
+    {"demo/logo.svg", page_67, sizeof page_67},
+    {"demo/snow-queen.svg", page_68, sizeof page_68},
+    {"demo/tempest.svg", page_69, sizeof page_69},
+    {"demo/terms.txt", page_70, sizeof page_70},
+    {"door/app.js", page_71, sizeof page_71},
+    {"door/camera.js", page_72, sizeof page_72},
+    {"door/decoder.js", page_73, sizeof page_73},
+    {"door/entry.js", page_74, sizeof page_74},
+    {"door/gate.js", page_75, sizeof page_75},
+    {"door/guests.js", page_76, sizeof page_76},
+    {"door/index.html", page_77, sizeof page_77},
+    {"door/keyboard.js", page_78, sizeof page_78},
+    {"door/scanner.js", page_79, sizeof page_79},
+    {"door/session.js", page_80, sizeof page_80},
+    {"door/setup.js", page_81, sizeof page_81},
+    {"door/store.js", page_82, sizeof page_82},
+    {"door/style.css", page_83, sizeof page_83},
+    {"door/sync.js", page_84, sizeof page_84},
+    {"door/verdict.js", page_85, sizeof page_85},
+    {"door/words.js", page_86, sizeof page_86},
+    {"door/worker.js", page_87, sizeof page_87},
+    {"editor/board.js", page_88, sizeof page_88},
+    {"editor/controls.js", page_89, sizeof page_89},
+    {"editor/desk.js", page_90, sizeof page_90},
+    {"editor/dialogs.js", page_91, sizeof page_91},
+    {"editor/editor.js", page_92, sizeof page_92},
+    {"editor/edits.js", page_93, sizeof page_93},
+    {"editor/faults.js", page_94, sizeof page_94},
+    {"editor/geometry.js", page_95, sizeof page_95},
+    {"editor/hall.js", page_96, sizeof page_96},
+    {"editor/handles.js", page_97, sizeof page_97},
+    {"editor/keys.js", page_98, sizeof page_98},
+    {"editor/layout.js", page_99, sizeof page_99},
+    {"editor/numbering.js", page_100, sizeof page_100},
+    {"editor/paint.js", page_101, sizeof page_101},
+    {"editor/panel.js", page_102, sizeof page_102},
+    {"editor/parts.js", page_103, sizeof page_103},
+    {"editor/picking.js", page_104, sizeof page_104},
+    {"editor/reading.js", page_105, sizeof page_105},
+    {"editor/saving.js", page_106, sizeof page_106},
+    {"editor/style.css", page_107, sizeof page_107},
+    {"editor/writing.js", page_108, sizeof page_108},
+    {"operator/app.js", page_109, sizeof page_109},
+    {"operator/ask.js", page_110, sizeof page_110},
+    {"operator/audit.js", page_111, sizeof page_111},
+    {"operator/charts.js", page_112, sizeof page_112},
+    {"operator/day.js", page_113, sizeof page_113},
+    {"operator/drill.js", page_114, sizeof page_114},
+    {"operator/event.js", page_115, sizeof page_115},
+    {"operator/group.js", page_116, sizeof page_116},
+    {"operator/history.js", page_117, sizeof page_117},
+    {"operator/index.html", page_118, sizeof page_118},
+    {"operator/live.js", page_119, sizeof page_119},
+    {"operator/members.js", page_120, sizeof page_120},
+    {"operator/metrics.js", page_121, sizeof page_121},
+    {"operator/minutes.js", page_122, sizeof page_122},
+    {"operator/nodes.js", page_123, sizeof page_123},
+    {"operator/overview.js", page_124, sizeof page_124},
+    {"operator/queue.js", page_125, sizeof page_125},
+    {"operator/rates.js", page_126, sizeof page_126},
+    {"operator/runbook.js", page_127, sizeof page_127},
+    {"operator/runbook.txt", page_128, sizeof page_128},
+    {"operator/session.js", page_129, sizeof page_129},
+    {"operator/strings.de.js", page_130, sizeof page_130},
+    {"operator/strings.en.js", page_131, sizeof page_131},
+    {"operator/style.css", page_132, sizeof page_132},
+    {"operator/verdict.js", page_133, sizeof page_133},
+    {"operator/watch.js", page_134, sizeof page_134},
+    {"operator/words.js", page_135, sizeof page_135},
+    {"organizer/admissions.js", page_136, sizeof page_136},
+    {"organizer/allotments.js", page_137, sizeof page_137},
+    {"organizer/amounts.js", page_138, sizeof page_138},
+    {"organizer/app.js", page_139, sizeof page_139},
+    {"organizer/basket.js", page_140, sizeof page_140},
+    {"organizer/booking.js", page_141, sizeof page_141},
+    {"organizer/cancel.js", page_142, sizeof page_142},
+    {"organizer/change.js", page_143, sizeof page_143},
+    {"organizer/controls.js", page_144, sizeof page_144},
+    {"organizer/corrections.js", page_145, sizeof page_145},
+    {"organizer/counter.js", page_146, sizeof page_146},
+    {"organizer/details.js", page_147, sizeof page_147},
+    {"organizer/doubts.js", page_148, sizeof page_148},
+    {"organizer/downloads.js", page_149, sizeof page_149},
+    {"organizer/fields.js", page_150, sizeof page_150},
+    {"organizer/figures.js", page_151, sizeof page_151},
+    {"organizer/halls.js", page_152, sizeof page_152},
+    {"organizer/holds.js", page_153, sizeof page_153},
+    {"organizer/index.html", page_154, sizeof page_154},
+    {"organizer/ledger.js", page_155, sizeof page_155},
+    {"organizer/lists.js", page_156, sizeof page_156},
+    {"organizer/newshow.js", page_157, sizeof page_157},
+    {"organizer/order.js", page_158, sizeof page_158},
+    {"organizer/orders.js", page_159, sizeof page_159},
+    {"organizer/payouts.js", page_160, sizeof page_160},
+    {"organizer/pictures.js", page_161, sizeof page_161},
+    {"organizer/presales.js", page_162, sizeof page_162},
+    {"organizer/prices.js", page_163, sizeof page_163},
+    {"organizer/problems.js", page_164, sizeof page_164},
+    {"organizer/queue.js", page_165, sizeof page_165},
+    {"organizer/run.js", page_166, sizeof page_166},
+    {"organizer/runlists.js", page_167, sizeof page_167},
+    {"organizer/sales.js", page_168, sizeof page_168},
+    {"organizer/saving.js", page_169, sizeof page_169},
+    {"organizer/seating.js", page_170, sizeof page_170},
+    {"organizer/session.js", page_171, sizeof page_171},
+    {"organizer/shop.js", page_172, sizeof page_172},
+    {"organizer/show.js", page_173, sizeof page_173},
+    {"organizer/shows.js", page_174, sizeof page_174},
+    {"organizer/signin.js", page_175, sizeof page_175},
+    {"organizer/status.js", page_176, sizeof page_176},
+    {"organizer/style.css", page_177, sizeof page_177},
+    {"organizer/takings.js", page_178, sizeof page_178},
+    {"organizer/till.js", page_179, sizeof page_179},
+    {"organizer/types.js", page_180, sizeof page_180},
+    {"organizer/wishes.js", page_181, sizeof page_181},
+    {"organizer/zones.js", page_182, sizeof page_182},
+    {"payment/form.js", page_183, sizeof page_183},
+    {"payment/razorpay.js", page_184, sizeof page_184},
+    {"payment/script.js", page_185, sizeof page_185},
+    {"payment/simulated.js", page_186, sizeof page_186},
+    {"payment/stripe.js", page_187, sizeof page_187},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -31,8 +31,7 @@ function folded(description) {
  * @param {import("./venue.js").Venue} venue
  */
 export function fares(venue) {
-  /** @type {{ticket_types?: {name: string}[], currency: string}} */
-  const { ticket_types: types = [], currency } = venue.event;
+  const { buyersTypes: types, event: { currency } } = venue;
   if (types.length < 2) return undefined;
   return make("dl.fares", {}, types.map((type) => make("div", {},
     make("dt", {}, type.name),

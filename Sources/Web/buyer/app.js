@@ -3,8 +3,10 @@ import { fill, make } from "../common/dom.js";
 import { show as showEvent } from "./event.js";
 import { show as showHome } from "./home.js";
 import { takeToken } from "./identity.js";
+import { languageSwitch } from "./switcher.js";
 import { lastPaid } from "./memory.js";
 import { show as showOrder } from "./order.js";
+import { finderLink, show as showFinder } from "./resend.js";
 import { shopOf, showShop } from "./shop.js";
 import { explain } from "./trouble.js";
 import { words } from "./words.js";
@@ -22,7 +24,8 @@ function comeBack() {
 }
 
 // `back` is for a buyer who returns from a bank to a browser that knows of no payment.
-const views = new Map([["event", showEvent], ["order", showOrder], ["back", showHome]]);
+const views = new Map(
+  [["event", showEvent], ["order", showOrder], ["tickets", showFinder], ["back", showHome]]);
 
 let leave = new AbortController();
 
@@ -35,11 +38,12 @@ async function show() {
   const main = document.getElementById("main");
   document.title = words.title;
   document.getElementById("home").textContent = views.has(name) ? words.back : "";
+  const event = ["event", "tickets"].includes(name) ? id : undefined;
+  fill(document.getElementById("help"), languageSwitch(),
+    ["event", "order"].includes(name) && finderLink(event));
   showShop();
   // An order's view finds its shop by the order's event.
-  if (name !== "order") {
-    shopOf(name === "event" ? id : undefined).then((shop) => signal.aborted || showShop(shop));
-  }
+  if (name !== "order") shopOf(event).then((shop) => signal.aborted || showShop(shop));
   try {
     await (views.get(name) ?? showHome)(main, id, signal);
   } catch (error) {

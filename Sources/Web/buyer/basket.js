@@ -26,6 +26,7 @@ export class Basket {
   /** Only what is above and below the payment form is written anew: the form must not be moved. */
   #form;
   #holder;
+  #clock = make("div.clock");
   #above = make("div");
   #below = make("div");
   #closing = new AbortController();
@@ -37,9 +38,9 @@ export class Basket {
   constructor(purchase, hold, { event, venue, shop, signal }, { changed, ended }) {
     Object.assign(this, { purchase, hold, event, venue, shop, changed, ended });
     this.#form = new PaymentForm(event.event_id);
-    this.#holder = new HolderForm(undefined, shop.email_required);
-    this.element.append(this.#heading, make("p.when", {}, shortTime(event)), this.#above,
-      this.#holder.element, this.#form.element, this.#alert.box, this.#below);
+    this.#holder = new HolderForm(event.event_id, undefined, shop.email_required);
+    this.element.append(this.#heading, make("p.when", {}, shortTime(event)), this.#clock,
+      this.#above, this.#holder.element, this.#form.element, this.#alert.box, this.#below);
     signal.addEventListener("abort", () => this.close());
     everySecond(() => this.#tick(), this.#closing.signal);
     // The page was reloaded during the payment, or the buyer comes back from his bank.
@@ -64,7 +65,9 @@ export class Basket {
 
   focus() {
     this.#heading.focus();
-    this.element.scrollIntoView({ block: "nearest" });
+    // A basket that is higher than the window begins with its seats, not with its last button.
+    const isHigh = this.element.offsetHeight > innerHeight;
+    this.element.scrollIntoView({ block: isHigh ? "start" : "nearest" });
   }
 
   /** Another tab has changed it, or its time seems to be over: the server knows. */
@@ -118,8 +121,10 @@ export class Basket {
     this.#markGivenUp();
     const price = priceText(hold.amount, hold.currency);
     this.#tick();
-    fill(this.#above, make("p", {}, this.#timeLabel, " ", this.#time), this.#seats(true),
-      this.#total(), Boolean(this.shop.price_note) && make("p.legal", {}, this.shop.price_note));
+    fill(this.#clock, make("p", {}, this.#timeLabel, " ", this.#time),
+      this.#canExtend() && this.#button(words.extend, () => this.#extend(), { id: "extend" }));
+    fill(this.#above, this.#seats(true), this.#total(),
+      Boolean(this.shop.price_note) && make("p.legal", {}, this.shop.price_note));
     this.#holder.show(hold.holder);
     this.#form.show(hold);
     fill(this.#below,
@@ -127,7 +132,6 @@ export class Basket {
         { kind: "main", id: "pay" }),
       termsNotice(this.shop),
       make("div.more", {},
-        this.#canExtend() && this.#button(words.extend, () => this.#extend(), { id: "extend" }),
         this.#button(this.purchase.isOffer ? words.decline : words.drop, () => this.#drop(),
           { id: "drop" })));
   }
@@ -164,7 +168,7 @@ export class Basket {
   }
 
   #typeChoice(id, number, index) {
-    const { event: { ticket_types: types = [] }, hold, venue } = this;
+    const { hold, venue } = this, types = venue.buyersTypes;
     const seat = hold.seats?.find((one) => one.seat_id === id);
     if (!seat || types.length < 2) return undefined;
     // A seat keeps its type and price if the organizer changes or removes the type.
@@ -229,6 +233,7 @@ export class Basket {
       token = await this.#form.token();
       await checkConnection(this.purchase);
       if (holder !== undefined) this.hold = await setHolder(this.purchase, holder);
+      this.#holder.forgetDraft();
     } catch (error) {
       this.#isPaying = false;
       throw isUnanswered(error) && this.hold.amount > 0 ? new Explained(words.notSent) : error;
@@ -271,7 +276,11 @@ export class Basket {
   async #showPaying(progress, isAsked) {
     const { state, action } = progress, { dataset } = this.element;
     // The buyer can still answer the bank while this page has no connection.
-    if (state === "unknown" && dataset.paying?.startsWith("action")) return;
+    if (!action && state !== "pending" && dataset.paying?.startsWith("action")) {
+      if (state === "signedOut") this.#tell(words.signedOutHint);
+      return;
+    }
+    if (state === "throttled" && dataset.paying?.startsWith("pending")) return;
     // The buyer has approved it after all.
     if (state === "pending" && this.isGivenUp) setGivenUp(this.purchase, false);
     const view = [state, action?.url ?? action?.provider_order_id, this.isGivenUp].join();
@@ -288,6 +297,7 @@ export class Basket {
       await this.#showPaying(progress);
       this.focus();
     };
+    fill(this.#clock);
     fill(this.#above, this.#seats(false), !this.isGivenUp && this.#total());
     const hasLimit = Boolean(this.event.max_seats_per_user);
     if (!action) fill(this.#below, waiting(progress, this.hold.amount === 0));

@@ -2,9 +2,10 @@
 import { announce, fill, make } from "../common/dom.js";
 import { choiceOf, keepChoice } from "./memory.js";
 import { sideBySide } from "./offers.js";
+import { shifted } from "./orphans.js";
 import { free, nearest } from "./seats.js";
 import { alertBox, button } from "./trouble.js";
-import { priceText, words } from "./words.js";
+import { alone, priceText, words } from "./words.js";
 
 /** The API holds so many at once. */
 const seatsMax = 10;
@@ -23,6 +24,10 @@ export class Choice {
   element = make("section.card.chosen", { hidden: true });
   #alert = alertBox();
   #offer = make("div.offer");
+  #shift = make("div.shift", { id: "shift" });
+  #isShiftDeclined = false;
+  /** @type {number[] | undefined} the selection that the buyer has given up for a shift */
+  #beforeShift;
 
   /** Calls `hold(numbers)` for what is wanted, `changed()` when it is other seats. */
   constructor(scene, event, hold, changed) {
@@ -57,6 +62,31 @@ export class Choice {
   #forgetTrouble() {
     this.#alert.tell("");
     fill(this.#offer);
+    this.#beforeShift = undefined;
+  }
+
+  /** Offers to move a selection that strands a single seat, until the buyer declines. */
+  offerShift() {
+    const { chosen, venue } = this.scene, before = [...chosen].sort((one, other) => one - other);
+    if (chosen.size === 0) this.#isShiftDeclined = false;
+    const after = !this.#isShiftDeclined && shifted(this.scene);
+    // Seats change many times a second, and a button that is replaced loses its click.
+    const view = JSON.stringify([before, after]);
+    if (this.#shift.dataset.view === view) return;
+    this.#shift.dataset.view = view;
+    if (!after) return fill(this.#shift);
+    const labels = (seats, except) => seats.filter((seat) => !except.includes(seat))
+      .map((seat) => alone(venue.labels[seat]));
+    const answer = (label, act) => make("button.quiet", { type: "button", onclick: () => {
+      act();
+      this.changed();
+      document.getElementById("hold").focus();
+    } }, label);
+    return fill(this.#shift, make("p", {}, words.strands), make("div.more", {},
+      answer(words.shift(labels(after, before), labels(before, after)), () => {
+        this.set(after);
+        this.#beforeShift = before;
+      }), answer(words.noShift, () => { this.#isShiftDeclined = true; })));
   }
 
   /** Somebody was faster: names the lost seats, and selects others for the whole party. */
@@ -64,11 +94,13 @@ export class Choice {
     const { venue, seats } = this.scene;
     const kept = wanted.filter((seat) => !lost.includes(seat));
     const areSeated = wanted.every((seat) => venue.find(seat).row);
-    const group = areSeated && sideBySide(this.scene, wanted);
+    const first = this.#beforeShift?.every((seat) => seats.states[seat] === free)
+      && this.#beforeShift;
+    const group = first || (areSeated && sideBySide(this.scene, wanted));
     const near = !group && nearest(lost, kept, venue, seats.states);
     this.set(group || [...kept, ...near || []]);
     this.#alert.tell(words.lost(lost.map((seat) => venue.name(seat)).join("; ")));
-    const offer = !group && !near ? words.noneNear
+    const offer = first ? words.shiftUndone : !group && !near ? words.noneNear
       : !areSeated || wanted.length === 1 ? words.nearest
         : group ? words.sideBySide(group.length) : words.nearestApart;
     fill(this.#offer, make("p", {}, offer));
@@ -93,9 +125,12 @@ export class Choice {
         make("span.price", {}, priceText(venue.price[seat], currency)),
         make("button.remove", { type: "button", id: `unchoose-${index}`,
           "aria-label": words.removeSeat(venue.name(seat)), onclick: () => this.toggle(seat) },
-        "×")))),
+        "×")))), this.#shift,
       numbers.length > 0 && button(
         isAddition ? words.add(numbers.length, price) : words.hold(numbers.length, price),
         () => this.hold(numbers), this.#alert.tell, { kind: "main", id: "hold" }));
+    this.offerShift();
+    // A screen reader reads the offer before the buyer reserves.
+    this.element.querySelector("#hold")?.setAttribute("aria-describedby", "shift");
   }
 }

@@ -3,16 +3,12 @@ import { call } from "../common/api.js";
 import { billing } from "./about.js";
 import { countdown, everySecond, learnTime, secondsUntil, serverTime } from "./clock.js";
 import { fill, make } from "../common/dom.js";
-import { sendsMail } from "../common/settings.js";
 import { otherDates, playOf } from "./play.js";
-import { codeForm, linkedPresale } from "./presale.js";
-import { ticketFinder } from "./resend.js";
+import { codeForm, keepCode, linkedPresale } from "./presale.js";
 import { Sale } from "./sale.js";
+import { unpaidBaskets } from "./unpaid.js";
 import { takeLinkedWish } from "./wish.js";
 import { onSaleFrom, saleState, showTime, words } from "./words.js";
-
-/** @type {Map<string, string>} The presale code that was last used for each play. */
-const codes = new Map();
 
 export async function show(main, id, signal) {
   const { body: event, headers, sentAt } = await call("GET", `/events/${id}`, { signal });
@@ -50,11 +46,12 @@ export async function show(main, id, signal) {
   everySecond(tell, signal);
   // Before the sale and in a waiting room, the code is the only way to seats.
   const isCodeFirst = event.waiting_room || saleState(event, serverTime()) === "coming";
-  const code = !presale && !view.matches(".over") && codeForm(id, codes.get(playOf(event)));
-  fill(main, billing(event, when, sale.place),
+  const code = !presale && !view.matches(".over") && codeForm(id, playOf(event));
+  fill(main, unpaidBaskets(signal, (one) => one.event === id).element,
+    billing(event, when, sale.place),
     presale && make("p.note", {}, words.presale(presale.allotment)), notice, isCodeFirst && code,
-    view, sendsMail && ticketFinder(id));
+    view);
   await sale.open(!isCodeFirst && code);
-  if (presale) codes.set(playOf(event), presale.code);
+  if (presale) keepCode(playOf(event), presale.code);
   otherDates(event, signal).then((dates) => dates && view.after(dates), () => {});
 }

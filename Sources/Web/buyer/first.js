@@ -1,14 +1,8 @@
 // The first words. This small script arrives first and imports nothing, so it can ask for the
-// buyer's language and the address's events while the rest of the page is still loading. It shows
-// their names, and the views in app.js then take over.
+// address's events while the rest of the page is still loading. It shows their names, and the views
+// in app.js then take over.
 "use strict";
 {
-  const languages = ["en", "de", "fr", "es", "it"];
-  const language = navigator.languages.map((tag) => tag.slice(0, 2))
-    .find((tag) => languages.includes(tag)) ?? "en";
-  document.documentElement.lang = language;
-  import(`/pages/buyer/strings.${language}.js`);
-
   const calls = window.firstCalls = new Map();
 
   /**
@@ -53,13 +47,11 @@
       make("a", { className: "card", href: `#event/${id}` }, make("h2", {}, name)))));
 
   const [view, id] = location.hash.slice(1).split("/");
-  if (location.hash.includes("token/") || sessionStorage.getItem("holdfast/token")) {
-    // The call may need the shop's token, which app.js adds.
-  } else if (view === "event") {
+  if (view === "event") {
     begin(`/events/${id}`, (/** @type {{name: string}} */ { name }) => make("h1", {}, name));
     // Only group 0's ids begin like this. For the others, shop.js names the group.
     if (/^evt_0[0-3]/.test(id)) ask(`/shop?event_id=${id}`);
-  } else if (!view && !location.search.includes("payment_intent")) {
+  } else if ((!view || view === "token") && !location.search.includes("payment_intent")) {
     const hour = 3_600_000, from = new Date((Math.floor(Date.now() / hour) - 6) * hour);
     begin(`/events?limit=20&from=${encodeURIComponent(from.toISOString())}`, list);
     ask("/shop");

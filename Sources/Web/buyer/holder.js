@@ -1,22 +1,32 @@
-// The buyer's name and email at checkout. Only the server stores them. Both are optional, unless
-// the shop requires the email.
+// The buyer's name and email at checkout. The tab keeps them until the server has them. Both are
+// optional, unless the shop requires the email.
+import { EMAIL_FIELD, emailAddress } from "../common/address.js";
 import { make } from "../common/dom.js";
 import { sendsMail } from "../common/settings.js";
+import { draftOf, keepDraft } from "./memory.js";
 import { alertBox } from "./trouble.js";
 import { language, words } from "./words.js";
 
 /** @typedef {{name?: string, email?: string, language?: string}} Holder */
 
-// The API also requires a dot in the domain.
-export const emailInput = () =>
-  input({ autocomplete: "email", maxLength: 254, type: "email", pattern: ".+@.+\\..+" });
+export const emailInput = () => input({ autocomplete: "email", ...EMAIL_FIELD });
 
 export class HolderForm {
   #name = input({ autocomplete: "name", maxLength: 75 });
   #email = emailInput();
   #alert = alertBox();
+  #drafts;
 
-  constructor(hint = sendsMail ? words.holderMailHint : words.holderHint, isEmailRequired = false) {
+  /** @param {string} event */
+  constructor(
+    event, hint = sendsMail ? words.holderMailHint : words.holderHint, isEmailRequired = false,
+  ) {
+    this.#drafts = new Map([[`${event}/name`, this.#name], [`${event}/email`, this.#email]]);
+    for (const [key, field] of this.#drafts) {
+      const draft = draftOf(key);
+      if (draft !== null) field.value = draft;
+      field.oninput = () => keepDraft(key, field.value);
+    }
     this.#email.required = isEmailRequired;
     const name = make("label", {}, isEmailRequired ? words.nameOptional : words.holderName,
       this.#name);
@@ -35,7 +45,11 @@ export class HolderForm {
     this.#name.defaultValue = name;
     this.#email.defaultValue = email;
     this.element.hidden = false;
-    if (name || email) this.element.toggleAttribute("open", true);
+    if (this.#name.value || this.#email.value) this.element.toggleAttribute("open", true);
+  }
+
+  forgetDraft() {
+    for (const key of this.#drafts.keys()) keepDraft(key);
   }
 
   hide() {
@@ -44,13 +58,13 @@ export class HolderForm {
 
   /** Returns false, and tells the buyer, if the email is mistyped or missing. */
   check() {
-    const isValid = this.#email.validity.valid;
+    const { required } = this.#email, value = this.#email.value.trim();
+    const isValid = value ? emailAddress(value) !== null : !required;
     this.#email.setAttribute("aria-invalid", String(!isValid));
     if (!isValid) {
       this.element.toggleAttribute("open", true);
       this.#email.focus();
     }
-    const { required, value } = this.#email;
     const fault = !required ? words.emailInvalid : value ? words.emailNeeded : words.emailMissing;
     this.#alert.tell(isValid ? "" : fault);
     return isValid;
@@ -61,7 +75,7 @@ export class HolderForm {
    * @returns {Holder | null | undefined}
    */
   change() {
-    const [name, email] = [this.#name.value.trim(), this.#email.value.trim()];
+    const [name, email] = [this.#name.value.trim(), emailAddress(this.#email.value) ?? ""];
     if (name === this.#name.defaultValue && email === this.#email.defaultValue) return undefined;
     if (!name && !email) return null;
     return { ...(name && { name }), ...(email && { email, ...(sendsMail && { language }) }) };

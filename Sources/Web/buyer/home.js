@@ -3,6 +3,7 @@ import { call } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
 import { MergedList } from "../common/groups.js";
 import { isUpcoming, listedFrom, playCard, playOf } from "./play.js";
+import { finderLink } from "./resend.js";
 import { ownPurchases } from "./shelf.js";
 import { alertBox, explain } from "./trouble.js";
 import { words } from "./words.js";
@@ -83,10 +84,11 @@ export async function show(main, _, signal) {
   };
   const mine = make("div.shelf");
   fill(main, location.hash === "#back" && make("p.note", { role: "status" }, words.paidElsewhere),
-    mine, make("h1", {}, words.events), search, trouble.box, gap, list, more);
+    mine, make("div.heading", {}, make("h1", {}, words.events), finderLink()), search,
+    trouble.box, gap, list, more);
   const first = load(start()).catch((error) => {
     if (cards.size === 0) throw error;
     tell(error);
   });
-  await Promise.all([first, ownPurchases(signal).then((links) => fill(mine, links))]);
+  await Promise.all([first, ownPurchases(signal).then((all) => mine.replaceWith(...all))]);
 }

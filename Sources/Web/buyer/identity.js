@@ -1,12 +1,15 @@
-// Who buys here: the user of a shop's token, or this browser's session. Only calls that name a user
-// carry the token, so that an edge can cache maps and lists.
+// Who buys here: the user of a shop's token, or this browser's session. Only calls that need the
+// token carry it, so that an edge can cache maps and lists.
 import { call, everyCall, Refusal } from "../common/api.js";
 import { inGroupOf } from "../common/groups.js";
-import { isOpenSale } from "../common/settings.js";
+import { areReadsOpen, isOpenSale } from "../common/settings.js";
 import { formerEvents, keepSession, session, userID } from "./memory.js";
 
 const tokenPlace = "holdfast/token";
 const former = formerEvents();
+/** The paths that the setting `open_reads` opens. */
+const openReads =
+  /^\/(groups|shop|events(\/\w+(\/seatmap|\/stream)?)?|venues\/\w+(\/drawing)?|orders\/\w+)(\?|$)/;
 
 /** Takes a token from the end of the address, so that it isn't shared with the link. */
 export function takeToken() {
@@ -16,6 +19,9 @@ export function takeToken() {
     history.replaceState(null, "", location.pathname + location.search + view);
   }
   everyCall.key = isOpenSale ? "" : sessionStorage.getItem(tokenPlace) ?? "";
+  if (areReadsOpen) everyCall.openReads = openReads;
+  // first.js has asked without the token.
+  if (everyCall.key && !areReadsOpen) window.firstCalls?.clear();
 }
 
 /**

@@ -42,6 +42,7 @@ export function formerEvents(added) {
  * While a payment is under way it has the `token` and, after a provider's window, the `signature`;
  * then `declined`, the number of payments that came to nothing; in the end the `order`. `paidAt` is
  * when the latest payment was begun, and `isGivenUp` that the buyer doesn't want to approve it.
+ * `pendingOrder` is the order of a payment that the server has and hasn't settled.
  * If the hold was offered to a wish, the purchase has `isOffer` and no `request`.
  */
 export function remember(purchase) {
@@ -98,6 +99,18 @@ export function onOtherTab(call, signal) {
 export const choiceOf = (event) => JSON.parse(sessionStorage.getItem(prefix + event) ?? "[]");
 export const keepChoice = (event, seats) =>
   sessionStorage.setItem(prefix + event, JSON.stringify(seats));
+
+/** What the buyer has typed into a field. It ends with the tab, because it may be personal. */
+export const draftOf = (/** @type {string} */ field) =>
+  sessionStorage.getItem(`${prefix}draft/${field}`);
+/** @param {string} field @param {string} [text] */
+export const keepDraft = (field, text) => (text === undefined
+  ? sessionStorage.removeItem(`${prefix}draft/${field}`)
+  : sessionStorage.setItem(`${prefix}draft/${field}`, text));
+
+/** language.js reads it. */
+export const keepLanguage = (/** @type {string} */ language) =>
+  localStorage.setItem(`${prefix}language`, language);
 
 export const ticketOf = (event) => read(`ticket/${event}`);
 export const keepTicket = (event, ticket) => write(`ticket/${event}`, ticket);

@@ -18,6 +18,7 @@ export const copyAfterMs = 2_000;
 
 const cacheName = "holdfast-tickets";
 const pathOf = (/** @type {string} */ order) => `/orders/${order}`;
+const filesIn = (/** @type {string} */ tag) => ["/", `/pages/buyer/strings.${tag}.js`];
 /** Only the server stores who the buyer is. */
 const personalFields = ["holder", "user_id", "reference", "metadata"];
 
@@ -31,11 +32,20 @@ export async function keepCopy(order, view) {
       (name, value) => (personalFields.includes(name) ? undefined : value));
     const cache = await caches.open(cacheName);
     await cache.put(pathOf(order), new Response(text));
-    await cache.addAll(["/", `/pages/buyer/strings.${language}.js`]);
+    await cache.addAll(filesIn(language));
     await navigator.serviceWorker.register("/pages/buyer/worker.js", { scope: "/" });
   } catch {
     // The browser has no HTTPS, no space, or no network any more.
   }
+}
+
+/**
+ * Saved tickets have to open in a newly chosen language too. Fails without a network.
+ * @param {string} tag
+ */
+export async function prepareLanguage(tag) {
+  const hasCopies = await window.caches?.has(cacheName).catch(() => false);
+  if (hasCopies) await (await caches.open(cacheName)).addAll(filesIn(tag));
 }
 
 /** @param {string} order @returns {Promise<Copy | undefined>} */

@@ -1,42 +1,46 @@
 // An order's page, with one ticket for each seat. The address is all that a buyer needs, in any
 // browser. If seats were exchanged, the old order's address shows the new ones.
+import { emailAddress } from "../common/address.js";
 import { call, fetchAnywhere, pause } from "../common/api.js";
 import { announce, fill, make } from "../common/dom.js";
 import { sendsMail } from "../common/settings.js";
-import { ticketShown } from "./memory.js";
+import { purchases, ticketShown } from "./memory.js";
 import { copyAfterMs, copyOf, dropCopy, keepCopy } from "./offline.js";
+import { despiteLimits, noteOutcome } from "./purchase.js";
 import { shopOf, showShop } from "./shop.js";
 import { ticketsOf } from "./ticket.js";
-import { deadline, money, words } from "./words.js";
+import { unpaidBaskets } from "./unpaid.js";
+import { alone, deadline, money, words } from "./words.js";
 
 /** The page follows this many exchanges at once, and then offers a link to go on. */
 const exchangesMax = 20;
 /** Most refunds take a moment, so the page looks again this often. */
 const refundLooksMax = 5;
+/** For this long after a payment, the page thanks the buyer. */
+const thanksMs = 1_800_000;
 
 export async function show(main, id, signal) {
   let shown, refundLooks = 0;
+  const unpaid = unpaidBaskets(signal, ({ pendingOrder }) => pendingOrder === id).element;
   async function update() {
-    const { orders, parts } = await load(id, signal);
+    const view = await despiteLimits(() => load(id, signal), signal);
+    const { orders, parts, shop } = view;
+    noteOutcome(orders[0]);
     ticketShown();
-    const state = JSON.stringify([orders, parts.map(({ event, isPast }) => [event, isPast])]);
-    if (state !== shown) draw(main, orders, parts);
+    const state = JSON.stringify([orders, shop, parts.map(({ event, isPast }) => [event, isPast])]);
+    if (state !== shown) draw(main, view, unpaid);
     shown = state;
-    shopOf(orders[0].event_id).then((shop) => {
-      if (!signal.aborted) showShop(shop);
-      keepCopy(id, { orders, parts, shop });
-    });
+    keepCopy(id, view);
     const isRefunding = openRefunds(orders).some((one) => one.waits_for === "provider");
     refundLooks = isRefunding ? refundLooks + 1 : 0;
     if (isRefunding && refundLooks <= refundLooksMax) setTimeout(refresh, 2_000);
-    return orders[0].status;
+    return orders[0];
   }
   async function showCopy() {
     const copy = await copyOf(id);
     if (!copy || shown || signal.aborted) return;
     shown = "copy";
-    draw(main, copy.orders, copy.parts, words.savedCopy(deadline(copy.savedAt)));
-    showShop(copy.shop);
+    draw(main, copy, unpaid);
   }
   // A phone keeps this page for weeks, in which seats can be refunded. If there is no network at
   // the door, the tickets stay as they are.
@@ -45,7 +49,10 @@ export async function show(main, id, signal) {
   addEventListener("online", refresh, { signal });
   const timer = setTimeout(showCopy, navigator.onLine ? copyAfterMs : 0);
   try {
-    while (await update() === "pending") await pause(2_000);
+    for (let order = await update(); order.status === "pending"; order = await update()) {
+      // A reservation may stay unpaid for weeks.
+      await pause(order.payment?.reservation ? 30_000 : 2_000);
+    }
   } catch (error) {
     clearTimeout(timer);
     const isGone = error.status === 404 || error.status === 410;
@@ -59,13 +66,16 @@ async function load(id, signal) {
   const read = async (path) => (await call("GET", path, { signal })).body;
   const orders = await withSuccessors(await read(`/orders/${id}`), read);
   const withSeats = orders.filter((order) => order.reason !== "exchanged");
+  const shopLoading = shopOf(orders[0].event_id);
   const parts = await Promise.all(withSeats.map(async (order) => {
     const event = await read(`/events/${order.event_id}`);
     const [place, isPast] =
       await Promise.all([read(`/venues/${event.venue_id}`), isArchived(event, signal)]);
     return { order, event, place, isPast };
   }));
-  return { orders, parts };
+  const shop = await shopLoading;
+  signal.throwIfAborted();
+  return { orders, parts, shop };
 }
 
 /** The door rejects the codes of an archived event. Only its map tells buyers that it is one. */
@@ -114,19 +124,43 @@ function owedNotes(orders) {
       words.owedBecause[wait]));
 }
 
-function draw(main, orders, parts, copyNote) {
+/**
+ * Thanks a buyer who has just paid, and says where mail goes. The page can't see a delivery, so it
+ * never says that mail has arrived.
+ * @param {import("./offline.js").Order} order @param {string | undefined} address
+ */
+function thanks(order, address) {
+  const paidAt = purchases().find((one) => one.order === order.order_id)?.paidAt ?? 0;
+  if (Date.now() - paidAt > thanksMs) {
+    return address && make("p.thanks", {}, words.mailGoesTo(alone(address)));
+  }
+  return make("p.thanks", { role: "status" },
+    make("strong", {}, order.amount > 0 ? words.thanksPaid : words.thanksBooked), " ",
+    order.number && `${words.numberIs(order.number)} `, address && words.sendingTo(alone(address)));
+}
+
+function draw(main, { orders, parts, shop, savedAt }, unpaid) {
+  const valid = parts.find(admits)?.order, email = valid?.holder?.email;
+  const address = sendsMail && email && emailAddress(email) ? email : undefined;
+  // A saved copy has no address.
+  const isMailed = savedAt ? sendsMail : Boolean(address);
   const count = parts.filter(admits).reduce((sum, { order }) => sum + order.seat_ids.length, 0);
   const next = orders.length > exchangesMax && orders.at(-1).moved_to;
   document.title = parts[0]?.event.name ?? words.title;
   fill(main, make("div.order", {},
     make("h1", {}, count > 0 ? words.yourTickets(count) : words.order),
-    copyNote && make("p.note", { role: "status" }, copyNote),
+    savedAt && make("p.note", { role: "status" }, words.savedCopy(deadline(savedAt))),
+    valid && thanks(valid, address), unpaid,
     exchangeNote(orders, parts.length > 0 || Boolean(next)),
     owedNotes(orders),
-    count > 0 && keepsake(),
+    // Without mail, saving the link matters most.
+    count > 0 && !isMailed && keepsake(words.keepLink),
     // At the door, the first code must be one that admits.
-    [...parts.filter(admits), ...parts.filter((part) => !admits(part))].map(section),
+    [...parts.filter(admits), ...parts.filter((part) => !admits(part))]
+      .map((part) => section({ ...part, shop })),
+    count > 0 && isMailed && keepsake(words.guardLink),
     Boolean(next) && make("a", { href: `#order/${next}` }, words.toNewSeats)));
+  showShop(shop);
 }
 
 /** A cancelled event's orders stay confirmed until it is their turn to be refunded. */
@@ -153,7 +187,11 @@ function section(part) {
 
 /** A sentence about the order, and the word that its tickets have in place of a code. */
 function whyInvalid({ order, event }) {
-  if (order.status === "pending") return [words.orderPending, words.stamps.pending];
+  if (order.status === "pending") {
+    const note = !order.payment?.reservation ? words.orderPending
+      : event.status === "cancelled" ? words.cancelled : words.payAtBoxOffice;
+    return [note, words.stamps.pending];
+  }
   if (order.status === "failed") return [words.orderFailed, words.stamps.unpaid];
   const isRefunded = order.status === "cancelled" && order.refunded > 0 && order.refund_owed === 0;
   const stamp = isRefunded ? words.refunded : words.stamps.cancelled;
@@ -163,7 +201,7 @@ function whyInvalid({ order, event }) {
 }
 
 /** The ways to take the tickets out of this browser. */
-function keepsake() {
+function keepsake(/** @type {string} */ advice) {
   const url = `${location.origin}${location.pathname}${location.hash}`;
   const link = make("input", { readOnly: true, value: url, "aria-label": words.link });
   link.onfocus = () => link.select();
@@ -183,8 +221,7 @@ function keepsake() {
   // The browser reports it as an error if the buyer closes the list of apps.
   const share = () => navigator.share({ title, url }).catch(() => {});
   return make("div.keepsake", {},
-    make("p", {}, make("strong", {}, words.linkIsTicket), " ",
-      sendsMail ? words.guardLink : words.keepLink), link,
+    make("p", {}, make("strong", {}, words.linkIsTicket), " ", advice), link,
     make("div.more", {}, copy,
       navigator.share ? button(words.share, share) : make("a.quiet", { href: mail }, words.mail),
       button(words.print, () => print())));

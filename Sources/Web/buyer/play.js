@@ -48,13 +48,16 @@ export function playCard(shows, signal) {
     : make("a.card.play", { href: `#event/${first.event_id}` }, inside));
 }
 
+/** A search takes only a few words. */
+export const searchWords = (/** @type {string} */ name) =>
+  name.match(/[\p{L}\p{N}]{1,20}/gu)?.slice(0, 3).join(" ") ?? "";
+
 /**
  * The rest of this show's run, or undefined.
  * @param {Show} show @param {AbortSignal} signal
  */
 export async function otherDates(show, signal) {
-  // A search takes only a few words.
-  const q = show.name.match(/[\p{L}\p{N}]{1,20}/gu)?.slice(0, 3).join(" ") ?? "";
+  const q = searchWords(show.name);
   const query = new URLSearchParams({ limit: "200", from: listedFrom(), q });
   const { body } = await call("GET", inGroupOf(show.event_id, `/events?${query}`), { signal });
   const others = body.data.filter((/** @type {Show} */ one) =>

@@ -2,11 +2,10 @@
 // calls it an allotment, and its seats look blocked to everybody else.
 import { call, pause, Refusal } from "../common/api.js";
 import { make } from "../common/dom.js";
-import { blocked, free, Seats } from "./seats.js";
+import { draftOf, keepDraft } from "./memory.js";
+import { AllotmentSeats } from "./seats.js";
 import { alertBox, button, Explained } from "./trouble.js";
 import { words } from "./words.js";
-
-/** @typedef {import("./plan.js").Section} Section */
 
 const reloadEveryMs = 3_000;
 
@@ -16,14 +15,18 @@ export function linkedPresale() {
   return kind === "presale" && code ? { allotment, code } : undefined;
 }
 
+/** @param {string} play @param {string} code */
+export const keepCode = (play, code) => keepDraft(`${play}/code`, code);
+
 /**
  * A field that leads from a code to its presale's link.
- * @param {string} event @param {string} [known] the code of another date of this play
+ * @param {string} event @param {string} play whose dates share the code that was last typed or used
  */
-export function codeForm(event, known) {
+export function codeForm(event, play) {
   const input = /** @type {HTMLInputElement} */ (make("input",
     { autocomplete: "off", autocapitalize: "characters", spellcheck: false, maxLength: 100 }));
-  input.value = known ?? "";
+  input.value = draftOf(`${play}/code`) ?? "";
+  input.oninput = () => keepCode(play, input.value);
   const { box, tell } = alertBox();
   const use = button(words.useCode, async () => {
     const code = encodeURIComponent(input.value.trim());
@@ -35,27 +38,17 @@ export function codeForm(event, known) {
     location.hash = `#event/${event}/presale/${encodeURIComponent(map.allotment)}/${code}`;
   }, tell);
   input.onkeydown = ({ key }) => { if (key === "Enter") use.click(); };
-  return make("details.holder.presale", { open: Boolean(known) },
+  return make("details.holder.presale", { open: Boolean(input.value) },
     make("summary", {}, words.haveCode), make("label", {}, words.presaleCode, input), box, use);
 }
 
 /** The hall with only the presale's seats free. */
-export class PresaleSeats extends Seats {
+export class PresaleSeats extends AllotmentSeats {
   /** @param {AbortSignal} signal @param {boolean} [isNewest] */
   async load(signal, isNewest) {
-    /** @type {{event: string, venue: Promise<import("./plan.js").Venue>}} */
-    const { event, venue } = this;
-    const open = new Seats(event, venue), withCode = new Seats(event, venue);
-    withCode.query = `&${new URLSearchParams(linkedPresale())}`;
-    await Promise.all([open, withCode].map((map) => map.load(signal, isNewest))).catch((error) => {
+    await super.load(signal, isNewest).catch((error) => {
       throw error.code === "forbidden" ? new Explained(words.presaleUnknown) : error;
     });
-    this.venue = open.venue;
-    this.states = withCode.states.map((state, seat) =>
-      (state === free && open.states[seat] !== blocked ? blocked : state));
-    this.venue = await venue;
-    this.free = this.venue.sections.map((/** @type {Section} */ { first, count }) =>
-      this.states.subarray(first, first + count).filter((state) => state === free).length);
   }
 
   /**

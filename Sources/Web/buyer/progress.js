@@ -14,6 +14,8 @@ const quiet = (id, label, onclick) => make("button.quiet", { type: "button", id,
  * @param {import("./purchase.js").Progress} progress @param {boolean} isFree
  */
 export function waiting({ state, order }, isFree) {
+  if (state === "signedOut") return status(words.unknown, words.signedOutHint);
+  if (state === "throttled") return status(words.throttled, words.throttledHint);
   if (isFree) return status(words.booking, words.keepOpen);
   if (state === "sending") return status(words.sending, words.keepOpen);
   if (state === "checking") return status(words.checking, words.keepOpen);

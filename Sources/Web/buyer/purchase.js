@@ -1,22 +1,47 @@
 // A purchase, from the hold to the order. Each step is written down before it is sent, so that it
 // can be sent again, unchanged, after a reload: the server then tells what became of it.
 import { call, newKey, NoAnswer, pause, Refusal } from "../common/api.js";
+import { areReadsOpen } from "../common/settings.js";
 import { learnTime } from "./clock.js";
 import { postAsBuyer } from "./identity.js";
-import { catchUp, forget, recall, remember, rememberPayment, ticketOf } from "./memory.js";
+import {
+  catchUp, forget, purchases, recall, remember, rememberPayment, ticketOf,
+} from "./memory.js";
 
 /**
  * How far a payment is, as far as the page knows. It is `sending`, or after a reload `checking`,
  * until the server answers. Without an answer it is `unknown`. Only `pending` and `action` mean
- * that the server has it.
+ * that the server has it. A rate limit (`throttled`) or an expired token (`signedOut`) only keeps
+ * the page from asking, and says nothing about the payment.
  * @typedef {object} Progress
- * @property {"sending" | "checking" | "unknown" | "pending" | "action"} state
+ * @property {"sending" | "checking" | "unknown" | "pending" | "action" | "throttled"
+ *   | "signedOut"} state
  * @property {string} [order]
  * @property {import("../payment/form.js").Action} [action] what the buyer has to do
  */
 
 /** After this long without an answer to a commit, the buyer is told. */
 const commitPatienceMs = 3_000;
+/** A rate-limited call is repeated after its `Retry-After`, but at least this often. */
+const throttlePauseMsMax = 15_000;
+
+const waitOut = (/** @type {Refusal} */ { retryAfterMs }) =>
+  pause(Math.min(retryAfterMs, throttlePauseMsMax));
+
+/**
+ * Repeats a read while it is rate-limited, because a buyer who has paid must learn the outcome.
+ * @template Result @param {() => Promise<Result>} read @param {AbortSignal} signal
+ */
+export async function despiteLimits(read, signal) {
+  for (;;) {
+    try {
+      return await read();
+    } catch (error) {
+      if (error.status !== 429 || signal.aborted) throw error;
+      await waitOut(error);
+    }
+  }
+}
 
 /** Whether the server has yet to say what became of a call. */
 export const isUnanswered = (error) => error instanceof NoAnswer || error.status >= 500;
@@ -57,10 +82,7 @@ export async function restore(purchase) {
   try {
     if (!purchase.hold) return await hold(purchase);
     const { body } = await ask("GET", `/reservations/${purchase.hold}`);
-    if (body.status === "booked") {
-      purchase.order = body.order_id;
-      remember(purchase);
-    }
+    if (body.status === "booked") end(purchase, { order: body.order_id });
     if (body.status === "released" || body.status === "expired") forget(purchase);
     else return { purchase, hold: body };
   } catch (error) {
@@ -72,8 +94,9 @@ export async function restore(purchase) {
 
 async function change(purchase, body, idempotencyKey = newKey()) {
   const answer = await ask("PATCH", `/reservations/${purchase.hold}`, { body, idempotencyKey });
+  if (answer.body.status === "released") forget(purchase);
   // What is written differs, so that other tabs hear of it.
-  remember(Object.assign(purchase, { changes: (purchase.changes ?? 0) + 1 }));
+  else remember(Object.assign(purchase, { changes: (purchase.changes ?? 0) + 1 }));
   return answer.body;
 }
 
@@ -141,7 +164,13 @@ export async function finish(purchase, tell, signal) {
       }
       const { action, order_id: order } = body;
       progress = { state: action ? "action" : "pending", action, order };
+      notePendingOrder(purchase, number, order);
     } catch (error) {
+      if (error.status === 401) return finishSignedOut(purchase, tell, signal);
+      if (error.status === 429) {
+        await Promise.all([tell({ state: "throttled" }), waitOut(error)]);
+        continue;
+      }
       if (isUnanswered(error)) progress = { state: "unknown" };
       else if (!(error instanceof Refusal) || !goesOn(purchase, number, error)) throw error;
     }
@@ -149,6 +178,46 @@ export async function finish(purchase, tell, signal) {
     await pause(progress?.action ? 2_000 : 1_000);
   }
   return undefined;
+}
+
+/** @param {object} purchase @param {number} number of the payment @param {string} pendingOrder */
+function notePendingOrder(purchase, number, pendingOrder) {
+  purchase.pendingOrder = pendingOrder;
+  // Another tab may have ended this payment.
+  const known = recall(purchase);
+  if (known && isPaying(known) && (known.declined ?? 0) === number) {
+    remember({ ...known, pendingOrder });
+  }
+}
+
+/** The order that tells how a payment ends, if the page can read it without a token. */
+export const openOrderOf = (/** @type {{pendingOrder?: string}} */ { pendingOrder }) =>
+  (areReadsOpen ? pendingOrder : undefined);
+
+/**
+ * The shop's token has expired, but the payment goes on. It stays remembered, so that `finish`
+ * resumes with the next token.
+ * @param {object} purchase @param {(progress: Progress) => unknown} tell
+ * @param {AbortSignal} signal
+ */
+async function finishSignedOut(purchase, tell, signal) {
+  const id = openOrderOf(purchase);
+  if (!id) await tell({ state: "signedOut" });
+  for (; !signal.aborted; await pause(2_000)) {
+    const answer = id && await call("GET", `/orders/${id}`, { signal }).catch(() => undefined);
+    if (answer && answer.body.status !== "pending") return answer.body;
+  }
+  return undefined;
+}
+
+/**
+ * Ends the remembered payment of an order that was settled without an answer to its commit.
+ * @param {{order_id: string, status: string}} order
+ */
+export function noteOutcome({ order_id: order, status }) {
+  const purchase = purchases().find(({ pendingOrder }) => pendingOrder === order);
+  if (!purchase || status === "pending") return;
+  end(purchase, status === "failed" ? { declined: (purchase.declined ?? 0) + 1 } : { order });
 }
 
 /** What a refusal means for the payment of this number. Returns whether to ask again. */
@@ -162,7 +231,7 @@ function goesOn(purchase, number, refusal) {
     catchUp(purchase);
     return isPaying(purchase);
   }
-  if (refusal.code === "idempotency_in_progress" || refusal.status === 429) return true;
+  if (refusal.code === "idempotency_in_progress") return true;
   // The next payment needs another key.
   const hasEnded = ["payment_declined", "payment_refused"].includes(refusal.code);
   end(purchase, hasEnded && { declined: number + 1 });
@@ -173,5 +242,6 @@ function end(purchase, outcome) {
   delete purchase.token;
   delete purchase.signature;
   delete purchase.isGivenUp;
+  delete purchase.pendingOrder;
   remember(Object.assign(purchase, outcome));
 }

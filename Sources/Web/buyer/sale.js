@@ -4,14 +4,14 @@ import { call, NoAnswer } from "../common/api.js";
 import { fares } from "./about.js";
 import { Basket } from "./basket.js";
 import { Choice, seatLimit } from "./choice.js";
-import { everySecond, serverTime } from "./clock.js";
+import { everySecond, secondsUntil, serverTime } from "./clock.js";
 import { announce, fill, make } from "../common/dom.js";
 import { Hall } from "./hall.js";
 import { isPaidHere, onOtherTab, purchases } from "./memory.js";
 import { Picker } from "./picker.js";
 import { loadDrawing } from "./plan.js";
 import { linkedPresale, PresaleSeats } from "./presale.js";
-import { addSeats, begin, isPaying, restore } from "./purchase.js";
+import { addSeats, begin, despiteLimits, isPaying, openOrderOf, restore } from "./purchase.js";
 import { endOfTurn, waitForTurn } from "./queue.js";
 import { keepInReach } from "./reach.js";
 import { Seats } from "./seats.js";
@@ -116,7 +116,8 @@ export class Sale {
     const { event, signal } = this;
     // The drawing, the venue and the seats share one round trip.
     const venueLoading = this.#loadVenue();
-    const seats = new (linkedPresale() ? PresaleSeats : Seats)(event.event_id, venueLoading);
+    const seats = this.isPresale ? new PresaleSeats(event.event_id, venueLoading, linkedPresale())
+      : new Seats(event.event_id, venueLoading);
     const [venue] = await Promise.all([venueLoading, seats.load(signal)]);
     this.scene = {
       venue, seats, drawing, currency: event.currency, chosen: new Set(), mine: new Set(),
@@ -151,6 +152,7 @@ export class Sale {
       if (what === "seats") {
         view.update();
         this.picker.update();
+        this.choice.offerShift();
       }
       if (what === "event") this.#eventChanged(data).catch(() => {});
       // A waiting room was opened meanwhile. It has to wait for those who are about to pay.
@@ -194,6 +196,7 @@ export class Sale {
       const now = known.find((purchase) => purchase.key === key);
       // Paid in another tab, or given back there.
       if (now?.order) location.hash = `#order/${now.order}`;
+      else if (!now && secondsUntil(basket.hold.expires_at) === 0) basket.ended(true);
       else if (!now) this.#end(basket);
       else basket.refresh().catch((error) => this.#tell(explain(error)));
     }
@@ -202,12 +205,16 @@ export class Sale {
       if (purchase.order && isPaidHere(purchase)) location.hash = `#order/${purchase.order}`;
       if (purchase.order || this.#baskets.has(purchase.key)) continue;
       try {
-        const found = await restore(purchase);
+        const found = await (isPaying(purchase)
+          ? despiteLimits(() => restore(purchase), this.signal) : restore(purchase));
         if (found?.hold.status === "booked") location.hash = `#order/${found.purchase.order}`;
         else if (found) await this.#addBasket(found);
         else this.#tell(this.#whyLapsed(purchase));
       } catch (error) {
-        this.#refusals.push({ request: purchase.request, error });
+        // The shop's token has expired while the buyer was at their bank.
+        const order = error.status === 401 && isPaidHere(purchase) && openOrderOf(purchase);
+        if (order) location.hash = `#order/${order}`;
+        else this.#refusals.push({ request: purchase.request, error });
       }
     }
   }

@@ -4,20 +4,17 @@ import { make } from "../common/dom.js";
 import { purchases, wishedEvents } from "./memory.js";
 import { copyAfterMs, copyOf } from "./offline.js";
 import { withSuccessors } from "./order.js";
-import { isPaying, restore } from "./purchase.js";
+import { card, unpaidBaskets } from "./unpaid.js";
 import { readWish } from "./wish.js";
-import { saleState, showTime, words } from "./words.js";
+import { saleState, words } from "./words.js";
 
 /**
  * @typedef {(path: string) => Promise<any>} Read
- * @typedef {import("./play.js").Show} Show
  * @typedef {import("./offline.js").Copy["parts"][0]} Part
- * @typedef {{event: string, hold?: string, order?: string, token: string | undefined,
- *   isOffer?: boolean, isGivenUp?: boolean, wish?: import("./wish.js").Wish}} Purchase
  */
 
 /**
- * A heading and a link for each purchase and wish that this browser remembers, or nothing.
+ * A shelf each for the baskets, the orders and the wishes that this browser remembers.
  * @param {AbortSignal} signal
  */
 export async function ownPurchases(signal) {
@@ -26,27 +23,22 @@ export async function ownPurchases(signal) {
   // Wishes come first, because an offer becomes a purchase.
   const wishes = await Promise.all(wishedEvents().map(async (event) =>
     ({ event, wish: await readWish(event).catch(() => undefined) })));
-  const all = [...purchases(), ...wishes.filter(({ wish }) => wish && !wish.hold_id)];
-  const links = (await Promise.all(all.map(async (purchase) => {
-    try {
-      const state = await stateOf(purchase);
-      if (purchase.order) return await orderCards(purchase.order, read);
-      const kind = purchase.wish ? "a.card" : "a.card.urgent";
-      return state ? card(kind, `#event/${purchase.event}`,
-        await read(`/events/${purchase.event}`), state) : [];
-    } catch {
-      // The event is forgotten.
-      return [];
-    }
-  }))).flat();
-  const isVoid = (/** @type {HTMLElement} */ link) => Number(link.matches(".void"));
-  links.sort((one, other) => isVoid(one) - isVoid(other));
-  return links.length > 0 ? [make("h2", {}, words.yours), ...links] : [];
+  const unpaid = unpaidBaskets(signal);
+  await unpaid.loaded;
+  return [unpaid.element, ...await Promise.all([
+    shelf(words.yours, purchases().filter(({ order }) => order)
+      .map(({ order }) => orderCards(order, read))),
+    shelf(words.yourWishes, wishes.map(async ({ event, wish }) => (!wish || wish.hold_id ? []
+      : [card("a.card", `#event/${event}`, await read(`/events/${event}`), wishState(wish))])))])];
 }
 
-/** @type {(kind: string, href: string, show: Show, state: string) => HTMLElement} */
-const card = (kind, href, show, state) => make(kind, { href },
-  make("strong", {}, show.name), make("span", {}, showTime(show)), make("span.state", {}, state));
+/** @param {string} title @param {Promise<HTMLElement[]>[]} cards which fail for forgotten events */
+async function shelf(title, cards) {
+  const links = (await Promise.all(cards.map((some) => some.catch(() => [])))).flat();
+  const isVoid = (/** @type {HTMLElement} */ link) => Number(link.matches(".void"));
+  links.sort((one, other) => isVoid(one) - isVoid(other));
+  return make("div.shelf", {}, links.length > 0 && make("h2", {}, title), links);
+}
 
 /**
  * A link for each evening at which an order has seats now, after all its exchanges.
@@ -83,22 +75,8 @@ function whyVoid({ order: { status, reason, refunded, refund_owed: owed, amount 
   return refunded < amount ? words.labels.partlyRefunded : words.refunded;
 }
 
-/**
- * A few words for a purchase, or undefined if it has become an order or nothing is left of it.
- * @param {Purchase} purchase
- */
-async function stateOf(purchase) {
-  const { wish } = purchase;
-  if (wish?.state === "over") return words.wishEndings.withdrawn;
-  if (wish) return wish.position ? words.onList : words.inBallot;
-  // The event's view asks again for a hold whose answer was lost.
-  if (!purchase.hold) return words.toBasket;
-  if (!purchase.order) {
-    const found = await restore(purchase);
-    if (!found) return isPaying(purchase) && !purchase.isGivenUp ? words.notPaid : undefined;
-    if (!purchase.order && purchase.isGivenUp) return undefined;
-    if (!purchase.order && isPaying(purchase)) return words.toPayment;
-    if (!purchase.order) return purchase.isOffer ? words.offered : words.toBasket;
-  }
-  return undefined;
+/** @param {import("./wish.js").Wish} wish */
+function wishState({ state, position }) {
+  if (state === "over") return words.wishEndings.withdrawn;
+  return position ? words.onList : words.inBallot;
 }

@@ -4,6 +4,7 @@ const notCharged = "Es wurde nichts abgebucht, und Ihre Plätze sind weiterhin r
 
 export default {
   title: "Tickets",
+  language: "Sprache",
   soldBy: "Ticketverkauf:",
   terms: "AGB",
   privacy: "Datenschutz",
@@ -32,10 +33,14 @@ export default {
     exchanged: "Umgetauscht",
   },
   yours: "Ihre Buchungen",
+  yourWishes: "Ihre Wartelisten und Verlosungen",
+  notPaidYet: "Noch nicht bezahlt",
+  othersUnpaid: "Weitere Plätze, noch nicht bezahlt",
   toBasket: "Zum Warenkorb",
   toPayment: "Stand der Zahlung ansehen",
   toTicket: "Ticket anzeigen",
   notPaid: "Zahlung nicht abgeschlossen, keine Tickets",
+  lapsed: "Diese Plätze sind nicht mehr für Sie reserviert",
   notValid: "Bestellung storniert",
   eventCancelled: "Veranstaltung abgesagt",
   back: "‹ Alle Veranstaltungen",
@@ -115,6 +120,14 @@ export default {
     + "brauchen, bezahlen Sie bitte zuerst diese.",
   seatsPerBuyer: (count) => `Pro Person gibt es höchstens ${seats(count)}.`,
   tooMany: "Sie haben die Höchstzahl an Plätzen pro Person für diese Veranstaltung erreicht.",
+  tooManyUnpaid: "Sie oder andere in Ihrem Netzwerk haben viele Plätze reserviert, ohne zu "
+    + "bezahlen. Bitte bezahlen Sie bereits reservierte Plätze, wählen Sie weniger oder "
+    + "versuchen Sie es später erneut.",
+  strands: "So bleibt ein einzelner Platz leer. Würden Sie aufrücken?",
+  shift: (added, dropped) =>
+    `Platz ${added.join(", ")} statt ${dropped.join(", ")} nehmen`,
+  noShift: "Nein, danke",
+  shiftUndone: "Ihre zuerst gewählten Plätze sind noch frei. Wir haben sie wieder ausgewählt.",
   // Jemand war schneller
   lost: (names) => `Leider war jemand schneller. Nicht mehr frei: ${names}.`,
   sideBySide: (count) => `Wir haben stattdessen ${count} Plätze nebeneinander für Sie ausgewählt, `
@@ -156,12 +169,21 @@ export default {
     `Sobald wir Plätze für Sie reservieren, haben Sie ${time} Zeit zum Bezahlen.`,
   findTickets: "Meine Tickets finden",
   boughtWith: "Adresse, mit der Sie gekauft haben",
+  whichEvent: "Veranstaltung (leer lassen, um alle zu durchsuchen)",
   sendTickets: "Tickets senden",
   emailNeeded: "Bitte prüfen Sie Ihre E-Mail-Adresse.",
   emailMissing: "Bitte geben Sie Ihre E-Mail-Adresse ein.",
-  ticketsSent: "Wenn es zu dieser Adresse Tickets für diese Veranstaltung gibt, sind sie "
-    + "unterwegs. In zehn Minuten können Sie erneut fragen.",
+  ticketsSent: "Wenn wir zu dieser Adresse Tickets gefunden haben, sind sie unterwegs. In zehn "
+    + "Minuten können Sie erneut fragen.",
+  ticketsSentBefore: (time) => `Falls es Tickets für Termine vor ${time} gibt, sind sie `
+    + "unterwegs. Drücken Sie für spätere Termine erneut die Schaltfläche oder geben Sie die "
+    + "Veranstaltung ein.",
+  someUnsearched: "Wir konnten nicht alle Veranstaltungen durchsuchen. Bitte versuchen Sie es "
+    + "gleich noch einmal.",
+  otherWaysToTickets: "Der Browser, mit dem Sie gekauft haben, zeigt Ihre Tickets über den "
+    + "Veranstaltungen. Auch die Kasse findet sie anhand Ihres Namens oder Ihrer Bestellnummer.",
   signInAgain: "Ihre Anmeldung ist abgelaufen. Bitte öffnen Sie diese Seite erneut über den Shop.",
+  signInFirst: "Bitte melden Sie sich auf der Website des Anbieters an und machen Sie dort weiter.",
   emailInvalid: "Bitte prüfen Sie Ihre E-Mail-Adresse oder lassen Sie das Feld leer.",
   nameInvalid: "Bitte kürzen Sie Ihren Namen oder lassen Sie das Feld leer.",
   extend: "Ich brauche mehr Zeit",
@@ -194,6 +216,12 @@ export default {
   unknown: "Wir wissen noch nicht, ob Ihre Zahlung geklappt hat",
   unknownHint: "Der Ticketshop antwortet nicht. Bitte prüfen Sie Ihre Verbindung und lassen Sie "
     + "diese Seite geöffnet. Wir versuchen es weiter, und es wird nichts doppelt abgebucht.",
+  signedOutHint: "Ihre Anmeldung ist während der Zahlung abgelaufen. Bitte zahlen Sie kein "
+    + "zweites Mal. Öffnen Sie diese Seite in diesem Browser erneut über den Shop, um das "
+    + "Ergebnis zu sehen.",
+  throttled: "Es dauert etwas länger …",
+  throttledHint: "Der Ticketshop ist ausgelastet. Bitte lassen Sie diese Seite geöffnet. Wir "
+    + "versuchen es weiter.",
   paying: "Ihre Zahlung wird bearbeitet …",
   payingHint: "Ihre Plätze bleiben reserviert, bis Ihre Bank antwortet. Speichern Sie diesen Link "
     + "zu Ihrer Bestellung, bevor Sie die Seite schließen:",
@@ -272,6 +300,7 @@ export default {
   order: "Bestellung",
   orderPending: "Ihre Zahlung wird noch bearbeitet. Sobald sie abgeschlossen ist, sehen Sie es "
     + "hier.",
+  payAtBoxOffice: "Reserviert. Bitte bezahlen Sie an der Kasse.",
   orderCancelled: "Diese Bestellung wurde storniert.",
   exchanged: "Ihre Plätze wurden umgetauscht. Hier sind Ihre neuen Plätze.",
   partlyExchanged: "Ein Teil Ihrer Plätze wurde umgetauscht. Die neuen Plätze stehen unten in "
@@ -283,6 +312,11 @@ export default {
   toNewSeats: "Aktuelle Plätze anzeigen",
   orderFailed: "Diese Bestellung wurde nicht bezahlt.",
   yourTickets: (count) => (count === 1 ? "Ihr Ticket" : "Ihre Tickets"),
+  thanksPaid: "Vielen Dank! Ihre Bestellung ist bezahlt.",
+  thanksBooked: "Vielen Dank! Ihre Plätze sind gebucht.",
+  numberIs: (number) => `Ihre Bestellnummer ist ${number}.`,
+  sendingTo: (address) => `Wir senden Ihre Tickets an ${address}.`,
+  mailGoesTo: (address) => `E-Mails zu dieser Bestellung gehen an ${address}.`,
   linkIsTicket: "Dieser Link ist Ihr Ticket.",
   keepLink: "Wir verschicken ihn nicht per E-Mail. Speichern Sie ihn oder senden Sie ihn an sich "
     + "selbst. Jeder, der ihn hat, kann Ihre Plätze nutzen.",
@@ -352,6 +386,7 @@ export default {
     + "es in einem Moment noch einmal.",
   // Wenn etwas nicht klappt
   tooFast: "Gerade ist sehr viel los. Bitte versuchen Sie es gleich noch einmal.",
+  tryAgainIn: (time) => `Es gab zu viele Versuche. Bitte versuchen Sie es in ${time} erneut.`,
   tooManyTries: "Mit diesen Plätzen gab es zu viele Versuche. Bitte geben Sie sie frei und "
     + "beginnen Sie von vorn.",
   noAnswer: "Wir erreichen den Ticketshop gerade nicht. Bitte versuchen Sie es noch einmal.",

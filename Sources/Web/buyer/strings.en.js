@@ -4,6 +4,7 @@ const notCharged = "You haven’t been charged, and your seats are still reserve
 
 export default {
   title: "Tickets",
+  language: "Language",
   soldBy: "Tickets sold by",
   terms: "Terms and conditions",
   privacy: "Privacy policy",
@@ -32,10 +33,14 @@ export default {
     exchanged: "Exchanged",
   },
   yours: "Your bookings",
+  yourWishes: "Your waiting lists and ballots",
+  notPaidYet: "Not paid yet",
+  othersUnpaid: "Other seats, not paid yet",
   toBasket: "Go to your basket",
   toPayment: "Check your payment",
   toTicket: "View your ticket",
   notPaid: "Payment not completed, no tickets",
+  lapsed: "These seats are no longer reserved for you",
   notValid: "Order cancelled",
   eventCancelled: "Event cancelled",
   back: "‹ All events",
@@ -111,6 +116,13 @@ export default {
     + "these first.",
   seatsPerBuyer: (count) => `You can buy up to ${seats(count)} for this event.`,
   tooMany: "You’ve reached the per-person ticket limit for this event.",
+  tooManyUnpaid: "You or others on your network have reserved many seats without paying. Please "
+    + "pay for any seats in your basket, choose fewer, or try again later.",
+  strands: "This leaves a single seat empty. Would you move over?",
+  shift: (added, dropped) =>
+    `Take ${added[1] ? "seats" : "seat"} ${added.join(", ")} instead of ${dropped.join(", ")}`,
+  noShift: "No, thanks",
+  shiftUndone: "The seats that you chose first are still free, so we’ve selected them again.",
   // Somebody was faster
   lost: (names) => `Sorry, someone else got there first. No longer available: ${names}.`,
   sideBySide: (count) => `We’ve selected the closest ${count} seats side by side for you instead.`,
@@ -150,12 +162,19 @@ export default {
   timeToPay: (time) => `Once we reserve seats for you, you have ${time} to pay.`,
   findTickets: "Find my tickets",
   boughtWith: "Address that you bought with",
+  whichEvent: "Event (leave empty to search all)",
   sendTickets: "Send my tickets",
   emailNeeded: "Please check your email address.",
   emailMissing: "Please enter your email address.",
-  ticketsSent: "If this address has tickets for this event, they are on their way. You can ask "
-    + "again in ten minutes.",
+  ticketsSent: "If we found tickets for this address, they are on their way. You can ask again in "
+    + "ten minutes.",
+  ticketsSentBefore: (time) => `Any tickets for events before ${time} are on their way. For later `
+    + "events, press the button again or enter the event’s name.",
+  someUnsearched: "We couldn’t search all events. Please try again in a moment.",
+  otherWaysToTickets: "The browser that you bought with lists your tickets above the events. The "
+    + "box office can also find them by your name or order number.",
   signInAgain: "Your sign-in has expired. Please open this page from the shop again.",
+  signInFirst: "Please sign in on the seller’s website, and continue from there.",
   emailInvalid: "Please check your email address, or leave it empty.",
   nameInvalid: "Please shorten your name, or leave it empty.",
   extend: "I need more time",
@@ -187,6 +206,10 @@ export default {
   unknown: "We don’t know yet whether your payment went through",
   unknownHint: "The ticket shop isn’t answering. Please check your connection and keep this page "
     + "open while we keep trying. You won’t be charged twice.",
+  signedOutHint: "Your sign-in expired during the payment. Please don’t pay a second time. Open "
+    + "this page from the shop again, in this browser, to see the result.",
+  throttled: "This is taking a little longer …",
+  throttledHint: "The ticket shop is busy. Please keep this page open while we keep trying.",
   paying: "Processing your payment …",
   payingHint: "Your seats stay reserved until your bank answers. Save this link to your order "
     + "before you close the page:",
@@ -260,6 +283,7 @@ export default {
   paid: "Paid",
   order: "Order",
   orderPending: "Your payment is still being processed. This page updates when it’s done.",
+  payAtBoxOffice: "Reserved. Please pay at the box office.",
   orderCancelled: "This order has been cancelled.",
   exchanged: "Your seats were exchanged. Here are your new ones.",
   partlyExchanged: "Some of your seats were exchanged. The new ones are in a separate order "
@@ -270,6 +294,11 @@ export default {
   toNewSeats: "Show the latest seats",
   orderFailed: "This order wasn’t paid.",
   yourTickets: (count) => `Your ${count === 1 ? "ticket" : "tickets"}`,
+  thanksPaid: "Thank you! Your order is paid.",
+  thanksBooked: "Thank you! Your seats are booked.",
+  numberIs: (number) => `Your order number is ${number}.`,
+  sendingTo: (address) => `Your tickets are being sent to ${address}.`,
+  mailGoesTo: (address) => `Emails about this order are sent to ${address}.`,
   linkIsTicket: "This link is your ticket.",
   keepLink: "We don’t email it, so save it or send it to yourself. Anyone who has it can use your "
     + "seats.",
@@ -332,6 +361,7 @@ export default {
     + "again in a moment.",
   // When something goes wrong
   tooFast: "We’re very busy right now. Please try again in a moment.",
+  tryAgainIn: (time) => `There have been too many attempts. Please try again in ${time}.`,
   tooManyTries: "There have been too many attempts with these seats. Please release them and "
     + "start again.",
   noAnswer: "We can’t reach the ticket shop right now. Please try again.",

@@ -7,6 +7,7 @@ const notCharged = "No se te ha cobrado nada y tus asientos siguen reservados.";
 /** @type {typeof import("./strings.en.js").default} */
 const words = {
   title: "Entradas",
+  language: "Idioma",
   soldBy: "Entradas vendidas por",
   terms: "Condiciones de venta",
   privacy: "Privacidad",
@@ -35,10 +36,14 @@ const words = {
     exchanged: "Cambiado",
   },
   yours: "Tus reservas",
+  yourWishes: "Tus listas de espera y sorteos",
+  notPaidYet: "Pendiente de pago",
+  othersUnpaid: "Otros asientos pendientes de pago",
   toBasket: "Ver tu cesta",
   toPayment: "Ver el estado del pago",
   toTicket: "Ver tu entrada",
   notPaid: "Pago sin completar, no hay entradas",
+  lapsed: "Estos asientos ya no están reservados para ti",
   notValid: "Pedido cancelado",
   eventCancelled: "Evento cancelado",
   back: "‹ Todos los eventos",
@@ -116,6 +121,14 @@ const words = {
     + "primero estas.",
   seatsPerBuyer: (count) => `Puedes comprar hasta ${seats(count)} para este evento.`,
   tooMany: "Has llegado al máximo de entradas por persona para este evento.",
+  tooManyUnpaid: "Desde tu cuenta o tu red se han reservado muchos asientos sin pagarlos. Paga "
+    + "los que tengas en la cesta, elige menos o vuelve a intentarlo más tarde.",
+  strands: "Así queda un asiento suelto. ¿Te importaría moverte?",
+  shift: (added, dropped) =>
+    `Elegir el ${added.join(", ")} en vez del ${dropped.join(", ")}`,
+  noShift: "No, gracias",
+  shiftUndone: "Los asientos que elegiste primero siguen libres, así que los hemos vuelto a "
+    + "seleccionar.",
   // Alguien ha sido más rápido
   lost: (names) => `Lo sentimos, alguien se te ha adelantado. Ya no podemos ofrecerte: ${names}.`,
   sideBySide: (count) => `En su lugar, te hemos seleccionado los ${count} asientos juntos más `
@@ -156,12 +169,19 @@ const words = {
   timeToPay: (/** @type {string} */ time) => `Cuando te reservemos entradas, tendrás ${time} para pagar.`,
   findTickets: "Encontrar mis entradas",
   boughtWith: "Dirección con la que compraste",
+  whichEvent: "Evento (déjalo vacío para buscar en todos)",
   sendTickets: "Enviar mis entradas",
   emailNeeded: "Revisa tu dirección de correo.",
   emailMissing: "Escribe tu dirección de correo.",
-  ticketsSent: "Si esta dirección tiene entradas para este evento, ya están en camino. Puedes "
+  ticketsSent: "Si hemos encontrado entradas para esta dirección, ya están en camino. Puedes "
     + "volver a pedirlas en diez minutos.",
+  ticketsSentBefore: (time) => `Si hay entradas para fechas anteriores al ${time}, están en `
+    + "camino. Para las siguientes, pulsa otra vez el botón o escribe el nombre del evento.",
+  someUnsearched: "No hemos podido buscar en todos los eventos. Vuelve a intentarlo en un momento.",
+  otherWaysToTickets: "El navegador con el que compraste muestra tus entradas encima de los "
+    + "eventos. La taquilla también puede encontrarlas por tu nombre o número de pedido.",
   signInAgain: "Tu sesión ha caducado. Vuelve a abrir esta página desde la tienda.",
+  signInFirst: "Inicia sesión en la web del vendedor y continúa desde allí.",
   emailInvalid: "Revisa tu dirección de correo o deja el campo vacío.",
   nameInvalid: "Acorta tu nombre o deja el campo vacío.",
   extend: "Necesito más tiempo",
@@ -195,6 +215,11 @@ const words = {
   unknown: "Aún no sabemos si tu pago se ha completado",
   unknownHint: "La taquilla no responde. Comprueba tu conexión y mantén esta página abierta "
     + "mientras seguimos intentándolo. No se te cobrará dos veces.",
+  signedOutHint: "Tu sesión ha caducado durante el pago. No pagues otra vez. Vuelve a abrir esta "
+    + "página desde la tienda, en este navegador, para ver el resultado.",
+  throttled: "Está tardando un poco más…",
+  throttledHint: "La tienda está muy ocupada. Mantén esta página abierta mientras seguimos "
+    + "intentándolo.",
   paying: "Estamos procesando tu pago…",
   payingHint: "Tus asientos siguen reservados hasta que responda tu banco. Guarda este enlace a tu "
     + "pedido antes de cerrar la página:",
@@ -268,6 +293,7 @@ const words = {
   paid: "Pagado",
   order: "Pedido",
   orderPending: "Tu pago aún se está procesando. Esta página se actualizará cuando termine.",
+  payAtBoxOffice: "Asientos reservados. Págalos en la taquilla.",
   orderCancelled: "Este pedido se ha cancelado.",
   exchanged: "Tus asientos se han cambiado. Estos son los nuevos.",
   partlyExchanged: "Algunos de tus asientos se han cambiado. Los nuevos aparecen abajo, en otro "
@@ -278,6 +304,11 @@ const words = {
   toNewSeats: "Ver los asientos actuales",
   orderFailed: "Este pedido no se ha pagado.",
   yourTickets: (count) => (count === 1 ? "Tu entrada" : "Tus entradas"),
+  thanksPaid: "¡Gracias! Tu pedido está pagado.",
+  thanksBooked: "¡Gracias! Tus entradas están confirmadas.",
+  numberIs: (number) => `Tu número de pedido es ${number}.`,
+  sendingTo: (address) => `Estamos enviando tus entradas a ${address}.`,
+  mailGoesTo: (address) => `Los correos sobre este pedido se envían a ${address}.`,
   linkIsTicket: "Este enlace es tu entrada.",
   keepLink: "No lo enviamos por correo, así que guárdalo o envíatelo. Cualquiera que lo tenga "
     + "puede usar tus asientos.",
@@ -342,6 +373,7 @@ const words = {
     + "nuevo en un momento.",
   // Cuando algo falla
   tooFast: "Hay mucha gente ahora mismo. Inténtalo de nuevo en un momento.",
+  tryAgainIn: (time) => `Ha habido demasiados intentos. Vuelve a intentarlo en ${time}.`,
   tooManyTries: "Ha habido demasiados intentos con estos asientos. Libéralos y empieza de nuevo.",
   noAnswer: "No podemos conectar con la taquilla en este momento. Inténtalo de nuevo.",
   offline: "No tienes conexión. Compruébala e inténtalo de nuevo.",

@@ -6,6 +6,7 @@ const notCharged = "Vous n’avez pas été débité et vos places restent rése
 /** @type {typeof import("./strings.en.js").default} */
 const words = {
   title: "Billetterie",
+  language: "Langue",
   soldBy: "Billets vendus par",
   terms: "Conditions de vente",
   privacy: "Confidentialité",
@@ -34,10 +35,14 @@ const words = {
     exchanged: "Échangé",
   },
   yours: "Vos réservations",
+  yourWishes: "Vos listes d’attente et tirages au sort",
+  notPaidYet: "Pas encore payé",
+  othersUnpaid: "Autres places, pas encore payées",
   toBasket: "Voir votre panier",
   toPayment: "Suivre votre paiement",
   toTicket: "Voir votre billet",
   notPaid: "Paiement non abouti, aucun billet",
+  lapsed: "Ces places ne vous sont plus réservées",
   notValid: "Commande annulée",
   eventCancelled: "Événement annulé",
   back: "‹ Tous les événements",
@@ -116,6 +121,14 @@ const words = {
     + "faut davantage, payez d’abord celles-ci.",
   seatsPerBuyer: (count) => `Vous pouvez acheter ${seats(count)} au maximum pour cet événement.`,
   tooMany: "Vous avez atteint le nombre maximum de places par personne pour cet événement.",
+  tooManyUnpaid: "Vous ou d’autres personnes sur votre réseau avez réservé beaucoup de places "
+    + "sans les payer. Payez celles de votre panier, choisissez-en moins ou réessayez plus tard.",
+  strands: "Ce choix laisse une place isolée. Voulez-vous vous décaler ?",
+  shift: (added, dropped) =>
+    `Prendre la ${added.join(", ")} au lieu de la ${dropped.join(", ")}`,
+  noShift: "Non, merci",
+  shiftUndone: "Les places de votre premier choix sont encore libres. Nous les avons "
+    + "resélectionnées.",
   // Quelqu’un a été plus rapide
   lost: (names) => "Désolé, quelqu’un a été plus rapide. "
     + `Nous ne pouvons plus vous proposer\u00a0: ${names}.`,
@@ -157,12 +170,21 @@ const words = {
   timeToPay: (time) => `Une fois vos places réservées, vous avez ${time} pour payer.`,
   findTickets: "Retrouver mes billets",
   boughtWith: "Adresse utilisée lors de l’achat",
+  whichEvent: "Événement (laissez vide pour chercher partout)",
   sendTickets: "Envoyer mes billets",
   emailNeeded: "Vérifiez votre adresse e-mail.",
   emailMissing: "Saisissez votre adresse e-mail.",
-  ticketsSent: "Si cette adresse a des billets pour cet événement, ils sont en route. Vous pourrez "
-    + "les redemander dans dix minutes.",
+  ticketsSent: "Si nous avons trouvé des billets pour cette adresse, ils sont en route. Vous "
+    + "pourrez les redemander dans dix minutes.",
+  ticketsSentBefore: (time) => `Vos éventuels billets pour les dates avant le ${time} sont en `
+    + "route. Pour les suivantes, appuyez de nouveau sur le bouton ou indiquez l’événement.",
+  someUnsearched: "Nous n’avons pas pu chercher dans tous les événements. Réessayez dans un "
+    + "instant.",
+  otherWaysToTickets: "Le navigateur utilisé pour l’achat affiche vos billets au-dessus des "
+    + "événements. La billetterie peut aussi les retrouver avec votre nom ou votre numéro de "
+    + "commande.",
   signInAgain: "Votre connexion a expiré. Rouvrez cette page depuis la boutique.",
+  signInFirst: "Connectez-vous sur le site du vendeur pour continuer.",
   emailInvalid: "Vérifiez votre adresse e-mail ou laissez le champ vide.",
   nameInvalid: "Raccourcissez votre nom ou laissez le champ vide.",
   extend: "J’ai besoin de plus de temps",
@@ -196,6 +218,11 @@ const words = {
   unknown: "Nous ne savons pas encore si votre paiement a abouti",
   unknownHint: "La billetterie ne répond pas. Vérifiez votre connexion et gardez cette page "
     + "ouverte pendant que nous réessayons. Vous ne serez pas débité deux fois.",
+  signedOutHint: "Votre connexion a expiré pendant le paiement. Ne payez pas une seconde fois. "
+    + "Rouvrez cette page depuis la boutique, dans ce navigateur, pour voir le résultat.",
+  throttled: "Cela prend un peu plus de temps…",
+  throttledHint: "La billetterie est très sollicitée. Gardez cette page ouverte pendant que nous "
+    + "réessayons.",
   paying: "Votre paiement est en cours…",
   payingHint: "Vos places restent réservées jusqu’à la réponse de votre banque. Enregistrez ce "
     + "lien vers votre commande avant de fermer la page\u00a0:",
@@ -271,6 +298,7 @@ const words = {
   order: "Commande",
   orderPending: "Votre paiement est encore en cours de traitement. Cette page se met à jour dès "
     + "qu’il est terminé.",
+  payAtBoxOffice: "Places réservées. Veuillez les régler au guichet.",
   orderCancelled: "Cette commande a été annulée.",
   exchanged: "Vos places ont été échangées. Voici vos nouvelles places.",
   partlyExchanged: "Certaines de vos places ont été échangées. Les nouvelles figurent "
@@ -281,6 +309,11 @@ const words = {
   toNewSeats: "Voir les places actuelles",
   orderFailed: "Cette commande n’a pas été payée.",
   yourTickets: (count) => (count === 1 ? "Votre billet" : "Vos billets"),
+  thanksPaid: "Merci ! Votre commande est payée.",
+  thanksBooked: "Merci ! Vos places sont confirmées.",
+  numberIs: (number) => `Votre numéro de commande est ${number}.`,
+  sendingTo: (address) => `Nous envoyons vos billets à ${address}.`,
+  mailGoesTo: (address) => `Les e-mails concernant cette commande sont envoyés à ${address}.`,
   linkIsTicket: "Ce lien est votre billet.",
   keepLink: "Nous ne l’envoyons pas par e-mail\u00a0: enregistrez-le ou envoyez-le-vous. Toute "
     + "personne qui l’a peut utiliser vos places.",
@@ -347,6 +380,7 @@ const words = {
     + "Veuillez réessayer dans un instant.",
   // En cas de problème
   tooFast: "Il y a beaucoup de monde en ce moment. Veuillez réessayer dans un instant.",
+  tryAgainIn: (time) => `Il y a eu trop de tentatives. Réessayez dans ${time}.`,
   tooManyTries: "Il y a eu trop de tentatives pour ces places. Veuillez les libérer et "
     + "recommencer.",
   noAnswer: "La billetterie est injoignable pour le moment. Veuillez réessayer.",

@@ -5,6 +5,7 @@ const notCharged = "Non ti è stato addebitato nulla e i tuoi posti sono ancora 
 /** @type {typeof import("./strings.en.js").default} */
 const words = {
   title: "Biglietti",
+  language: "Lingua",
   soldBy: "Biglietti venduti da",
   terms: "Condizioni di vendita",
   privacy: "Privacy",
@@ -33,10 +34,14 @@ const words = {
     exchanged: "Cambiato",
   },
   yours: "Le tue prenotazioni",
+  yourWishes: "Le tue liste d’attesa e i tuoi sorteggi",
+  notPaidYet: "Ancora da pagare",
+  othersUnpaid: "Altri posti ancora da pagare",
   toBasket: "Vai al carrello",
   toPayment: "Controlla il pagamento",
   toTicket: "Vedi il biglietto",
   notPaid: "Pagamento non completato, nessun biglietto",
+  lapsed: "Questi posti non sono più riservati per te",
   notValid: "Ordine annullato",
   eventCancelled: "Evento annullato",
   back: "‹ Tutti gli eventi",
@@ -114,6 +119,14 @@ const words = {
     + "paga prima questi.",
   seatsPerBuyer: (count) => `Puoi comprare fino a ${seats(count)} per questo evento.`,
   tooMany: "Hai raggiunto il numero massimo di posti a persona per questo evento.",
+  tooManyUnpaid: "Tu o altre persone sulla tua rete avete riservato molti posti senza pagarli. "
+    + "Paga quelli nel carrello, scegline meno o riprova più tardi.",
+  strands: "Così resta un posto isolato. Vuoi spostarti?",
+  shift: (added, dropped) =>
+    `Prendi il n. ${added.join(", ")} invece del n. ${dropped.join(", ")}`,
+  noShift: "No, grazie",
+  shiftUndone: "I posti che avevi scelto sono ancora liberi, quindi li abbiamo selezionati di "
+    + "nuovo.",
   // Qualcuno è stato più veloce
   lost: (names) => `Purtroppo qualcuno è stato più veloce. Non più disponibili: ${names}.`,
   sideBySide: (count) => `Abbiamo selezionato per te altri ${count} posti affiancati, il più `
@@ -154,12 +167,19 @@ const words = {
   timeToPay: (time) => `Quando ti riserviamo dei posti, hai ${time} per pagare.`,
   findTickets: "Trova i miei biglietti",
   boughtWith: "Indirizzo usato per l’acquisto",
+  whichEvent: "Evento (lascia vuoto per cercare in tutti)",
   sendTickets: "Invia i miei biglietti",
   emailNeeded: "Controlla il tuo indirizzo email.",
   emailMissing: "Inserisci il tuo indirizzo email.",
-  ticketsSent: "Se questo indirizzo ha dei biglietti per questo evento, sono in arrivo. Puoi "
+  ticketsSent: "Se abbiamo trovato biglietti per questo indirizzo, sono in arrivo. Puoi "
     + "richiederli di nuovo tra dieci minuti.",
+  ticketsSentBefore: (time) => `Gli eventuali biglietti per le date prima di ${time} sono in `
+    + "arrivo. Per le successive, premi di nuovo il pulsante o indica l’evento.",
+  someUnsearched: "Non abbiamo potuto cercare in tutti gli eventi. Riprova tra poco.",
+  otherWaysToTickets: "Il browser usato per l’acquisto mostra i tuoi biglietti sopra gli eventi. "
+    + "Anche la biglietteria può trovarli con il tuo nome o il numero d’ordine.",
   signInAgain: "Il tuo accesso è scaduto. Riapri questa pagina dal negozio.",
+  signInFirst: "Accedi al sito del venditore e continua da lì.",
   emailInvalid: "Controlla il tuo indirizzo email o lascia vuoto il campo.",
   nameInvalid: "Abbrevia il tuo nome o lascia vuoto il campo.",
   extend: "Mi serve più tempo",
@@ -193,6 +213,10 @@ const words = {
   unknown: "Non sappiamo ancora se il pagamento è andato a buon fine",
   unknownHint: "La biglietteria non risponde. Controlla la connessione e tieni aperta questa "
     + "pagina mentre riproviamo. Non pagherai due volte.",
+  signedOutHint: "Il tuo accesso è scaduto durante il pagamento. Non pagare una seconda volta. "
+    + "Riapri questa pagina dal negozio, in questo browser, per vedere l’esito.",
+  throttled: "Ci vuole un po’ più di tempo…",
+  throttledHint: "La biglietteria è molto occupata. Tieni aperta questa pagina mentre riproviamo.",
   paying: "Stiamo elaborando il pagamento…",
   payingHint: "I tuoi posti restano riservati finché la banca non risponde. Salva questo link al "
     + "tuo ordine prima di chiudere la pagina:",
@@ -267,6 +291,7 @@ const words = {
   order: "Ordine",
   orderPending: "Il pagamento è ancora in elaborazione. Questa pagina si aggiorna quando è "
     + "concluso.",
+  payAtBoxOffice: "Posti riservati. Pagali in biglietteria.",
   orderCancelled: "Questo ordine è stato annullato.",
   exchanged: "I tuoi posti sono stati cambiati. Ecco quelli nuovi.",
   partlyExchanged: "Alcuni dei tuoi posti sono stati cambiati. Quelli nuovi sono qui sotto, in "
@@ -277,6 +302,11 @@ const words = {
   toNewSeats: "Mostra i posti attuali",
   orderFailed: "Questo ordine non è stato pagato.",
   yourTickets: (count) => (count === 1 ? "Il tuo biglietto" : "I tuoi biglietti"),
+  thanksPaid: "Grazie! Il tuo ordine è pagato.",
+  thanksBooked: "Grazie! I tuoi posti sono confermati.",
+  numberIs: (number) => `Il tuo numero d’ordine è ${number}.`,
+  sendingTo: (address) => `Stiamo inviando i tuoi biglietti a ${address}.`,
+  mailGoesTo: (address) => `Le email su questo ordine vengono inviate a ${address}.`,
   linkIsTicket: "Questo link è il tuo biglietto.",
   keepLink: "Non lo inviamo per email, quindi salvalo o invialo al tuo indirizzo. Chiunque lo "
     + "abbia può usare i tuoi posti.",
@@ -341,6 +371,7 @@ const words = {
     + "momento.",
   // Se qualcosa non va
   tooFast: "In questo momento c’è molta richiesta. Riprova tra poco.",
+  tryAgainIn: (time) => `Ci sono stati troppi tentativi. Riprova tra ${time}.`,
   tooManyTries: "Ci sono stati troppi tentativi con questi posti. Liberali e ricomincia.",
   noAnswer: "Al momento non riusciamo a raggiungere la biglietteria. Riprova.",
   offline: "Sei offline. Controlla la connessione e riprova.",

@@ -20,10 +20,11 @@ import { priceText, showTime, words } from "./words.js";
 
 /**
  * @param {{order: Order, event: Show,
- *   place: {name: string, address?: string | null, sections: object[]}}} part
+ *   place: {name: string, address?: string | null, sections: object[]},
+ *   shop?: import("./shop.js").Shop}} part
  * @param {string} [stamp] says why these tickets don't admit, and takes the place of their codes
  */
-export function ticketsOf({ order, event, place }, stamp) {
+export function ticketsOf({ order, event, place, shop }, stamp) {
   const venue = new Venue(place.sections, event);
   return venue.numbers(order.seat_ids).map((/** @type {number} */ seat) => {
     const isThisSeat = (/** @type {{seat_id: string}} */ one) => one.seat_id === venue.id(seat);
@@ -32,6 +33,7 @@ export function ticketsOf({ order, event, place }, stamp) {
     const type = event.ticket_types?.find((one) => one.id === typeID)?.name ?? typeID;
     return make("article.ticket", {},
       make("div.facts", {},
+        Boolean(shop?.name) && make("p.seller", {}, shop?.name),
         make("h2", {}, event.name),
         make("p.when", {}, showTime(event), make("br"),
           [place.name, place.address].filter(Boolean).join(" · ")),

@@ -1,8 +1,11 @@
 // When a call doesn't do what was asked for: what the buyer reads, and a button that tells it.
 import { NoAnswer } from "../common/api.js";
 import { make } from "../common/dom.js";
+import { areReadsOpen } from "../common/settings.js";
 import { hasToken } from "./identity.js";
-import { words } from "./words.js";
+import { purchases } from "./memory.js";
+import { isPaying } from "./purchase.js";
+import { duration, words } from "./words.js";
 
 /** An error whose message is written for the buyer. */
 export class Explained extends Error {}
@@ -15,10 +18,11 @@ export function explain(error) {
   if (field === "holder.email") return words.emailInvalid;
   if (field === "holder.name") return words.nameInvalid;
   switch (error.code) {
-    case "rate_limited": case "overloaded": return words.tooFast;
+    case "rate_limited": return whyThrottled(error);
+    case "overloaded": return words.tooFast;
     case "no_leader": case "not_ready": case "storage_full": case "memory_full":
       return words.unavailable;
-    case "unauthenticated": return hasToken() ? words.signInAgain : words.notSoldHere;
+    case "unauthenticated": return whyUnauthenticated();
     case "forbidden": return words.notSoldHere;
     case "not_found": return words.notFound;
     case "event_archived": return words.past;
@@ -38,6 +42,20 @@ export function explain(error) {
       console.warn(error);
       return words.failed;
   }
+}
+
+/** @param {import("../common/api.js").Refusal} refusal */
+function whyThrottled({ limit, retryAfterMs }) {
+  // This quota comes back when people pay, so its `Retry-After` is no promise.
+  if (limit === "unpaid_seats") return words.tooManyUnpaid;
+  const wait = duration(Math.ceil(retryAfterMs / 60_000) * 60);
+  return retryAfterMs > 10_000 ? words.tryAgainIn(wait) : words.tooFast;
+}
+
+function whyUnauthenticated() {
+  if (!hasToken()) return areReadsOpen ? words.signInFirst : words.notSoldHere;
+  return purchases().some((one) => isPaying(one) && !one.order)
+    ? `${words.unknown}. ${words.signedOutHint}` : words.signInAgain;
 }
 
 /** A limit is about the buyer's seats, unless it names a field that was sent too often. */

@@ -49,6 +49,11 @@ export class Venue {
       ?? 0;
   }
 
+  /** @returns {{id: string, name: string}[]} the ticket types that buyers may choose */
+  get buyersTypes() {
+    return (this.event.ticket_types ?? []).filter((type) => !type.sellers_only);
+  }
+
   /** What a seat costs as one of the event's `ticket_types`. */
   priceAs(seat, type) {
     const { section, row } = this.find(seat);

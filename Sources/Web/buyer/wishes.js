@@ -31,7 +31,7 @@ const askAfterMs = { withWish: 4_000, withList: 15_000, withoutList: 60_000 };
 export class Wishes {
   element = make("section.card.wish", { hidden: true, "aria-labelledby": "wish" });
   #alert = alertBox();
-  #holder = new HolderForm(words.wishMailHint);
+  #holder;
   /** @type {import("./wish.js").WishList | undefined} */
   #list;
   /** @type {import("./wish.js").Wish | undefined} */
@@ -46,6 +46,7 @@ export class Wishes {
   constructor(sale) {
     this.sale = sale;
     this.id = sale.event.event_id;
+    this.#holder = new HolderForm(this.id, words.wishMailHint);
   }
 
   get #state() {
@@ -148,6 +149,7 @@ export class Wishes {
       const isClosed = ["not_on_sale", "not_found"].includes(error.code);
       throw isClosed ? new Explained(words.listClosed) : error;
     });
+    this.#holder.forgetDraft();
     await this.#refreshAndFocus();
     // Each buyer has one wish, and a paid one still counts.
     if (this.#wish?.state === "served") throw new Explained(words.alreadyServed);

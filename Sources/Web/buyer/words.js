@@ -1,7 +1,7 @@
 // The reader's language: what is written, and how numbers, money and times look in it.
 import { localTime } from "../common/times.js";
 
-// first.js has chosen the buyer's language, and is loading its strings. Staff pages are in English.
+// language.js has chosen the language, and is loading its strings. Staff pages are in English.
 export const language = document.documentElement.lang;
 export const words = (await import(`./strings.${language}.js`)).default;
 

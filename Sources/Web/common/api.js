@@ -11,6 +11,9 @@ export class Refusal extends Error {
     this.problem = problem ?? {};
     /** A sale that waits for its ballot is the only closed one that says when to try again. */
     this.isBallotFirst = this.code === "not_on_sale" && headers.has("Retry-After");
+    this.retryAfterMs = Number(headers.get("Retry-After")) * 1_000 || 1_000;
+    /** The `calls` of the limit that is used up, such as `unpaid_seats`. */
+    this.limit = headers.get("RateLimit")?.match(/^"(\w+)-by-/)?.[1];
   }
 }
 
@@ -22,15 +25,18 @@ const places = nodes.includes(location.origin)
   ? ["", ...nodes.filter((node) => node !== location.origin)] : [""];
 let place = 0;
 
-/** A key for the calls that have none of their own. */
+/**
+ * A key for the calls that have none of their own, except for reads whose paths match `openReads`.
+ * @type {{key: string, openReads?: RegExp}}
+ */
 export const everyCall = { key: "" };
 
 /** `fetch` at a node that answers, as far as one knows. */
 export async function fetchAnywhere(path, options) {
   const asked = place;
-  const headers = {
-    ...(everyCall.key && { Authorization: `Bearer ${everyCall.key}` }), ...options.headers,
-  };
+  const isRead = ["GET", "HEAD"].includes(options.method ?? "GET");
+  const key = isRead && everyCall.openReads?.test(path) ? "" : everyCall.key;
+  const headers = { ...(key && { Authorization: `Bearer ${key}` }), ...options.headers };
   try {
     return await fetch(places[asked] + path, { ...options, headers });
   } catch (error) {

@@ -3,7 +3,11 @@
 import itertools
 
 import pytest
-from visit import visit
+from playwright.sync_api import expect
+from try_buyer import HALL, PRICES, choose, open_event, see_seats
+from try_shop import press, see
+from try_tickets import sell
+from visit import check_accessibility, visit
 
 # A row is a text: "." is free, "#" sold, "m" held by this buyer, "x" selected, "o" an orphan,
 # "w" a free wheelchair space, "W" a selected one, and " " an aisle. "/" begins another row.
@@ -34,7 +38,7 @@ SHIFTS = {
     "oxxo": "xx..", "xox...": "xx....", "oxoxox..": "...xxx..", "..mox...": "..mx....",
     "oxx../..xo": "xx.../...x", "xxo/oxx..": "xxo/xx...", "oWx..": "xW...", "oxW..": None,
     "..xx..": None, "xxo": None, "xxo ...": None, ".#xx..": None, "xx/.": None, "xx .": None,
-    "wxx..": None, "w.xx..": None, "oW..": None, "mxo": None, "": None}
+    "wxx..": None, "w.xx..": None, "oW..": None, "mxo": None}
 
 
 @pytest.fixture(scope="module")
@@ -54,4 +58,34 @@ def test_a_shift_in_any_short_row_leaves_fewer_orphans_and_moves_only_to_free_se
     for before, after in shifts:
         assert after.count("o") < before.count("o"), (before, after)
         assert after.count("x") == before.count("x"), (before, after)
-        assert all(old == new or {old, new} <= set(".ox") for old, new in zip(before, after))
+        assert all(old == new or {old, new} <= set(".ox")
+                   for old, new in zip(before, after, strict=True))
+
+
+def test_a_buyer_accepts_one_shift_and_declines_another(browser, cluster):
+    with open_event(browser, cluster, cluster.make_event("Move", HALL, PRICES), phone=True) as page:
+        choose(page, 2, 3)
+        check_accessibility(page, "the offer of a shift")
+        press(page, "Take seat 1 instead of 3")
+        press(page, "Reserve 2 seats")
+        see_seats(page, 1, 2)
+        choose(page, 4)
+        see(page, "Take seat 3 instead of 4")
+        press(page, "No, thanks")
+        expect(page.locator(".shift")).to_be_hidden()
+        press(page, "Add 1 seat")
+        see(page, "Pay €135")
+        see_seats(page, 1, 2, 4)
+
+
+def test_a_shift_follows_the_map_and_is_undone_if_its_seat_is_lost(browser, cluster):
+    event = cluster.make_event("Race", HALL, PRICES)
+    with open_event(browser, cluster, event, [409]) as page:
+        choose(page, 5, 6)
+        sell(cluster, event, 3)
+        press(page, "Take seat 4 instead of 6")
+        sell(cluster, event, 4)
+        press(page, "Reserve 2 seats")
+        see(page, "The seats that you chose first")
+        press(page, "Reserve 2 seats")
+        see_seats(page, 5, 6)
