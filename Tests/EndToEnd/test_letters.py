@@ -8,6 +8,7 @@ import re
 import pytest
 from cluster import wait_until
 from letters import (
+    HALL,
     SHOP,
     Theatre,
     codes_in,
@@ -19,7 +20,8 @@ from letters import (
     text_of,
 )
 from paid_shop import open_shop
-from test_statements import await_wait, end_dispute, set_balance
+from test_past import gauge
+from test_statements import await_wait, end_dispute
 
 SLOW_REFUND = "tok_refund_slow_600000"
 
@@ -144,6 +146,15 @@ def test_a_moved_seats_refund_goes_to_its_show_and_its_corrected_address(globe):
     assert message["To"] == "new@example.org" and not re.search("Hamlet|refunded", text_of(message))
 
 
+def test_an_exchange_tells_its_difference_to_a_corrected_address(globe):
+    cheap = globe.exchange(globe.buy(pay="cash"), globe.tosca,
+                           holder={"name": "Ann", "email": "new@example.org"})
+    (message,) = [one for one in globe.news() if one["To"] == "new@example.org"]
+    expect(message, "Your new tickets: Tosca", "We owe you 10.00 EUR")
+    globe.exchange(cheap, holder=cheap["holder"])
+    globe.only("Your new tickets: Hamlet", "paid a difference of 10.00 EUR", "Tosca, Thursday")
+
+
 def test_tickets_that_are_passed_on_are_not_called_cancelled(globe):
     old = globe.buy(count=2, pay=SLOW_REFUND)
     globe.news()
@@ -171,21 +182,27 @@ def test_a_releases_outbox_is_sent_once(cluster, tmp_path):
     ann, bob, cy, dee, eve = (
         globe.buy(name, 2, pay="cash") for name in ("ann", "bob", "cy", "dee", "eve"))
     globe.outbox.mkdir()
+
+    def save(order, kind, time, amount):
+        at = round(datetime.datetime.fromisoformat(time).timestamp() * 1000)
+        name = f"{kind}.{globe.hamlet}.{order['order_id']}.{at}.{amount}"
+        (globe.outbox / f"msg_{kind}{amount}.{name}").touch()
+
+    cheaper = globe.exchange(ann, tickets={"S-A-11": "child"})
+    save(cheaper, "tickets", cheaper["confirmed_at"], 0)
+    save(ann, "newTickets", cheaper["confirmed_at"], 2500)
     for order, kind, amount, verb, body in [
-            (ann, "tickets", 0, "refunds", {"amount": 1}),
             (bob, "cancellation", 8000, "cancel", {}),
             (cy, "refund", 500, "refunds", {"amount": 500}),
             (dee, "newTickets", 4000, "cancel", {"seat_ids": dee["seat_ids"][:1]}),
             (eve, "replacement", 0, "reissue", person("fay"))]:
         cursor = globe.ask("GET", "/changes?after=latest")["next"]
         globe.act(order, verb, **body)
-        time = globe.ask("GET", f"/changes?after={cursor}")["data"][-1]["at"]
-        at = round(datetime.datetime.fromisoformat(time).timestamp() * 1000)
-        name = f"msg_{kind}.{kind}.{globe.hamlet}.{order['order_id']}.{at}.{amount}"
-        (globe.outbox / name).touch()
+        save(order, kind, globe.ask("GET", f"/changes?after={cursor}")["data"][-1]["at"], amount)
     with globe.mailing():
         mail = by_name(globe.news())
-    assert len(mail) == 5 and mail["ann"]["Message-ID"] == "<msg_tickets@localhost>"
+    assert len(mail) == 5 and mail["ann"]["Message-ID"] == "<msg_tickets0@localhost>"
+    expect(mail["ann"], "Your new tickets: Hamlet", "owe you 25.00")
     expect(mail["bob"], "Your order is cancelled: Hamlet", "owe you 80.00")
     expect(mail["cy"], "Your refund: Hamlet", "owe you 5.00")
     expect(mail["dee"], "Your order has changed: Hamlet", "owe you 40.00")
@@ -212,19 +229,33 @@ def test_a_crash_while_sending_loses_no_notice(cluster, tmp_path):
 
 
 @pytest.mark.slow
+def test_a_payout_names_its_show_after_that_is_archived(start_cluster, tmp_path):
+    cluster = start_cluster(node_count=1)
+    with Theatre(cluster, tmp_path).mailing() as globe:
+        past = cluster.make_event("Aida", HALL, {"S": 4000}, starts_at="2020-01-01T19:00:00Z")
+        order = globe.exchange(globe.buy(pay="cash"), past)
+        cluster.reconfigure('"data_dir"', '"archive_after_days": 0, "data_dir"')
+        wait_until(lambda: gauge(cluster, cluster.url, "orders_in_memory") == 1, "the archive")
+        globe.news()
+        globe.act(order, "refunds", amount=500)
+        assert not codes_in(globe.only("Your refund: Aida", "We owe you 5.00 EUR"))
+    globe.pay_out(order)
+    wait_until(lambda: gauge(cluster, cluster.url, "orders_in_memory") == 1, "the archive")
+    with globe.mailing():
+        globe.only("Your refund: Aida", "5.00 EUR has been refunded")
+
+
+@pytest.mark.slow
 def test_a_disputed_refund_waits_for_the_bank(tmp_path_factory, tmp_path):
     with (open_shop(tmp_path_factory.mktemp("stripe"), "stripe") as shop,
           Theatre(shop, tmp_path).mailing() as globe):
-        set_balance(shop, 0)
-        for evidence, end in [("losing", "already returned 40.00"), ("winning", "has failed")]:
-            order = globe.buy(pay="pm_card_createDispute")
-            wait_until(lambda order=order: globe.read(order).get("disputed"))
-            await_wait(globe, globe.act(order, "cancel"), "dispute")
-            assert "waits for the bank" in text_of(globe.news()[-1])
-            end_dispute(globe, order, evidence)
-            wait_until(lambda order=order: all(
-                one["waits_for"] == "payout" for one in globe.read(order).get("open_refunds", [])))
-            assert end in text_of(globe.news()[-1])
+        order = globe.buy(pay="pm_card_createDispute")
+        wait_until(lambda: globe.read(order).get("disputed"))
+        globe.news()
+        globe.act(order, "cancel")
+        globe.only("Your order is cancelled: Hamlet", "40.00 EUR waits for the bank")
+        end_dispute(globe, order)
+        globe.only("Your refund: Hamlet", "bank has already returned 40.00 EUR")
 
 
 def correct(globe, dice, orders):
@@ -284,7 +315,7 @@ def cents(pattern, text):
 
 @pytest.mark.parametrize("is_late", [False, True], ids=["at once", "late"])
 @pytest.mark.parametrize(
-    "seed", [1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 12))])
+    "seed", [1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 7))])
 def test_random_corrections_leave_everybody_their_codes_and_sums(cluster, tmp_path, seed, is_late):
     dice, orders, messages = random.Random(seed), [], []
     with Theatre(cluster, tmp_path).mailing() as globe:

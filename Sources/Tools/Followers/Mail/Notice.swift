@@ -5,8 +5,7 @@ import Primitives
 /// A message that is still to be sent. It has only ids and numbers. The address and the tickets are
 /// read when it is sent, so an erased address gets nothing.
 struct Notice: Hashable {
-    /// The most urgent first.
-    enum Kind: String, CaseIterable {
+    enum Kind: String {
         case offer, tickets
         /// Somebody has asked for the tickets again.
         case copy
@@ -19,7 +18,16 @@ struct Notice: Hashable {
         /// The order's payment makes a refund for another order.
         case payer
 
-        var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
+        /// The most urgent first. Tickets don't wait behind messages that go to a whole hall.
+        var rank: Int {
+            switch self {
+            case .offer: 0
+            case .tickets, .copy, .newTickets, .refund, .replacement: 1
+            case .cancellation: 2
+            case .newDate: 3
+            case .settlement, .payer: 4
+            }
+        }
     }
 
     /// The same whenever the change is read.

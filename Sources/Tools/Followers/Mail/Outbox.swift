@@ -52,11 +52,11 @@ struct Outbox {
 
     /// First attempts come before further ones, and urgent notices before the others.
     func due(at now: MonotonicTime) -> [Notice] {
-        notices.filter { $0.value.nextAt <= now }
-            .sorted { one, other in
-                (one.value.count, one.key.kind.rank, one.key.at)
-                    < (other.value.count, other.key.kind.rank, other.key.at)
-            }.map(\.key)
+        func place(_ notice: Notice, _ attempts: Attempts) -> (Int, Int, WallTime, Int) {
+            (attempts.count, notice.kind.rank, notice.at, notice.kind == .tickets ? 0 : 1)
+        }
+        return notices.filter { $0.value.nextAt <= now }
+            .sorted { place($0.key, $0.value) < place($1.key, $1.value) }.map(\.key)
     }
 
     /// A crash may bring the file back, and the message is then repeated.

@@ -17,7 +17,7 @@ struct Booking {
     var refunds: [Refund] { document.list("refunds").map(Refund.init) }
 
     /// The refunds of seats that the order lost at that time.
-    func refunds(forSeatsAt time: WallTime?) -> [Refund] {
+    func refunds(forSeatsAt time: WallTime) -> [Refund] {
         refunds.filter { $0.at == time && $0.reason == .orderCancelled }
     }
 

@@ -38,8 +38,7 @@ extension Letter {
 
     /// Says that the seats in `document` no longer admit anybody.
     mutating func add(_ sentence: String, seatsIn document: JSONValue?, of show: Show) {
-        let date = words.text(of: show.start, in: show.zone)
-        paragraphs.append("\(sentence)\n\(show.names(ofSeatsIn: document))\n\(show.title), \(date)")
+        paragraphs.append("\(sentence)\n\(show.names(ofSeatsIn: document))")
     }
 
     /// Says where the money is. Refunds in the same state are added up.

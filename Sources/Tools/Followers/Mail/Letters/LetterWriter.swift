@@ -39,7 +39,9 @@ final class LetterWriter {
         case .cancellation: try cancellation(order, notice)
         case .replacement: try replacement(order, notice, outbox)
         case .newDate: newDate(order, notice)
-        case .refund, .settlement: try refund(order, notice)
+        case .refund: try refund(order, notice)
+        case .settlement:
+            try refund(lookup.order(with: notice.refund, from: order) ?? order, notice)
         case .payer: try refund(toPayer: order, notice)
         }
     }
@@ -82,30 +84,26 @@ final class LetterWriter {
     /// If both orders have one address, this is the only letter about the exchange.
     private func exchange(_ order: Booking, _ notice: Notice) throws -> Letter? {
         let exchange = order.document["exchange"]
-        guard let former = try lookup.order(exchange?["order_id"]?.text),
-            former.hasAddress(of: order)
-        else {
-            var letter = tickets(order, notice, \.newTickets)
-            if let words = letter?.words { letter?.paragraphs = [words.issued] }
+        let former = try lookup.order(exchange?["order_id"]?.text)
+        guard let former, former.hasAddress(of: order) else {
+            guard var letter = tickets(order, notice, \.newTickets) else { return nil }
+            letter.paragraphs = [letter.words.issued]
+            // The former address was probably mistyped.
+            if let former, former.hasHolder(of: order), former.name == order.name {
+                try addDifference(from: former, to: order, in: &letter, notice)
+            }
             return letter
-        }
-        var time: WallTime? = notice.at
-        if former.show.id != order.show.id {
-            time = former.document.list("removals").first { $0["moved_to"]?.text == order.id }?
-                .time("at")
-            if time == nil { throw TooEarly(awaited: "the last step of an exchange") }
         }
         let heading = order.isValid ? \Wording.newTickets : \.changed
         guard var letter = begin(heading, to: order.document, order.show, notice) else {
             return nil
         }
         letter.add(letter.words.replaced, seatsIn: exchange, of: former.show)
-        if exchange?["reissued"] == nil {
-            let id = order.document["payment"]?["payment_id"]
-            let paid = order.document.list("payments").first { $0["payment_id"] == id }
-            letter.add(letter.words.money.surcharge, paid?.money("amount") ?? 0, order.show)
-            try add(former.refunds(forSeatsAt: time), of: former, to: &letter, notice)
+        if former.show.id != order.show.id {
+            let date = letter.words.text(of: former.show.start, in: former.show.zone)
+            letter.paragraphs[0] += "\n\(former.show.title), \(date)"
         }
+        try addDifference(from: former, to: order, in: &letter, notice)
         addWithCalendar(order, to: &letter)
         if former.isValid {
             letter.paragraphs.append(letter.words.validBelow)
@@ -114,6 +112,20 @@ final class LetterWriter {
             try leave(former.show, in: &letter)
         }
         return letter
+    }
+
+    private func addDifference(
+        from former: Booking, to order: Booking, in letter: inout Letter, _ notice: Notice
+    ) throws(TooEarly) {
+        guard order.document["exchange"]?["reissued"] == nil else { return }
+        let move = former.document.list("removals").first { $0["moved_to"]?.text == order.id }
+        guard let time = former.show.id == order.show.id ? notice.at : move?.time("at") else {
+            throw TooEarly(awaited: "the last step of an exchange")
+        }
+        let id = order.document["payment"]?["payment_id"]
+        let paid = order.document.list("payments").first { $0["payment_id"] == id }
+        letter.add(letter.words.money.surcharge, paid?.money("amount") ?? 0, order.show)
+        try add(former.refunds(forSeatsAt: time), of: former, to: &letter, notice)
     }
 
     /// The other side of an exchange.
@@ -144,6 +156,10 @@ final class LetterWriter {
         let refunds = order.refunds(forSeatsAt: notice.at)
         guard removal != nil || !refunds.isEmpty else { return tickets(order, notice) }
         guard var letter = begin(\.changed, to: order.document, order.show, notice) else {
+            return nil
+        }
+        // Version 6a18edf also saved this notice, with an amount, beside that of an exchange.
+        if notice.number > 0, !refunds.isEmpty, !hasNews(refunds, for: letter, notice) {
             return nil
         }
         if let removal { letter.add(letter.words.notValid, seatsIn: removal, of: order.show) }

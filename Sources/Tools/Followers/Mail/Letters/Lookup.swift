@@ -50,6 +50,19 @@ final class Lookup {
         return reachable
     }
 
+    /// The order that a refund is for: this one, or one that has taken its seats. A change doesn't
+    /// name an order of another event once that is archived.
+    func order(with refund: String?, from first: Booking) throws(CommandFailure) -> Booking? {
+        if first.refunds.contains(where: { $0.id == refund }) { return first }
+        let links = first.document.list("removals") + [first.document]
+        for id in Set(links.compactMap { $0["moved_to"]?.text }).sorted() {
+            if let next = try order(id), let found = try order(with: refund, from: next) {
+                return found
+            }
+        }
+        return nil
+    }
+
     func confirmedOrders(of event: String, query: String = "", _ take: ([JSONValue]) throws -> Void)
         throws
     {
