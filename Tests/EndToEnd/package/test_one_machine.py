@@ -164,7 +164,7 @@ def buy(page):
     page.get_by_role("link", name="Tempest").first.click()
     page.locator("#find").click()
     page.locator("input[autocomplete=name]").fill("Ada Byron")
-    page.locator("input[type=email]:visible").fill("ada@example.org")
+    page.locator("input[inputmode=email]:visible").fill("ada@example.org")
     page.locator("#pay").click()
     page.wait_for_url(re.compile("#order/"))
     return page.url.split("#order/")[1].split("/")[0]
