@@ -2,10 +2,13 @@
 enum AccessibleWords {
     private static let yes: Set = [
         "yes", "y", "x", "true", "1", "ja", "j", "wahr", "✓", "✔", "☑", "✅", "accessible",
-        "wheelchair",
-        "rollstuhl", "barrierefrei",
+        "wheelchair", "rollstuhl", "barrierefrei", "t", "oui", "vrai", "si", "sí", "sì", "tak",
+        "ano", "igen",
     ]
-    private static let no: Set = ["", "no", "n", "false", "0", "nein", "falsch", "-", "–", "☐"]
+    private static let no: Set = [
+        "", "no", "n", "false", "0", "nein", "falsch", "-", "–", "☐", "f", "non", "faux", "nee",
+        "nie", "ne", "nem",
+    ]
 
     /// Yes or no. Nil for other words.
     static func answer(_ cell: String) -> Bool? {

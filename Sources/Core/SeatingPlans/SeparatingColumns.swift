@@ -13,23 +13,28 @@ struct SeparatingColumns {
 
     private let header: TableHeader
     private var columns: [(index: Int, namesPlaces: Bool)] = []
-    /// By column, section and row: how many seats have each value, and whether a group has one.
+    /// By column, section and row: how many seats have each value, and the first group's value.
     private var values: [[String]: [String: Int]] = [:]
-    private var grouped: Set<[String]> = []
+    private var grouped: [[String]: String] = [:]
 
     init(of header: TableHeader) {
         self.header = header
         for (index, cell) in header.cells.enumerated() where !cell.isEmpty && columns.count < 32 {
             let name = Column.letters(of: cell)
-            guard !header.columns.values.contains(index),
+            guard !header.columns.values.contains(index), SeatTrait.mentioned(in: cell) == nil,
                 !Self.descriptions.contains(where: name.contains)
             else { continue }
             columns.append((index, Self.placeNames.contains(name)))
         }
     }
 
+    private static func describeSeats(_ values: [String]) -> Bool {
+        Set(values.map(AccessibleWords.answer)) == [true, false]
+            || values.contains { SeatTrait.mentioned(in: $0).map { $0.trait != .price } == true }
+    }
+
     /// A column that names floors must have one value for each section. Any other is only suspect
-    /// if it divides a row into groups of seats, and doesn't look like prices.
+    /// if it divides a row into groups of seats, and doesn't look like prices or other traits.
     mutating func read(
         _ line: TableLine, section: String, rows: [String], seats: Int
     ) throws(TableLine.Fault) {
@@ -42,9 +47,12 @@ struct SeparatingColumns {
             let before = values[key]?[value] ?? 0
             values[key, default: [:]][value] = before + seats
             let least = namesPlaces ? 1 : 2
-            guard before < least, before + seats >= least,
-                !grouped.insert(key).inserted
-            else { continue }
+            guard before < least, before + seats >= least else { continue }
+            guard let first = grouped[key] else {
+                grouped[key] = line.cells[index]
+                continue
+            }
+            if !namesPlaces, Self.describeSeats([first, line.cells[index]]) { continue }
             // One fault is enough for a column.
             columns.remove(at: place)
             throw TableLine.Fault(

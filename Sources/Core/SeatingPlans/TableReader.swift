@@ -18,6 +18,7 @@ struct TableReader {
     private var loneNumbers: LoneNumbers
     private var unnamed: UnnamedColumns
     private var separating: SeparatingColumns
+    private var describing: DescribingColumns
     /// Lines that belong to the section above them.
     private var linesBelow: [Int] = []
     /// Labels that may also be remarks, with their lines.
@@ -38,14 +39,16 @@ struct TableReader {
                 reader.builder.complain(fault.message, value: fault.value, at: fault.place)
             }
         }
-        let neighbours = Neighbours(in: try reader.builder.plan(name: nil))
-        return (neighbours.plan, reader.notes + neighbours.notes)
+        let order = TextOrder(in: try reader.builder.plan(name: nil))
+        let neighbours = Neighbours(in: order.plan)
+        return (neighbours.plan, reader.notes + order.notes + neighbours.notes)
     }
 
     private init(header: TableHeader) {
         self.header = header
         unnamed = UnnamedColumns(of: header)
         separating = SeparatingColumns(of: header)
+        describing = DescribingColumns(of: header)
         loneNumbers = LoneNumbers(of: header)
         if !header.hasSections { builder.repetitionAdvice = "; \(TableLine.sectionAdvice)" }
     }
@@ -55,8 +58,10 @@ struct TableReader {
     private var notes: [String] {
         var notes: [String] = []
         if header.line > 1 { notes.append("the column names are in line \(header.line)") }
-        let ignored = header.unread + unnamed.names
+        let used = describing.used
+        let ignored = (header.unread + unnamed.names).filter { !used.contains($0) }
         if !ignored.isEmpty { notes.append("ignored columns: \(ignored.joined(separator: ", "))") }
+        notes += describing.notes
         if let note = loneNumbers.note { notes.append(note) }
         if !doubtfulLabels.isEmpty {
             let shown = doubtfulLabels.prefix(5).joined(separator: ", ")
@@ -105,8 +110,12 @@ struct TableReader {
         if let label = seats.doubtful {
             doubtfulLabels.append("\"\(label)\" in line \(line.number)")
         }
+        var places = seats.places
+        if describing.read(line, section: section.id, rows: names, seats: places.seatCount) {
+            places.markAllAccessible()
+        }
         for row in names {
-            builder.add(seats.places, toRow: row, of: section, at: line.place(.seat))
+            builder.add(places, toRow: row, of: section, at: line.place(.seat))
         }
     }
 
