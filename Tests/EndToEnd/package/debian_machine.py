@@ -54,6 +54,8 @@ class Machine:
         self.network = ["nsenter", "--target", first_process, "--net"]
         self.shell = [*self.network, "--mount", "--pid", "--uts", "--ipc", "--root", "--wd"]
         self.shell += ["env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root"]
+        # The installer must not ask the internet for the QR decoder.
+        self.shell += ["HOLDFAST_DECODER_URL=file:///nonexistent"]
 
     def attempt(self, commands: str, typed: str = "") -> subprocess.CompletedProcess[str]:
         return attempt(*self.shell, "bash", "-ec", f"cd; {commands}", input=typed)
