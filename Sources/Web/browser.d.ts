@@ -32,6 +32,7 @@ interface IDBDatabase {
 }
 
 interface Navigator {
+  audioSession?: { type: string };
   wakeLock?: { request(type: "screen"): Promise<{ release(): Promise<void> }> };
 }
 

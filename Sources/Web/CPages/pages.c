@@ -321,202 +321,206 @@ static const unsigned char page_78[] = {
 };
 
 static const unsigned char page_79[] = {
-#embed "../door/scanner.js"
+#embed "../door/party.js"
 };
 
 static const unsigned char page_80[] = {
-#embed "../door/session.js"
+#embed "../door/scanner.js"
 };
 
 static const unsigned char page_81[] = {
-#embed "../door/setup.js"
+#embed "../door/session.js"
 };
 
 static const unsigned char page_82[] = {
-#embed "../door/store.js"
+#embed "../door/setup.js"
 };
 
 static const unsigned char page_83[] = {
-#embed "../door/style.css"
+#embed "../door/store.js"
 };
 
 static const unsigned char page_84[] = {
-#embed "../door/sync.js"
+#embed "../door/style.css"
 };
 
 static const unsigned char page_85[] = {
-#embed "../door/verdict.js"
+#embed "../door/sync.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "../door/words.js"
+#embed "../door/verdict.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "../door/worker.js"
+#embed "../door/words.js"
 };
 
 static const unsigned char page_88[] = {
-#embed "../editor/board.js"
+#embed "../door/worker.js"
 };
 
 static const unsigned char page_89[] = {
-#embed "../editor/controls.js"
+#embed "../editor/board.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "../editor/desk.js"
+#embed "../editor/controls.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "../editor/dialogs.js"
+#embed "../editor/desk.js"
 };
 
 static const unsigned char page_92[] = {
-#embed "../editor/editor.js"
+#embed "../editor/dialogs.js"
 };
 
 static const unsigned char page_93[] = {
-#embed "../editor/edits.js"
+#embed "../editor/editor.js"
 };
 
 static const unsigned char page_94[] = {
-#embed "../editor/faults.js"
+#embed "../editor/edits.js"
 };
 
 static const unsigned char page_95[] = {
-#embed "../editor/geometry.js"
+#embed "../editor/faults.js"
 };
 
 static const unsigned char page_96[] = {
-#embed "../editor/hall.js"
+#embed "../editor/geometry.js"
 };
 
 static const unsigned char page_97[] = {
-#embed "../editor/handles.js"
+#embed "../editor/hall.js"
 };
 
 static const unsigned char page_98[] = {
-#embed "../editor/keys.js"
+#embed "../editor/handles.js"
 };
 
 static const unsigned char page_99[] = {
-#embed "../editor/layout.js"
+#embed "../editor/keys.js"
 };
 
 static const unsigned char page_100[] = {
-#embed "../editor/numbering.js"
+#embed "../editor/layout.js"
 };
 
 static const unsigned char page_101[] = {
-#embed "../editor/paint.js"
+#embed "../editor/numbering.js"
 };
 
 static const unsigned char page_102[] = {
-#embed "../editor/panel.js"
+#embed "../editor/paint.js"
 };
 
 static const unsigned char page_103[] = {
-#embed "../editor/parts.js"
+#embed "../editor/panel.js"
 };
 
 static const unsigned char page_104[] = {
-#embed "../editor/picking.js"
+#embed "../editor/parts.js"
 };
 
 static const unsigned char page_105[] = {
-#embed "../editor/reading.js"
+#embed "../editor/picking.js"
 };
 
 static const unsigned char page_106[] = {
-#embed "../editor/saving.js"
+#embed "../editor/reading.js"
 };
 
 static const unsigned char page_107[] = {
-#embed "../editor/style.css"
+#embed "../editor/saving.js"
 };
 
 static const unsigned char page_108[] = {
-#embed "../editor/writing.js"
+#embed "../editor/style.css"
 };
 
 static const unsigned char page_109[] = {
-#embed "../operator/app.js"
+#embed "../editor/writing.js"
 };
 
 static const unsigned char page_110[] = {
-#embed "../operator/ask.js"
+#embed "../operator/app.js"
 };
 
 static const unsigned char page_111[] = {
-#embed "../operator/audit.js"
+#embed "../operator/ask.js"
 };
 
 static const unsigned char page_112[] = {
-#embed "../operator/charts.js"
+#embed "../operator/audit.js"
 };
 
 static const unsigned char page_113[] = {
-#embed "../operator/day.js"
+#embed "../operator/charts.js"
 };
 
 static const unsigned char page_114[] = {
-#embed "../operator/drill.js"
+#embed "../operator/day.js"
 };
 
 static const unsigned char page_115[] = {
-#embed "../operator/event.js"
+#embed "../operator/drill.js"
 };
 
 static const unsigned char page_116[] = {
-#embed "../operator/group.js"
+#embed "../operator/event.js"
 };
 
 static const unsigned char page_117[] = {
-#embed "../operator/history.js"
+#embed "../operator/group.js"
 };
 
 static const unsigned char page_118[] = {
-#embed "../operator/index.html"
+#embed "../operator/history.js"
 };
 
 static const unsigned char page_119[] = {
-#embed "../operator/live.js"
+#embed "../operator/index.html"
 };
 
 static const unsigned char page_120[] = {
-#embed "../operator/members.js"
+#embed "../operator/live.js"
 };
 
 static const unsigned char page_121[] = {
-#embed "../operator/metrics.js"
+#embed "../operator/members.js"
 };
 
 static const unsigned char page_122[] = {
-#embed "../operator/minutes.js"
+#embed "../operator/metrics.js"
 };
 
 static const unsigned char page_123[] = {
-#embed "../operator/nodes.js"
+#embed "../operator/minutes.js"
 };
 
 static const unsigned char page_124[] = {
-#embed "../operator/overview.js"
+#embed "../operator/nodes.js"
 };
 
 static const unsigned char page_125[] = {
-#embed "../operator/queue.js"
+#embed "../operator/overview.js"
 };
 
 static const unsigned char page_126[] = {
-#embed "../operator/rates.js"
+#embed "../operator/queue.js"
 };
 
 static const unsigned char page_127[] = {
-#embed "../operator/runbook.js"
+#embed "../operator/rates.js"
 };
 
 static const unsigned char page_128[] = {
+#embed "../operator/runbook.js"
+};
+
+static const unsigned char page_129[] = {
 #embed "../../Documentation/Operations/Runbook/Backups.md"
 ,
 #embed "../../Documentation/Operations/Runbook/Cluster.md"
@@ -540,239 +544,247 @@ static const unsigned char page_128[] = {
 #embed "../../Documentation/Operations/Runbook/Upgrade.md"
 };
 
-static const unsigned char page_129[] = {
+static const unsigned char page_130[] = {
 #embed "../operator/session.js"
 };
 
-static const unsigned char page_130[] = {
+static const unsigned char page_131[] = {
 #embed "../operator/strings.de.js"
 };
 
-static const unsigned char page_131[] = {
+static const unsigned char page_132[] = {
 #embed "../operator/strings.en.js"
 };
 
-static const unsigned char page_132[] = {
+static const unsigned char page_133[] = {
 #embed "../operator/style.css"
 };
 
-static const unsigned char page_133[] = {
+static const unsigned char page_134[] = {
 #embed "../operator/verdict.js"
 };
 
-static const unsigned char page_134[] = {
+static const unsigned char page_135[] = {
 #embed "../operator/watch.js"
 };
 
-static const unsigned char page_135[] = {
+static const unsigned char page_136[] = {
 #embed "../operator/words.js"
 };
 
-static const unsigned char page_136[] = {
+static const unsigned char page_137[] = {
 #embed "../organizer/admissions.js"
 };
 
-static const unsigned char page_137[] = {
+static const unsigned char page_138[] = {
 #embed "../organizer/allotments.js"
 };
 
-static const unsigned char page_138[] = {
+static const unsigned char page_139[] = {
 #embed "../organizer/amounts.js"
 };
 
-static const unsigned char page_139[] = {
+static const unsigned char page_140[] = {
 #embed "../organizer/app.js"
 };
 
-static const unsigned char page_140[] = {
+static const unsigned char page_141[] = {
 #embed "../organizer/basket.js"
 };
 
-static const unsigned char page_141[] = {
+static const unsigned char page_142[] = {
 #embed "../organizer/booking.js"
 };
 
-static const unsigned char page_142[] = {
+static const unsigned char page_143[] = {
 #embed "../organizer/cancel.js"
 };
 
-static const unsigned char page_143[] = {
+static const unsigned char page_144[] = {
 #embed "../organizer/change.js"
 };
 
-static const unsigned char page_144[] = {
-#embed "../organizer/controls.js"
-};
-
 static const unsigned char page_145[] = {
-#embed "../organizer/corrections.js"
+#embed "../organizer/contacts.js"
 };
 
 static const unsigned char page_146[] = {
-#embed "../organizer/counter.js"
+#embed "../organizer/controls.js"
 };
 
 static const unsigned char page_147[] = {
-#embed "../organizer/details.js"
+#embed "../organizer/corrections.js"
 };
 
 static const unsigned char page_148[] = {
-#embed "../organizer/doubts.js"
+#embed "../organizer/counter.js"
 };
 
 static const unsigned char page_149[] = {
-#embed "../organizer/downloads.js"
+#embed "../organizer/details.js"
 };
 
 static const unsigned char page_150[] = {
-#embed "../organizer/fields.js"
+#embed "../organizer/doubts.js"
 };
 
 static const unsigned char page_151[] = {
-#embed "../organizer/figures.js"
+#embed "../organizer/downloads.js"
 };
 
 static const unsigned char page_152[] = {
-#embed "../organizer/halls.js"
+#embed "../organizer/fields.js"
 };
 
 static const unsigned char page_153[] = {
-#embed "../organizer/holds.js"
+#embed "../organizer/figures.js"
 };
 
 static const unsigned char page_154[] = {
-#embed "../organizer/index.html"
+#embed "../organizer/halls.js"
 };
 
 static const unsigned char page_155[] = {
-#embed "../organizer/ledger.js"
+#embed "../organizer/holds.js"
 };
 
 static const unsigned char page_156[] = {
-#embed "../organizer/lists.js"
+#embed "../organizer/index.html"
 };
 
 static const unsigned char page_157[] = {
-#embed "../organizer/newshow.js"
+#embed "../organizer/ledger.js"
 };
 
 static const unsigned char page_158[] = {
-#embed "../organizer/order.js"
+#embed "../organizer/lists.js"
 };
 
 static const unsigned char page_159[] = {
-#embed "../organizer/orders.js"
+#embed "../organizer/newshow.js"
 };
 
 static const unsigned char page_160[] = {
-#embed "../organizer/payouts.js"
+#embed "../organizer/order.js"
 };
 
 static const unsigned char page_161[] = {
-#embed "../organizer/pictures.js"
+#embed "../organizer/orders.js"
 };
 
 static const unsigned char page_162[] = {
-#embed "../organizer/presales.js"
+#embed "../organizer/payouts.js"
 };
 
 static const unsigned char page_163[] = {
-#embed "../organizer/prices.js"
+#embed "../organizer/pictures.js"
 };
 
 static const unsigned char page_164[] = {
-#embed "../organizer/problems.js"
+#embed "../organizer/presales.js"
 };
 
 static const unsigned char page_165[] = {
-#embed "../organizer/queue.js"
+#embed "../organizer/prices.js"
 };
 
 static const unsigned char page_166[] = {
-#embed "../organizer/run.js"
+#embed "../organizer/problems.js"
 };
 
 static const unsigned char page_167[] = {
-#embed "../organizer/runlists.js"
+#embed "../organizer/queue.js"
 };
 
 static const unsigned char page_168[] = {
-#embed "../organizer/sales.js"
+#embed "../organizer/run.js"
 };
 
 static const unsigned char page_169[] = {
-#embed "../organizer/saving.js"
+#embed "../organizer/runchanges.js"
 };
 
 static const unsigned char page_170[] = {
-#embed "../organizer/seating.js"
+#embed "../organizer/runlists.js"
 };
 
 static const unsigned char page_171[] = {
-#embed "../organizer/session.js"
+#embed "../organizer/sales.js"
 };
 
 static const unsigned char page_172[] = {
-#embed "../organizer/shop.js"
+#embed "../organizer/saving.js"
 };
 
 static const unsigned char page_173[] = {
-#embed "../organizer/show.js"
+#embed "../organizer/seating.js"
 };
 
 static const unsigned char page_174[] = {
-#embed "../organizer/shows.js"
+#embed "../organizer/session.js"
 };
 
 static const unsigned char page_175[] = {
-#embed "../organizer/signin.js"
+#embed "../organizer/shop.js"
 };
 
 static const unsigned char page_176[] = {
-#embed "../organizer/status.js"
+#embed "../organizer/show.js"
 };
 
 static const unsigned char page_177[] = {
-#embed "../organizer/style.css"
+#embed "../organizer/shows.js"
 };
 
 static const unsigned char page_178[] = {
-#embed "../organizer/takings.js"
+#embed "../organizer/signin.js"
 };
 
 static const unsigned char page_179[] = {
-#embed "../organizer/till.js"
+#embed "../organizer/status.js"
 };
 
 static const unsigned char page_180[] = {
-#embed "../organizer/types.js"
+#embed "../organizer/style.css"
 };
 
 static const unsigned char page_181[] = {
-#embed "../organizer/wishes.js"
+#embed "../organizer/takings.js"
 };
 
 static const unsigned char page_182[] = {
-#embed "../organizer/zones.js"
+#embed "../organizer/till.js"
 };
 
 static const unsigned char page_183[] = {
-#embed "../payment/form.js"
+#embed "../organizer/types.js"
 };
 
 static const unsigned char page_184[] = {
-#embed "../payment/razorpay.js"
+#embed "../organizer/wishes.js"
 };
 
 static const unsigned char page_185[] = {
-#embed "../payment/script.js"
+#embed "../organizer/zones.js"
 };
 
 static const unsigned char page_186[] = {
-#embed "../payment/simulated.js"
+#embed "../payment/form.js"
 };
 
 static const unsigned char page_187[] = {
+#embed "../payment/razorpay.js"
+};
+
+static const unsigned char page_188[] = {
+#embed "../payment/script.js"
+};
+
+static const unsigned char page_189[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_190[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -856,115 +868,118 @@ static const struct holdfast_page pages[] = {
     {"door/guests.js", page_76, sizeof page_76},
     {"door/index.html", page_77, sizeof page_77},
     {"door/keyboard.js", page_78, sizeof page_78},
-    {"door/scanner.js", page_79, sizeof page_79},
-    {"door/session.js", page_80, sizeof page_80},
-    {"door/setup.js", page_81, sizeof page_81},
-    {"door/store.js", page_82, sizeof page_82},
-    {"door/style.css", page_83, sizeof page_83},
-    {"door/sync.js", page_84, sizeof page_84},
-    {"door/verdict.js", page_85, sizeof page_85},
-    {"door/words.js", page_86, sizeof page_86},
-    {"door/worker.js", page_87, sizeof page_87},
-    {"editor/board.js", page_88, sizeof page_88},
-    {"editor/controls.js", page_89, sizeof page_89},
-    {"editor/desk.js", page_90, sizeof page_90},
-    {"editor/dialogs.js", page_91, sizeof page_91},
-    {"editor/editor.js", page_92, sizeof page_92},
-    {"editor/edits.js", page_93, sizeof page_93},
-    {"editor/faults.js", page_94, sizeof page_94},
-    {"editor/geometry.js", page_95, sizeof page_95},
-    {"editor/hall.js", page_96, sizeof page_96},
-    {"editor/handles.js", page_97, sizeof page_97},
-    {"editor/keys.js", page_98, sizeof page_98},
-    {"editor/layout.js", page_99, sizeof page_99},
-    {"editor/numbering.js", page_100, sizeof page_100},
-    {"editor/paint.js", page_101, sizeof page_101},
-    {"editor/panel.js", page_102, sizeof page_102},
-    {"editor/parts.js", page_103, sizeof page_103},
-    {"editor/picking.js", page_104, sizeof page_104},
-    {"editor/reading.js", page_105, sizeof page_105},
-    {"editor/saving.js", page_106, sizeof page_106},
-    {"editor/style.css", page_107, sizeof page_107},
-    {"editor/writing.js", page_108, sizeof page_108},
-    {"operator/app.js", page_109, sizeof page_109},
-    {"operator/ask.js", page_110, sizeof page_110},
-    {"operator/audit.js", page_111, sizeof page_111},
-    {"operator/charts.js", page_112, sizeof page_112},
-    {"operator/day.js", page_113, sizeof page_113},
-    {"operator/drill.js", page_114, sizeof page_114},
-    {"operator/event.js", page_115, sizeof page_115},
-    {"operator/group.js", page_116, sizeof page_116},
-    {"operator/history.js", page_117, sizeof page_117},
-    {"operator/index.html", page_118, sizeof page_118},
-    {"operator/live.js", page_119, sizeof page_119},
-    {"operator/members.js", page_120, sizeof page_120},
-    {"operator/metrics.js", page_121, sizeof page_121},
-    {"operator/minutes.js", page_122, sizeof page_122},
-    {"operator/nodes.js", page_123, sizeof page_123},
-    {"operator/overview.js", page_124, sizeof page_124},
-    {"operator/queue.js", page_125, sizeof page_125},
-    {"operator/rates.js", page_126, sizeof page_126},
-    {"operator/runbook.js", page_127, sizeof page_127},
-    {"operator/runbook.txt", page_128, sizeof page_128},
-    {"operator/session.js", page_129, sizeof page_129},
-    {"operator/strings.de.js", page_130, sizeof page_130},
-    {"operator/strings.en.js", page_131, sizeof page_131},
-    {"operator/style.css", page_132, sizeof page_132},
-    {"operator/verdict.js", page_133, sizeof page_133},
-    {"operator/watch.js", page_134, sizeof page_134},
-    {"operator/words.js", page_135, sizeof page_135},
-    {"organizer/admissions.js", page_136, sizeof page_136},
-    {"organizer/allotments.js", page_137, sizeof page_137},
-    {"organizer/amounts.js", page_138, sizeof page_138},
-    {"organizer/app.js", page_139, sizeof page_139},
-    {"organizer/basket.js", page_140, sizeof page_140},
-    {"organizer/booking.js", page_141, sizeof page_141},
-    {"organizer/cancel.js", page_142, sizeof page_142},
-    {"organizer/change.js", page_143, sizeof page_143},
-    {"organizer/controls.js", page_144, sizeof page_144},
-    {"organizer/corrections.js", page_145, sizeof page_145},
-    {"organizer/counter.js", page_146, sizeof page_146},
-    {"organizer/details.js", page_147, sizeof page_147},
-    {"organizer/doubts.js", page_148, sizeof page_148},
-    {"organizer/downloads.js", page_149, sizeof page_149},
-    {"organizer/fields.js", page_150, sizeof page_150},
-    {"organizer/figures.js", page_151, sizeof page_151},
-    {"organizer/halls.js", page_152, sizeof page_152},
-    {"organizer/holds.js", page_153, sizeof page_153},
-    {"organizer/index.html", page_154, sizeof page_154},
-    {"organizer/ledger.js", page_155, sizeof page_155},
-    {"organizer/lists.js", page_156, sizeof page_156},
-    {"organizer/newshow.js", page_157, sizeof page_157},
-    {"organizer/order.js", page_158, sizeof page_158},
-    {"organizer/orders.js", page_159, sizeof page_159},
-    {"organizer/payouts.js", page_160, sizeof page_160},
-    {"organizer/pictures.js", page_161, sizeof page_161},
-    {"organizer/presales.js", page_162, sizeof page_162},
-    {"organizer/prices.js", page_163, sizeof page_163},
-    {"organizer/problems.js", page_164, sizeof page_164},
-    {"organizer/queue.js", page_165, sizeof page_165},
-    {"organizer/run.js", page_166, sizeof page_166},
-    {"organizer/runlists.js", page_167, sizeof page_167},
-    {"organizer/sales.js", page_168, sizeof page_168},
-    {"organizer/saving.js", page_169, sizeof page_169},
-    {"organizer/seating.js", page_170, sizeof page_170},
-    {"organizer/session.js", page_171, sizeof page_171},
-    {"organizer/shop.js", page_172, sizeof page_172},
-    {"organizer/show.js", page_173, sizeof page_173},
-    {"organizer/shows.js", page_174, sizeof page_174},
-    {"organizer/signin.js", page_175, sizeof page_175},
-    {"organizer/status.js", page_176, sizeof page_176},
-    {"organizer/style.css", page_177, sizeof page_177},
-    {"organizer/takings.js", page_178, sizeof page_178},
-    {"organizer/till.js", page_179, sizeof page_179},
-    {"organizer/types.js", page_180, sizeof page_180},
-    {"organizer/wishes.js", page_181, sizeof page_181},
-    {"organizer/zones.js", page_182, sizeof page_182},
-    {"payment/form.js", page_183, sizeof page_183},
-    {"payment/razorpay.js", page_184, sizeof page_184},
-    {"payment/script.js", page_185, sizeof page_185},
-    {"payment/simulated.js", page_186, sizeof page_186},
-    {"payment/stripe.js", page_187, sizeof page_187},
+    {"door/party.js", page_79, sizeof page_79},
+    {"door/scanner.js", page_80, sizeof page_80},
+    {"door/session.js", page_81, sizeof page_81},
+    {"door/setup.js", page_82, sizeof page_82},
+    {"door/store.js", page_83, sizeof page_83},
+    {"door/style.css", page_84, sizeof page_84},
+    {"door/sync.js", page_85, sizeof page_85},
+    {"door/verdict.js", page_86, sizeof page_86},
+    {"door/words.js", page_87, sizeof page_87},
+    {"door/worker.js", page_88, sizeof page_88},
+    {"editor/board.js", page_89, sizeof page_89},
+    {"editor/controls.js", page_90, sizeof page_90},
+    {"editor/desk.js", page_91, sizeof page_91},
+    {"editor/dialogs.js", page_92, sizeof page_92},
+    {"editor/editor.js", page_93, sizeof page_93},
+    {"editor/edits.js", page_94, sizeof page_94},
+    {"editor/faults.js", page_95, sizeof page_95},
+    {"editor/geometry.js", page_96, sizeof page_96},
+    {"editor/hall.js", page_97, sizeof page_97},
+    {"editor/handles.js", page_98, sizeof page_98},
+    {"editor/keys.js", page_99, sizeof page_99},
+    {"editor/layout.js", page_100, sizeof page_100},
+    {"editor/numbering.js", page_101, sizeof page_101},
+    {"editor/paint.js", page_102, sizeof page_102},
+    {"editor/panel.js", page_103, sizeof page_103},
+    {"editor/parts.js", page_104, sizeof page_104},
+    {"editor/picking.js", page_105, sizeof page_105},
+    {"editor/reading.js", page_106, sizeof page_106},
+    {"editor/saving.js", page_107, sizeof page_107},
+    {"editor/style.css", page_108, sizeof page_108},
+    {"editor/writing.js", page_109, sizeof page_109},
+    {"operator/app.js", page_110, sizeof page_110},
+    {"operator/ask.js", page_111, sizeof page_111},
+    {"operator/audit.js", page_112, sizeof page_112},
+    {"operator/charts.js", page_113, sizeof page_113},
+    {"operator/day.js", page_114, sizeof page_114},
+    {"operator/drill.js", page_115, sizeof page_115},
+    {"operator/event.js", page_116, sizeof page_116},
+    {"operator/group.js", page_117, sizeof page_117},
+    {"operator/history.js", page_118, sizeof page_118},
+    {"operator/index.html", page_119, sizeof page_119},
+    {"operator/live.js", page_120, sizeof page_120},
+    {"operator/members.js", page_121, sizeof page_121},
+    {"operator/metrics.js", page_122, sizeof page_122},
+    {"operator/minutes.js", page_123, sizeof page_123},
+    {"operator/nodes.js", page_124, sizeof page_124},
+    {"operator/overview.js", page_125, sizeof page_125},
+    {"operator/queue.js", page_126, sizeof page_126},
+    {"operator/rates.js", page_127, sizeof page_127},
+    {"operator/runbook.js", page_128, sizeof page_128},
+    {"operator/runbook.txt", page_129, sizeof page_129},
+    {"operator/session.js", page_130, sizeof page_130},
+    {"operator/strings.de.js", page_131, sizeof page_131},
+    {"operator/strings.en.js", page_132, sizeof page_132},
+    {"operator/style.css", page_133, sizeof page_133},
+    {"operator/verdict.js", page_134, sizeof page_134},
+    {"operator/watch.js", page_135, sizeof page_135},
+    {"operator/words.js", page_136, sizeof page_136},
+    {"organizer/admissions.js", page_137, sizeof page_137},
+    {"organizer/allotments.js", page_138, sizeof page_138},
+    {"organizer/amounts.js", page_139, sizeof page_139},
+    {"organizer/app.js", page_140, sizeof page_140},
+    {"organizer/basket.js", page_141, sizeof page_141},
+    {"organizer/booking.js", page_142, sizeof page_142},
+    {"organizer/cancel.js", page_143, sizeof page_143},
+    {"organizer/change.js", page_144, sizeof page_144},
+    {"organizer/contacts.js", page_145, sizeof page_145},
+    {"organizer/controls.js", page_146, sizeof page_146},
+    {"organizer/corrections.js", page_147, sizeof page_147},
+    {"organizer/counter.js", page_148, sizeof page_148},
+    {"organizer/details.js", page_149, sizeof page_149},
+    {"organizer/doubts.js", page_150, sizeof page_150},
+    {"organizer/downloads.js", page_151, sizeof page_151},
+    {"organizer/fields.js", page_152, sizeof page_152},
+    {"organizer/figures.js", page_153, sizeof page_153},
+    {"organizer/halls.js", page_154, sizeof page_154},
+    {"organizer/holds.js", page_155, sizeof page_155},
+    {"organizer/index.html", page_156, sizeof page_156},
+    {"organizer/ledger.js", page_157, sizeof page_157},
+    {"organizer/lists.js", page_158, sizeof page_158},
+    {"organizer/newshow.js", page_159, sizeof page_159},
+    {"organizer/order.js", page_160, sizeof page_160},
+    {"organizer/orders.js", page_161, sizeof page_161},
+    {"organizer/payouts.js", page_162, sizeof page_162},
+    {"organizer/pictures.js", page_163, sizeof page_163},
+    {"organizer/presales.js", page_164, sizeof page_164},
+    {"organizer/prices.js", page_165, sizeof page_165},
+    {"organizer/problems.js", page_166, sizeof page_166},
+    {"organizer/queue.js", page_167, sizeof page_167},
+    {"organizer/run.js", page_168, sizeof page_168},
+    {"organizer/runchanges.js", page_169, sizeof page_169},
+    {"organizer/runlists.js", page_170, sizeof page_170},
+    {"organizer/sales.js", page_171, sizeof page_171},
+    {"organizer/saving.js", page_172, sizeof page_172},
+    {"organizer/seating.js", page_173, sizeof page_173},
+    {"organizer/session.js", page_174, sizeof page_174},
+    {"organizer/shop.js", page_175, sizeof page_175},
+    {"organizer/show.js", page_176, sizeof page_176},
+    {"organizer/shows.js", page_177, sizeof page_177},
+    {"organizer/signin.js", page_178, sizeof page_178},
+    {"organizer/status.js", page_179, sizeof page_179},
+    {"organizer/style.css", page_180, sizeof page_180},
+    {"organizer/takings.js", page_181, sizeof page_181},
+    {"organizer/till.js", page_182, sizeof page_182},
+    {"organizer/types.js", page_183, sizeof page_183},
+    {"organizer/wishes.js", page_184, sizeof page_184},
+    {"organizer/zones.js", page_185, sizeof page_185},
+    {"payment/form.js", page_186, sizeof page_186},
+    {"payment/razorpay.js", page_187, sizeof page_187},
+    {"payment/script.js", page_188, sizeof page_188},
+    {"payment/simulated.js", page_189, sizeof page_189},
+    {"payment/stripe.js", page_190, sizeof page_190},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -18,9 +18,8 @@ export async function runCamera(box, onCode, signal) {
   if (!isSecureContext) return explain("The camera needs HTTPS.");
   const detector = await newDetector();
   if (!detector) {
-    return fill(box, make("p.hint", {}, `This browser can’t read QR codes. ${instead} To use the `
-      + "camera here, ask whoever runs this site to install jsQR, as Holdfast’s guide “Scan "
-      + "tickets at the door” describes."));
+    return fill(box, make("p.hint", {}, "This browser can’t read QR codes. Type the guest’s name "
+      + "or code below, or open this link in Chrome on an Android phone."));
   }
   if (signal.aborted) return;
   try {

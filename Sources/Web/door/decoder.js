@@ -1,5 +1,5 @@
 // Finds QR codes in the camera's picture: with the browser's own `BarcodeDetector`, or else with
-// jsQR, which an operator can install beside the pages. iPhones need it.
+// jsQR, which the installer puts beside the pages. iPhones need it.
 import { make } from "../common/dom.js";
 
 const jsQRPath = "/pages/door/jsQR.js";

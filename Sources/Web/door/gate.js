@@ -10,7 +10,8 @@ import { canWorkOffline, currentList, noteFailure, report, scanPatienceMs, state
  *   | "otherShow"} Kind
  * @typedef {{event_id: string, name: string, starts_at: string, time_zone: string | null}} Other
  * @typedef {Partial<import("./store.js").Ticket> & {
- *   kind: Kind, holder?: {name?: string} | null, isOffline?: boolean, other?: Other}} Verdict
+ *   kind: Kind, holder?: {name?: string} | null, isOffline?: boolean, other?: Other,
+ *   party?: {passed: Verdict[], size: number}}} Verdict
  */
 
 /**

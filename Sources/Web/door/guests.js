@@ -1,7 +1,9 @@
-// Finds a guest who can't show their ticket, and admits them seat by seat.
+// Finds a guest who can't show their ticket, or the rest of a guest's party, and admits them.
 import { NoAnswer, Refusal } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
+import { onceButton, partyOf } from "./party.js";
 import { ask } from "./session.js";
+import { state } from "./sync.js";
 import { seatName, ticketWords, timeAtVenue } from "./words.js";
 
 /**
@@ -14,6 +16,8 @@ import { seatName, ticketWords, timeAtVenue } from "./words.js";
  */
 
 const shownMax = 30;
+/** A search goes through all orders, which in a larger show is too much work for every scan. */
+const searchedTicketsMax = 5_000;
 
 /** @param {string} event @param {string} name */
 async function find(event, name) {
@@ -37,31 +41,67 @@ function explain(error) {
 }
 
 /**
- * @param {string} event @param {(code: string) => Promise<unknown>} scan
+ * After a scan, offers to admit the order's other tickets.
+ * @param {string} event @param {(codes: string[]) => unknown} scan
+ */
+export function restOfParty(event, scan) {
+  const element = make("div.party.live");
+  let [turn, maySearch] = [0, true];
+  function clear() {
+    turn += 1;
+    fill(element);
+  }
+  /** @param {import("./gate.js").Verdict} verdict */
+  async function offer({ kind, seat_id: seat, isOffline }) {
+    const isSmall = (state.counts?.tickets ?? Infinity) <= searchedTicketsMax, own = turn;
+    if (kind !== "admitted" || !seat || isOffline || !maySearch || !isSmall) return;
+    const found = await find(event, seat).catch((error) => {
+      maySearch = !(error instanceof Refusal && error.status === 403);
+    });
+    const first = found?.tickets.find((ticket) => ticket.seat_id === seat);
+    if (!found || !first || own !== turn) return;
+    const codes = found.tickets.filter((one) => !one.admitted_at).map(({ code }) => code)
+      .filter((code) => partyOf(code) === partyOf(first.code));
+    fill(element, codes.length > 0
+      && onceButton(`Admit ${codes.length} more of this party`, () => scan(codes)));
+  }
+  return { element, offer, clear };
+}
+
+/**
+ * @param {string} event @param {(codes: string[]) => Promise<unknown>} scan
  * @param {() => boolean} isLeaving whether the scanner checks guests out
  */
 export function guestList(event, scan, isLeaving) {
   const element = make("div.guests", { "aria-live": "polite" });
   let [wanted, turn] = ["", 0];
   const refresh = () => search(wanted, false);
+  const action = () => (isLeaving() ? "Check out" : "Admit");
 
   /** @param {Found} ticket @param {number} place */
   function line(ticket, place) {
     const { code, seat_id: seat, holder, admitted_at: since } = ticket;
-    const onclick = () => {
-      // A second tap would show "Already in" for the guest who was just admitted.
-      button.disabled = true;
-      scan(code).finally(refresh);
-    };
-    const action = isLeaving() ? "Check out" : "Admit";
-    const button = make("button.main", {
-      type: "button", id: `guest-${place}`, "aria-label": `${action}: ${seatName(seat)}`, onclick,
-    }, action);
+    const button = onceButton(action(), () => scan([code]).finally(refresh),
+      { id: `guest-${place}`, "aria-label": `${action()}: ${seatName(seat)}` });
     return make("li", {},
       make("div", {}, make("strong", {}, holder?.name ?? "No name"),
         make("p", {}, seatName(seat)), make("p.hint", {}, ticketWords(ticket))),
       Boolean(since) === isLeaving() ? button
         : make("span.hint", {}, since ? `✓ In since ${timeAtVenue(since)}` : "Not inside"));
+  }
+
+  /**
+   * A party's first ticket has a line for the whole party above it.
+   * @param {Found} ticket @param {number} place @param {Found[]} all
+   */
+  function lines(ticket, place, all) {
+    const party = partyOf(ticket.code);
+    if (place > 0 && partyOf(all[place - 1].code) === party) return [line(ticket, place)];
+    const codes = all.filter((one) => Boolean(one.admitted_at) === isLeaving())
+      .map(({ code }) => code).filter((code) => partyOf(code) === party);
+    return [codes.length > 1 && make("li.party", {},
+      onceButton(`${action()} all ${codes.length}: ${ticket.holder?.name ?? "No name"}`,
+        () => scan(codes).finally(refresh))), line(ticket, place)];
   }
 
   /** @param {string} name @param {boolean} isComplete false while somebody is still typing */
@@ -78,7 +118,7 @@ export function guestList(event, scan, isLeaving) {
           + "or their whole email address.") : fill(element);
       }
       const isNew = !element.querySelector("li");
-      fill(element, make("ul", { "aria-label": "Tickets found" }, tickets.map(line)),
+      fill(element, make("ul", { "aria-label": "Tickets found" }, tickets.flatMap(lines)),
         hasMore && make("p.hint", {}, "There may be more. Type more of the name."));
       if (isNew) element.querySelector("li").scrollIntoView({ block: "nearest" });
     } catch (error) {

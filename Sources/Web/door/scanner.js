@@ -3,7 +3,8 @@ import { fill, make } from "../common/dom.js";
 import { runCamera } from "./camera.js";
 import { entryField } from "./entry.js";
 import { checkIn, checkOut, judge } from "./gate.js";
-import { guestList } from "./guests.js";
+import { guestList, restOfParty } from "./guests.js";
+import { judgeParty } from "./party.js";
 import { isShowCancelled, settings } from "./session.js";
 import { markSeen } from "./store.js";
 import { canWorkOffline, currentList, publish, state, syncSoon } from "./sync.js";
@@ -22,14 +23,16 @@ export function showScanner(main, show, onLeave, signal) {
   let queue = Promise.resolve();
   /**
    * Scans take turns, so the verdict on the screen is always the latest guest's.
-   * @param {string[]} texts the ways to read one code
+   * @param {string[]} texts the ways to read one code, or for `judgeParty` several codes
    */
-  function scan(texts) {
+  function scan(texts, judging = judge) {
     const decide = check;
     const turn = queue.then(async () => {
       panel.wait("Checking …");
-      const verdict = await judge(show.event_id, texts, decide);
+      party.clear();
+      const verdict = await judging(show.event_id, texts, decide);
       panel.show(verdict);
+      if (judging === judge && check === decide) party.offer(verdict);
       await publish();
       if (state.isOnline) syncSoon();
       return verdict.kind;
@@ -37,12 +40,15 @@ export function showScanner(main, show, onLeave, signal) {
     queue = turn.then(() => {}, () => {});
     return turn;
   }
-  const guests = guestList(show.event_id, (code) => scan([code]), () => check === checkOut);
+  const scanAll = (/** @type {string[]} */ codes) => scan(codes, judgeParty);
+  const party = restOfParty(show.event_id, scanAll);
+  const guests = guestList(show.event_id, scanAll, () => check === checkOut);
   /** @type {(label: string, action: typeof checkIn, hint: string) => HTMLElement} */
   const mode = (label, action, hint) => {
     const onchange = () => {
       check = action;
       panel.wait("Ready", hint);
+      party.clear();
       guests.refresh();
     };
     if (action === check) onchange();
@@ -57,7 +63,7 @@ export function showScanner(main, show, onLeave, signal) {
         make("p", {}, [showTime(show), settings.gate].filter(Boolean).join(" · "))),
       make("button", { type: "button", onclick: onLeave }, "Change")),
     follow(network), follow(trouble), panel.element, soundHint, follow(conflicts), camera,
-    entryField(scan, guests.search, signal), guests.element,
+    party.element, entryField(scan, guests.search, signal), guests.element,
     make("div.modes", { role: "radiogroup", "aria-label": "Direction" },
       mode("Check in", checkIn, "Scan a ticket."),
       mode("Check out", checkOut, "Scan the ticket of a guest who wants to come back later.")),

@@ -51,6 +51,8 @@ export const soundHint = make("p.hint", {}, "Tap the screen once to turn on the 
 for (const gesture of ["click", "keydown"]) {
   addEventListener(gesture, () => {
     soundHint.hidden = true;
+    // An iPhone's silent switch mutes Web Audio, unless the page says that it plays media.
+    if (navigator.audioSession) navigator.audioSession.type = "playback";
     (audio ??= new AudioContext()).resume();
   });
 }
@@ -69,6 +71,16 @@ function signal({ hertz, pulses }) {
   }
 }
 
+/**
+ * Counts the tickets by their kind, because reductions may need a proof.
+ * @param {Verdict[]} tickets
+ */
+function partyWords(tickets) {
+  const kinds = tickets.map(ticketWords).filter(Boolean);
+  return [...new Set(kinds)]
+    .map((kind) => `${kinds.filter((one) => one === kind).length} × ${kind}`).join(", ");
+}
+
 export function verdictPanel() {
   const element = make("section.verdict", { role: "status" });
   let timer = 0;
@@ -85,12 +97,17 @@ export function verdictPanel() {
     /** @param {Verdict} verdict */
     show(verdict) {
       const [tone, title, text] = wording(verdict);
-      const { seat_id: seat, holder, isOffline } = verdict;
-      const guest = [ticketWords(verdict), holder?.name].filter(Boolean).join(" · ");
+      const { seat_id: seat, holder, isOffline, party } = verdict;
+      const isWhole = party !== undefined && party.passed.length === party.size;
+      const guest = [isWhole ? partyWords(party.passed) : ticketWords(verdict), holder?.name]
+        .filter(Boolean).join(" · ");
       const sign = make("span.sign", { "aria-hidden": "true" }, tones[tone].sign);
-      draw(tone, make("h2", {}, sign, title),
-        Boolean(seat) && make("p.seat", {}, seatName(seat ?? "")),
+      draw(tone, make("h2", {}, sign, title, isWhole && ` ${party.size}`),
+        Boolean(seat) && make("p.seat", {}, seatName(seat ?? ""),
+          isWhole && `, and ${party.size - 1} more`),
         Boolean(guest) && make("p.guest", {}, guest), text && make("p", {}, text),
+        party && !isWhole
+          && make("p.guest", {}, `Let ${party.passed.length} of these ${party.size} through.`),
         isOffline && Boolean(seat) && make("p.aside", {}, "Checked without the network"));
       element.scrollIntoView({ block: "nearest" });
       signal(tones[tone]);

@@ -1,7 +1,7 @@
 // The door: who has come, what offline scanners let in by mistake, and links for the scanners.
 import { fill, make } from "../common/dom.js";
 import { inGroupOf } from "../common/groups.js";
-import { button, card, copyLink, entry, hint, input, link, question } from "./controls.js";
+import { button, card, copyLink, entry, hint, input, link, note, question } from "./controls.js";
 import { figures, table } from "./figures.js";
 import { numberOf, venueOf } from "./seating.js";
 import { ask, isRefusal, keep, kept, read, readAll, refresh, watch } from "./session.js";
@@ -71,7 +71,11 @@ async function scanners(show, signal) {
   const made = kept(`door-key/${show.event_id}`);
   const key = valid.some((one) => one.key_id === made?.key_id) ? made.key : undefined;
   const url = input({ readOnly: true, value: key ? `${address}&key=${key}` : address });
+  const lacksDecoder = await fetch("/pages/door/jsQR.js", { method: "HEAD", signal })
+    .then(({ status }) => status === 404, () => false);
   return card("Scanners",
+    lacksDecoder && note("iPhones can’t scan with their camera, because this site has no QR "
+      + "decoder. Ask the person who installed Holdfast to add it, or use Android phones."),
     entry("Link for the door staff", url, key
       ? "Open it on each phone. It works only for this show, and can find your guests by name, so "
         + "send it only to your staff."

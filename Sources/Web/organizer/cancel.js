@@ -5,8 +5,9 @@ import { make } from "../common/dom.js";
 import { sendsMail } from "../common/settings.js";
 import { worth } from "./amounts.js";
 import { changeShow } from "./change.js";
+import { expectedAt } from "./contacts.js";
 import { button, counted, question, toast } from "./controls.js";
-import { ask, isRefusal, newest, read, readAll, refresh, watch } from "./session.js";
+import { ask, isRefusal, newest, read, refresh, watch } from "./session.js";
 import { when } from "./zones.js";
 
 /** @typedef {import("./show.js").Opened} Opened */
@@ -55,20 +56,21 @@ async function takeBack(opened) {
  * @param {Opened} opened
  */
 async function describe({ show }) {
-  /** @type {import("./types.js").Order[]} */
-  const orders =
-    await readAll(`/events/${show.event_id}/orders`, undefined, { status: "confirmed" });
+  const expected = await expectedAt(show, undefined);
+  const orders = expected.filter(({ status }) => status === "confirmed");
+  const reserved = expected.length - orders.length;
   const seats = orders.flatMap((order) => order.seats);
   return {
     heading: `Cancel ${show.name} on ${when(show.starts_at, show.time_zone)}?`,
     label: orders.length ? "Cancel show and refund" : "Cancel this show",
-    consequences: orders.length === 0 ? ["No tickets are sold, so nothing is refunded."] : [
+    consequences: (orders.length === 0 ? ["No tickets are sold, so nothing is refunded."] : [
       `This cancels ${counted(orders.length, "order")} with ${counted(seats.length, "ticket")}, `
         + `and refunds ${money(worth(seats), show.currency)}.`,
       "Online payments go back automatically. Money that you took yourself is listed under Sales, "
         + `for you to pay out. ${sendsMail ? "Buyers who gave an email address are told."
           : "Holdfast doesn’t write to the buyers."}`,
-    ],
+    ]).concat(reserved === 0 ? [] : `It also ends ${counted(reserved, "reservation")}.`,
+      expected.length === 0 ? [] : "The people to contact stay under Lists."),
   };
 }
 

@@ -2,23 +2,30 @@
 // typed survives a reload.
 import { fill, make } from "../common/dom.js";
 import { sendsMail } from "../common/settings.js";
-import { changeShow, isSame } from "./change.js";
 import {
-  bound, boundLines, button, card, choice, counted, entry, form, hint, input, link, note, question,
-  toast,
+  bound, boundLines, button, card, choice, counted, entry, form, hint, link, Mistake, note,
+  question, toast,
 } from "./controls.js";
 import { confirmDespite, otherShows, pastTimes } from "./doubts.js";
 import { bodyOf, checkBody, fieldsOf } from "./fields.js";
 import { pictureEntry } from "./pictures.js";
 import { priceCards } from "./prices.js";
-import { ask, keep, kept, refresh } from "./session.js";
+import { carryOver, changeDates, difference } from "./runchanges.js";
+import { dateTicks } from "./runlists.js";
+import { keep, kept, refresh } from "./session.js";
 import { playOf, showsBeside } from "./shows.js";
 import { isDraft, isOver } from "./status.js";
-import { shiftClock, when, zoneHint } from "./zones.js";
+import { isAhead, shiftClock, when, zoneHint } from "./zones.js";
 
-/** @typedef {import("./fields.js").Fields} Fields */
-
-const fieldsOfPlay = ["name", "description", "image_url"];
+/**
+ * @typedef {import("./fields.js").Fields} Fields
+ * @typedef {import("./runchanges.js").DateChange} DateChange
+ * @typedef {object} Draft
+ * @property {Fields} fields
+ * @property {Fields} before
+ * @property {DateChange["known"]} known
+ * @property {Record<string, boolean>} [ticks] by id, whether another date gets the changes too
+ */
 
 /** @param {Fields} fields @param {HTMLElement[]} more entries that follow the name */
 export const playEntries = (fields, ...more) => make("div.stack", {},
@@ -65,7 +72,7 @@ function cards(fields, { show, hall }, sharing) {
   const { starts, ends, opens, closes } = timeInputs(fields);
   return [
     card("Show", playEntries(fields, entry("Starts", starts), entry("Ends (optional)", ends)),
-      sharing, hint(zoneHint(hall.time_zone))),
+      hint(zoneHint(hall.time_zone))),
     priceCards(fields, hall, entry("Currency", bound(fields, "currency", { disabled: true }))),
     card("Sales", make("div.entries", {},
       entry("Sales open", opens, "If empty, sales open when you start selling."),
@@ -74,20 +81,48 @@ function cards(fields, { show, hall }, sharing) {
       buyerEntries(fields)),
     !isDraft(show) && choice("Show it in the public list of shows",
       bound(fields, "listed", { type: "checkbox" }))),
+    sharing,
   ];
 }
 
 /**
  * Asks first, because a mistyped date would reach every buyer. A draft may have buyers too.
- * @param {import("./types.js").Show} show @param {string} start @param {() => Promise<void>} work
+ * @param {DateChange[]} moved @param {string | null} zone @param {() => Promise<void>} work
  */
-function confirmMove({ time_zone: zone }, start, work) {
-  question("Move this show?", [
-    make("p", {}, `It moves to ${when(start, zone)}.`),
+function confirmMove(moved, zone, work) {
+  const isOne = moved.length === 1;
+  question(isOne ? "Move this show?" : `Move ${moved.length} dates?`, [
+    ...moved.map(({ known, body }) => make("p", {},
+      `${when(known.show.starts_at, zone)} moves to ${when(String(body.starts_at), zone)}.`)),
     make("p", {}, `Tickets stay valid. ${sendsMail ? "Buyers who gave an email address are told."
       : "Tell your buyers, because this shop sends no mail."}`),
     hint("Door keys expire as before, so you may need new ones."),
-  ], { label: "Move the show", work });
+  ], { label: isOne ? "Move the show" : "Move these dates", work });
+}
+
+/**
+ * Checks the changes to all dates, and asks about doubtful ones, before `send` saves any.
+ * @param {Draft} draft @param {import("./types.js").Show[]} ticked
+ * @param {import("./types.js").Hall} hall @param {(dates: DateChange[]) => Promise<void>} send
+ */
+async function review({ fields, before, known }, ticked, hall, send) {
+  const after = bodyOf(fields, hall), zone = hall.time_zone;
+  const edit = { before: bodyOf(before, hall), after, currency: fields.currency };
+  checkBody(after, hall);
+  const dates = [{ known, body: after, changes: difference(edit.before, after) }];
+  for (const date of ticked) dates.push(await carryOver(date, edit, hall));
+  const moved = dates.filter(({ changes }) => changes.starts_at);
+  const starts = moved.map(({ body }) => String(body.starts_at));
+  const twice = starts.find((start, index) => starts.indexOf(start) < index);
+  if (twice) throw new Mistake(`Two dates would start on ${when(twice, zone)}. Untick one.`);
+  const doubts = dates.flatMap(({ changes }) => pastTimes(changes, zone));
+  for (const { known: { show }, body, changes } of dates) {
+    if (!changes.starts_at && !changes.ends_at) continue;
+    const times = { starts_at: String(body.starts_at), ends_at: body.ends_at };
+    doubts.push(...await otherShows(hall, [times], show.event_id));
+  }
+  await confirmDespite([...new Set(doubts)], () =>
+    moved.length > 0 ? confirmMove(moved, zone, () => send(dates)) : send(dates));
 }
 
 /** @type {import("./show.js").Tab} */
@@ -100,43 +135,28 @@ export async function showDetails(panel, { show, tag, hall }, signal) {
     make("div.actions", {}, copy));
   }
   const place = `details/${show.event_id}`;
-  /** @type {{fields: Fields, before: Fields, known: {show: typeof show, tag: string}}} */
+  /** @type {Draft} */
   const draft = kept(place)
     ?? { fields: fieldsOf(show, hall), before: fieldsOf(show, hall), known: { show, tag } };
+  const play = playOf({ ...show, name: draft.before.name });
   const others = (await showsBeside(show.event_id, signal)).filter((one) =>
-    playOf(one) === playOf(draft.known.show) && one.event_id !== show.event_id && !isOver(one));
-  const isShared = input({ type: "checkbox", checked: true });
+    playOf(one) === play && one.event_id !== show.event_id && !isOver(one));
+  const ticks = draft.ticks ??= {};
+  for (const one of others) ticks[one.event_id] ??= isAhead(one.starts_at);
   const forget = () => {
     keep(place, undefined);
     refresh();
   };
-  async function save() {
-    const body = bodyOf(draft.fields, hall);
-    /** @type {Record<string, unknown>} */
-    const before = bodyOf(draft.before, hall);
-    checkBody(body, hall);
-    const changes = Object.entries(body).filter(([name, value]) => !isSame(value, before[name]));
-    const changed = Object.fromEntries(changes), doubts = pastTimes(changed, hall.time_zone);
-    const times = { starts_at: String(body.starts_at), ends_at: body.ends_at };
-    if (changed.starts_at || changed.ends_at) {
-      doubts.push(...await otherShows(hall, [times], show.event_id));
-    }
-    await confirmDespite(doubts, () =>
-      changed.starts_at ? confirmMove(show, times.starts_at, () => send(changes)) : send(changes));
-  }
-  /** @param {[string, unknown][]} changes */
-  async function send(changes) {
-    if (changes.length > 0) await changeShow(draft.known, Object.fromEntries(changes));
-    const shared = changes.filter(([name]) => fieldsOfPlay.includes(name));
-    for (const { event_id: id } of isShared.checked && shared.length > 0 ? others : []) {
-      await ask("PATCH", `/events/${id}`, { body: Object.fromEntries(shared) });
-    }
-    toast(isDraft(show) ? "Saved." : "Saved. Tickets that are already sold keep their price.");
+  const save = () => review(draft, others.filter((one) => ticks[one.event_id]), hall, send);
+  /** @param {DateChange[]} dates */
+  async function send(dates) {
+    const count = await changeDates(dates);
+    toast(`Saved.${others.length > 0 ? ` You changed ${counted(count, "date")}.` : ""}`
+      + (isDraft(show) ? "" : " Tickets that are already sold keep their price."));
     keep(place, undefined);
     location.hash = `#show/${show.event_id}`;
   }
-  const sharing = others.length > 0 && choice("Change the name, description and picture of the "
-    + `${counted(others.length, "other date")}, too`, isShared);
+  const sharing = others.length > 0 && card("Change other dates, too", dateTicks(others, ticks));
   const element = form(cards(draft.fields, { show, hall }, sharing),
     { label: "Save changes", work: save, beside: [button("Discard changes", forget), copy] });
   element.oninput = () => keep(place, draft);

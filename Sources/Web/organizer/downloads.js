@@ -56,7 +56,8 @@ export function downloadOrders(show, venue, orders, paidBy) {
   const { currency } = show;
   download(fileName(show, "orders"), [
     ["Show", "Date", "Name", "Email", "Section", "Row", "Seat", "Wheelchair space", "Ticket type",
-      "Price", "Rebate", "Currency", "Paid by", "Ordered", "Reference", "Order number"],
+      "Price", "Rebate", "Currency", "Paid by", "Ordered", "Reference", "Order number", "Phone",
+      "Status"],
     ...orders.flatMap((order) => order.seats.map((seat) => {
       const [number] = venue.numbers([seat.seat_id]), { section, row } = venue.find(number);
       return [
@@ -64,7 +65,8 @@ export function downloadOrders(show, venue, orders, paidBy) {
         section.name, row?.id, venue.labels[number], venue.accessible.has(number) ? "yes" : "",
         seatType(show, seat), { amount: seat.amount, currency },
         { amount: seat.refunded ?? 0, currency }, currency, paidBy(order),
-        clock(order.confirmed_at, show), order.reference, order.number,
+        clock(order.confirmed_at, show), order.reference, order.number, order.metadata?.phone,
+        show.status === "cancelled" ? "Show cancelled" : order.confirmed_at ? "Sold" : "Reserved",
       ];
     })),
   ]);

@@ -75,9 +75,12 @@ export function bodyOf(fields, hall) {
     starts_at: time("starts_at"), ends_at: time("ends_at"),
     on_sale_at: time("on_sale_at"), off_sale_at: time("off_sale_at"),
     prices: amounts(fields.prices),
-    ticket_types: fields.types.map(({ id, name, prices: texts }) => {
+    ticket_types: fields.types.map(({ id, name, prices: texts, sellers_only: isOurs }) => {
       const prices = amounts(texts, id);
-      return { id, name: name.trim(), prices: Object.keys(prices).length ? prices : undefined };
+      return {
+        id, name: name.trim(), prices: Object.keys(prices).length ? prices : undefined,
+        sellers_only: isOurs || undefined,
+      };
     }),
     max_seats_per_user: Number(fields.seatsMax) || null,
     hold_ttl_seconds:
@@ -100,6 +103,9 @@ export function checkBody(body, hall) {
   }
   if (body.on_sale_at && body.off_sale_at && body.off_sale_at <= body.on_sale_at) {
     throw new Mistake("Sales have to close after they open.", "off_sale_at");
+  }
+  if (body.ticket_types[0]?.sellers_only) {
+    throw new Mistake("The default type can’t be for the box office only.");
   }
   const hasPrice = (/** @type {string} */ key) => key in body.prices;
   const missing = priceable(hall).find(({ key, section, rows }) =>

@@ -2,6 +2,7 @@
 import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
 import { total } from "./amounts.js";
+import { contactList, expectedAt } from "./contacts.js";
 import { button, counted, entry, hint, select } from "./controls.js";
 import { downloadMovements, downloadOrders, fileName } from "./downloads.js";
 import { table } from "./figures.js";
@@ -9,7 +10,6 @@ import { byWay, moneyTable, movementsOf, wayOf } from "./ledger.js";
 import { buyerOf, owedAt } from "./payouts.js";
 import { soldBySection } from "./sales.js";
 import { nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
-import { readAll } from "./session.js";
 import { when } from "./zones.js";
 
 /**
@@ -31,13 +31,17 @@ function surnameFirst(order) {
   return surname ? `${surname}, ${given}` : buyerOf(order);
 }
 
-/** @param {Sold} sold */
-function byName({ show, venue, orders }) {
+/** @param {Order[]} orders */
+function sortedByName(orders) {
   const { compare } = new Intl.Collator();
   const hasName = (/** @type {Order} */ order) => Number(Boolean(order.holder?.name));
-  const sorted = [...orders].sort((one, other) =>
+  return [...orders].sort((one, other) =>
     hasName(other) - hasName(one) || compare(surnameFirst(one), surnameFirst(other)));
-  return [table(["Name", "Seats", "Tickets", "In"], sorted.map((order) => [
+}
+
+/** @param {Sold} sold */
+function byName({ show, venue, orders }) {
+  return [table(["Name", "Seats", "Tickets", "In"], orders.map((order) => [
     [surnameFirst(order), order.reference].filter(Boolean).join(" · "),
     nameSeats(venue, order.seat_ids),
     Array.from(Map.groupBy(order.seats, (seat) => seatType(show, seat)),
@@ -50,7 +54,7 @@ function bySeat({ show, venue, orders }) {
   const lines = orders.flatMap((order) => order.seats.map((seat) =>
     ({ order, seat, number: numberOf(venue, seat) })));
   lines.sort((one, other) => one.number - other.number);
-  const hasTypes = lines.some(({ seat }) => seat.ticket_type);
+  const hasTypes = lines.some(({ seat }) => seatType(show, seat));
   return [table(["Seat", "Name", ...hasTypes ? ["Type"] : [], "In"],
     lines.map(({ order, seat, number }) => [
       seatName(venue, number), buyerOf(order), ...hasTypes ? [seatType(show, seat)] : [], tick(),
@@ -68,7 +72,7 @@ async function summary({ show, venue, orders, signal }) {
     table(["Section", "Tickets", "Revenue"],
       [...sold.map((some, index) => line(venue.sections[index].name, some)), line("Total", seats)],
       ".numbers.summed"),
-    seats.some((seat) => seat.ticket_type) && table(["Ticket type", "Tickets", "Revenue"],
+    seats.some((seat) => seatType(show, seat)) && table(["Ticket type", "Tickets", "Revenue"],
       Array.from(Map.groupBy(seats, (seat) => seatType(show, seat) || "No type"),
         ([name, some]) => line(name, some))),
     moneyTable("Paid by", byWay(movements), show.currency, wayOf),
@@ -82,12 +86,13 @@ async function summary({ show, venue, orders, signal }) {
 const lists = new Map([
   ["names", ["Door list by name", byName]],
   ["seats", ["Door list by seat", bySeat]],
+  ["contacts", ["People to contact", contactList]],
   ["summary", ["Sales summary", summary]],
 ]);
 
 /** @param {Order} order */
-const paidBy = ({ payment, exchange, amount }) =>
-  (exchange ? "Exchange" : payment && amount > 0 ? wayOf(payment) : "No charge");
+const paidBy = ({ payment, exchange, amount, confirmed_at: paidAt }) => (!paidAt ? "Not paid"
+  : exchange ? "Exchange" : payment && amount > 0 ? wayOf(payment) : "No charge");
 
 /** @param {Show} show @param {AbortSignal} signal */
 const downloadPayments = async (show, signal) => downloadMovements(fileName(show, "payments"),
@@ -95,17 +100,20 @@ const downloadPayments = async (show, signal) => downloadMovements(fileName(show
 
 /** @type {import("./show.js").Tab} */
 export async function showLists(panel, opened, signal, part = "") {
-  const { show, hall } = opened, current = lists.has(part) ? part : "names";
+  const { show, hall } = opened, isCancelled = show.status === "cancelled";
+  const current = lists.has(part) ? part : isCancelled ? "contacts" : "names";
   const [heading, write] = /** @type {[string, (sold: Sold) => unknown]} */ (lists.get(current));
-  /** @type {Order[]} */
-  const orders = await readAll(`/events/${show.event_id}/orders`, signal, { status: "confirmed" });
+  const expected = await expectedAt(show, signal);
+  const sold = expected.filter(({ status }) => status === "confirmed");
+  const orders = sortedByName(current === "contacts" ? expected : sold);
+  const saved = isCancelled || current === "contacts" ? expected : sold;
   const venue = venueOf(opened);
   const which = select(Array.from(lists, ([name, [label]]) => [name, label]), current);
   which.onchange = () => location.replace(`#show/${show.event_id}/lists/${which.value}`);
   const tickets = counted(orders.flatMap((order) => order.seats).length, "ticket");
   fill(panel,
     make("div.inline.screen", {}, entry("List", which), button("Print", () => print(), ".primary"),
-      button("Download orders (CSV)", () => downloadOrders(show, venue, orders, paidBy)),
+      button("Download orders (CSV)", () => downloadOrders(show, venue, saved, paidBy)),
       button("Download payments (CSV)", () => downloadPayments(show, signal))),
     make("section.card.sheet", {}, make("div", {}, make("h2", {}, `${heading}: ${show.name}`),
       hint(`${when(show.starts_at, show.time_zone)} · ${hall.name} · ${tickets} as of `

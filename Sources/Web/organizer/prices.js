@@ -1,7 +1,7 @@
 // The part of a show's form that has its prices and ticket types.
 import { newKey } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
-import { bound, button, card, entry, hint, select } from "./controls.js";
+import { bound, button, card, choice, entry, hint, select } from "./controls.js";
 import { priceable, priceID } from "./fields.js";
 
 const typesMax = 20;
@@ -52,6 +52,7 @@ export function priceCards(fields, hall, currency) {
       make("div.entries", {}, entry(index ? "Name of the type" : "Name of the default type",
         bound(type, "name", { id: `name/${type.id}`, required: true, maxLength: 64 })),
       hasPrices ? priceEntries(type.prices, type.id) : []),
+      index > 0 && choice("Box office only", bound(type, "sellers_only", { type: "checkbox" })),
       (index > 0 || fields.types.length === 1)
         && make("div.actions", {}, button("Remove this type", remove)));
   }
@@ -70,7 +71,8 @@ export function priceCards(fields, hall, currency) {
         others.length > 0 && make("details", {}, make("summary", {}, "Give a row its own price"),
           make("div.inline", {}, entry("Row", row), button("Add its price", addRow)))),
       card("Ticket types",
-        hint("Offer reductions, such as for children. Buyers choose a type for each seat."),
+        hint("Offer reductions, such as for children. Buyers choose a type for each seat, "
+          + "but don’t see those that are for the box office only."),
         fields.types.map(typeEntries),
         fields.types.length < typesMax && make("div.actions", {},
           Object.assign(button("Add a ticket type", addType), { id: "add-type" }))));

@@ -1,8 +1,8 @@
-// The parts of a new show's form that grow: its dates and its presales.
+// The parts of a show's form that are lists: its dates and its presales.
 import { locale } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
-import { bound, button, counted, entry, hint, select } from "./controls.js";
-import { dayMs, shiftClock } from "./zones.js";
+import { bound, button, choice, counted, entry, hint, select } from "./controls.js";
+import { dayMs, shiftClock, when } from "./zones.js";
 
 /** @typedef {import("./run.js").Run} Run */
 
@@ -54,6 +54,19 @@ export const dateList = ({ dates }) => growing((changed) => [
     dates.push({ starts: shiftClock(dates[dates.length - 1].starts, dayMs) });
     changed("add-date");
   }),
+]);
+
+/** @param {import("./types.js").Show[]} dates @param {Record<string, boolean>} ticks by id */
+export const dateTicks = (dates, ticks) => growing((changed) => [
+  hint("Ticked dates get what you change here, such as a price or the time of day, and keep the "
+    + "rest. A move to another day, and the public listing, apply only to this date."),
+  make("div.entries.dates", {}, dates.map((date) => choice(
+    when(date.starts_at, date.time_zone), bound(ticks, date.event_id, { type: "checkbox" })))),
+  dates.length > 1 && make("div.actions", {}, ["all", "none"].map((which) =>
+    Object.assign(button(`Tick ${which}`, () => {
+      for (const date of dates) ticks[date.event_id] = which === "all";
+      changed(`tick-${which}`);
+    }), { id: `tick-${which}` }))),
 ]);
 
 /** @param {Run} run @param {import("./types.js").Hall} hall */

@@ -1,6 +1,7 @@
 // A show's waiting list or ballot: its settings, and how many people wait.
 import { number } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
+import { sendsMail } from "../common/settings.js";
 import { bound, card, choice, entry, form, hint, input, Mistake, note, select, toast }
   from "./controls.js";
 import { figures } from "./figures.js";
@@ -11,6 +12,8 @@ import { isAhead, when } from "./zones.js";
 
 const refreshEveryMs = 2_000;
 const offerSecondsMax = 604_800;
+/** An offer that is made at night is still there on the next day. */
+const usualOfferSeconds = 86_400, nightSeconds = 43_200;
 const states = [
   ["off", "Off: returned seats go on public sale"],
   ["open", "Open: buyers can join, and get returned seats first"],
@@ -35,9 +38,11 @@ function ballotFigures({ draw, ballot }, show) {
 export async function showWishes(panel, { show }, signal) {
   if (isOver(show)) return fill(panel, note("Sales are over, so nobody waits any more."));
   const path = `/events/${show.event_id}/wishes`;
+  let isNew = false;
   const before = await read(path, signal).catch((error) => {
     if (!isRefusal(error, "not_found")) throw error;
-    return { state: "off", order: "arrival", offer_seconds: 900, wishes: 0 };
+    isNew = true;
+    return { state: "off", order: "arrival", offer_seconds: usualOfferSeconds, wishes: 0 };
   });
   const [size] = units.findLast(([one]) => before.offer_seconds % Number(one) === 0) ?? units[0];
   const shownTime = Math.ceil(before.offer_seconds / Number(size));
@@ -49,7 +54,7 @@ export async function showWishes(panel, { show }, signal) {
     if (seconds > offerSecondsMax) throw new Mistake("An offer can last up to 7 days.", time);
     await ask("PUT", path, { body: {
       state: fields.state, ...(order !== before.order && { order }),
-      ...(seconds !== shownTime * Number(size) && { offer_seconds: seconds }),
+      ...((isNew || seconds !== shownTime * Number(size)) && { offer_seconds: seconds }),
     } });
     toast("Saved.");
     refresh();
@@ -57,7 +62,10 @@ export async function showWishes(panel, { show }, signal) {
   const progress = make("div", { hidden: before.state === "off" && before.wishes === 0 });
   fill(panel, progress, card("Waiting list",
     hint("Buyers say which seats they want. When such seats are free, they are reserved for the "
-      + "first buyer on the list. Holdfast sends no emails, so give buyers time to come back."),
+      + `first buyer on the list. ${sendsMail ? "Buyers who gave an email address are told."
+        : "This shop sends no mail, so give buyers time to come back."}`),
+    before.offer_seconds < nightSeconds
+      && note("An offer that is made at night may end before its buyer sees it. A day is safer."),
     show.waiting_room && note("A ballot comes before the waiting room. Afterwards, buyers can join "
       + "the list only for seats that are sold out."),
     form([
@@ -65,7 +73,8 @@ export async function showWishes(panel, { show }, signal) {
         type: "radio", name: "state", checked: state === fields.state,
         onchange: () => { fields.state = state; },
       })))),
-      make("div.entries", {}, entry("Time to pay for an offer", time), entry("Unit", unit)),
+      make("div.entries", {}, entry("Time to pay for an offer", time,
+        "An offer ends earlier if the show starts."), entry("Unit", unit)),
       isAhead(show.on_sale_at) && choice(
         "Hold a ballot: draw lots among everybody who joins before sales open",
         bound(fields, "isBallot", { type: "checkbox", disabled: before.wishes > 0 })),

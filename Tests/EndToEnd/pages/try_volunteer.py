@@ -4,6 +4,7 @@ import datetime
 import re
 
 import pytest
+from cluster import wait_until
 from playwright.sync_api import expect
 from try_door import (
     REFUSALS,
@@ -65,6 +66,7 @@ def test_an_evening_at_the_door(browser, cluster, device):
     with visit(browser, f"{cluster.url}/organize#show/{event}", phone, REFUSALS) as office:
         sign_in(office, new_key(cluster, "admin")["key"])
         follow(office, "Door")
+        see(office, "this site has no QR decoder")
         press(office, "Create a door key")
         see(office, "It works only for this show")
         key = office.get_by_label("Link for the door staff").input_value().partition("key=")[2]
@@ -75,7 +77,7 @@ def test_an_evening_at_the_door(browser, cluster, device):
             find(page, "Nobody")
             see(page, "No ticket for “Nobody”")
             find(page, "muller")
-            expect(page.locator(".guests li")).to_have_count(2)
+            expect(page.locator(".guests li:not(.party)")).to_have_count(2)
             check_looks(page, f"guests found on a {device}")
             page.get_by_role("button", name="Admit: Stalls, row A, seat 1").click()
             expect(page.locator(".verdict")).to_contain_text("Wheelchair space · Adult · Jörg")
@@ -100,6 +102,36 @@ def test_an_evening_at_the_door(browser, cluster, device):
             page.goto(f"{network.url}/door#event={later}")
             see(page, "This key is for another show")
             expect(page.locator(".shows li")).to_have_text([re.compile("Hamlet.*Today")])
+
+
+def test_a_party_is_admitted_with_one_tap(browser, cluster):
+    hall = [HALL[0] | {"rows": [{"id": "A", "seats": {"from": 1, "to": 20}}]}, HALL[1]]
+    event = make_show(cluster, "Parties", hall=hall, starts_at=soon(), ticket_types=TYPES)
+    sell(cluster, event, *range(1, 11), holder={"name": "Ann Lee"})
+    namesake = codes_of(cluster, sell(cluster, event, 11, 12, 13, holder={"name": "Ann Lee"}))
+    nameless = codes_of(cluster, sell(cluster, event, 14, 15, 16))
+    with scanner(browser, cluster, event, "North", link_key(cluster, event)) as (page, network):
+        verdict = page.locator(".verdict")
+        page.evaluate("navigator.audioSession = {type: 'auto'}")
+        find(page, "lee")
+        press(page, "Admit all 10: Ann Lee")
+        expect(verdict).to_contain_text("Admit 10Stalls, row A, seat 1, and 9 more")
+        assert inside(cluster, event) == (10, 0)
+        assert page.evaluate("navigator.audioSession.type") == "playback"
+
+        expect(page.get_by_text("In since")).to_have_count(10)
+        cluster.ask("POST", f"/events/{event}/admissions", {"code": namesake[1]})
+        press(page, "Admit all 3: Ann Lee")
+        expect(verdict).to_contain_text(re.compile("Already in.*seat 12.*Let 2 of these 3"))
+
+        scan(page, nameless[0], "Admit")
+        see(page, "Admit 2 more of this party")
+        check_looks(page, "the rest of a party")
+        network.set("down")
+        press(page, "Admit 2 more of this party")
+        expect(verdict).to_contain_text(re.compile("Admit 2.*without the network"))
+        reconnect(page, network)
+        wait_until(lambda: inside(cluster, event) == (16, 0))
 
 
 def test_a_scanner_for_another_day_warns_and_still_reports_yesterdays_scans(browser, cluster):
@@ -153,7 +185,7 @@ def test_the_camera_uses_an_installed_decoder_even_offline(browser, cluster, cam
     with visit(browser, f"{cluster.url}/#order/{order}") as page:
         first, second = (page.locator(".ticket").nth(number).screenshot() for number in (0, 1))
     with scanner(browser, cluster, event, "North", permissions=["camera"]) as (page, network):
-        see(page, "install jsQR")
+        see(page, "Type the guest’s name")
         page.expose_function("decodeFrame", decode_frame)
         network.reroute = lambda path: path.replace("jsQR.js", "words.js")
         network.edit = lambda path, body: JSQR if path.endswith("jsQR.js") else body

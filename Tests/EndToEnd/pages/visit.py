@@ -23,8 +23,9 @@ def visit(browser, url, phone=False, refusals=(), locale="en-GB", **options):
     def note(message):
         status = re.search(r"Failed to load resource.* status of (\d+)", message.text)
         is_dead_node = 503 in refusals and "net::ERR_" in message.text
-        # A venue needn't have a drawing.
-        if status and status[1] == "404" and message.location["url"].endswith("/drawing"):
+        # A venue needn't have a drawing, nor a site a QR decoder.
+        optional = ("/drawing", "/jsQR.js")
+        if status and status[1] == "404" and message.location["url"].endswith(optional):
             return
         is_expected = is_dead_node or status and int(status[1]) in refusals
         if message.type == "error" and not is_expected:

@@ -1,0 +1,118 @@
+// Carries the changes to one date over to other dates of its run. Each of them keeps whatever
+// wasn't changed, such as a matinee's own prices. Repeating a change has no further effect, so an
+// interrupted save can be finished.
+import { changeShow, isSame } from "./change.js";
+import { counted, explain, Mistake } from "./controls.js";
+import { bodyOf, checkBody, fieldsOf } from "./fields.js";
+import { ask, newest } from "./session.js";
+import { fromClock, toClock, when } from "./zones.js";
+
+/**
+ * @typedef {import("./types.js").Hall} Hall
+ * @typedef {import("./types.js").Show} Show
+ * @typedef {ReturnType<typeof bodyOf>} Body
+ * @typedef {{before: Body, after: Body, currency: string}} Edit
+ * @typedef {{known: {show: Show, tag: string}, body: Body, changes: Partial<Body>}} DateChange
+ */
+
+/**
+ * The fields that differ. Those that were removed are undefined.
+ * @template {Record<string, unknown>} T @param {T} before @param {T} after
+ */
+export const difference = (before, after) => /** @type {Partial<T>} */ (Object.fromEntries(
+  Object.keys({ ...before, ...after }).filter((name) => !isSame(before[name], after[name]))
+    .map((name) => [name, after[name]])));
+
+/** @type {(...lists: (Body["prices"] | undefined)[]) => Body["prices"]} */
+const carriedPrices = (own = {}, before = {}, after = {}) => Object.fromEntries(
+  Object.entries({ ...own, ...difference(before, after) })
+    .flatMap(([key, amount]) => (amount === undefined ? [] : [[key, amount]])));
+
+/** @typedef {Body["ticket_types"]} Types */
+
+/**
+ * A type that was added to each date separately has the same name, but not the same id.
+ * @param {Types} types @param {Types[0]} type
+ */
+const counterpart = (types, { id, name }) =>
+  types.find((one) => one.id === id) ?? types.find((one) => one.name === name);
+
+/** @param {Types} own @param {Types} before @param {Types} after */
+function carriedTypes(own, before, after) {
+  const types = own.flatMap((type) => {
+    const old = counterpart(before, type), now = counterpart(after, old ?? type);
+    if (!now) return old ? [] : [type];
+    const prices = carriedPrices(type.prices, old?.prices, now.prices);
+    return [{
+      ...type, ...old ? difference(old, now) : now, id: type.id,
+      prices: Object.keys(prices).length > 0 ? prices : undefined,
+    }];
+  });
+  const added = after.filter((type) => !counterpart(before, type) && !counterpart(types, type));
+  // A reduction must not become the default of a date that had no types.
+  const needsDefault = types.length === 0 && added.length > 0 && added[0] !== after[0];
+  return [...needsDefault ? [{ ...after[0], prices: undefined }] : types, ...added];
+}
+
+/**
+ * A new time of day applies to every date, but a move to another day doesn't. The end and the close
+ * of sales are measured from each date's own start.
+ * @param {Body} own @param {Edit} edit @param {Hall} hall
+ */
+function carriedTimes(own, { before, after }, { time_zone: zone }) {
+  const [[ownDay], [oldDay, oldTime], [day, time]] =
+    [own, before, after].map((body) => toClock(body.starts_at, zone).split("T"));
+  const start = day === oldDay && time !== oldTime
+    ? fromClock(`${ownDay}T${time}`, zone) : own.starts_at;
+  /** @param {"ends_at" | "off_sale_at"} name */
+  function following(name) {
+    const [ownMs, oldMs, newMs] = [own, before, after].map((body) =>
+      Date.parse(body[name] ?? "") - Date.parse(body.starts_at ?? ""));
+    const ms = day !== oldDay || Object.is(oldMs, newMs) ? ownMs : newMs;
+    return Number.isNaN(ms) ? null : new Date(Date.parse(start ?? "") + ms).toISOString();
+  }
+  return { starts_at: start, ends_at: following("ends_at"), off_sale_at: following("off_sale_at") };
+}
+
+/** @param {Show} show @param {unknown} error */
+const aboutDate = (show, error) => `${when(show.starts_at, show.time_zone)}: ${explain(error)}`;
+
+/**
+ * Sends no change. Throws a `Mistake` that names the date if the edit doesn't fit it.
+ * @param {Show} date @param {Edit} edit @param {Hall} hall @returns {Promise<DateChange>}
+ */
+export async function carryOver(date, edit, hall) {
+  const { body: show, headers } = await ask("GET", newest(`/events/${date.event_id}`));
+  try {
+    const own = bodyOf(fieldsOf(show, hall), hall), { before, after } = edit;
+    const body = {
+      ...own, ...difference(before, after), ...carriedTimes(own, edit, hall), listed: own.listed,
+      prices: carriedPrices(own.prices, before.prices, after.prices),
+      ticket_types: carriedTypes(own.ticket_types, before.ticket_types, after.ticket_types),
+    };
+    const changes = difference(own, body);
+    if (show.currency !== edit.currency && (changes.prices || changes.ticket_types)) {
+      throw new Mistake(`Its prices are in ${show.currency}.`);
+    }
+    checkBody(body, hall);
+    return { known: { show, tag: headers.get("ETag") ?? "" }, body, changes };
+  } catch (error) {
+    throw new Mistake(`${aboutDate(show, error)} Untick this date to save the others.`);
+  }
+}
+
+/**
+ * Returns how many dates had something to change.
+ * @param {DateChange[]} dates
+ */
+export async function changeDates(dates) {
+  const due = dates.filter(({ changes }) => Object.keys(changes).length > 0);
+  for (const [saved, { known, changes }] of due.entries()) {
+    await changeShow(known, changes).catch((error) => {
+      if (saved === 0) throw error;
+      throw new Mistake(`Saved so far: ${saved} of ${counted(due.length, "date")}. `
+        + aboutDate(known.show, error));
+    });
+  }
+  return due.length;
+}
