@@ -34,6 +34,8 @@ struct DescribingColumns {
 
 private struct DescribingColumn {
     private static let onSale: Set = ["available", "free", "open", "active", "ok", "frei"]
+    /// A column with more different texts than this has names or keys, which are costly to search.
+    private static let textsMax = 200
 
     let name: String
     private(set) var hasMarked = false
@@ -74,9 +76,10 @@ private struct DescribingColumn {
         guard !value.isEmpty, !Self.onSale.contains(value.look) else { return nil }
         // Ids and coordinates differ in every line, but not in their letters.
         let shape = String(value.excerpt.map { $0.isNumber ? "0" : $0 })
-        let own = mentions[shape] ?? SeatTrait.mentioned(in: shape)
-        mentions[shape] = .some(own)
-        if let own, own.trait != .price { return own }
+        if mentions[shape] == nil, mentions.count < Self.textsMax {
+            mentions[shape] = .some(SeatTrait.mentioned(in: shape))
+        }
+        if case let own?? = mentions[shape], own.trait != .price { return own }
         guard let subject, subject.trait != .price else { return nil }
         let answer = AccessibleWords.answer(value)
         guard answer != false || subject.trait == .availability else { return nil }
@@ -98,7 +101,7 @@ private struct DescribingColumn {
             firstValues[place] = value
             return false
         }
-        if rows.count(where: { differs(in: [section, $0]) }) > 0 {
+        if differs(in: [section] + rows.prefix(1)) {
             note(SeatTrait.price.loss, line)
         } else if differs(in: [section]) {
             note("the section's rows cost the same; give them their own prices in the event", line)

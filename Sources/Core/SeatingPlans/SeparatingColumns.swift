@@ -38,7 +38,7 @@ struct SeparatingColumns {
     mutating func read(
         _ line: TableLine, section: String, rows: [String], seats: Int
     ) throws(TableLine.Fault) {
-        for (place, (index, namesPlaces)) in columns.enumerated() where index < line.cells.count {
+        for (index, namesPlaces) in columns where index < line.cells.count {
             let value = line.cells[index].look
             guard !value.isEmpty,
                 namesPlaces || value.count == 1 || value.contains(where: \.isLetter)
@@ -52,9 +52,9 @@ struct SeparatingColumns {
                 grouped[key] = line.cells[index]
                 continue
             }
+            // One verdict is enough for a column.
+            columns.removeAll { $0.index == index }
             if !namesPlaces, Self.describeSeats([first, line.cells[index]]) { continue }
-            // One fault is enough for a column.
-            columns.remove(at: place)
             throw TableLine.Fault(
                 place: .init(line: line.number, field: header.cells[index]),
                 value: line.cells[index],

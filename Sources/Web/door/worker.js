@@ -4,7 +4,8 @@
 const files = [
   "/door",
   ...["app", "camera", "decoder", "entry", "gate", "guests", "keyboard", "party", "scanner",
-    "session", "setup", "store", "sync", "verdict", "words"].map((name) => `/pages/door/${name}.js`),
+    "session", "setup", "store", "sync", "verdict", "words",
+  ].map((name) => `/pages/door/${name}.js`),
   "/pages/door/style.css",
   ...["api", "dom", "groups", "nodes", "times"].map((name) => `/pages/common/${name}.js`),
 ];
