@@ -111,6 +111,7 @@ export class SeatList {
     button.setAttribute("aria-label", label);
     button.ariaPressed = String(chosen.has(seat) || mine.has(seat));
     // It stays in the order of focus, so that nobody is thrown out when a seat is sold.
-    button.ariaDisabled = String(mine.has(seat) || seats.states[seat] !== free);
+    button.ariaDisabled = String(
+      !chosen.has(seat) && (mine.has(seat) || seats.states[seat] !== free));
   }
 }

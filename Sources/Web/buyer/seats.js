@@ -63,8 +63,8 @@ export class Seats {
     while (!signal.aborted) {
       const visit = await whileVisible(signal);
       try {
-        if (mayStream()) await this.#stream(tell, visit);
-        else await pause(mapLifeMs).then(() => this.#poll(tell, visit));
+        while (!mayStream()) await pause(mapLifeMs).then(() => this.#poll(tell, visit));
+        await this.#stream(tell, visit);
       } catch (error) {
         if ([401, 403, 404, 410].includes(error.status)) tell("refused", error);
         // The tab is hidden, the node has ended, or the network: what was missed is told later.

@@ -14,7 +14,8 @@ from try_map import draw_stadium, make_stadium
 from visit import check_accessibility
 
 SECRET = "s" * 64
-TYPES = [{"id": "adult", "name": "Adult"}, {"id": "child", "name": "Child", "prices": {"*": 2000}}]
+TYPES = [{"id": "adult", "name": "Adult"}, {"id": "child", "name": "Child", "prices": {"*": 2000}},
+         {"id": "guest", "name": "Guest", "prices": {"*": 0}, "sellers_only": True}]
 
 
 @pytest.fixture(scope="module")
