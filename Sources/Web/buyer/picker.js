@@ -86,7 +86,7 @@ export class Picker {
     if (!seats) return;
     const price = this.price = quote(this.scene, this.#wish());
     this.hasNoMatch = !price;
-    const hasTypes = venue.event.ticket_types?.length > 1;
+    const hasTypes = venue.buyersTypes.length > 1;
     const label = this.scene.chosen.size > 0 ? words.findInstead : words.find(this.quantity);
     write(this.#label, this.#withPrice(label, price));
     write(this.#hint, !price ? words.noMatch : [

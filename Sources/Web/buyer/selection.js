@@ -16,9 +16,8 @@ const inOrder = (seats) => [...seats].sort((one, other) => one - other);
 function summarize(scene, lost) {
   const { venue, currency } = scene, chosen = inOrder(scene.chosen);
   const id = (/** @type {number} */ seat) => venue.id(seat);
-  /** @type {{id: string, sellers_only?: boolean}[]} */
-  const allTypes = venue.event.ticket_types ?? [];
-  const types = allTypes.filter((type) => !type.sellers_only);
+  /** @type {{id: string}[]} */
+  const types = venue.buyersTypes;
   const seats = chosen.map((seat) => ({
     seat_id: id(seat), name: venue.name(seat), price: venue.priceAs(seat, types[0]),
     prices: Object.fromEntries(types.map((type) => [type.id, venue.priceAs(seat, type)])),
