@@ -52,7 +52,7 @@ let sources: [Target] = [
     library("Sources/Payments/PaymentGateway", "PaymentProviders PaymentPrograms"),
     program("Sources/Payments/holdfast-payments", "PaymentGateway"),
 
-    library("Sources/Clients/HoldfastClient"),
+    library("Sources/Clients/HoldfastClient", "Primitives"),
 
     // The simulator, checkers and load generators. None of them runs in production.
     library("Sources/Verification/SaleChecks", "Inventory HTTPProtocol"),

@@ -1,5 +1,6 @@
 """The Python and TypeScript clients, installed outside the checkout as a user installs them."""
 
+import hashlib
 import json
 import os
 import shutil
@@ -83,8 +84,9 @@ def test_pip_installs_a_wheel_that_is_marked_as_typed(python, hold_seats, tmp_pa
     pip("wheel", "--wheel-dir", tmp_path, CLIENTS / "python")
     pip("--python", python[0], "install", "--no-index", *tmp_path.glob("holdfast_client-*.whl"))
     assert hold_seats(*python, "shop.py") == "held"
-    [package] = tmp_path.glob("venv/lib/*/site-packages/holdfast")
-    assert (package / "py.typed").is_file()
+    run(*python, "-c", "from holdfast_basket import sell_basket")
+    markers = tmp_path.glob("venv/lib/*/site-packages/*/py.typed")
+    assert {marker.parent.name for marker in markers} == {"holdfast", "holdfast_basket"}
 
 
 def test_the_python_file_works_as_a_copy(python, hold_seats, tmp_path):
@@ -92,22 +94,33 @@ def test_the_python_file_works_as_a_copy(python, hold_seats, tmp_path):
     assert hold_seats(*python, "shop.py") == "held"
 
 
-def test_npm_installs_a_tarball_with_types(node_project, hold_seats):
+def test_the_compiled_client_is_up_to_date():
+    folder, names = CLIENTS / "typescript", ["holdfast", "holdfast-basket"]
+    checksum = hashlib.sha256(b"".join((folder / f"{name}.ts").read_bytes() for name in names))
+    for file in [folder / f"dist/{name}.{kind}" for name in names for kind in ("js", "d.ts")]:
+        assert checksum.hexdigest()[:16] in file.read_text().split("\n")[0], f"run {folder}/build"
+
+
+def test_npm_packs_without_a_compiler_and_installs_with_types(node_project, hold_seats):
     require("npm", "npm")
-    # A copy, so that an earlier build's files can't stand in for those of this one.
-    source = node_project / "source"
-    shutil.copytree(CLIENTS / "typescript", source, ignore=shutil.ignore_patterns("dist"))
+    source, broken = node_project / "source", node_project / "broken"
+    shutil.copytree(CLIENTS / "typescript", source)
+    broken.mkdir()
+    (broken / "tsc").symlink_to(shutil.which("false"))
     offline = os.environ | {"npm_config_offline": "true", "npm_config_update_notifier": "false"}
+    offline["PATH"] = f"{broken}:{offline['PATH']}"
     run("npm", "pack", source, cwd=node_project, env=offline)
     shutil.rmtree(source)
     run("npm", "install", *node_project.glob("*.tgz"), cwd=node_project, env=offline)
 
     (node_project / "shop.js").write_text(JAVASCRIPT_PROGRAM.replace("MODULE", "holdfast-client"))
     assert hold_seats("node", "shop.js") == "held"
+    basket = 'import { sellBasket } from "holdfast-client/basket";'
+    run("node", "--input-type=module", "-e", basket, cwd=node_project)
 
     # The misspelt field must be the only error: it shows that the types are found and enforced.
     program = TYPESCRIPT_PROGRAM.replace("MODULE", "holdfast-client")
-    (node_project / "typed.ts").write_text(program + "hold.statsu;")
+    (node_project / "typed.ts").write_text(basket + program + "hold.statsu;")
     [error] = attempt(*TSC, "--noEmit", "typed.ts", cwd=node_project).stdout.splitlines()
     assert "'statsu' does not exist on type 'Hold'" in error
 

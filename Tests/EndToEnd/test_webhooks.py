@@ -11,6 +11,7 @@ import threading
 import pytest
 from cluster import wait_until
 from commands import PROGRAMS, make_certificate, run, running, trusting
+from holdfast import InvalidWebhook, verify_webhook
 from standardwebhooks import Webhook, WebhookVerificationError
 from test_restore import restore_cluster
 from wire import Server, answer
@@ -23,9 +24,9 @@ REJECTIONS, STALLED = {0: 500, 3: 401, 9: 500}, 6
 
 
 def is_signed(request, secret):
-    with contextlib.suppress(WebhookVerificationError):
-        Webhook(secret).verify(request.body, request.headers)
-        return True
+    with contextlib.suppress(WebhookVerificationError, InvalidWebhook):
+        message = Webhook(secret).verify(request.body, request.headers)
+        return verify_webhook(secret, request.body, request.headers)["data"] == message["data"]
     return False
 
 

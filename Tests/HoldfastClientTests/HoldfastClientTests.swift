@@ -93,6 +93,25 @@ func onlyAStrictClientPrefersStrictHandling(_ strict: Bool) async throws {
     #expect(rest.holder == Holder(name: "Ann"))
 }
 
+@Test func aWarningIsLoggedWithoutTheHoldsID() async throws {
+    var warned = answer(200, hold)
+    warned.warning = "ignored field"
+    let lines = Mutex([String]())
+    var client = Script([warned]).client()
+    client.onWarning = { line in lines.withLock { $0.append(line) } }
+    _ = try await client.change("hold_1", fields: ChangeFields(), key: "k")
+    #expect(lines.withLock { $0 } == ["Holdfast: PATCH /reservations/{id}: ignored field"])
+}
+
+@Test func erasureGoesOnAfterAGroupFails() async throws {
+    let script = Script([answer(200, #"{"groups": [0, 1]}"#), nil, answer(204)])
+    let failure = await #expect(throws: GroupFailure.self) {
+        try await script.client(timeLimit: .milliseconds(50)).erase("u")
+    }
+    #expect(failure?.group == 0)
+    #expect(script.requests.last?.url?.query == "group=1")
+}
+
 @Test func aRefusalIsThrownAtOnce() async throws {
     let problem = #"""
         {"code": "seats_unavailable", "status": 409, "detail": "Taken.",
@@ -144,7 +163,7 @@ func aRequestToWaitDoesNotSettleALostAnswer(_ status: Int, _ code: String) async
     let merged = try await script.client().events()
     #expect(merged.events.map(\.id) == ["evt_1", "evt_2", "evt_3", "evt_4"])
     #expect(merged.next == "b")
-    #expect(script.requests.last?.url?.query == "q=&group=2")
+    #expect(script.requests.last?.url?.query == "group=2&q=")
 }
 
 @Test func pathsAndQueriesAreEscaped() async throws {

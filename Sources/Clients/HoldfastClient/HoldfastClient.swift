@@ -19,10 +19,15 @@ public struct HoldfastClient: Sendable {
     let time: ClientClock
     let transport: Transport
 
+    /// Logs which fields the cluster has ignored. By default, it writes to standard error.
+    public var onWarning: @Sendable (String) -> Void = {
+        try? FileHandle.standardError.write(contentsOf: Data("\($0)\n".utf8))
+    }
+
     /// - Parameters:
     ///   - node: the scheme, host and port of a node, or of a proxy in front of the nodes.
     ///   - others: further nodes, in case that one is down.
-    ///   - key: an API key, for calls that need one.
+    ///   - key: an API key or a buyer's token, for calls that need one.
     ///   - timeLimit: how long a call may take, including retries.
     ///   - strict: makes the cluster refuse the fields that it would otherwise ignore, such as a
     ///     holder whose email address is malformed.
@@ -45,78 +50,5 @@ public struct HoldfastClient: Sendable {
         isStrict = strict
         self.time = time
         self.transport = transport
-    }
-}
-
-extension HoldfastClient {
-    /// Lists events by their start time, 50 at a time from each group.
-    /// - Parameters:
-    ///   - text: prefixes of words in the events' names. Empty matches all.
-    ///   - cursor: the previous page's `next`.
-    public func events(named text: String = "", after cursor: String? = nil) async throws
-        -> EventPage
-    {
-        var query = [URLQueryItem(name: "q", value: text)]
-        if let cursor { query.append(URLQueryItem(name: "cursor", value: cursor)) }
-        return EventPage(merging: try await documentsOfAllGroups(["events"], query))
-    }
-
-    /// Holds seats, all or none.
-    /// - Parameters:
-    ///   - seats: their ids, such as `STALLS-A-1`.
-    ///   - event: its id.
-    ///   - user: your id for the user that the hold is for.
-    ///   - key: unique to this hold, such as a UUID. Repeating the call returns the same hold.
-    ///   - seconds: how long the hold lasts. Nil uses the event's default.
-    ///   - queueTicket: an admitted ticket, if the event has a waiting room.
-    ///   - tickets: the ticket type of each seat that isn't of the event's first type.
-    ///   - reference: your own id for the hold and its order.
-    ///   - metadata: up to 20 strings of your own.
-    ///   - holder: the person that the tickets are for.
-    public func hold(
-        _ seats: [String], of event: String, for user: String, key: String, seconds: Int? = nil,
-        queueTicket: String? = nil, tickets: [String: String]? = nil, reference: String? = nil,
-        metadata: [String: String]? = nil, holder: Holder? = nil
-    ) async throws -> Hold {
-        let body = HoldRequest(
-            clientReservationID: key, userID: user, seatIDs: seats, ttlSeconds: seconds,
-            queueTicket: queueTicket, tickets: tickets, reference: reference, metadata: metadata,
-            holder: holder)
-        return try await document(Call("POST", ["events", event, "reservations"], body))
-    }
-
-    /// Releases a hold's seats.
-    public func release(_ hold: String) async throws {
-        _ = try await answer(to: Call("DELETE", ["reservations", hold]))
-    }
-
-    /// Pays for a hold.
-    /// - Parameters:
-    ///   - token: the token from the payment provider's page.
-    ///   - key: unique to this payment. After a decline, use a new key.
-    ///   - holder: the person that the tickets are for. Nil keeps the hold's holder.
-    /// - Returns: the order. If its status is `pending`, the provider has yet to answer or the
-    ///   buyer has yet to act. In that case, repeat the call or read the order.
-    public func pay(
-        for hold: String, token: String, key: String, holder: Holder? = nil
-    ) async throws -> Order {
-        let body = PurchaseRequest(paymentToken: token, idempotencyKey: key, holder: holder)
-        return try await document(Call("POST", ["reservations", hold, "commit"], body))
-    }
-
-    /// Reads an order with its payments.
-    public func order(_ id: String) async throws -> Order {
-        try await document(Call("GET", ["orders", id]))
-    }
-
-    /// Cancels an order, and refunds its money. Needs an organizer's key.
-    /// - Parameters:
-    ///   - seats: the seats to cancel, or nil for all.
-    ///   - refund: the amount to refund, in minor units. Nil refunds the seats' price.
-    public func cancel(
-        _ order: String, seats: [String]? = nil, refund: Int64? = nil
-    ) async throws -> Order {
-        let body = CancellationRequest(seatIDs: seats, refund: refund)
-        return try await document(Call("POST", ["orders", order, "cancel"], body))
     }
 }

@@ -9,7 +9,7 @@ import copy
 import hashlib
 import re
 from collections.abc import Iterator
-from typing import Literal, NotRequired, Protocol, TypedDict
+from typing import Literal, NotRequired, Protocol, TypedDict, cast
 
 from holdfast import Client, HoldfastError, HoldFields, Order, Problem, Unavailable
 
@@ -92,8 +92,8 @@ def _new_sale(basket: Basket) -> Sale:
     if not basket["key"] or not _is_reference(basket["reference"]):
         raise ValueError("a basket needs a key, and a reference of 1 to 128 ASCII characters")
     # Each part is copied, because the list may have the same dictionary twice.
-    return {**basket, "parts": [part.copy() for part in parts], "step": "holding", "amount": 0,
-            "currency": "", "owed": 0, "refund_ids": []}
+    return cast(Sale, {**basket, "parts": [part.copy() for part in parts], "step": "holding",
+                       "amount": 0, "currency": "", "owed": 0, "refund_ids": []})
 
 
 def _is_reference(text: object) -> bool:

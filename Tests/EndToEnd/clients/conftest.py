@@ -6,13 +6,14 @@ from pathlib import Path
 
 import pytest
 from cluster import ROOT
-from commands import attempt, make_certificate, require
+from commands import attempt, make_certificate, require, run
 from ports import free_port
 from remote import Driver
 from two_groups import TwoGroups
 from wire import Server
 
 CLIENTS, HERE = ROOT / "Sources/Clients", Path(__file__).parent
+RELEASE = "6a18edf2"
 
 
 @pytest.fixture(scope="module")
@@ -40,22 +41,28 @@ def site(start_cluster):
 
 
 @pytest.fixture(scope="module")
-def clients():
-    """The folder of the clients to test."""
-    return CLIENTS
+def release(tmp_path_factory):
+    """A folder with the last release's clients and their tests."""
+    if attempt("git", "cat-file", "-e", RELEASE, cwd=ROOT).returncode:
+        pytest.skip(f"this copy of the sources has no history with {RELEASE}")
+    folder = tmp_path_factory.mktemp("release")
+    run("git", "archive", "-o", folder / "all.tar", RELEASE, "Sources/Clients", "Tests/EndToEnd",
+        cwd=ROOT)
+    run("tar", "-xf", "all.tar", cwd=folder)
+    return folder
 
 
 @pytest.fixture(scope="module", params=["python", "typescript"])
-def driver(request, clients, folder, tls, proxy_port):
+def driver(request, folder, tls, proxy_port):
     command = [sys.executable, HERE / "driver.py"]
     if request.param == "typescript":
         if attempt(require("node", "nodejs"), "-e", "fetch").returncode:
             pytest.skip("Node.js is older than version 18")
-        command = ["node", HERE / "driver.mjs", clients / "typescript/dist"]
+        command = ["node", HERE / "driver.mjs", CLIENTS / "typescript/dist"]
     certificate = str(folder / "certificate.pem")
     environment = {name: value for name, value in os.environ.items()
                    if not name.lower().endswith("_proxy")} | {
-        "PYTHONPATH": str(clients / "python"), "SSL_CERT_FILE": certificate,
+        "PYTHONPATH": str(CLIENTS / "python"), "SSL_CERT_FILE": certificate,
         "NODE_EXTRA_CA_CERTS": certificate, "http_proxy": f"http://127.0.0.1:{proxy_port}"}
     driver = Driver(command, environment)
     yield driver

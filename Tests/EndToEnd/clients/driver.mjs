@@ -3,6 +3,7 @@
 import { createInterface } from "node:readline";
 
 const holdfast = await import(`${process.argv[2]}/holdfast.js`);
+const baskets = await import(`${process.argv[2]}/holdfast-basket.js`);
 
 const warnings = [];
 console.warn = (message) => {
@@ -31,8 +32,6 @@ class StillClock {
 }
 
 async function sellBasket(client, basket, giveUp) {
-  // Not at the top, because the released client lacks it.
-  const baskets = await import(`${process.argv[2]}/holdfast-basket.js`);
   const ask = async (name, body) => (await client.call("POST", `/till/${name}`, { body })).json;
   const till = {
     load: (key) => ask("load", key),

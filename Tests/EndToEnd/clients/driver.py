@@ -9,6 +9,7 @@ import sys
 import threading
 
 import holdfast
+import holdfast_basket
 
 
 class StillClock(holdfast.Clock):
@@ -45,9 +46,6 @@ def follow(client, count, *arguments):
 
 
 def sell_basket(client, basket, give_up):
-    # Not at the top, because the released client lacks it.
-    import holdfast_basket
-
     class Till:
         def load(self, key):
             return client.call("POST", "/till/load", key).json

@@ -25,8 +25,9 @@ class Shop:
         """Makes a basket. `shows` has the fields of each show."""
         self.events = [self.site.show(number % 2, **fields)
                        for number, fields in enumerate(shows or [{}, {}])]
-        self.basket = {"key": str(uuid.uuid4()), "reference": "Season 7", "user_id": "ann", "parts": [
-            {"event_id": event, "hold": {"pick": {"quantity": 1}}} for event in self.events]}
+        self.basket = {"key": str(uuid.uuid4()), "reference": "Season 7", "user_id": "ann"}
+        self.basket["parts"] = [
+            {"event_id": event, "hold": {"pick": {"quantity": 1}}} for event in self.events]
         self.saved, self.charges, self.charge_id = None, {}, "ch_1"
         # `before` has what happens once a step is saved.
         self.before, self.refusals, self.crashes = {}, {}, lambda _: False
@@ -42,7 +43,8 @@ class Shop:
 
     def perform(self, request):
         if not request.path.startswith("/till/"):
-            return self.refusals.get(self.site.group_for(request.path)) or self.site.forward(request)
+            refusal = self.refusals.get(self.site.group_for(request.path))
+            return refusal or self.site.forward(request)
         sale = json.loads(request.body)
         if request.path == "/till/save":
             self.saved = sale
@@ -255,6 +257,13 @@ def test_a_basket_that_cannot_be_sold_keeps_no_seats(shop, second, key, failure)
     shop.begin({}, second)
     expect(shop.sell(key)["result"], failure=failure)
     assert (shop.taken(), shop.charges) == (["", ""], {})
+
+
+@pytest.mark.parametrize("part", [{"hold_id": "gone"}, {"event_id": "gone", "hold": {}}])
+def test_a_basket_with_an_unknown_id_is_undone(shop, part):
+    shop.basket["parts"][1] = part
+    expect(shop.sell()["result"], step="undone", failure="not_found")
+    assert shop.taken() == ["", ""]
 
 
 def test_a_basket_refuses_an_exchange(shop):

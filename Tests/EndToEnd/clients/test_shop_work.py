@@ -3,11 +3,14 @@
 import base64
 import datetime
 import json
+import re
+import sys
 import uuid
 
 import jwt
 import pytest
-from cluster import PATIENCE_SECONDS, wait_until
+from cluster import PATIENCE_SECONDS, ROOT, wait_until
+from commands import attempt, run
 from remote import Client, expect
 from standardwebhooks import Webhook
 from two_groups import PRICE, SELLER_KEY, TOKEN_SECRET
@@ -31,7 +34,7 @@ def test_a_session_holds_without_a_user_id(connect, site):
 
 def test_a_signed_token_buys_and_only_an_organizer_refunds_its_order(connect, site):
     event, user, shop = site.show(1), f"zoë?/{uuid.uuid4()}", connect(SELLER_KEY)
-    claims = {"kid": "shop", "user_id": user}
+    claims = {"kid": "shop-1", "user_id": user}
     buyer = connect(shop.do("signToken", TOKEN_SECRET, claims), strict=True)
     hold = buyer.do("hold", event, "k", SEAT | {"holder": {"name": "Zoë", "language": "de"}})
     assert buyer.do("liveHolds", event) == [buyer.do("readHold", hold["hold_id"])] == [hold]
@@ -42,7 +45,8 @@ def test_a_signed_token_buys_and_only_an_organizer_refunds_its_order(connect, si
     expect(shop.attempt("refund", order, "r", {"amount": 100}), code="forbidden")
     expect(connect(site.key).do("refund", order, "r", {"amount": 100}), refunded=100)
 
-    for limit, code in [({"event": site.show(1)}, "forbidden"), ({"seconds": -9999}, "unauthenticated")]:
+    for limit, code in [({"event": site.show(1)}, "forbidden"),
+                        ({"seconds": -9999}, "unauthenticated")]:
         token = shop.do("signToken", TOKEN_SECRET, claims | limit)
         expect(connect(token).attempt("hold", event, "k2", SEAT), code=code)
     token = shop.do("signToken", TOKEN_SECRET, claims | {"audience": "seats"})
@@ -131,7 +135,41 @@ def test_only_a_fresh_webhook_with_a_right_signature_is_accepted(connect):
         expect(reply, result=json.loads(body) | {"id": "msg_1"})
     for reply in [verify(OTHER_SECRET), verify(text=body + " "), verify(age=301), verify(age=-301),
                   verify(Id="msg_2"), verify(Timestamp=str(SENT_AT + 1)), verify(Timestamp="x"),
-                  *(verify(Signature=one) for one in (None, "v1,", "v1,é", right[:-2], right + "A"))]:
+                  verify(Signature=None),
+                  *(verify(Signature=one) for one in ("v1,", "v1,é", right[:-2], right + "A"))]:
         expect(reply, error="InvalidWebhook")
     for secret in ("", "whsec_", "password"):
         expect(verify(secret), error="Misuse")
+
+
+def example(guide, word, site):
+    """The command that runs the guide's example in Python that has this word."""
+    page = (ROOT / "Sources/Documentation/Guides" / guide).read_text()
+    [code] = [one for one in re.findall("```python\n(.*?)```", page, re.S) if word in one]
+    return [sys.executable, "-c", f"""
+import os, sys, types
+sys.path.insert(0, "{ROOT}/Sources/Clients/python")
+import holdfast
+nodes, events, event_id, basket = ["{site.url}"], sys.argv[1:], sys.argv[1], "basket"
+client = holdfast.Client(nodes, "{SELLER_KEY}", timeout={PATIENCE_SECONDS})
+def take_money(amount, currency, idempotency_key):
+    if "CRASH" in os.environ:
+        os._exit(9)
+    return types.SimpleNamespace(declined=False, id="ch_1")
+{code}"""]
+
+
+def test_the_guides_token_holds_seats(site, tmp_path):
+    (tmp_path / "shop-1-secret").write_text(TOKEN_SECRET)
+    command = example("Clients.md", "sign_token", site)
+    assert run(*command, site.show(0), cwd=tmp_path) == "customer-17\n"
+
+
+def test_the_guides_season_is_finished_by_the_next_process(site, tmp_path):
+    events = [site.show(0), site.show(1)]
+    command = example("SeveralShows.md", "sell_basket", site) + events
+    assert attempt("env", "CRASH=1", *command, cwd=tmp_path).returncode == 9
+    assert run(*command, cwd=tmp_path) == f"sold {4 * PRICE} 0\n"
+    for event in events:
+        orders = site.ask("GET", f"/events/{event}/orders")["data"]
+        assert [order["status"] for order in orders] == ["confirmed"] * 2

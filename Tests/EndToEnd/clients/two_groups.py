@@ -23,7 +23,7 @@ class TwoGroups:
         self.venues, digest = [], hashlib.sha256(SELLER_KEY.encode()).hexdigest()
         for group in self.groups:
             (group.folder / "token-secret").write_text(TOKEN_SECRET)
-            tokens = json.dumps([{"kid": "shop", "secret_file": "../token-secret"}])
+            tokens = json.dumps([{"kid": "shop-1", "secret_file": "../token-secret"}])
             seller = json.dumps({"name": "shop", "role": "seller", "sha256": digest})
             group.reconfigure('"api_keys": [', f'"buyer_tokens": {tokens}, "api_keys": [{seller},')
             self.venues.append(group.ask("POST", "/venues", {"name": "Hall", "sections": HALL}))

@@ -8,34 +8,42 @@ public struct GroupFailure: Error, Sendable {
 }
 
 private struct Groups: Decodable {
-    let groups: [Int]
+    let groups: [UInt8]
 }
 
 extension HoldfastClient {
-    /// The answer of each group that the address leads to, and that knows the key.
-    func documentsOfAllGroups<Document: Decodable>(
-        _ path: [String], _ query: [URLQueryItem]
-    ) async throws -> [Document] {
+    /// The result of each group that the address leads to, and that knows the key. A group's
+    /// failure is thrown after the others have had their turn.
+    /// - Parameter work: gets nil if there is only one group.
+    func inEachGroup<Value>(_ work: (Int?) async throws -> Value) async throws -> [Value] {
         let groups = try await groups()
-        guard groups.count > 1 else { return [try await document(Call("GET", path, query: query))] }
-        var (documents, refusal): ([Document], Problem?) = ([], nil)
+        guard groups.count > 1 else { return [try await work(nil)] }
+        var (values, refusal, failure): ([Value], Problem?, GroupFailure?) = ([], nil, nil)
         for group in groups {
-            let choice = URLQueryItem(name: "group", value: "\(group)")
             do {
-                documents.append(try await document(Call("GET", path, query: query + [choice])))
+                values.append(try await work(group))
             } catch let problem as Problem where [401, 421].contains(problem.status) {
                 if refusal?.status != 401 { refusal = problem }
             } catch let error where error is NoAnswer || (error as? Problem)?.status ?? 0 >= 500 {
-                throw GroupFailure(group: group, cause: error)
+                failure = failure ?? GroupFailure(group: group, cause: error)
             }
         }
-        if documents.isEmpty, let refusal { throw refusal }
-        return documents
+        if let failure { throw failure }
+        if values.isEmpty, let refusal { throw refusal }
+        return values
     }
 
-    private func groups() async throws -> [Int] {
+    /// The group of a venue, an event, a hold, an order or a key: the first 8 bits of its id.
+    public static func group(of id: String) -> Int {
+        let alphabet = Array("0123456789abcdefghjkmnpqrstvwxyz")
+        let digits = id.drop { $0 != "_" }.compactMap { alphabet.firstIndex(of: $0) }
+        return digits.count == 29 ? digits[0] << 3 | digits[1] >> 2 : 0
+    }
+
+    /// The groups that exist now.
+    public func groups() async throws -> [Int] {
         do {
-            return (try await document(Call("GET", ["groups"])) as Groups).groups
+            return (try await document(Call("GET", ["groups"])) as Groups).groups.map { Int($0) }
         } catch let problem as Problem where problem.status == 404 {
             // A release without groups.
             return [0]

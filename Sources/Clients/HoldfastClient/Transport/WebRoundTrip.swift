@@ -15,6 +15,7 @@ struct WebAnswer: Sendable {
     var location: URL?
     var retryAfter: Duration?
     var body = Data()
+    var warning: String?
 
     var outcome: Attempts.Outcome {
         switch status {
@@ -28,7 +29,7 @@ struct WebAnswer: Sendable {
     /// Whether the node refuses the request only for the moment.
     var asksToWait: Bool {
         guard status == 409 else { return status == 429 }
-        let problem = try? JSONDecoder().decode(Problem.self, from: body)
+        let problem = try? decoded(body) as Problem
         return problem?.code == "idempotency_in_progress"
     }
 
@@ -36,7 +37,7 @@ struct WebAnswer: Sendable {
     var content: Data {
         get throws {
             if 200..<300 ~= status { return body }
-            if let problem = try? JSONDecoder().decode(Problem.self, from: body) { throw problem }
+            if let problem = try? decoded(body) as Problem { throw problem }
             throw Problem(code: "", status: status, detail: "The response isn't from Holdfast.")
         }
     }
@@ -48,7 +49,8 @@ extension WebAnswer {
         let seconds = head.value(forHTTPHeaderField: "Retry-After").flatMap { Int($0) }
         self.init(
             status: head.statusCode, location: location.flatMap(URL.init(string:))?.origin,
-            retryAfter: seconds.map { .seconds($0) }, body: body)
+            retryAfter: seconds.map { .seconds($0) }, body: body,
+            warning: head.value(forHTTPHeaderField: "Holdfast-Warning"))
     }
 }
 
@@ -65,6 +67,7 @@ extension URL {
 extension Problem {
     init(code: String, status: Int, detail: String) {
         (self.code, self.status, self.detail, conflicts) = (code, status, detail, nil)
+        (reason, movedTo, admittedAt, gate) = (nil, nil, nil, nil)
     }
 }
 

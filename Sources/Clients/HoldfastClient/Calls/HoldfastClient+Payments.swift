@@ -1,0 +1,54 @@
+public import Foundation
+
+extension HoldfastClient {
+    /// Pays for a hold.
+    /// - Parameters:
+    ///   - token: the token from the payment provider's page.
+    ///   - key: unique to this payment. After a decline, use a new key.
+    ///   - holder: the person that the tickets are for. Nil keeps the hold's holder.
+    /// - Returns: the order. If its status is `pending`, the provider has yet to answer or the
+    ///   buyer has yet to act. In that case, repeat the call or read the order.
+    public func pay(
+        for hold: String, token: String, key: String, holder: Holder? = nil
+    ) async throws -> Order {
+        try await pay(for: hold, fields: PaymentFields(token: token, holder: holder), key: key)
+    }
+
+    /// Pays for a hold in any of the ways that the API offers.
+    public func pay(for hold: String, fields: PaymentFields, key: String) async throws -> Order {
+        let body = KeyedRequest(fields: fields, name: .payment, key: key)
+        return try await document(Call("POST", ["reservations", hold, "commit"], body))
+    }
+
+    public func paymentForm(of event: String) async throws -> PaymentForm {
+        try await document(Call("GET", ["payment-form"]).to(group: Self.group(of: event)))
+    }
+
+    /// Ends a payment that you began with `paying`.
+    public func reportPayment(_ id: String, succeeded: Bool, reference: String? = nil) async throws
+        -> Order
+    {
+        let body = ["status": succeeded ? "succeeded" : "failed", "reference": reference]
+        return try await document(Call("POST", ["payments", id], body))
+    }
+
+    /// Records that you have paid out a refund.
+    public func reportRefund(_ id: String, reference: String? = nil) async throws {
+        _ = try await answer(
+            to: Call("POST", ["payments", id, "refunded"], ["reference": reference]))
+    }
+
+    /// The movements of money in all groups, from `start` until before `end`.
+    public func ledger(from start: Date? = nil, to end: Date? = nil) async throws -> [LedgerEntry] {
+        // Formatting rounds down, and a row's `at` may be just below its millisecond.
+        let query = ["from": start, "to": end].mapValues {
+            $0?.addingTimeInterval(0.000_5).formatted(timeFormat)
+        }
+        let entries: [LedgerEntry] = try await readAll(["ledger"], query: query)
+        return entries.sorted { $0.at < $1.at }
+    }
+
+    public func owedRefunds() async throws -> [OwedRefund] {
+        try await readAll(["ledger", "owed"])
+    }
+}

@@ -1,0 +1,56 @@
+"""The last release's programs run on today's nodes, with its own clients and with today's."""
+
+import os
+import shutil
+import sys
+from pathlib import Path
+
+import pytest
+import test_sales
+from cluster import ROOT
+from commands import require, run
+from remote import Driver
+
+PROGRAMS = Path(__file__).parent / "released"
+
+
+@pytest.fixture(scope="module", params=["released", "current"])
+def copies(request, release, tmp_path_factory):
+    """A folder with a copy of each client's one file, and the programs that import it."""
+    folder = tmp_path_factory.mktemp("copies")
+    clients = (release if request.param == "released" else ROOT) / "Sources/Clients"
+    for file in [clients / "python/holdfast.py", clients / "typescript/holdfast.ts",
+                 *PROGRAMS.glob("fake*"), *release.glob("Tests/EndToEnd/clients/driver.*")]:
+        shutil.copy(file, folder / file.name.removesuffix(".txt"))
+    (folder / "package.json").write_text('{"type": "module"}')
+    require("node", "nodejs")
+    run(require("tsc", "node-typescript"), "--strict", "--skipLibCheck", "--target", "es2022",
+        "--module", "node16", "fake-shop.ts", cwd=folder,
+        env=os.environ | {"NODE_PATH": "/usr/share/nodejs"})
+    return folder
+
+
+@pytest.fixture(params=["python", "typescript"])
+def driver(request, copies):
+    commands = {"python": [sys.executable, copies / "driver.py"],
+                "typescript": ["node", copies / "driver.mjs", copies / "holdfast.js"]}
+    driver = Driver(commands[request.param], os.environ)
+    yield driver
+    driver.end()
+
+
+def test_released_programs_construct_and_subclass_the_types(copies):
+    for command in ([sys.executable, "fake_shop.py"], ["node", "fake-shop.js"]):
+        assert run(*command, cwd=copies).split() == [
+            "held", "confirmed", "taken", "taken", "/events/e/reservations", "/orders/o/cancel"]
+
+
+def test_released_programs_make_every_call(driver, cluster):
+    test_sales.test_every_call_works_when_its_first_answer_is_lost(driver, cluster)
+
+
+@pytest.mark.slow
+def test_released_programs_exchange_seats_and_outlive_the_leader(driver, cluster):
+    test_sales.test_ticket_types_names_and_partial_refunds_arrive(driver, cluster)
+    test_sales.test_each_buyer_has_one_order_and_one_charge_when_the_leader_dies(
+        driver, cluster, "commit")
