@@ -98,6 +98,7 @@ class Payment(TypedDict):
     amount: NotRequired[int]
     created_at: NotRequired[str]
     reason: NotRequired[str]
+    reservation: NotRequired[bool]
     disputes: NotRequired[list[dict[str, Any]]]
 
 
@@ -172,6 +173,7 @@ class Change(TypedDict):
     outcome: NotRequired[str]
     reason: NotRequired[Literal["exchanged"]]
     moved_to: NotRequired[str]
+    refunded_order_id: NotRequired[str]
     tickets_changed: NotRequired[bool]
     former_starts_at: NotRequired[str]
     seat_ids: NotRequired[list[str]]
@@ -188,6 +190,7 @@ class TicketType(TypedDict):
     id: str
     name: str
     prices: NotRequired[dict[str, int] | None]
+    sellers_only: NotRequired[bool | None]
 
 
 class Event(TypedDict):
@@ -512,9 +515,9 @@ class Client:
         return cast(Order, answer.json)
 
     def report_payment(self, payment_id: str, status: Literal["succeeded", "failed"],
-                       reference: str | None = None) -> Order:
+                       reference: str | None = None, method: str | None = None) -> Order:
         """Ends a payment that you began with `buy(..., paying={...})`."""
-        body = _given(status=status, reference=reference)
+        body = _given(status=status, reference=reference, method=method)
         return cast(Order, self.call("POST", _path("payments", payment_id), body).json)
 
     def report_refund(self, refund_id: str, reference: str | None = None) -> None:

@@ -57,7 +57,7 @@ export interface PaymentFields extends Annotations {
   payment_token?: string;
   payment_signature?: string;
   paid?: { method: string; reference: string; amount: number; currency: string };
-  paying?: { seconds?: number };
+  paying?: { seconds?: number; reservation?: boolean };
 }
 
 export interface OrderFields extends Annotations {
@@ -75,6 +75,7 @@ export interface Payment {
   amount?: number;
   created_at?: string;
   reason?: string;
+  reservation?: boolean;
   disputes?: Fields[];
 }
 
@@ -156,6 +157,7 @@ export interface Change {
   outcome?: string;
   reason?: "exchanged";
   moved_to?: string;
+  refunded_order_id?: string;
   tickets_changed?: boolean;
   former_starts_at?: string;
   seat_ids?: string[];
@@ -172,6 +174,7 @@ export interface TicketType {
   id: string;
   name: string;
   prices?: Record<string, number> | null;
+  sellers_only?: boolean | null;
 }
 
 export interface Event {
@@ -546,9 +549,10 @@ export class Client {
 
   /** Ends a payment that you began with `buy` and `paying`. */
   reportPayment(
-    paymentId: string, status: "succeeded" | "failed", reference?: string,
+    paymentId: string, status: "succeeded" | "failed", reference?: string, method?: string,
   ): Promise<Order> {
-    return this.#json("POST", pathOf("payments", paymentId), { body: { status, reference } });
+    const body = { status, reference, method };
+    return this.#json("POST", pathOf("payments", paymentId), { body });
   }
 
   /** Records that you have paid out a refund. */

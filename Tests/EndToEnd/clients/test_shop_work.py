@@ -38,7 +38,7 @@ def test_a_signed_token_buys_and_only_an_organizer_refunds_its_order(connect, si
     buyer = connect(shop.do("signToken", TOKEN_SECRET, claims), strict=True)
     hold = buyer.do("hold", event, "k", SEAT | {"holder": {"name": "Zoë", "language": "de"}})
     assert buyer.do("liveHolds", event) == [buyer.do("readHold", hold["hold_id"])] == [hold]
-    assert shop.do("liveHolds", event, user) == [hold]
+    assert shop.do("liveHolds", event, user) == connect(site.key).do("liveHolds", event) == [hold]
     expect(buyer.do("paymentForm", event), provider="simulated")
     order = buyer.do("buy", hold["hold_id"], "pay", {"payment_token": "tok_visa"})["order_id"]
     assert [one["order_id"] for one in buyer.do("userOrders", user)] == [order]
@@ -58,6 +58,7 @@ def test_an_ignored_field_is_logged_without_secrets_and_the_call_succeeds(connec
     held = shop.attempt("hold", site.show(0), "k", SEAT | holder | {"user_id": "x"})
     [warning] = held["warnings"]
     assert warning.startswith("Holdfast: POST /events/{id}/reservations: ignored field")
+    expect(held["result"], holder={"name": "X"})
     hold = held["result"]["hold_id"]
     [warning] = shop.attempt("change", hold, "c", {"reference": "r", "cart": 1})["warnings"]
     assert warning == 'Holdfast: PATCH /reservations/{id}: unknown field "cart"'
@@ -90,7 +91,9 @@ def test_own_payments_and_payouts_reach_the_ledger_in_order_over_all_groups(conn
         hold = site.hold(event, "S-A-1")
         for status, result in [("failed", "failed"), ("succeeded", "confirmed")]:
             order = shop.do("buy", hold, status, {"paying": {}})
-            expect(shop.do("reportPayment", order["payment_id"], status, "INV"), status=result)
+            order = shop.do("reportPayment", order["payment_id"], status, "INV", "cash")
+            expect(order, status=result)
+        expect(order["payment"], method="cash")
     [order] = shop.do("eventOrders", events[0], {"status": "confirmed", "q": "S-A-1"})
     assert shop.do("eventOrders", events[0], {"q": "S-A-2"}) == []
     for _ in range(2):

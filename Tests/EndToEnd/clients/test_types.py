@@ -27,6 +27,8 @@ def described(start_cluster):
     scan = schemas["Admission"]
     del scan["properties"]["admitted"], scan["properties"]["conflicts"]
     scan["required"] = list(scan["properties"])
+    # These come only with `?expand=history`, which no method sends.
+    del schemas["Order"]["properties"]["refunds"], schemas["Order"]["properties"]["removals"]
     # Requests share this schema, and only they have nulls in it.
     for field in schemas["Holder"]["properties"].values():
         field["type"] = "string"

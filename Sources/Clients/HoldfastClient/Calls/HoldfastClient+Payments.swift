@@ -25,10 +25,13 @@ extension HoldfastClient {
     }
 
     /// Ends a payment that you began with `paying`.
-    public func reportPayment(_ id: String, succeeded: Bool, reference: String? = nil) async throws
-        -> Order
-    {
-        let body = ["status": succeeded ? "succeeded" : "failed", "reference": reference]
+    public func reportPayment(
+        _ id: String, succeeded: Bool, reference: String? = nil, method: String? = nil
+    ) async throws -> Order {
+        let status = succeeded ? "succeeded" : "failed"
+        let body = ["status": status, "reference": reference, "method": method].compactMapValues {
+            $0
+        }
         return try await document(Call("POST", ["payments", id], body))
     }
 

@@ -9,6 +9,7 @@ public struct Change: Decodable, Hashable, Sendable {
     public let order: Order?
     public let event: Event?
     public let refund: Refund?
+    public let refundedOrderID: String?
     public let wish: Offer?
     public let paymentID: String?
     public let outcome: String?
@@ -62,6 +63,7 @@ public struct Change: Decodable, Hashable, Sendable {
         case cursor, at, type, order, event, refund, wish, outcome, reason, blocked, allotment
         case paymentID = "payment_id"
         case movedTo = "moved_to"
+        case refundedOrderID = "refunded_order_id"
         case ticketsChanged = "tickets_changed"
         case formerStartsAt = "former_starts_at"
         case seats = "seat_ids"

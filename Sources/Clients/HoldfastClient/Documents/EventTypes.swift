@@ -40,6 +40,12 @@ public struct Event: Decodable, Hashable, Sendable {
         public let id: String
         public let name: String
         public let prices: [String: Int64]?
+        public let sellersOnly: Bool?
+
+        private enum CodingKeys: String, CodingKey {
+            case id, name, prices
+            case sellersOnly = "sellers_only"
+        }
     }
 
     private enum CodingKeys: String, CodingKey {

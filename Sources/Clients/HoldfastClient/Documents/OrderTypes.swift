@@ -54,9 +54,10 @@ public struct Order: Decodable, Hashable, Sendable {
         public let createdAt: Date?
         public let reason: String?
         public let disputes: [Dispute]?
+        public let reservation: Bool?
 
         private enum CodingKeys: String, CodingKey {
-            case provider, status, method, reference, amount, reason, disputes
+            case provider, status, method, reference, amount, reason, disputes, reservation
             case id = "payment_id"
             case createdAt = "created_at"
         }

@@ -215,9 +215,11 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
     /// Money that you are about to take. Without `seconds`, the seats wait for your report.
     public struct Paying: Encodable, Hashable, Sendable {
         public var seconds: Int?
+        public var reservation: Bool?
 
-        public init(seconds: Int? = nil) {
+        public init(seconds: Int? = nil, reservation: Bool? = nil) {
             self.seconds = seconds
+            self.reservation = reservation
         }
     }
 
