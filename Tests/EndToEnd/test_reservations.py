@@ -3,7 +3,7 @@
 import uuid
 
 import pytest
-from calls import read, refused
+from calls import in_days, read, refused
 from cluster import wait_until
 from test_tokens import call
 
@@ -51,7 +51,7 @@ def test_any_till_takes_the_money_once_or_releases_the_seats(cluster, tills, eve
     for _ in range(2):
         order = report(second, paid, "succeeded", method="cash", reference="1")
     with refused("hold_committed"):
-        report(first, paid, "succeeded", method="card", reference="2")
+        report(first, paid, "succeeded", method="card", reference="1")
     rows = [row for row in cluster.ask("GET", "/ledger")["data"] if row["event_id"] == event]
     assert [(row["seller"], row["method"], row["amount"]) for row in rows] == [("b", "cash", 4000)]
     assert second.call("POST", f"/orders/{order['order_id']}/cancel", {}).json["refunded"] == 4000
@@ -96,10 +96,31 @@ def test_buyers_cannot_choose_the_sellers_type_or_hold_for_a_group(cluster, till
     assert tills[0].call("PATCH", held, school).json["amount"] == 900
 
 
-def test_mark_stays_until_the_types_are_replaced_and_spares_the_default(cluster, event):
+def test_mark_stays_until_it_is_removed_and_spares_the_default(cluster, event):
     path = f"/events/{event}"
-    assert cluster.ask("PATCH", path, {"name": "Tosca"})["ticket_types"] == TYPES
-    assert call(cluster, cluster.key, "PATCH", path, {"ticket_types": TYPES[::-1]})[0] == 422
+    unaware = [TYPES[0], {name: TYPES[1][name] for name in ("id", "name", "prices")}]
+    assert cluster.ask("PATCH", path, {"ticket_types": unaware})["ticket_types"] == TYPES
+    assert call(cluster, cluster.key, "PATCH", path, {"ticket_types": unaware[::-1]})[0] == 422
     public = [TYPES[0], TYPES[1] | {"sellers_only": False}]
     changed = cluster.ask("PATCH", path, {"ticket_types": public})
     assert "sellers_only" not in changed["ticket_types"][1]
+
+
+def test_shop_keeps_its_language_until_it_is_removed(cluster):
+    bodies = [{"language": "de"}, {"name": "Globe"}, {"language": None}]
+    assert [cluster.ask("PUT", "/shop", body)["language"] for body in bodies] == ["de", "de", None]
+
+
+def test_reservation_for_a_past_date_does_not_lapse_at_once(cluster, tills):
+    event = cluster.make_event("Past", HALL, {"S": 2000}, starts_at=in_days(-1))
+    held = hold(tills[0], event)
+    assert reserve(tills[0], held)["pay_by"] > held["expires_at"]
+
+
+def test_exchange_between_shows_cannot_be_reserved(cluster, tills, event):
+    till, dearer = tills[0], cluster.make_event("Gala", HALL, {"S": 5000})
+    order = report(till, reserve(till, hold(till, event)), "succeeded")
+    exchange = {name: order[name] for name in ("order_id", "seat_ids")}
+    held = till.hold(dearer, key="k", user_id="u", seat_ids=["S-A-1"], exchange=exchange)
+    with refused("invalid_field"):
+        reserve(till, held)

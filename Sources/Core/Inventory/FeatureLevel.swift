@@ -109,6 +109,8 @@ extension FeatureLevel {
     package var keepsLedger: Bool { self >= .eleventh }
     /// Whether a request for lost tickets finds every spelling of its address.
     var matchesAddressKeys: Bool { self >= .eleventh }
+    /// Whether commands may have sellers' ticket types, a report's method and a shop's language.
+    package var hasBoxOfficeFields: Bool { self >= .eleventh }
     /// Whether an exchange remembers that its holder was erased.
     var marksErasedHolders: Bool { self >= .eleventh }
     /// Whether an order can give back the fees of the orders that it has replaced.

@@ -41,7 +41,7 @@ export async function showShop(main, _, signal) {
         .map((name) => [name, trimmed(name)])),
       ...Object.fromEntries(["logo_url", "terms_url", "privacy_url"]
         .map((name) => [name, webAddress(shop[name] ?? "", name)])),
-      email_required: shop.email_required, ...(language.value && { language: language.value }),
+      email_required: shop.email_required, language: language.value || null,
     };
     const { missing } = await askEach("PUT", "/shop", { body });
     if (missing.length > 0) {

@@ -25,7 +25,7 @@ def test_one_address_gets_at_most_a_quarter_of_300_seats(shop):
     for hold in holds:
         assert hoarder.call("DELETE", f"/reservations/{hold['hold_id']}")[0] == 204
     again = [hoarder.hold(1)[0] for _ in range(30)].count(201)
-    assert len(holds) == 6 and again <= (time.monotonic() - start) / 60
+    assert len(holds) == 6 and again <= (time.monotonic() - start) / 120
     assert Visitor([shop.url], "127.0.0.3", hoarder.event).hold(10)[0] == 201
 
 

@@ -36,8 +36,8 @@ private struct Books {
             .observeRefund(ObserveRefund(refund: id, reference: reference, word: word, wait: wait)))
     }
 
-    mutating func dispute(_ status: Dispute.Status, _ amount: Int64 = 1_000) {
-        let dispute = Dispute(reference: "dp", status: status, amount: amount)
+    mutating func dispute(_ status: Dispute.Status, _ amount: Int64 = 1_000, id: String = "dp") {
+        let dispute = Dispute(reference: id, status: status, amount: amount)
         apply(.observeDispute(ObserveDispute(payment: payment.id, dispute: dispute)))
     }
 
@@ -92,9 +92,19 @@ func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) thro
     var books = try Books()
     books.dispute(.lost, 300)
     books.cancel()
+    books.report(.paidOut, "dp")
     #expect(books.owed == ["payout 700"])
     books.report(.paidOut)
     #expect(books.story == ["disputeLost -300", "payout -700"])
+}
+
+@Test func payoutReportedAfterASecondDisputeIsWhatWasOwedBeforeIt() throws {
+    var books = try Books()
+    books.dispute(.lost, 300)
+    books.cancel()
+    books.dispute(.lost, 700, id: "second")
+    books.report(.paidOut)
+    #expect(books.story == ["disputeLost -300", "disputeLost -700", "payout -700"])
 }
 
 @Test func providersLateReportsAfterAPayoutReachTheLedgerButOweNothing() throws {

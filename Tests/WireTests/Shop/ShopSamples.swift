@@ -27,7 +27,7 @@ extension CommandSamples {
             CommandForms("unreleased", "createEvent", event, { .createEvent($0) })
                 .only(["sellers' types": { $0.sellersTypes = ["school"] }]),
             CommandForms("unreleased", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
-                .only(["sellers' types": { $0.sellersTypes = ["school"] }]),
+                .only(["sellers' types": { ($0.sellersTypes, $0.publicTypes) = (["a"], ["b"]) }]),
             CommandForms("unreleased", "beginCheckout", checkout, { .beginPayment($0) })
                 .only(["reservation": { $0.isReservation = true }]),
             CommandForms("unreleased", "settlePayment", report, { .settlePayment($0) })

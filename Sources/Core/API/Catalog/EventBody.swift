@@ -98,7 +98,6 @@ struct EventBody: RequestBody {
         command.terms = terms
         command.endsAt = endsAt
         (command.description, command.imageURL) = (description, imageURL)
-        try ticketTypes?.checkDefault()
         command.ticketTypes = ticketTypes?.types ?? []
         command.sellersTypes = ticketTypes?.sellersTypes
         return command

@@ -35,8 +35,6 @@ struct EventChangeBody: RequestBody {
         }
     }
 
-    func check() throws(Problem) { try ticketTypes??.checkDefault() }
-
     /// The command for the state of the event that the client has seen.
     func command(seen revision: Revision?) -> AmendEvent {
         var command = change
@@ -44,6 +42,7 @@ struct EventChangeBody: RequestBody {
         command.ttl = ttl?.value
         command.ticketTypes = ticketTypes.map { $0?.types ?? [] }
         command.sellersTypes = ticketTypes??.sellersTypes
+        command.publicTypes = ticketTypes??.publicTypes
         command.seen = revision
         if change.status == .cancelled { command.cancelAt = nil }
         return command

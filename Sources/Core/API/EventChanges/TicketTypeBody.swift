@@ -9,13 +9,13 @@ private struct TicketTypeBody: RequestBody {
     var id = ""
     var name = ""
     var prices: [SectionPrice]?
-    var isForSellers: Bool?
+    var isForSellers: Bool??
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("id", &id, .text(.text(bytesMax: Self.idBytesMax)))
         fields.required("name", &name, .name)
         fields.nullable("prices", &prices, PricesKind(mayBeEmpty: true))
-        fields.added { $0.nullable("sellers_only", &isForSellers, .flag) }
+        fields.added { $0.settable("sellers_only", &isForSellers, .flag) }
     }
 
     /// Ids are ASCII, so two ids that look the same are the same.
@@ -28,13 +28,7 @@ private struct TicketTypeBody: RequestBody {
 /// An event's `ticket_types`.
 struct TicketTypeList {
     var types: [TicketType] = []
-    var sellersTypes: [String]?
-
-    /// Not a lenient check, because the event would then be sold without its types.
-    func checkDefault() throws(Problem) {
-        guard let first = types.first, sellersTypes?.contains(first.id) == true else { return }
-        throw .unprocessable("ticket_types[0].sellers_only", "can't be set for the default type")
-    }
+    var sellersTypes, publicTypes: [String]?
 }
 
 struct TicketTypesKind: FieldKind {
@@ -58,12 +52,15 @@ struct TicketTypesKind: FieldKind {
                 body.note(.unprocessable("\(field)[\(place)].id", "repeats an earlier id"))
             }
         }
-        let marked = sent.filter { $0.isForSellers == true }.map(\.id)
+        func ids(forSellers mark: Bool) -> [String]? {
+            let ids = sent.filter { $0.isForSellers.map { $0 ?? false } == mark }.map(\.id)
+            return ids.isEmpty ? nil : ids
+        }
         return TicketTypeList(
             types: sent.map {
                 TicketType(id: $0.id, name: $0.name.visible, prices: $0.prices ?? [])
             },
-            sellersTypes: marked.isEmpty ? nil : marked)
+            sellersTypes: ids(forSellers: true), publicTypes: ids(forSellers: false))
     }
 }
 

@@ -180,6 +180,8 @@ extension HoldOptionFault {
         switch self {
         case .unknownSection(let position):
             .unprocessable("pick.sections[\(position)]", "is not a section of this event")
+        case .moveReserved:
+            .unprocessable("paying.reservation", "can't be used for an exchange between events")
         case .orderNotExchangeable:
             .unprocessable(
                 "exchange.order_id",
@@ -230,6 +232,8 @@ extension EventFault {
             .unprocessable("starts_at", "must be before ends_at; to move the event, send both")
         case .pricesOfType(let place, let fault):
             fault.problem(in: "ticket_types[\(place)].prices")
+        case .defaultTypeForSellers:
+            .unprocessable("ticket_types[0].sellers_only", "can't be set for the default type")
         case .cancellationScheduled:
             Problem(
                 .notOnSale,

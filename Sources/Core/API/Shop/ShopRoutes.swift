@@ -13,6 +13,7 @@ extension RouteGroup {
                 var body = try request.body(ShopBody())
                 body.shop.organization = request.incoming.organization ?? ""
                 body.shop.requiresEmail = body.requiresEmail ?? false
+                body.shop.language = body.language.map { $0 ?? "" }
                 return .write(.setShop(body.shop))
             },
             Route(
@@ -49,6 +50,7 @@ extension RouteGroup {
 private struct ShopBody: RequestBody {
     var shop = Shop.blank
     var requiresEmail: Bool?
+    var language: String??
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("name", &shop.name, .lines(bytesMax: FieldRule.nameBytesMax))
@@ -59,7 +61,7 @@ private struct ShopBody: RequestBody {
         fields.nullable("logo_url", &shop.logoURL, .link)
         fields.nullable("color", &shop.color, .color)
         fields.nullable("email_required", &requiresEmail, .flag)
-        fields.added { $0.nullable("language", &shop.language, LanguageKind(name: "language")) }
+        fields.added { $0.settable("language", &language, LanguageKind(name: "language")) }
     }
 }
 

@@ -28,8 +28,7 @@ extension NodeCore {
             .refuse(.notFound(.venue))
         case .amendVenue(let change):
             requiringLevel(.propose(.system(.amendVenue(change))), change.featureLevel)
-        case .setShop(let shop):
-            requiringLevel(.propose(.system(.setShop(shop))), shop.featureLevel)
+        case .setShop(let shop): plan(shop)
         case .setDrawing(let drawing): plan(drawing)
         case .createEvent(let event):
             proposal(
@@ -85,6 +84,12 @@ extension NodeCore {
         case .keys(let command): plan(command)
         case .by(let requester, let operation): plan(operation, by: requester)
         }
+    }
+
+    private mutating func plan(_ command: Shop) -> Plan {
+        var shop = command
+        if !members.featureLevel.hasBoxOfficeFields, shop.language == "" { shop.language = nil }
+        return requiringLevel(.propose(.system(.setShop(shop))), shop.featureLevel)
     }
 
     private mutating func plan(_ hold: NewHold) -> Plan {
@@ -255,6 +260,12 @@ extension NodeCore {
             judge(.shard(shard, command)) == nil
         {
             return .refuse(.saleClosed(.paused))
+        }
+        // The old order couldn't be refunded for as long as the reservation lasts.
+        if case .paying(_, isReservation: true) = payment.form, isOurs(payment.hold),
+            inventory.hold(payment.hold)?.terms?.move != nil
+        {
+            return .refuse(.optionRefused(.moveReserved))
         }
         let plan =
             pledge(before: .shard(shard, command), of: payment.hold)

@@ -17,7 +17,7 @@ extension NodeCore {
     mutating func plan(_ report: SettlePayment) -> Plan {
         var settlement = report
         // Earlier versions ignore the method.
-        if !members.featureLevel.keepsLedger { settlement.method = nil }
+        if !members.featureLevel.hasBoxOfficeFields { settlement.method = nil }
         return (settlement.isPaid ? pledge(forLate: settlement.payment, settlement.reference) : nil)
             ?? proposal(.settlePayment(settlement), of: settlement.payment, .payment)
     }

@@ -293,7 +293,7 @@ struct NewCluster {
                     { "calls": "queue", "by": "address", "quota": 1200, "window_seconds": 60 },
                     { "calls": "reads", "by": "address", "quota": 6000, "window_seconds": 60 },
                     { "calls": "unpaid_seats", "by": "address", "quota": 60, \
-            "window_seconds": 3600 },
+            "window_seconds": 7200 },
 
             """
     }

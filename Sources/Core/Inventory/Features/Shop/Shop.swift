@@ -6,7 +6,8 @@ package struct Shop: Hashable, Sendable {
     package var organization: String
     package var name, contact, termsURL, privacyURL, priceNote, logoURL, color: String?
     package var requiresEmail = false
-    /// For mail to holders who have no language of their own.
+    /// For mail to holders who have no language of their own. In a command, nil keeps the language
+    /// because an older program doesn't know it, and an empty text removes it.
     package var language: String?
 
     package init(of organization: String?) { self.organization = organization ?? "" }
@@ -34,6 +35,14 @@ struct Shops: Sendable {
     }
 
     subscript(organization: String) -> Shop? { rows[Array(organization.utf8)] }
+
+    /// The row that the command leads to.
+    func row(after command: Shop) -> Shop {
+        var row = command
+        let language = command.language ?? self[command.organization]?.language
+        row.language = language == "" ? nil : language
+        return row
+    }
 
     /// The command's answer if it changes nothing.
     func judge(_ shop: Shop) -> Outcome? {

@@ -59,8 +59,9 @@ package struct AmendEvent: Hashable, Sendable {
     package var endsAt: WallTime??
     /// Replaces all types.
     package var ticketTypes: [TicketType]?
-    /// As in `CreateEvent`. It is replaced together with the types.
-    package var sellersTypes: [String]?
+    /// The types that get the mark `sellers_only`, and those that lose it. Others stay as they are,
+    /// because an older program doesn't know the mark.
+    package var sellersTypes, publicTypes: [String]?
     /// Pauses the sale now, and cancels the event at this time. Removing it takes both back.
     package var cancelAt: WallTime??
     package var description, imageURL: String??
@@ -70,6 +71,7 @@ package struct AmendEvent: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.added(1, "sellers_only_types", &sellersTypes, since: .eleventh)
+        try visitor.added(2, "public_types", &publicTypes, since: .eleventh)
     }
 
     /// The same change without the removal of fields that no event has at this level. A client that
@@ -81,6 +83,7 @@ package struct AmendEvent: Hashable, Sendable {
         if !level.hasDescriptions, imageURL == .some(nil) { change.imageURL = nil }
         if !level.hasShowEnds, endsAt == .some(nil) { change.endsAt = nil }
         if !level.hasFares, ticketTypes == [] { change.ticketTypes = nil }
+        if !level.hasBoxOfficeFields { change.publicTypes = nil }
         return change
     }
 }
@@ -105,6 +108,8 @@ package enum EventFault: Hashable, Sendable {
     case startAfterEnd
     /// An error in the prices of the ticket type at this place.
     case pricesOfType(UInt8, PriceFault)
+    /// The default ticket type would be for sellers only.
+    case defaultTypeForSellers
     /// The sale would go on although the event is about to be cancelled.
     case cancellationScheduled
     /// The cancellation would leave no time to take it back.

@@ -38,7 +38,7 @@ extension EventShard {
             return .refuse(.eventInvalid(.final(.ended)))
         }
         if let fault = row.cancellationFault(at: now) ?? command.timeFault(in: row, level)
-            ?? command.ticketTypes?.fault(in: view.content.layout)
+            ?? command.ticketTypes?.fault(in: view.content.layout) ?? row.content.defaultTypeFault
         {
             return .refuse(.eventInvalid(fault))
         }
@@ -77,7 +77,7 @@ extension EventShard {
             findClaims(ofEvent: index)
         }
         noteSchedule(ofEvent: index)
-        moveReservations(ofEvent: index, from: before)
+        moveReservations(ofEvent: index, from: before, at: now)
         if events[index].isCancelled { noteCancellation(ofEvent: index) }
         let hasMoved = level.reportsFormerStarts && row.content.startsAt != before.content.startsAt
         noteChange(
@@ -138,7 +138,10 @@ extension AmendEvent {
         row.content.startsAt = startsAt ?? row.content.startsAt
         row.content.endsAt = endsAt ?? row.content.endsAt
         row.content.ticketTypes = ticketTypes ?? row.content.ticketTypes
-        if ticketTypes != nil { row.content.sellersTypes = sellersTypes }
+        let marked = (row.content.sellersTypes ?? []) + (sellersTypes ?? [])
+        let kept = row.content.ticketTypes.map(\.id)
+            .filter { marked.contains($0) && publicTypes?.contains($0) != true }
+        row.content.sellersTypes = kept.isEmpty ? nil : kept
         row.content.onSaleAt = onSaleAt ?? row.content.onSaleAt
         row.content.ttl = ttl ?? row.content.ttl
         row.content.maxSeatsPerUser = maxSeatsPerUser ?? row.content.maxSeatsPerUser

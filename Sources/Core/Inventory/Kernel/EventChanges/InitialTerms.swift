@@ -53,7 +53,12 @@ extension CreateEvent {
     func termsFault(in layout: Layout, _ level: FeatureLevel) -> EventFault? {
         if endsTooEarly { return .endBeforeStart }
         return terms.offSaleAt.flatMap { timeFault(endingAt: $0, level) }
-            ?? ticketTypes.fault(in: layout)
+            ?? ticketTypes.fault(in: layout) ?? defaultTypeFault
+    }
+
+    var defaultTypeFault: EventFault? {
+        sellersTypes?.contains { $0 == ticketTypes.first?.id } == true
+            ? .defaultTypeForSellers : nil
     }
 }
 

@@ -118,7 +118,7 @@ extension EventShard {
             advanceRevisions()
             return .order(view(ofOrder: order), .first)
         }
-        if command.isReservation == true { reserve(index) }
+        if command.isReservation == true { reserve(index, at: now) }
         updateHold(plan.slot) { row in
             row.status = .paymentPending
             row.orderNumber = order.number

@@ -51,6 +51,9 @@ extension EventShard {
                 row.failedAt == nil
                     && (row.status == .due || isSettledOtherwise(row) && !has(.refund, row))
             case .failed: row.failedAt == nil
+            // The dispute has covered only a part, and the rest is still owed.
+            case .paidOut where level.keepsLedger && isLost(command.reference, row):
+                row.status == .due && openRefund(index) == nil
             // A dispute may be lost between a payout and its report.
             case .paidOut:
                 row.status == .due
@@ -97,11 +100,26 @@ extension EventShard {
         case .failed where has(.refund, row) && !Mutant.bounceNotPosted.isPlanted:
             (movement.kind, movement.amount) = (.refundReturned, row.amount)
         case .paidOut where !payment.hasDispute(command.reference):
-            (movement.kind, movement.amount) = (.payout, -(openRefund(index)?.amount ?? row.amount))
+            let amount = openRefund(index)?.amount ?? amountBeforeLastDispute(of: row)
+            (movement.kind, movement.amount) = (.payout, -amount)
             movement.seller = signer == payment.seller ? nil : signer
         case .succeeded, .failed, .paidOut, .delayed: return nil
         }
         return movement
+    }
+
+    private func isLost(_ dispute: String, _ row: RefundRow) -> Bool {
+        payments[row.paymentIndex].row.disputes.contains {
+            $0.reference == dispute && $0.status == .lost
+        }
+    }
+
+    /// What a person was told to pay out, before a dispute settled the refund.
+    private func amountBeforeLastDispute(of row: RefundRow) -> Int64 {
+        let rest = payments[row.paymentIndex].row.disputes
+            .filter { $0.status == .lost && $0.reference != row.reference }
+            .reduce(row.amount) { max(0, $0 - max(0, $1.amount)) }
+        return rest > 0 ? rest : row.amount
     }
 
     /// Whether a person or a bank has given the buyer the money. The provider may still be working

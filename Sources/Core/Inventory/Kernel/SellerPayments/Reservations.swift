@@ -2,25 +2,30 @@ import Primitives
 
 /// A reservation is a seller's payment that lasts until its show is over, and that any till takes.
 extension EventShard {
-    mutating func reserve(_ index: PaymentIndex) {
+    mutating func reserve(_ index: PaymentIndex, at now: WallTime) {
         updatePayment(index) { $0.reservedUntil = $0.deadline }
-        moveDeadline(ofReservation: index)
+        moveDeadline(ofReservation: index, at: now)
     }
 
     /// Called after the event has changed.
-    mutating func moveReservations(ofEvent event: EventIndex, from before: EventRow) {
+    mutating func moveReservations(
+        ofEvent event: EventIndex, from before: EventRow, at now: WallTime
+    ) {
         guard events[event].row.reservationsEnd != before.reservationsEnd else { return }
         for index in openPayments.numbers
         where orders[orderIndex(ofPayment: index)].row.eventIndex == event {
-            moveDeadline(ofReservation: index)
+            moveDeadline(ofReservation: index, at: now)
         }
     }
 
-    private mutating func moveDeadline(ofReservation index: PaymentIndex) {
+    private mutating func moveDeadline(ofReservation index: PaymentIndex, at now: WallTime) {
         let row = payments[index].row
         guard let limit = row.reservedUntil else { return }
-        let end = events[orders[orderIndex(ofPayment: index)].row.eventIndex].row.reservationsEnd
-        updatePayment(index) { $0.deadline = max(row.createdAt, min(limit, end ?? limit)) }
+        let event = events[orders[orderIndex(ofPayment: index)].row.eventIndex].row
+        var end = event.reservationsEnd ?? limit
+        // The show still sells, so it may be about to get a new date.
+        if end <= now, event.terms?.status.isFinal != true { end = now + .seconds(86_400) }
+        updatePayment(index) { $0.deadline = min(limit, max(now, end)) }
         schedule(payment: index)
     }
 

@@ -99,7 +99,7 @@ struct SystemShard: Sendable {
         case .amendVenue(let command): decideVenueChange(command).answer
         case .keepWebhook(let command): decideWebhook(command).answer
         case .keys(let command): keyring.judge(command)
-        case .setShop(let shop): shops.judge(shop)
+        case .setShop(let shop): shops.judge(shops.row(after: shop))
         case .drawingPart(let part):
             venues[part.venue] == nil ? .refused(.notFound(.venue)) : drawings.judge(part)
         case .expireDue: nextDue().map { $0 <= now } == true ? nil : .done
@@ -127,7 +127,8 @@ struct SystemShard: Sendable {
             digest &-= keyring.digest
             defer { digest &+= keyring.digest }
             return keyring.apply(command, at: now, &changes.features.keys)
-        case .setShop(let shop):
+        case .setShop(let command):
+            let shop = shops.row(after: command)
             if let answer = shops.judge(shop) { return answer }
             digest &-= shops.digest
             defer { digest &+= shops.digest }
