@@ -1,6 +1,5 @@
 """The Python and TypeScript clients, installed outside the checkout as a user installs them."""
 
-import hashlib
 import json
 import os
 import shutil
@@ -94,21 +93,12 @@ def test_the_python_file_works_as_a_copy(python, hold_seats, tmp_path):
     assert hold_seats(*python, "shop.py") == "held"
 
 
-def test_the_compiled_client_is_up_to_date():
-    folder, names = CLIENTS / "typescript", ["holdfast", "holdfast-basket"]
-    checksum = hashlib.sha256(b"".join((folder / f"{name}.ts").read_bytes() for name in names))
-    for file in [folder / f"dist/{name}.{kind}" for name in names for kind in ("js", "d.ts")]:
-        assert checksum.hexdigest()[:16] in file.read_text().split("\n")[0], f"run {folder}/build"
-
-
-def test_npm_packs_without_a_compiler_and_installs_with_types(node_project, hold_seats):
+def test_npm_installs_a_tarball_with_types(node_project, hold_seats):
     require("npm", "npm")
-    source, broken = node_project / "source", node_project / "broken"
-    shutil.copytree(CLIENTS / "typescript", source)
-    broken.mkdir()
-    (broken / "tsc").symlink_to(shutil.which("false"))
+    # A copy, so that an earlier build's files can't stand in for those of this one.
+    source = node_project / "source"
+    shutil.copytree(CLIENTS / "typescript", source, ignore=shutil.ignore_patterns("dist"))
     offline = os.environ | {"npm_config_offline": "true", "npm_config_update_notifier": "false"}
-    offline["PATH"] = f"{broken}:{offline['PATH']}"
     run("npm", "pack", source, cwd=node_project, env=offline)
     shutil.rmtree(source)
     run("npm", "install", *node_project.glob("*.tgz"), cwd=node_project, env=offline)

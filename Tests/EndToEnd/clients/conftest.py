@@ -52,13 +52,23 @@ def release(tmp_path_factory):
     return folder
 
 
+@pytest.fixture(scope="session")
+def compiled(tmp_path_factory):
+    """A folder with the TypeScript client as JavaScript."""
+    if attempt(require("node", "nodejs"), "-e", "fetch").returncode:
+        pytest.skip("Node.js is older than version 18")
+    folder = tmp_path_factory.mktemp("compiled")
+    run(require("tsc", "node-typescript"), "-p", CLIENTS / "typescript", "--outDir", folder,
+        env=os.environ | {"NODE_PATH": "/usr/share/nodejs"})
+    (folder / "package.json").write_text('{"type": "module"}')
+    return folder
+
+
 @pytest.fixture(scope="module", params=["python", "typescript"])
 def driver(request, folder, tls, proxy_port):
     command = [sys.executable, HERE / "driver.py"]
     if request.param == "typescript":
-        if attempt(require("node", "nodejs"), "-e", "fetch").returncode:
-            pytest.skip("Node.js is older than version 18")
-        command = ["node", HERE / "driver.mjs", CLIENTS / "typescript/dist"]
+        command = ["node", HERE / "driver.mjs", request.getfixturevalue("compiled")]
     certificate = str(folder / "certificate.pem")
     environment = {name: value for name, value in os.environ.items()
                    if not name.lower().endswith("_proxy")} | {

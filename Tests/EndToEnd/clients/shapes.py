@@ -64,7 +64,7 @@ def of_typescript(names):
     compiler = Path(require("tsc", "node-typescript")).resolve().parents[1]
     return json.loads(run(
         require("node", "nodejs"), Path(__file__).with_suffix(".mjs"), compiler,
-        CLIENTS / "typescript/dist/holdfast.d.ts", *names,
+        CLIENTS / "typescript/holdfast.ts", *names,
         env=os.environ | {"NODE_PATH": "/usr/share/nodejs"}))
 
 
