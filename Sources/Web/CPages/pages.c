@@ -601,190 +601,218 @@ static const unsigned char page_143[] = {
 };
 
 static const unsigned char page_144[] = {
-#embed "../organizer/change.js"
+#embed "../organizer/cashiers.js"
 };
 
 static const unsigned char page_145[] = {
-#embed "../organizer/contacts.js"
+#embed "../organizer/change.js"
 };
 
 static const unsigned char page_146[] = {
-#embed "../organizer/controls.js"
+#embed "../organizer/checkout.js"
 };
 
 static const unsigned char page_147[] = {
-#embed "../organizer/corrections.js"
+#embed "../organizer/contacts.js"
 };
 
 static const unsigned char page_148[] = {
-#embed "../organizer/counter.js"
+#embed "../organizer/controls.js"
 };
 
 static const unsigned char page_149[] = {
-#embed "../organizer/details.js"
+#embed "../organizer/corrections.js"
 };
 
 static const unsigned char page_150[] = {
-#embed "../organizer/doubts.js"
+#embed "../organizer/counter.js"
 };
 
 static const unsigned char page_151[] = {
-#embed "../organizer/downloads.js"
+#embed "../organizer/details.js"
 };
 
 static const unsigned char page_152[] = {
-#embed "../organizer/fields.js"
+#embed "../organizer/doubts.js"
 };
 
 static const unsigned char page_153[] = {
-#embed "../organizer/figures.js"
+#embed "../organizer/downloads.js"
 };
 
 static const unsigned char page_154[] = {
-#embed "../organizer/halls.js"
+#embed "../organizer/fields.js"
 };
 
 static const unsigned char page_155[] = {
-#embed "../organizer/holds.js"
+#embed "../organizer/figures.js"
 };
 
 static const unsigned char page_156[] = {
-#embed "../organizer/index.html"
+#embed "../organizer/halls.js"
 };
 
 static const unsigned char page_157[] = {
-#embed "../organizer/ledger.js"
+#embed "../organizer/holding.js"
 };
 
 static const unsigned char page_158[] = {
-#embed "../organizer/lists.js"
+#embed "../organizer/holds.js"
 };
 
 static const unsigned char page_159[] = {
-#embed "../organizer/newshow.js"
+#embed "../organizer/index.html"
 };
 
 static const unsigned char page_160[] = {
-#embed "../organizer/order.js"
+#embed "../organizer/ledger.js"
 };
 
 static const unsigned char page_161[] = {
-#embed "../organizer/orders.js"
+#embed "../organizer/lists.js"
 };
 
 static const unsigned char page_162[] = {
-#embed "../organizer/payouts.js"
+#embed "../organizer/newshow.js"
 };
 
 static const unsigned char page_163[] = {
-#embed "../organizer/pictures.js"
+#embed "../organizer/order.js"
 };
 
 static const unsigned char page_164[] = {
-#embed "../organizer/presales.js"
+#embed "../organizer/orders.js"
 };
 
 static const unsigned char page_165[] = {
-#embed "../organizer/prices.js"
+#embed "../organizer/payouts.js"
 };
 
 static const unsigned char page_166[] = {
-#embed "../organizer/problems.js"
+#embed "../organizer/pictures.js"
 };
 
 static const unsigned char page_167[] = {
-#embed "../organizer/queue.js"
+#embed "../organizer/presales.js"
 };
 
 static const unsigned char page_168[] = {
-#embed "../organizer/run.js"
+#embed "../organizer/prices.js"
 };
 
 static const unsigned char page_169[] = {
-#embed "../organizer/runchanges.js"
+#embed "../organizer/problems.js"
 };
 
 static const unsigned char page_170[] = {
-#embed "../organizer/runlists.js"
+#embed "../organizer/queue.js"
 };
 
 static const unsigned char page_171[] = {
-#embed "../organizer/sales.js"
+#embed "../organizer/reservations.js"
 };
 
 static const unsigned char page_172[] = {
-#embed "../organizer/saving.js"
+#embed "../organizer/run.js"
 };
 
 static const unsigned char page_173[] = {
-#embed "../organizer/seating.js"
+#embed "../organizer/runchanges.js"
 };
 
 static const unsigned char page_174[] = {
-#embed "../organizer/session.js"
+#embed "../organizer/runlists.js"
 };
 
 static const unsigned char page_175[] = {
-#embed "../organizer/shop.js"
+#embed "../organizer/sale.js"
 };
 
 static const unsigned char page_176[] = {
-#embed "../organizer/show.js"
+#embed "../organizer/sales.js"
 };
 
 static const unsigned char page_177[] = {
-#embed "../organizer/shows.js"
+#embed "../organizer/saving.js"
 };
 
 static const unsigned char page_178[] = {
-#embed "../organizer/signin.js"
+#embed "../organizer/season.js"
 };
 
 static const unsigned char page_179[] = {
-#embed "../organizer/status.js"
+#embed "../organizer/seating.js"
 };
 
 static const unsigned char page_180[] = {
-#embed "../organizer/style.css"
+#embed "../organizer/session.js"
 };
 
 static const unsigned char page_181[] = {
-#embed "../organizer/takings.js"
+#embed "../organizer/shop.js"
 };
 
 static const unsigned char page_182[] = {
-#embed "../organizer/till.js"
+#embed "../organizer/show.js"
 };
 
 static const unsigned char page_183[] = {
-#embed "../organizer/types.js"
+#embed "../organizer/shows.js"
 };
 
 static const unsigned char page_184[] = {
-#embed "../organizer/wishes.js"
+#embed "../organizer/signin.js"
 };
 
 static const unsigned char page_185[] = {
-#embed "../organizer/zones.js"
+#embed "../organizer/status.js"
 };
 
 static const unsigned char page_186[] = {
-#embed "../payment/form.js"
+#embed "../organizer/style.css"
 };
 
 static const unsigned char page_187[] = {
-#embed "../payment/razorpay.js"
+#embed "../organizer/takings.js"
 };
 
 static const unsigned char page_188[] = {
-#embed "../payment/script.js"
+#embed "../organizer/till.js"
 };
 
 static const unsigned char page_189[] = {
-#embed "../payment/simulated.js"
+#embed "../organizer/types.js"
 };
 
 static const unsigned char page_190[] = {
+#embed "../organizer/unfinished.js"
+};
+
+static const unsigned char page_191[] = {
+#embed "../organizer/wishes.js"
+};
+
+static const unsigned char page_192[] = {
+#embed "../organizer/zones.js"
+};
+
+static const unsigned char page_193[] = {
+#embed "../payment/form.js"
+};
+
+static const unsigned char page_194[] = {
+#embed "../payment/razorpay.js"
+};
+
+static const unsigned char page_195[] = {
+#embed "../payment/script.js"
+};
+
+static const unsigned char page_196[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_197[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -933,53 +961,60 @@ static const struct holdfast_page pages[] = {
     {"organizer/basket.js", page_141, sizeof page_141},
     {"organizer/booking.js", page_142, sizeof page_142},
     {"organizer/cancel.js", page_143, sizeof page_143},
-    {"organizer/change.js", page_144, sizeof page_144},
-    {"organizer/contacts.js", page_145, sizeof page_145},
-    {"organizer/controls.js", page_146, sizeof page_146},
-    {"organizer/corrections.js", page_147, sizeof page_147},
-    {"organizer/counter.js", page_148, sizeof page_148},
-    {"organizer/details.js", page_149, sizeof page_149},
-    {"organizer/doubts.js", page_150, sizeof page_150},
-    {"organizer/downloads.js", page_151, sizeof page_151},
-    {"organizer/fields.js", page_152, sizeof page_152},
-    {"organizer/figures.js", page_153, sizeof page_153},
-    {"organizer/halls.js", page_154, sizeof page_154},
-    {"organizer/holds.js", page_155, sizeof page_155},
-    {"organizer/index.html", page_156, sizeof page_156},
-    {"organizer/ledger.js", page_157, sizeof page_157},
-    {"organizer/lists.js", page_158, sizeof page_158},
-    {"organizer/newshow.js", page_159, sizeof page_159},
-    {"organizer/order.js", page_160, sizeof page_160},
-    {"organizer/orders.js", page_161, sizeof page_161},
-    {"organizer/payouts.js", page_162, sizeof page_162},
-    {"organizer/pictures.js", page_163, sizeof page_163},
-    {"organizer/presales.js", page_164, sizeof page_164},
-    {"organizer/prices.js", page_165, sizeof page_165},
-    {"organizer/problems.js", page_166, sizeof page_166},
-    {"organizer/queue.js", page_167, sizeof page_167},
-    {"organizer/run.js", page_168, sizeof page_168},
-    {"organizer/runchanges.js", page_169, sizeof page_169},
-    {"organizer/runlists.js", page_170, sizeof page_170},
-    {"organizer/sales.js", page_171, sizeof page_171},
-    {"organizer/saving.js", page_172, sizeof page_172},
-    {"organizer/seating.js", page_173, sizeof page_173},
-    {"organizer/session.js", page_174, sizeof page_174},
-    {"organizer/shop.js", page_175, sizeof page_175},
-    {"organizer/show.js", page_176, sizeof page_176},
-    {"organizer/shows.js", page_177, sizeof page_177},
-    {"organizer/signin.js", page_178, sizeof page_178},
-    {"organizer/status.js", page_179, sizeof page_179},
-    {"organizer/style.css", page_180, sizeof page_180},
-    {"organizer/takings.js", page_181, sizeof page_181},
-    {"organizer/till.js", page_182, sizeof page_182},
-    {"organizer/types.js", page_183, sizeof page_183},
-    {"organizer/wishes.js", page_184, sizeof page_184},
-    {"organizer/zones.js", page_185, sizeof page_185},
-    {"payment/form.js", page_186, sizeof page_186},
-    {"payment/razorpay.js", page_187, sizeof page_187},
-    {"payment/script.js", page_188, sizeof page_188},
-    {"payment/simulated.js", page_189, sizeof page_189},
-    {"payment/stripe.js", page_190, sizeof page_190},
+    {"organizer/cashiers.js", page_144, sizeof page_144},
+    {"organizer/change.js", page_145, sizeof page_145},
+    {"organizer/checkout.js", page_146, sizeof page_146},
+    {"organizer/contacts.js", page_147, sizeof page_147},
+    {"organizer/controls.js", page_148, sizeof page_148},
+    {"organizer/corrections.js", page_149, sizeof page_149},
+    {"organizer/counter.js", page_150, sizeof page_150},
+    {"organizer/details.js", page_151, sizeof page_151},
+    {"organizer/doubts.js", page_152, sizeof page_152},
+    {"organizer/downloads.js", page_153, sizeof page_153},
+    {"organizer/fields.js", page_154, sizeof page_154},
+    {"organizer/figures.js", page_155, sizeof page_155},
+    {"organizer/halls.js", page_156, sizeof page_156},
+    {"organizer/holding.js", page_157, sizeof page_157},
+    {"organizer/holds.js", page_158, sizeof page_158},
+    {"organizer/index.html", page_159, sizeof page_159},
+    {"organizer/ledger.js", page_160, sizeof page_160},
+    {"organizer/lists.js", page_161, sizeof page_161},
+    {"organizer/newshow.js", page_162, sizeof page_162},
+    {"organizer/order.js", page_163, sizeof page_163},
+    {"organizer/orders.js", page_164, sizeof page_164},
+    {"organizer/payouts.js", page_165, sizeof page_165},
+    {"organizer/pictures.js", page_166, sizeof page_166},
+    {"organizer/presales.js", page_167, sizeof page_167},
+    {"organizer/prices.js", page_168, sizeof page_168},
+    {"organizer/problems.js", page_169, sizeof page_169},
+    {"organizer/queue.js", page_170, sizeof page_170},
+    {"organizer/reservations.js", page_171, sizeof page_171},
+    {"organizer/run.js", page_172, sizeof page_172},
+    {"organizer/runchanges.js", page_173, sizeof page_173},
+    {"organizer/runlists.js", page_174, sizeof page_174},
+    {"organizer/sale.js", page_175, sizeof page_175},
+    {"organizer/sales.js", page_176, sizeof page_176},
+    {"organizer/saving.js", page_177, sizeof page_177},
+    {"organizer/season.js", page_178, sizeof page_178},
+    {"organizer/seating.js", page_179, sizeof page_179},
+    {"organizer/session.js", page_180, sizeof page_180},
+    {"organizer/shop.js", page_181, sizeof page_181},
+    {"organizer/show.js", page_182, sizeof page_182},
+    {"organizer/shows.js", page_183, sizeof page_183},
+    {"organizer/signin.js", page_184, sizeof page_184},
+    {"organizer/status.js", page_185, sizeof page_185},
+    {"organizer/style.css", page_186, sizeof page_186},
+    {"organizer/takings.js", page_187, sizeof page_187},
+    {"organizer/till.js", page_188, sizeof page_188},
+    {"organizer/types.js", page_189, sizeof page_189},
+    {"organizer/unfinished.js", page_190, sizeof page_190},
+    {"organizer/wishes.js", page_191, sizeof page_191},
+    {"organizer/zones.js", page_192, sizeof page_192},
+    {"payment/form.js", page_193, sizeof page_193},
+    {"payment/razorpay.js", page_194, sizeof page_194},
+    {"payment/script.js", page_195, sizeof page_195},
+    {"payment/simulated.js", page_196, sizeof page_196},
+    {"payment/stripe.js", page_197, sizeof page_197},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -2,7 +2,7 @@
 import { blocked, free, Seats } from "../buyer/seats.js";
 import { pause } from "../common/api.js";
 import { venueOf } from "./seating.js";
-import { ask, isRefusal, key, read, readAll } from "./session.js";
+import { ask, isCashier, isRefusal, keep, kept, key, read, readAll } from "./session.js";
 import { isAhead } from "./zones.js";
 
 /**
@@ -12,14 +12,53 @@ import { isAhead } from "./zones.js";
 
 const seatsPerCallMax = 1_000;
 const reloadEveryMs = 2_000;
+const codesMax = 5;
 
 /**
- * An archived show has none.
+ * The presale that has this code, if any. A map doesn't tell its times, so it counts as open.
+ * @param {string} event @param {string} code @param {AbortSignal} [signal]
+ * @returns {Promise<Presale[]>}
+ */
+async function presaleByCode(event, code, signal) {
+  const map = (query = {}) =>
+    read(`/events/${event}/seatmap`, signal, { include: "availability", ...query });
+  const own = await map({ code })
+    .catch((error) => { if (![400, 403, 422].includes(error.status)) throw error; });
+  if (!own?.allotment) return [];
+  const available = (await map()).availability.counts.blocked - own.availability.counts.blocked;
+  return [{
+    allotment: own.allotment, code, available, seats: available,
+    opens_at: new Date(0).toISOString(), closes_at: null, then: null,
+  }];
+}
+
+/** @returns {string[]} */
+const knownCodes = () => kept("presale-codes") ?? [];
+
+/**
+ * Remembers a cashier's code for all shows. Returns its presale's name, unless the code is wrong.
+ * @param {string} event @param {string} code @returns {Promise<string | undefined>}
+ */
+export async function learnCode(event, code) {
+  const [found] = await presaleByCode(event, code);
+  if (found) keep("presale-codes", [...new Set([code, ...knownCodes()])].slice(0, codesMax));
+  return found?.allotment;
+}
+
+/**
+ * An archived show has none. A cashier may not list them, and gets those whose codes they know.
  * @param {string} event @param {AbortSignal} [signal] @returns {Promise<Presale[]>}
  */
-export const presalesOf = (event, signal) => read(`/events/${event}/allotments`, signal)
-  .then(({ data }) => data,
-    (error) => (isRefusal(error, "event_archived") ? [] : Promise.reject(error)));
+export async function presalesOf(event, signal) {
+  try {
+    if (!isCashier()) return (await read(`/events/${event}/allotments`, signal)).data;
+    const found = await Promise.all(knownCodes().map((code) => presaleByCode(event, code, signal)));
+    return [...new Map(found.flat().map((one) => [one.allotment, one])).values()];
+  } catch (error) {
+    if (isRefusal(error, "event_archived")) return [];
+    throw error;
+  }
+}
 
 /** @param {Presale} presale */
 export const isClosed = ({ closes_at: until }) => until !== null && !isAhead(until);

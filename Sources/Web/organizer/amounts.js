@@ -31,3 +31,17 @@ export const total = (things) => things.reduce((sum, { amount }) => sum + amount
  * @param {import("./types.js").PricedSeat[]} seats
  */
 export const worth = (seats) => seats.reduce((sum, one) => sum - (one.refunded ?? 0), total(seats));
+
+/**
+ * Changes the amounts so that they add up to exactly `sum`, in their present proportions.
+ * @param {number} sum @param {{amount: number}[]} things
+ */
+export function spread(sum, things) {
+  let rest = sum, weight = total(things);
+  things.forEach((thing, index) => {
+    const share = Math.round(rest * (weight ? thing.amount / weight : 1 / (things.length - index)));
+    weight -= thing.amount;
+    rest -= share;
+    thing.amount = share;
+  });
+}

@@ -1,18 +1,22 @@
 // Which view is shown. The address names it, so a reload and the back button find it again.
+import { pause } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
+import { showCashiers } from "./cashiers.js";
 import { button, explain, title } from "./controls.js";
 import { showEditor, showHalls } from "./halls.js";
+import { inTurn, releaseHolds } from "./holding.js";
 import { showNewShow } from "./newshow.js";
 import { showOrder } from "./order.js";
 import { showOrders } from "./orders.js";
 import { showProblems } from "./problems.js";
-import { forgetGaps, key, signOut } from "./session.js";
+import { forgetGaps, isCashier, key, signOut } from "./session.js";
 import { showShop } from "./shop.js";
 import { showShow } from "./show.js";
-import { showShows } from "./shows.js";
+import { showDates, showShows } from "./shows.js";
 import { showSignIn } from "./signin.js";
 import { showTakings } from "./takings.js";
 import { showExchange } from "./till.js";
+import { showLeftBehind } from "./unfinished.js";
 
 /**
  * Fills an element. It gets the parts of the address after its name, and stops with the signal.
@@ -33,7 +37,12 @@ const views = new Map([
   ["shop", [showShop, "#shop"]],
   ["halls", [showHalls, "#halls"]],
   ["hall", [showEditor, "#halls"]],
+  ["cashiers", [showCashiers, "#cashiers"]],
 ]);
+
+const cashiersViews = ["shows", "show", "orders", "order", "exchange"];
+const isOffered = (/** @type {string} */ name) => !isCashier() || cashiersViews.includes(name);
+const releaseWithinMs = 3_000;
 
 const main = /** @type {HTMLElement} */ (document.getElementById("main"));
 const places = /** @type {HTMLElement} */ (document.getElementById("places"));
@@ -44,15 +53,18 @@ async function route() {
   leaving = new AbortController();
   const { signal } = leaving;
   const [name, ...parts] = location.hash.slice(1).split("/");
-  const [view, place] = views.get(name) ?? [showShows, "#shows"];
+  const [view, place] = isOffered(name) && views.get(name)
+    || [isCashier() ? showDates : showShows, "#shows"];
   places.hidden = !key();
   for (const one of places.querySelectorAll("a")) {
     one.ariaCurrent = one.hash === place ? "page" : null;
+    one.hidden = !isOffered(one.hash.slice(1));
   }
   main.className = key() && view === showEditor ? "wide" : "";
   fill(main);
   forgetGaps();
   showProblems();
+  showLeftBehind(signal);
   if (!key()) return showSignIn(main);
   main.focus({ preventScroll: true });
   try {
@@ -64,6 +76,9 @@ async function route() {
   }
 }
 
-document.getElementById("sign-out")?.addEventListener("click", () => signOut());
+document.getElementById("sign-out")?.addEventListener("click", async () => {
+  await Promise.race([inTurn(releaseHolds).catch(() => {}), pause(releaseWithinMs)]);
+  signOut();
+});
 addEventListener("hashchange", route);
 route();

@@ -1,11 +1,7 @@
-// The seats that are chosen at the till.
-import { money } from "../buyer/words.js";
-import { newKey } from "../common/api.js";
-import { make } from "../common/dom.js";
-import { total, worth } from "./amounts.js";
-import { holderOf, Mistake, select } from "./controls.js";
-import { moneyBack } from "./order.js";
-import { inOrder, seatName } from "./seating.js";
+// The seats and dates that are chosen at the till, and what they cost.
+import { parseAmount, spread, total, worth } from "./amounts.js";
+import { entryOf } from "./holding.js";
+import { inOrder } from "./seating.js";
 import { keep, kept } from "./session.js";
 
 /**
@@ -14,20 +10,24 @@ import { keep, kept } from "./session.js";
  * @typedef {object} Return the seats that an exchange gives back
  * @property {import("./types.js").Order[]} orders from `withOrigins`
  * @property {import("./types.js").PricedSeat[]} seats
+ * @typedef {{show: Show, presale?: import("./types.js").Presale}} Source a date, and whose seats
+ *   are sold on it
+ * @typedef {Record<"name" | "email" | "phone" | "note" | "method" | "price", string>} Texts
+ * @typedef {object} Choices
+ * @property {Record<number, string>} types by seat
+ * @property {string} [type] for all other seats
+ * @property {Source[]} others a subscriber's further dates
  */
 
-const seatsPerOrderMax = 10;
+const seatsPerSaleMax = 100;
 
-/** The chosen seats with their ticket types, and what they come to. It survives a reload. */
+/** It survives a reload. */
 export class Basket {
-  /**
-   * @param {Show} show @param {Venue} venue @param {Return} [returned]
-   * @param {import("./types.js").Presale} [presale] whose seats are sold
-   */
-  constructor(show, venue, returned, presale) {
-    /** The fields that a hold needs for these seats. */
-    this.source = presale && { allotment: presale.allotment, code: presale.code ?? undefined };
-    this.seatsMax = Math.min(seatsPerOrderMax, (!returned && show.max_seats_per_user) || Infinity);
+  /** @param {Source} source @param {Venue} venue @param {Return} [returned] */
+  constructor(source, venue, returned) {
+    const { show } = source;
+    this.source = source;
+    this.seatsMax = Math.min(seatsPerSaleMax, (!returned && show.max_seats_per_user) || Infinity);
     this.show = show;
     this.venue = venue;
     this.returned = returned;
@@ -35,23 +35,50 @@ export class Basket {
     const earlier = kept(`basket/${this.place}`);
     /** @type {Set<number>} */
     this.chosen = new Set(earlier?.seats);
-    /** @type {{name: string, email: string, method: string, types: Record<number, string>}} */
-    this.fields = earlier?.fields ?? { name: "", email: "", method: "cash", types: {} };
+    /** @type {Choices & Texts} */
+    this.fields = {
+      name: "", email: "", phone: "", note: "", method: "cash", price: "", types: {}, others: [],
+      ...earlier?.fields,
+    };
   }
 
   remember() {
     keep(`basket/${this.place}`, { seats: [...this.chosen], fields: this.fields });
   }
 
-  /** In an exchange, the new seats get the old ones' types unless the user chooses others. */
-  lines() {
-    const types = this.show.ticket_types;
+  get dates() {
+    return [this.source, ...this.fields.others];
+  }
+
+  /** @param {Source} date @returns {import("./holding.js").Slot} */
+  slot({ show, presale }) {
+    const order = this.returned?.orders[0], ids = this.returned?.seats.map((one) => one.seat_id);
+    const terms = {
+      ttl_seconds: show.hold_ttl_seconds.max,
+      allotment: presale?.allotment, code: presale?.code ?? undefined,
+      ...order && { user_id: order.user_id, exchange: { order_id: order.order_id, seat_ids: ids } },
+    };
+    return { event: show.event_id, terms };
+  }
+
+  /**
+   * A date's seats at the prices of its hold, or at this show's until they are held. In an
+   * exchange, they get the old seats' types, and a free ticket stays free, unless the user chooses
+   * another type.
+   */
+  lines(date = this.source) {
+    const types = date.show.ticket_types, held = entryOf(this.slot(date))?.hold?.seats;
     return inOrder(this.chosen).map((seat, index) => {
-      const wanted = this.fields.types[seat] ?? this.returned?.seats[index]?.ticket_type;
-      const type = types.find(({ id }) => id === wanted) ?? types[0];
-      /** @type {number} */
-      const amount = this.venue.priceAs(seat, type);
-      return { seat, type, amount, id: this.venue.id(seat) };
+      const id = this.venue.id(seat), former = this.returned?.seats[index];
+      const wanted = this.fields.types[seat] ?? this.fields.type ?? former?.ticket_type;
+      // The same type has another id in each play.
+      const own = this.show.ticket_types.find((one) => one.id === wanted);
+      const type = types.find((one) => one === own)
+        ?? types.find(({ name }) => name === own?.name) ?? types[0];
+      const listed = held?.find((one) => one.seat_id === id
+        && one.ticket_type === (type?.id ?? null))?.amount ?? this.venue.priceAs(seat, type);
+      const isFree = former?.amount === 0 && wanted === former.ticket_type;
+      return { seat, id, type, listed, amount: isFree ? 0 : listed };
     });
   }
 
@@ -60,61 +87,21 @@ export class Basket {
     return total(this.lines()) - worth(this.returned?.seats ?? []);
   }
 
-  get isWaived() {
-    return this.fields.method === "free" && this.difference > 0;
+  /** Each date's lines with what is charged for them. Throws a `Mistake` for an unfit price. */
+  charges() {
+    const { method, price, others } = this.fields, all = this.dates.map((one) => this.lines(one));
+    if (others.length > 0 && price.trim()) {
+      const each = parseAmount(price, this.show.currency, "season-price");
+      all[0].forEach((_, index) => spread(each, all.map((lines) => lines[index])));
+    } else if (others.length === 0 && method === "free" && this.difference > 0) {
+      // Without a charge, the new seats together cost exactly what the returned ones did.
+      spread(worth(this.returned?.seats ?? []), all[0]);
+    }
+    return all;
   }
 
-  /** @returns {import("./booking.js").Booking} */
-  booking() {
-    const lines = this.lines(), { method } = this.fields, holder = holderOf(this.fields);
-    if (lines.length === 0) throw new Mistake("Choose seats on the map first.");
-    // Without a charge, the new seats together cost exactly what the returned ones did.
-    let credit = worth(this.returned?.seats ?? []);
-    const amounts = lines.map(({ id, amount }) => {
-      const part = Math.min(amount, credit);
-      credit -= part;
-      return [id, part];
-    });
-    const order = this.returned?.orders[0], key = newKey();
-    const hold = {
-      client_reservation_id: key, user_id: order?.user_id ?? `box-office-${newKey()}`,
-      seat_ids: lines.map(({ id }) => id), ...this.source,
-      tickets: lines[0].type && Object.fromEntries(lines.map(({ id, type }) => [id, type.id])),
-      amounts: this.isWaived ? Object.fromEntries(amounts) : undefined,
-      holder: holder.name || holder.email ? holder : undefined,
-      exchange: order && {
-        order_id: order.order_id, seat_ids: this.returned?.seats.map((seat) => seat.seat_id),
-      },
-    };
-    return { event: this.show.event_id, hold, method, amount: this.isWaived ? 0 : this.difference };
+  /** What the buyer pays. It is negative for a refund. */
+  get due() {
+    return total(this.charges().flat()) - worth(this.returned?.seats ?? []);
   }
-
-  /** Says who pays what, before anything is booked. */
-  outcome() {
-    const { difference, returned, show } = this;
-    if (returned && difference < 0) return moneyBack(-difference, returned.orders);
-    return make("strong", {}, this.isWaived || difference === 0 ? "Nothing to pay."
-      : `The buyer pays ${money(difference, show.currency)}.`);
-  }
-}
-
-/** @param {Basket} basket @param {() => void} redraw */
-export function basketLines(basket, redraw) {
-  const { show, venue, fields, chosen } = basket;
-  return basket.lines().map(({ seat, type, amount }) => {
-    const name = seatName(venue, seat);
-    const types = select(show.ticket_types.map((one) => [one.id, one.name]), type?.id);
-    Object.assign(types, {
-      id: `type-${seat}`, ariaLabel: `Ticket type for ${name}`,
-      onchange() {
-        fields.types[seat] = types.value;
-        redraw();
-      },
-    });
-    return make("li", {}, make("span", {}, name), show.ticket_types.length > 1 && types,
-      make("span.hint", {}, money(amount, show.currency)),
-      make("button.remove", {
-        type: "button", ariaLabel: `Remove ${name}`, onclick: () => chosen.delete(seat) && redraw(),
-      }, "×"));
-  });
 }

@@ -1,20 +1,31 @@
-// Holds and books seats in one step. A booking that has no answer yet is kept, and is sent again
-// with the same keys, so neither a reload nor a second click can book twice.
+// Sells or reserves the holds of one sale, all or none. A booking is stored until its outcome is
+// known, and every step can be repeated, so a reload, a second click or a closed tab does no harm.
 import { money } from "../buyer/words.js";
 import { Refusal } from "../common/api.js";
-import { Mistake } from "./controls.js";
-import { ask, keep, kept } from "./session.js";
+import { total } from "./amounts.js";
+import { explain, Mistake } from "./controls.js";
+import { ask, isRefusal, keep, kept, read, readAll } from "./session.js";
 
 /**
- * @typedef {object} Booking
+ * @typedef {import("./types.js").Hold} Hold
+ * @typedef {import("./types.js").Order} Order
+ *
+ * @typedef {object} Part the seats of one date
  * @property {string} event
- * @property {{client_reservation_id: string} & Record<string, unknown>} hold the request for it
+ * @property {string | object} hold its id, or the request that creates it
  * @property {number} amount what the user was told is due; negative for a refund
+ *
+ * @typedef {object} Booking
+ * @property {"sale" | "exchange" | "reservation" | "payment"} kind a payment is for a reservation
+ * @property {string} key
+ * @property {Part[]} parts
  * @property {string} method how the money is taken
+ * @property {string} currency
+ * @property {string[]} about its seats and dates, but no buyer, because it is stored on the disk
  * @property {number} [resumeUntil] until this time, a reload goes on with it without asking
  */
 
-const resumeWithinMs = 60_000;
+const resumeWithinMs = 60_000, prefix = "holdfast-booking/";
 
 /**
  * Whether it is certain that a request has done nothing.
@@ -25,52 +36,159 @@ export const isFinal = (error) => error instanceof Mistake
 
 /**
  * @param {string} place names the view that made the booking
+ * @param {string} [currency] for a booking of an earlier version, which is a single part
  * @returns {Booking | undefined}
  */
-export const unanswered = (place) => kept(`booking/${place}`);
+export function unanswered(place, currency) {
+  const found = kept(`booking/${place}`), { hold } = found ?? {};
+  return !hold ? found : {
+    kind: hold.exchange ? "exchange" : "sale", key: hold.client_reservation_id, parts: [found],
+    method: found.method, currency, about: [hold.seat_ids.join(", ")],
+  };
+}
 
 /**
- * Returns the new order's id.
+ * The unfinished bookings of this browser's other tabs, which may be closed by now.
+ * @returns {Booking[]}
+ */
+export const leftBehind = () => Object.keys(localStorage).filter((name) => name.startsWith(prefix))
+  .map((name) => JSON.parse(localStorage[name]))
+  .filter(({ place, key }) => !place || unanswered(place)?.key !== key);
+
+/** @param {string} place is empty for another tab's booking @param {Booking} booking */
+function store(place, booking, resumeUntil = 0) {
+  if (!place) return;
+  keep(`booking/${place}`, { ...booking, resumeUntil });
+  localStorage.setItem(prefix + booking.key, JSON.stringify({ ...booking, place }));
+}
+
+/** @param {string} place @param {Booking} booking */
+function forget(place, { key }) {
+  keep(`booking/${place}`, undefined);
+  localStorage.removeItem(prefix + key);
+}
+
+/** A booking that can never succeed. Its message says what to do about the money. */
+export class Failure extends Mistake {}
+
+/**
+ * Returns the id of the first order.
  * @param {string} place @param {Booking} booking @returns {Promise<string>}
  */
 export async function book(place, booking) {
-  keep(`booking/${place}`, { ...booking, resumeUntil: Date.now() + resumeWithinMs });
+  store(place, booking, Date.now() + resumeWithinMs);
   try {
-    const id = await holdAndCommit(booking);
-    keep(`booking/${place}`, undefined);
-    return id;
+    const ids = [];
+    for (const part of booking.parts) ids.push(await bookPart(part, booking));
+    forget(place, booking);
+    return ids[0];
   } catch (error) {
     // After a failure the buyer may leave without paying, so only the user can try again.
-    keep(`booking/${place}`, isFinal(error) ? undefined : { ...booking, resumeUntil: 0 });
-    throw error;
+    store(place, booking);
+    if (!isFinal(error)) throw error;
+    const isAnothers = isRefusal(error, "hold_committed");
+    const advice = isAnothers ? "" : await undo(await holdsOf(booking), booking.key);
+    forget(place, booking);
+    const due = booking.kind === "reservation" ? 0 : total(booking.parts);
+    throw new Failure([explain(error), !isAnothers && "Nothing was booked.",
+      due > 0 && `If you took ${money(due, booking.currency)}, give it back.`, advice,
+    ].filter(Boolean).join(" "));
   }
+}
+
+/** @param {Part} part @returns {Promise<Hold>} */
+const holdOf = async ({ event, hold }) => (typeof hold === "string" ? read(`/reservations/${hold}`)
+  : (await ask("POST", `/events/${event}/reservations`, { body: hold })).body);
+
+/**
+ * Leaves out the holds that are forgotten or were never made.
+ * @param {Booking} booking @returns {Promise<Hold[]>}
+ */
+const holdsOf = async ({ parts }) => (await Promise.all(parts.map((part) =>
+  holdOf(part).catch((error) => (isFinal(error) ? [] : Promise.reject(error)))))).flat();
+
+/** @param {Part} part @param {Booking} booking @returns {Promise<string>} */
+async function bookPart(part, { kind, key, method }) {
+  const hold = await holdOf(part), { amount, currency } = hold;
+  const order = await orderOf(hold);
+  // The order may have been exchanged or refunded since, which is no reason to undo the others.
+  if (order?.confirmed_at && (kind !== "payment" || order.payment?.reference === key)) {
+    return order.order_id;
+  }
+  if (kind === "payment") return reportPaid(order, { reference: key, method });
+  if (amount !== part.amount) {
+    throw new Mistake(`The prices have changed: it now comes to ${money(amount, currency)}. `
+      + "Reload the page to see them.");
+  }
+  const payment = kind === "reservation" ? { paying: { reservation: true } }
+    : { paid: { method, reference: "box office", amount, currency } };
+  const body = { ...amount > 0 && payment, idempotency_key: key };
+  return (await ask("POST", `/reservations/${hold.hold_id}/commit`, { body })).body.order_id;
 }
 
 /**
- * Gives up a booking and frees its seats. Returns the order's id if it was booked after all.
- * @param {string} place @param {Booking} booking @returns {Promise<string | undefined>}
+ * A hold names its order only while it is booked.
+ * @param {Hold} hold @param {AbortSignal} [signal] @returns {Promise<Order | undefined>}
  */
-export async function abandon(place, { event, hold: body }) {
-  const answer = await ask("POST", `/events/${event}/reservations`, { body })
-    .catch((error) => { if (!isFinal(error)) throw error; });
-  const { status, hold_id: hold, order_id: order } = answer?.body ?? {};
-  if (status === "payment_pending") throw new Mistake("It’s being booked right now. Try again.");
-  if (status === "held") await ask("DELETE", `/reservations/${hold}`);
-  keep(`booking/${place}`, undefined);
-  return status === "booked" ? order : undefined;
+export async function orderOf(hold, signal) {
+  if (hold.status === "held") return undefined;
+  if (hold.order_id) return read(`/orders/${hold.order_id}`, signal);
+  const orders = await readAll(`/events/${hold.event_id}/orders`, signal, { q: hold.user_id });
+  return orders.find((order) => order.hold_id === hold.hold_id);
 }
 
-/** @param {Booking} booking */
-async function holdAndCommit({ event, hold: body, amount, method }) {
-  const { body: hold } = await ask("POST", `/events/${event}/reservations`, { body });
-  if (hold.order_id && hold.status === "booked") return hold.order_id;
-  const path = `/reservations/${hold.hold_id}`, { currency } = hold;
-  if (hold.amount !== amount) {
-    await ask("DELETE", path);
-    throw new Mistake(`Nothing was booked, because the prices have changed: it now comes to `
-      + `${money(hold.amount, currency)}. Reload the page to see them.`);
+/** @param {Order} order @param {Record<string, string>} body @returns {Promise<Order>} */
+const report = async ({ payment }, body) =>
+  (await ask("POST", `/payments/${payment?.payment_id}`, { body })).body;
+
+/** @param {Order | undefined} order @param {{reference: string, method: string}} how */
+async function reportPaid(order, how) {
+  if (order?.status === "pending" || order?.status === "confirmed") {
+    const { status } = await report(order, { status: "succeeded", ...how });
+    if (status === "confirmed") return order.order_id;
   }
-  const paid = amount > 0 ? { method, reference: "box office", amount, currency } : undefined;
-  const commit = { paid, idempotency_key: body.client_reservation_id };
-  return (await ask("POST", `${path}/commit`, { body: commit })).body.order_id;
+  throw new Mistake("The reservation was released, or a show is cancelled or over.");
+}
+
+/** @param {Hold} hold */
+export const release = (hold) => ask("DELETE", `/reservations/${hold.hold_id}`)
+  .catch((error) => { if (!isRefusal(error, "hold_expired", "hold_released")) throw error; });
+
+/**
+ * Frees the seats of a sale, and returns advice if money is owed.
+ * @param {Hold[]} holds
+ * @param {string} [key] of the payment to take back. Orders that others were paid for stay
+ */
+export async function undo(holds, key) {
+  let advice = "";
+  // Unpaid dates go first, so a sale that is half undone can't be finished.
+  for (const hold of [...holds].reverse()) {
+    const order = await orderOf(hold);
+    if (order?.status === "pending") await report(order, { status: "failed" });
+    // A hold whose payment has failed goes on until its time is up.
+    if (["payment_pending", "held"].includes(hold.status)) await release(hold);
+    const isOurs = key && order?.payment?.reference === key;
+    if (order?.status === "confirmed" && (isOurs || !order.payment && !order.exchange)) {
+      await ask("POST", `/orders/${order.order_id}/cancel`);
+    }
+    if (isOurs) advice += ` Mark the refund of order ${order.number} as paid out.`;
+  }
+  return advice;
+}
+
+/**
+ * Gives up a booking. Returns what to tell the user, and the order if it was booked after all.
+ * @param {string} place @param {Booking} booking @returns {Promise<{news: string, id?: string}>}
+ */
+export async function abandon(place, booking) {
+  const { kind, key, parts } = booking, holds = await holdsOf(booking);
+  const orders = await Promise.all(holds.map((hold) => orderOf(hold)));
+  const isPending = orders.filter((order) => order?.status === "pending").length === parts.length;
+  if (kind === "exchange" && isPending) throw new Mistake("It’s being booked now. Try again.");
+  const outcome = orders.filter((order) => order?.confirmed_at).length === parts.length
+    ? { news: `The ${kind} had already gone through. Here is its order.`, id: orders[0]?.order_id }
+    : { news: kind === "payment" && isPending ? "Nothing was paid. The seats are still reserved."
+      : `Nothing was booked.${await undo(holds, key)}` };
+  forget(place, booking);
+  return outcome;
 }

@@ -21,13 +21,15 @@ export class Mistake extends Error {
 const refusals = {
   not_found: "This doesn’t exist, or your key can’t see it.",
   unauthenticated: "Your key belongs to another group of servers, so it doesn’t work here.",
-  forbidden: "Your key isn’t allowed to do this.",
+  forbidden: "Your key isn’t allowed to do this. Ask a manager.",
   event_archived: "This show is archived, so only its sales, orders and lists are left.",
   not_on_sale: "This show was paused, ended or cancelled in the meantime. Reload the page.",
   seats_unavailable: "Some of these seats were just taken. Please choose again.",
   payment_pending: "A payment for these seats is under way. Try again when it has finished.",
   hold_expired: "The seats were reserved for too long. Please choose them again.",
-  hold_released: "The order was changed in the meantime. Please start again.",
+  hold_released: "The seats were released, or the order or show was changed in the meantime.",
+  hold_committed: "These seats were already paid for at another till.",
+  payment_declined: "The reservation was released in the meantime.",
   rate_limited: "There are too many requests right now. Try again in a moment.",
 };
 

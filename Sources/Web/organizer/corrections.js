@@ -9,7 +9,7 @@ import {
   button, choice, entry, holderEntries, holderOf, input, Mistake, question, select, toast,
 } from "./controls.js";
 import { moneyBack } from "./order.js";
-import { numberOf, seatName } from "./seating.js";
+import { nameSeats, numberOf, seatName } from "./seating.js";
 import { ask, refresh } from "./session.js";
 
 /**
@@ -121,7 +121,12 @@ function askForTypes(orders, show, venue) {
       tickets: Object.fromEntries(changed().map(({ seat, menu }) => [seat.seat_id, menu.value])),
       exchange: { order_id: order.order_id, seat_ids: ids },
     };
-    const booking = { event: show.event_id, hold, method: method.value, amount: difference() };
+    /** @type {import("./booking.js").Booking} */
+    const booking = {
+      kind: "exchange", key: hold.client_reservation_id, method: method.value,
+      parts: [{ event: show.event_id, hold, amount: difference() }], currency: show.currency,
+      about: [nameSeats(venue, ids)],
+    };
     try {
       location.hash = `#order/${await book(place, booking)}`;
       toast("Changed. The buyer needs the new ticket.");

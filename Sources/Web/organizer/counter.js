@@ -1,38 +1,52 @@
-// What makes the till quick: the best seats, the choice of a presale, and whose a sold seat is.
-import { booked, held } from "../buyer/seats.js";
-import { newKey } from "../common/api.js";
-import { make } from "../common/dom.js";
-import { isClosed, isOpen } from "./allotments.js";
-import { button, card, counted, entry, hint, select } from "./controls.js";
+// What makes the till quick: the best seats, whole rows, presales, and whose a seat is.
+import { blocked, booked, free, held } from "../buyer/seats.js";
+import { fill, make } from "../common/dom.js";
+import { isClosed, isOpen, learnCode } from "./allotments.js";
+import { tooMany } from "./checkout.js";
+import {
+  button, card, counted, entry, form, hint, input, Mistake, note, select,
+} from "./controls.js";
+import { isReserved } from "./orders.js";
 import { buyerOf } from "./payouts.js";
 import { seatName } from "./seating.js";
-import { ask, isRefusal, keep, kept, readAll, refresh } from "./session.js";
+import { isCashier, keep, kept, readAll, refresh } from "./session.js";
 import { isAhead, when } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").Presale} Presale
  * @typedef {import("./types.js").Show} Show
  * @typedef {import("./basket.js").Basket} Basket
+ * @typedef {import("./sale.js").Sale} Sale
+ * @typedef {import("./types.js").Seats} Seats
  */
 
-const buttonCount = 6, holdSeconds = 30;
+const buttonCount = 6;
+
+/** @param {Show} show @param {Presale} [presale] an open one */
+export function whyNotSelling({ status, on_sale_at: from, time_zone: zone }, presale) {
+  if (status === "paused") return "You can book seats only while the show is on sale.";
+  if (status !== "on_sale") return "Sales are over, so no seats can be booked.";
+  return !presale && from && isAhead(from) ? `You can book seats from ${when(from, zone)}.` : "";
+}
 
 /**
  * The presale that the till sells from: the one that was chosen, or an open one while the general
  * sale has yet to begin.
  * @param {Show} show @param {Presale[]} presales
  */
-export function chosenPresale(show, presales) {
+export function chosenPresale(show, presales, name = kept(`source/${show.event_id}`)) {
   const open = presales.filter((one) => isOpen(one, show));
-  return open.find(({ allotment }) => allotment === kept(`source/${show.event_id}`))
-    ?? (isAhead(show.on_sale_at) ? open.find(({ available }) => available > 0) : undefined);
+  return open.find(({ allotment }) => allotment === name)
+    ?? (isAhead(show.on_sale_at) ? open.find(({ available }) => available > 0) ?? open[0]
+      : undefined);
 }
 
 /**
  * The choice between the general sale and the presales. False if there is nothing to choose.
- * @param {Show} show @param {Presale[]} presales @param {Presale} [current]
+ * @param {Basket} basket @param {Presale[]} presales
  */
-export function sourceEntry(show, presales, current) {
+export function sourceEntry(basket, presales) {
+  const { show, presale: current } = basket.source;
   const offered = presales.filter((one) => one.available > 0 || one === current);
   const from = (/** @type {string | null} */ time) => `from ${when(time ?? "", show.time_zone)}`;
   const isEarly = isAhead(show.on_sale_at);
@@ -43,38 +57,73 @@ export function sourceEntry(show, presales, current) {
   ], current?.allotment);
   [isEarly, ...offered.map((one) => !isOpen(one, show))]
     .forEach((isOff, index) => { menu.options[index].disabled = isOff; });
-  menu.onchange = () => {
-    keep(`source/${show.event_id}`, menu.value);
-    refresh();
-  };
+  menu.onchange = () => sellFrom(basket, menu.value);
   return offered.length > 0 && entry("Sell from", menu);
 }
 
+/** @param {Basket} basket @param {string} name of a presale, or empty for the general sale */
+function sellFrom(basket, name) {
+  keep(`source/${basket.show.event_id}`, name);
+  basket.chosen.clear();
+  basket.remember();
+  refresh();
+}
+
 /**
- * Only a hold makes Holdfast choose, so this holds seats and gives them back at once. A presale's
- * seats return to the presale.
- * @param {Basket} basket @param {object} pick @returns {Promise<string[] | undefined>}
+ * Where a cashier enters a presale's code. False for other users, who need none.
+ * @param {Basket} basket
  */
-async function findSeats({ show, source }, pick) {
-  const { min, max } = show.hold_ttl_seconds, key = newKey();
-  const body = {
-    client_reservation_id: key, user_id: `box-office-${key}`, pick, ...source,
-    ttl_seconds: Math.min(Math.max(holdSeconds, min), max),
-  };
-  const answer = await ask("POST", `/events/${show.event_id}/reservations`, { body })
-    .catch((error) => { if (!isRefusal(error, "seats_unavailable")) throw error; });
-  if (answer) await ask("DELETE", `/reservations/${answer.body.hold_id}`);
-  return answer?.body.seat_ids;
+export function codeEntry(basket, open = false) {
+  const code = input({ required: true, maxLength: 100 });
+  async function work() {
+    const name = await learnCode(basket.show.event_id, code.value.trim());
+    if (!name) throw new Mistake("This show has no presale with this code.", code);
+    sellFrom(basket, name);
+  }
+  return isCashier() && make("details", { open }, make("summary", {}, "Sell from a presale"),
+    Object.assign(form([entry("Presale code", code)], { label: "Use code", work }),
+      { className: "inline" }));
+}
+
+/**
+ * Adds a row's free seats, or takes the row out again.
+ * @param {Sale} sale @param {Seats} seats @param {number[]} row
+ */
+function toggleRow(sale, { states }, row) {
+  const { chosen, show, seatsMax } = sale.basket;
+  const more = row.filter((seat) => states[seat] === free && !chosen.has(seat));
+  if (chosen.size + more.length > seatsMax) return fill(sale.news, note(tooMany(show, seatsMax)));
+  for (const seat of more) chosen.add(seat);
+  const isChanged = more.length > 0 || row.filter((seat) => chosen.delete(seat)).length > 0;
+  return isChanged ? sale.changed() : fill(sale.news, note("This row has no free seats."));
+}
+
+/** @param {Sale} sale @param {Seats} seats @param {(quantity: number) => unknown} choose */
+function groupEntries(sale, seats, choose) {
+  const { show, seatsMax } = sale.basket, rows = make("div.actions");
+  const sections = seats.venue.sections.filter((section) => section.rows.length > 0);
+  const menu = select(sections.map(({ id, name }) => [id, name]));
+  const showRows = () => fill(rows, sections[menu.selectedIndex]?.rows.map((row) =>
+    Object.assign(button(row.id, () => toggleRow(sale, seats, row.seats)),
+      { ariaLabel: `All of row ${row.id}` })));
+  menu.onchange = showRows;
+  const count = input({ type: "number", min: 1, required: true });
+  const work = () => (count.valueAsNumber > seatsMax
+    ? fill(sale.news, note(tooMany(show, seatsMax))) : choose(count.valueAsNumber));
+  return make("details", { ontoggle: showRows }, make("summary", {}, "Groups and whole rows"),
+    make("div.stack", {},
+      Object.assign(form([entry("How many", count)], { label: "Find seats", work }),
+        { className: "inline" }),
+      sections.length > 0 && [entry("Whole rows", menu), rows]));
 }
 
 /**
  * Buttons and number keys that replace the chosen seats with the best ones.
- * @param {Basket} basket @param {HTMLElement | false} source from `sourceEntry`
- * @param {(news: string) => void} found is also called when the search begins
+ * @param {Sale} sale @param {Seats} seats @param {HTMLElement | false} source from `sourceEntry`
  * @param {AbortSignal} signal
  */
-export function bestSeats(basket, source, found, signal) {
-  const { venue, chosen } = basket;
+export function bestSeats(sale, seats, source, signal) {
+  const { basket } = sale, { venue } = basket;
   /** @type {[string, object][]} */
   const wishes = [["Anywhere", {}]];
   if (venue.sections.length > 1) {
@@ -84,52 +133,45 @@ export function bestSeats(basket, source, found, signal) {
   const where = select(wishes.map(([label], index) => [String(index), label]));
   where.ariaLabel = "Where";
   async function choose(/** @type {number} */ quantity) {
-    // Otherwise a quick Enter would sell the seats that were chosen before.
-    chosen.clear();
-    found("");
-    const pick = { quantity, ...wishes[where.selectedIndex][1] };
-    const together = await findSeats(basket, pick);
-    const ids = together ?? await findSeats(basket, { ...pick, together: false });
-    chosen.clear();
-    for (const seat of venue.numbers(ids ?? [])) chosen.add(seat);
-    found(together ? "" : ids ? "These seats aren’t all next to each other."
-      : "There aren’t enough free seats of that kind.");
+    const focused = document.activeElement;
+    await sale.changed({ quantity, ...wishes[where.selectedIndex][1] });
+    // The cashier may be typing a name by now.
+    if (document.activeElement === focused) sale.submit.focus({ preventScroll: true });
   }
-  // One search at a time, because each would find the other's seats held.
-  let latest = Promise.resolve();
-  const inTurn = (/** @type {number} */ quantity) => {
-    latest = latest.catch(() => {}).then(() => choose(quantity));
-    return latest;
-  };
   const buttons = Array.from({ length: Math.min(basket.seatsMax, 9) }, (_, index) =>
-    Object.assign(button(String(index + 1), () => inTurn(index + 1)),
+    Object.assign(button(String(index + 1), () => choose(index + 1)),
       { ariaLabel: `Best ${counted(index + 1, "seat")}`, hidden: index >= buttonCount }));
   addEventListener("keydown", (event) => {
-    const isTyping = event.target instanceof Element && event.target.closest("input, select");
-    if (isTyping || event.ctrlKey || event.metaKey || event.altKey || !where.isConnected) return;
+    const isBusy = where.closest("[inert]")
+      || event.target instanceof Element && event.target.closest("input, select, dialog");
+    if (isBusy || event.ctrlKey || event.metaKey || event.altKey || !where.isConnected) return;
     buttons[Number(event.key) - 1]?.click();
   }, { signal });
   where.hidden = wishes.length === 1;
   const element = card("Best seats", where, make("div.counts", {}, buttons),
-    make("p.hint.keys", {}, "Or press a number key, then Enter to sell."));
+    make("p.hint.keys", {}, "Or press a number key, then Enter to sell."),
+    groupEntries(sale, seats, choose),
+    seats.states.includes(blocked) && codeEntry(basket));
   element.classList.add("best");
   if (source) element.prepend(source);
   return element;
 }
 
 /**
- * Says why a seat can't be chosen, with a link to its order if it is sold.
+ * Says why a seat can't be chosen, with a link to its order if it is sold or reserved.
  * @param {Show} show @param {import("./types.js").Seats} seats @param {number} seat
  * @param {AbortSignal} signal
  */
 export async function whoseSeat(show, { venue, states }, seat, signal) {
   const name = seatName(venue, seat), id = venue.id(seat);
-  if (states[seat] === held) return hint(`${name} is in somebody’s basket.`);
-  if (states[seat] !== booked) return hint(`${name} is blocked, or belongs to another sale.`);
+  const isSold = states[seat] === booked, status = isSold ? "confirmed" : "pending";
+  if (!isSold && states[seat] !== held) {
+    return hint(`${name} is blocked, or belongs to another sale.`);
+  }
   /** @type {import("./types.js").Order[]} */
-  const orders =
-    await readAll(`/events/${show.event_id}/orders`, signal, { q: id, status: "confirmed" });
-  const order = orders.find((one) => one.seat_ids.includes(id));
-  return make("p", {}, `${name} is sold`,
+  const orders = await readAll(`/events/${show.event_id}/orders`, signal, { q: id, status });
+  const order = orders.find((one) => one.seat_ids.includes(id) && (isSold || isReserved(one)));
+  if (!isSold && !order) return hint(`${name} is in somebody’s basket.`);
+  return make("p", {}, `${name} is ${isSold ? "sold" : "reserved"}`,
     order ? [": ", make("a", { href: `#order/${order.order_id}` }, buyerOf(order))] : ".");
 }

@@ -5,10 +5,7 @@ import { buyerOf } from "./payouts.js";
 import { ask, eachOf, isRefusal, read, readAll, refresh } from "./session.js";
 import { when } from "./zones.js";
 
-/**
- * @typedef {Pick<import("./types.js").OwedRefund, "holder">
- *   & {hold_id: string, status: string, seat_ids: string[], expires_at: string}} Hold
- */
+/** @typedef {import("./types.js").Hold} Hold */
 
 const shownMax = 300;
 
@@ -52,7 +49,7 @@ export async function showHolds(panel, { show }, signal) {
   const line = (hold) => make("li", {}, make("div", {},
     make("div.about", {}, make("strong", {}, hold.seat_ids.join(", ")),
       hint(`${buyerOf(hold)} · ${canRelease(hold)
-        ? `until ${when(hold.expires_at, show.time_zone)}` : "being paid"}`)),
+        ? `until ${when(hold.expires_at, show.time_zone)}` : "reserved or being paid"}`)),
     canRelease(hold) && button("Release", () => release([hold]))));
   fill(panel, card(`${hasMore ? "More than " : ""}${seatsIn(holds)} in baskets`,
     make("div.actions", {}, button("Look again", refresh),

@@ -1,7 +1,7 @@
 // One order: whose it is, its seats, and the ways to refund or exchange them.
 import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
-import { parseAmount, worth } from "./amounts.js";
+import { parseAmount, total, worth } from "./amounts.js";
 import {
   button, card, choice, counted, entry, hint, holderEntries, holderOf, input, link, Mistake, note,
   question, title, toast,
@@ -11,8 +11,9 @@ import { table } from "./figures.js";
 import { byTime, kinds, movementsOf, wayOf } from "./ledger.js";
 import { orderBadge } from "./orders.js";
 import { buyerOf, openRefunds } from "./payouts.js";
-import { nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
-import { ask, isRefusal, keep, read, readAll, refresh, watch } from "./session.js";
+import { datesCard, datesOfSale, reservationCard } from "./reservations.js";
+import { checkArchived, nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
+import { ask, isCashier, isRefusal, keep, read, readAll, refresh, watch } from "./session.js";
 import { when } from "./zones.js";
 
 /**
@@ -38,6 +39,8 @@ export async function withOrigins(order, signal) {
 /** @param {Order} order @param {AbortSignal} signal @returns {Promise<Admitted>} */
 export async function admissionsOf({ event_id: event, status }, signal) {
   if (status !== "confirmed") return new Map();
+  // A seller's key may not read who has come in.
+  if (isCashier()) return await checkArchived(event, signal) ? undefined : new Map();
   const tickets = await readAll(`/events/${event}/admissions/list`, signal)
     .catch((error) => { if (!isRefusal(error, "event_archived")) throw error; });
   return tickets ? new Map(tickets.map((one) => [one.seat_id, one.last_admitted_at])) : undefined;
@@ -78,7 +81,7 @@ function wayBack(orders) {
  * @param {Order[]} orders from `withOrigins` @param {Show} show @param {AbortSignal} signal
  */
 async function moneyCards(orders, show, signal) {
-  const lists = await Promise.all(orders.map((one) => movementsOf(one, signal)));
+  const lists = isCashier() ? [] : await Promise.all(orders.map((one) => movementsOf(one, signal)));
   const owed = new Map(orders.flatMap((order) =>
     (order.open_refunds ?? []).map((one) => [one.refund_id, { ...order, ...one }])));
   const rows = byTime(lists.flat()).map((one) => [
@@ -93,9 +96,12 @@ async function moneyCards(orders, show, signal) {
 
 /**
  * Says what to take from the buyer, and leads back to the till.
- * @param {Order} order
+ * @param {Order[]} orders of one sale
  */
-function receipt({ event_id: event, seats, amount, currency, payment }) {
+function receipt(orders) {
+  const [{ event_id: event, currency }] = orders, amount = total(orders);
+  const seats = orders.flatMap((one) => one.seats);
+  const payment = orders.find((one) => one.payment)?.payment;
   const price = amount > 0 && payment ? `${money(amount, currency)} · ${wayOf(payment)}`
     : "No charge";
   return make("div.card.done.screen", {}, make("div.title", {},
@@ -115,7 +121,8 @@ export async function showOrder(main, [id, occasion], signal) {
   const show = await read(`/events/${order.event_id}`, signal);
   const [hall, orders] =
     await Promise.all([read(`/venues/${show.venue_id}`, signal), withOrigins(order, signal)]);
-  const admitted = await admissionsOf(order, signal);
+  const [admitted, dates] =
+    await Promise.all([admissionsOf(order, signal), datesOfSale({ order, show }, signal)]);
   const isValid = order.status === "confirmed", venue = venueOf({ show, hall });
   const [badge, details, accounts] = [make("span"), make("div"), make("div.stack")];
   let shown = "", isRefunding = false;
@@ -134,12 +141,14 @@ export async function showOrder(main, [id, occasion], signal) {
     const current = shown ? await withOrigins(await read(`/orders/${id}`, signal), signal) : orders;
     if (shown !== JSON.stringify(current)) draw(current, await moneyCards(current, show, signal));
   });
-  fill(main, occasion === "sold" && isValid && receipt(order),
+  const sold = dates.map((one) => one.order).filter(({ status }) => status === "confirmed");
+  fill(main,
+    reservationCard(order, dates, venue) || occasion === "sold" && isValid && receipt(sold),
     make("div", {}, title(buyerOf(order), isValid && link("View or print", `/#order/${id}`)),
       hint(make("span", {}, badge, " ",
         make("a", { href: `#show/${show.event_id}/orders` }, show.name),
         ` · ${when(show.starts_at, show.time_zone)}`))),
-    make("div.halves", {},
+    datesCard(dates), make("div.halves", {},
       order.seats.length > 0 && seatsCard(orders, show, venue, admitted),
       card("Details", details, order.confirmed_at !== null
         && make("div.actions", {},
@@ -186,9 +195,10 @@ function facts(order, show) {
   const another = (/** @type {string} */ id, /** @type {string} */ text) =>
     make("a", { href: `#order/${id}` }, text);
   const all = {
-    Email: order.holder?.email, Reference: order.reference,
+    Email: order.holder?.email, Phone: order.metadata?.phone, Note: order.metadata?.note,
+    Reference: order.reference,
     Ordered: time && when(time, show.time_zone),
-    Payment: payment && !exchange && wayOf(payment),
+    Payment: time && payment && !exchange && wayOf(payment),
     Refunded: order.refunded > owed && money(order.refunded - owed, order.currency),
     "Still owed": owed > 0 && money(owed, order.currency),
     "Exchanged from": exchange && another(exchange.order_id, "the earlier order"),

@@ -6,7 +6,7 @@ import { buyerOf } from "./payouts.js";
 import { nameSeats, venueOf } from "./seating.js";
 import { keep, kept, read, readAll } from "./session.js";
 import { currentShows } from "./shows.js";
-import { when } from "./zones.js";
+import { nameAndDate, when } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").Order} Order
@@ -26,13 +26,18 @@ export const latest = (orders, count) => orders.filter((order) => order.confirme
   .slice(0, count);
 
 /** @param {Order} order */
+export const isReserved = ({ status, payment }) =>
+  status === "pending" && payment?.reservation === true;
+
+/** @param {Order} order */
 function stateOf({ status, reason, amount, refunded, refund_owed: owed, ...order }) {
   if (order.disputed) return ["Disputed", ".bad"];
   if (order.dispute_lost) return ["Dispute lost", ".bad"];
   if (status === "confirmed") return ["Valid", ".good"];
-  if (status === "pending") return ["Being paid", ".waiting"];
+  const isReservation = order.payment?.reservation;
+  if (status === "pending") return [isReservation ? "Reserved" : "Being paid", ".waiting"];
   if (order.open_refunds) return ["Refund owed", ".waiting"];
-  if (status === "failed") return ["Not paid", ""];
+  if (status === "failed") return [isReservation ? "Released" : "Not paid", ""];
   if (reason === "exchanged") return ["Exchanged", ""];
   if (!refunded || owed !== 0) return ["Cancelled", ".bad"];
   return [refunded < amount ? "Partly refunded" : "Refunded", ".bad"];
@@ -49,6 +54,7 @@ export const orderLine = (order, show, venue) => make("li", {},
   make("a", { href: `#order/${order.order_id}`, id: order.order_id },
     make("div.about", {}, make("strong", {}, buyerOf(order)), hint([
       nameSeats(venue, order.seat_ids), order.number, order.reference,
+      order.metadata?.phone, order.metadata?.note,
       order.confirmed_at && when(order.confirmed_at, show.time_zone, shortDay),
     ].filter(Boolean).join(" · "))),
     make("div.end", {}, make("span", {}, money(order.amount, order.currency)),
@@ -158,7 +164,7 @@ export async function showOrders(main, _, signal) {
       const orders = await findIn(show, venue, text, signal);
       count += orders.length;
       if (orders.length === 0) continue;
-      lists.push(make("h2", {}, `${show.name} · ${when(show.starts_at, show.time_zone)}`),
+      lists.push(make("h2", {}, nameAndDate(show)),
         orderList(orders, show, venue));
     }
     return { count, lists };

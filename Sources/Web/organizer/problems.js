@@ -2,14 +2,14 @@
 import { fill, make } from "../common/dom.js";
 import { allGroups, inGroup } from "../common/groups.js";
 import { readProblems } from "../common/health.js";
-import { key } from "./session.js";
+import { isCashier, key } from "./session.js";
 
 const everyMs = 10_000;
 let shown = "";
 
 export async function showProblems() {
   const used = key();
-  const groups = used ? await allGroups().catch(() => [0]) : [];
+  const groups = used && !isCashier() ? await allGroups().catch(() => [0]) : [];
   const lists = await Promise.all(
     groups.map((group) => readProblems(inGroup(group, "/health"), used)));
   const problems = lists.flatMap((list) => list ?? []);

@@ -124,10 +124,10 @@ function overview(venue, sold, seats, { currency, status }) {
   const heldBack = Math.max(0, venue.count - sum(1) - sum(2) - sum(3));
   return [
     figures({
-      Sold: sum(1), "In baskets": sum(2), [rest]: sum(3),
+      Sold: sum(1), "In baskets or reserved": sum(2), [rest]: sum(3),
       Revenue: money(total(sold.flat()), currency),
     }),
-    card("By section", table(["Section", "Sold", "In baskets", rest, "Revenue"], rows),
+    card("By section", table(["Section", "Sold", "Held", rest, "Revenue"], rows),
       !seats ? hint("This show is archived, so it can’t be changed any more.") : heldBack > 0
         && hint(`${counted(heldBack, "seat")} blocked or kept for presales.`)),
   ];

@@ -4,7 +4,7 @@ import { free, Seats } from "../buyer/seats.js";
 import { Venue } from "../buyer/venue.js";
 import { alone, words } from "../buyer/words.js";
 import { make } from "../common/dom.js";
-import { key, read } from "./session.js";
+import { isRefusal, key, read } from "./session.js";
 
 /** @typedef {{show: import("./types.js").Show, hall: import("./types.js").Hall}} Staged */
 
@@ -26,9 +26,15 @@ export function seatName(venue, seat) {
     + wheelchair(venue, seat);
 }
 
-/** @param {import("./types.js").Show} show @param {import("./types.js").PricedSeat} seat */
-export const seatType = (show, { ticket_type: id }) =>
-  show.ticket_types.find((type) => type.id === id)?.name ?? id ?? "";
+/**
+ * A ticket that was given away counts as free, not as the type whose price it didn't pay.
+ * @param {import("./types.js").Show} show @param {import("./types.js").PricedSeat} seat
+ */
+export function seatType(show, { ticket_type: id, amount }) {
+  const type = show.ticket_types.find((one) => one.id === id);
+  const isGift = amount === 0 && !Object.values({ ...show.prices, ...type?.prices }).includes(0);
+  return isGift ? "Free ticket" : type?.name ?? id ?? "";
+}
 
 /**
  * Names seats as briefly as a person would: "Stalls, row A: 1, 2; Balcony, row C: 7".
@@ -68,6 +74,14 @@ export async function loadSeats(staged, signal) {
 }
 
 /**
+ * An event doesn't say that it is archived, but a call for its seats does.
+ * @param {string} event @param {AbortSignal} signal
+ */
+export const checkArchived = (event, signal) =>
+  read(`/events/${event}/seatmap`, signal, { include: "availability" })
+    .then(() => false, (error) => isRefusal(error, "event_archived") || Promise.reject(error));
+
+/**
  * A map on which a click chooses a free seat, or gives a chosen one back.
  * @param {Staged} staged @param {import("./types.js").Seats} seats
  * @param {{chosen: Set<number>, mine?: Set<number>, changed: () => void, seatsMax?: number,
@@ -100,5 +114,5 @@ export function seatPicker(staged, seats, choice, signal) {
   const view = new Hall(element, scene, { choose, enter }, signal);
   view.redraw(false);
   const follow = () => seats.follow(() => view.update(), signal);
-  return { element, redraw, follow };
+  return { element, redraw, follow, repaint: () => view.redraw(false) };
 }

@@ -1,4 +1,4 @@
-// The organizer's key, which stays in this tab, and the calls that are made with it.
+// The user's key, which stays in this tab, and the calls that are made with it.
 import { call, pause, Refusal } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
 import { eachGroup, inGroup, isInvalidKey, MergedList, notAnswering } from "../common/groups.js";
@@ -12,8 +12,12 @@ export const key = () => sessionStorage.getItem(keyPlace) ?? undefined;
 /** Shows the view of the address again, with what the cluster has now. */
 export const refresh = () => dispatchEvent(new HashChangeEvent("hashchange"));
 
-/** @param {string} text */
-export function signIn(text) {
+/** A seller's key sees only the till, orders and reservations. */
+export const isCashier = () => kept("is-cashier") === true;
+
+/** @param {string} text @param {boolean} isSellers */
+export function signIn(text, isSellers) {
+  keep("is-cashier", isSellers);
   sessionStorage.setItem(keyPlace, text);
   refresh();
 }

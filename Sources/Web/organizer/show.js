@@ -10,8 +10,10 @@ import { showLists } from "./lists.js";
 import { showOrdersOfShow } from "./orders.js";
 import { showPresales, strandedNotices } from "./presales.js";
 import { showQueue } from "./queue.js";
+import { showReservations } from "./reservations.js";
 import { showSales } from "./sales.js";
-import { ask, isRefusal, newest, read } from "./session.js";
+import { checkArchived } from "./seating.js";
+import { ask, isCashier, isRefusal, newest, read } from "./session.js";
 import { badge, isDraft, statusButtons } from "./status.js";
 import { showBoxOffice } from "./till.js";
 import { showWishes } from "./wishes.js";
@@ -29,6 +31,7 @@ const tabs = new Map([
   ["sales", ["Sales", showSales]],
   ["orders", ["Orders", showOrdersOfShow]],
   ["sell", ["Box office", showBoxOffice]],
+  ["reservations", ["Reservations", showReservations]],
   ["holds", ["Baskets", showHolds]],
   ["details", ["Details", showDetails]],
   ["presales", ["Presales", showPresales]],
@@ -39,28 +42,20 @@ const tabs = new Map([
 ]);
 
 const tabsWhenArchived = ["sales", "orders", "lists"];
-
-/**
- * An event doesn't say that it is archived, but calls for its seats and its door do.
- * @param {import("./types.js").Show} show @param {AbortSignal} signal
- */
-async function checkArchived(show, signal) {
-  if (isAhead(show.ends_at ?? show.starts_at)) return false;
-  return read(`/events/${show.event_id}/admissions`, signal)
-    .then(() => false, (error) => isRefusal(error, "event_archived") || Promise.reject(error));
-}
+const cashiersTabs = ["sell", "reservations", "orders"];
 
 /** @type {import("./app.js").View} */
 export async function showShow(main, [id, wanted, part], signal) {
   const { body: show, headers } = await ask("GET", newest(`/events/${id}`), { signal });
   const [hall, isArchived, presales] = await Promise.all([read(`/venues/${show.venue_id}`, signal),
-    checkArchived(show, signal), presalesOf(id, signal)]);
+    !isAhead(show.ends_at ?? show.starts_at) && checkArchived(id, signal), presalesOf(id, signal)]);
   const opened = { show, hall, presales, tag: headers.get("ETag") ?? "" };
   const map = presales.length > 0 && !isArchived
     && await read(`/events/${id}/seatmap`, signal, { include: "availability" });
   const freeCount = map ? map.availability.counts.available : undefined;
-  const offered = isArchived ? tabsWhenArchived : [...tabs.keys()];
-  const current = offered.includes(wanted) ? wanted : "sales";
+  const offered = (isCashier() ? cashiersTabs : [...tabs.keys()])
+    .filter((name) => !isArchived || tabsWhenArchived.includes(name));
+  const current = offered.includes(wanted) ? wanted : offered[0];
   const panel = make("div.stack");
   const actions = isArchived ? link("Add dates", `#new/${hall.venue_id}/${id}`)
     : make("div.actions", {},
@@ -72,7 +67,7 @@ export async function showShow(main, [id, wanted, part], signal) {
           ? make("span.badge", {}, "Archived") : badge(show, { presales, freeCount }),
         ` ${when(show.starts_at, show.time_zone)} · ${hall.name}`))),
       current === "sales" && actions),
-    cancellationNotice(opened, signal), strandedNotices(opened),
+    !isCashier() && [cancellationNotice(opened, signal), strandedNotices(opened)].flat(),
     make("nav.tabs.screen", { "aria-label": "This show" }, offered.map((name) =>
       make("a", { href: `#show/${id}/${name}`, ariaCurrent: name === current ? "page" : null },
         tabs.get(name)?.[0]))),

@@ -6,7 +6,7 @@ import { presalesOf } from "./allotments.js";
 import { total } from "./amounts.js";
 import { button, card, counted, hint, link, question, title } from "./controls.js";
 import {
-  ask, eachOf, isIncomplete, isRefusal, read, readAll, readMerged, refresh,
+  ask, eachOf, isCashier, isIncomplete, isRefusal, read, readAll, readMerged, refresh,
 } from "./session.js";
 import { readShops } from "./shop.js";
 import { badge, isDraft, isOver, isPast } from "./status.js";
@@ -23,12 +23,14 @@ const summedSeatsMax = 5_000;
 /** A show stays current for a day after it began or ended, for the work of the morning after. */
 const yesterday = () => new Date(Date.now() - dayMs).toISOString();
 
+/** Drafts and private shows are included if the key may list them. */
+const listing = () => ({ limit: "200", ...!isCashier() && { listed: "any" } });
+
 /**
- * Drafts are included.
  * @param {AbortSignal} signal @param {Record<string, string>} [query] @returns {Promise<Show[]>}
  */
 export const allShows = (signal, query) =>
-  readMerged("/events", signal, { listed: "any", limit: "200", ...query });
+  readMerged("/events", signal, { ...listing(), ...query });
 
 /** @param {AbortSignal} signal */
 export const currentShows = (signal) => allShows(signal, { from: yesterday() });
@@ -38,7 +40,7 @@ export const currentShows = (signal) => allShows(signal, { from: yesterday() });
  * @param {string} id @param {AbortSignal} signal @returns {Promise<Show[]>}
  */
 export const showsBeside = (id, signal) =>
-  readAll(inGroupOf(id, "/events"), signal, { listed: "any", limit: "200", from: yesterday() });
+  readAll(inGroupOf(id, "/events"), signal, { ...listing(), from: yesterday() });
 
 /**
  * The dates of one play have the same name and hall.
@@ -125,6 +127,20 @@ function plays(shows, halls, signal) {
   // A line whose sales can't be read still leads to its show.
   eachOf(loads, (load) => load().catch(() => {}));
   return sections;
+}
+
+/**
+ * A cashier's list, which has no figures and leads to the till.
+ * @type {import("./app.js").View}
+ */
+export async function showDates(main, _, signal) {
+  const shows = await currentShows(signal);
+  fill(main, title("Shows"), shows.length === 0 && hint("No show is on sale."),
+    make("ul.lines", {}, shows.map((show) => make("li", {},
+      make("a", { href: `#show/${show.event_id}/sell` }, make("div.about", {},
+        make("strong", {}, show.name), hint(when(show.starts_at, show.time_zone))),
+      badge(show))))),
+    hint("For a private show, ask a manager for the address of its box office."));
 }
 
 /** @type {import("./app.js").View} */

@@ -7,7 +7,7 @@ import { isRefusal, keep, kept, signIn } from "./session.js";
 
 const unknown = "This key is wrong, has expired or was revoked. Check that you copied all of it.";
 const expired = "Your key has expired or was revoked. Ask your admin for a new one.";
-const tooWeak = "This key isn’t allowed to manage shows. You need an organizer’s or admin’s key.";
+const tooWeak = "This key isn’t allowed here. You need a cashier’s, organizer’s or admin’s key.";
 
 /** @param {HTMLElement} main */
 export function showSignIn(main) {
@@ -16,15 +16,21 @@ export function showSignIn(main) {
     const text = key.value.trim();
     // Browsers refuse to send other characters in a header.
     if (!/^[ -~]+$/.test(text)) throw new Mistake(unknown, key);
+    const probe = (/** @type {string} */ path) =>
+      eachGroup((group) => call("GET", inGroup(group, path), { key: text }));
+    let isSellers = false;
     try {
-      // Only organizers and admins may list venues.
-      await eachGroup((group) => call("GET", inGroup(group, "/venues?limit=1"), { key: text }));
+      // Only organizers and admins may list venues. Sellers may follow changes, too.
+      await probe("/venues?limit=1").catch((error) => {
+        isSellers = isRefusal(error, "forbidden");
+        return isSellers ? probe("/changes?after=latest") : Promise.reject(error);
+      });
     } catch (error) {
       if (isRefusal(error, "unauthenticated")) throw new Mistake(unknown, key);
       throw isRefusal(error, "forbidden") ? new Mistake(tooWeak, key) : error;
     }
     keep("key-expired", undefined);
-    signIn(text);
+    signIn(text, isSellers);
   }
   fill(main, make("div.card.narrow", {}, title("Sign in"),
     kept("key-expired") && make("p.note", { role: "alert" }, expired),

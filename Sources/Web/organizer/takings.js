@@ -9,7 +9,7 @@ import { byTime, byWay, moneyTable, sellerOf, wayOf } from "./ledger.js";
 import { openRefunds } from "./payouts.js";
 import { isIncomplete, keep, kept, readMerged } from "./session.js";
 import { allShows } from "./shows.js";
-import { dayMs, toClock, when } from "./zones.js";
+import { dayMs, nameAndDate, toClock } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").Movement & {day: string}} Movement
@@ -61,7 +61,7 @@ function sums(currency, movements, shows, isOneDay) {
   const names = new Set(["Cash", "Card terminal", "Online", ...groups.keys()]);
   const titles = new Map(Array.from(new Set(movements.map((one) => one.event_id)), (id) => {
     const show = shows.get(id);
-    return [id, show && `${show.name} · ${when(show.starts_at, show.time_zone)}`];
+    return [id, show && nameAndDate(show)];
   }));
   return make("div.stack", {},
     figures({

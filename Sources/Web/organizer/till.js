@@ -4,70 +4,28 @@ import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
 import { loadPresaleSeats, presalesOf } from "./allotments.js";
 import { worth } from "./amounts.js";
-import { Basket, basketLines } from "./basket.js";
-import { abandon, book, unanswered } from "./booking.js";
+import { Basket } from "./basket.js";
+import { unanswered } from "./booking.js";
+import { tooMany } from "./checkout.js";
+import { card, counted, entry, explain, hint, link, note, select, title } from "./controls.js";
 import {
-  button, card, counted, entry, explain, form, hint, holderEntries, link, note, select, title,
-  toast,
-} from "./controls.js";
-import { bestSeats, chosenPresale, sourceEntry, whoseSeat } from "./counter.js";
+  bestSeats, chosenPresale, codeEntry, sourceEntry, whoseSeat, whyNotSelling,
+} from "./counter.js";
+import { inTurn, releaseHolds } from "./holding.js";
 import { admissionsOf, usedWarning, withOrigins } from "./order.js";
 import { buyerOf } from "./payouts.js";
+import { Sale } from "./sale.js";
 import { loadSeats, nameSeats, numberOf, seatPicker, venueOf } from "./seating.js";
-import { isRefusal, keep, kept, read, refresh } from "./session.js";
+import { kept, key, read } from "./session.js";
 import { showsBeside } from "./shows.js";
 import { isPast } from "./status.js";
-import { isAhead, when } from "./zones.js";
+import { finish, unfinishedCard } from "./unfinished.js";
+import { nameAndDate } from "./zones.js";
 
 /**
- * @typedef {import("./types.js").Show} Show
  * @typedef {import("./types.js").Presale} Presale
  * @typedef {import("./seating.js").Staged & {presales: Presale[]}} Staged
  */
-
-/** @param {Show} show @param {Presale} [presale] an open one */
-function whyNotSelling({ status, on_sale_at: from, time_zone: zone }, presale) {
-  if (status === "paused") return "You can book seats only while the show is on sale.";
-  if (status !== "on_sale") return "Sales are over, so no seats can be booked.";
-  return !presale && from && isAhead(from) ? `You can book seats from ${when(from, zone)}.` : "";
-}
-
-/** @param {string} place @param {import("./booking.js").Booking} booking */
-async function finish(place, booking) {
-  const id = await book(place, booking);
-  keep(`basket/${place}`, undefined);
-  if (booking.hold.exchange) toast("Exchanged. The buyer needs the new ticket.");
-  location.hash = `#order/${id}${booking.hold.exchange ? "" : "/sold"}`;
-}
-
-/**
- * Takes the place of the map while nobody knows whether a booking was made, because "Try again"
- * books its seats at its price, whatever is chosen by then.
- * @param {HTMLElement} panel @param {Basket} basket @param {import("./booking.js").Booking} booking
- */
-function showUnfinished(panel, { place, venue, show }, booking) {
-  const { amount, hold } = booking, kind = hold.exchange ? "exchange" : "sale";
-  const work = () => finish(place, booking).catch((error) => {
-    if (unanswered(place)) throw error;
-    toast(explain(error));
-    refresh();
-  });
-  async function discard() {
-    const id = await abandon(place, booking);
-    keep(`basket/${place}`, undefined);
-    toast(id ? `The ${kind} had already gone through. Here is its order.` : "Nothing was booked.");
-    if (id) location.hash = `#order/${id}`;
-    else refresh();
-  }
-  const sum = money(Math.abs(amount), show.currency);
-  fill(panel, card(`Unfinished ${kind}`, form([
-    make("p.note", { role: "alert" },
-      `Holdfast didn’t answer, so this ${kind} may or may not have gone through.`),
-    make("p", {}, nameSeats(venue, /** @type {string[]} */ (hold.seat_ids))),
-    amount !== 0 && make("strong", {}, `The buyer ${amount > 0 ? "pays" : "gets back"} ${sum}.`),
-    hint("Trying again never books twice. If the buyer has left, discard it."),
-  ], { label: "Try again", work, beside: [button("Discard", discard)] })));
-}
 
 /**
  * @param {HTMLElement} panel @param {Staged} staged @param {AbortSignal} signal
@@ -77,81 +35,41 @@ async function showTill(panel, staged, signal, returned) {
   const { show, presales } = staged, presale = chosenPresale(show, presales);
   const seats = await (presale ? loadPresaleSeats(staged, presale, signal)
     : loadSeats(staged, signal));
-  const basket = new Basket(show, seats.venue, returned, presale), { place } = basket;
-  const earlier = unanswered(place);
-  try {
-    if (earlier && Date.now() < (earlier.resumeUntil ?? 0)) return await finish(place, earlier);
-  } catch (error) {
-    toast(explain(error));
+  const basket = new Basket({ show, presale }, seats.venue, returned), { place } = basket;
+  const earlier = unanswered(place, show.currency), address = location.hash;
+  // A hold that can't be released now ends by itself.
+  signal.addEventListener("abort", () =>
+    key() && location.hash !== address && inTurn(releaseHolds).catch(() => {}));
+  if (earlier && Date.now() < (earlier.resumeUntil ?? 0)) return finish(place, earlier);
+  // It takes the place of the map, because "Try again" books its seats, whatever is chosen by then.
+  if (earlier) return fill(panel, unfinishedCard(place, earlier));
+  const obstacle = whyNotSelling(show, presale);
+  if (obstacle) {
+    return fill(panel, note(obstacle), show.status === "on_sale" && codeEntry(basket, true));
   }
-  if (earlier && unanswered(place)) return showUnfinished(panel, basket, earlier);
-  if (whyNotSelling(show, presale)) return fill(panel, note(whyNotSelling(show, presale)));
-  return showCounter(panel, staged, { seats, basket, presale }, signal);
+  return fill(panel, isPast(show) && note("This show is over. Check that you have the right date."),
+    counter(staged, seats, basket, signal));
 }
 
 /**
- * @param {HTMLElement} panel @param {Staged} staged
- * @param {{seats: import("./types.js").Seats, basket: Basket, presale?: Presale}} sale
+ * @param {Staged} staged @param {import("./types.js").Seats} seats @param {Basket} basket
  * @param {AbortSignal} signal
  */
-function showCounter(panel, staged, { seats, basket, presale }, signal) {
-  const { show, chosen, fields, place, returned, seatsMax } = basket;
-  const dropTaken = () => {
-    for (const seat of chosen) if (seats.states[seat] !== free) chosen.delete(seat);
-  };
-  const method = select([["cash", "Cash"], ["card", "Our card terminal"], ["free", "No charge"]],
-    fields.method);
-  const [list, outcome] = [make("ul.items"), make("p", { role: "status" })];
-  const payment = entry("Payment", method), news = make("div.news", { role: "status" });
+function counter(staged, seats, basket, signal) {
+  const { show, chosen, returned, seatsMax } = basket;
+  const sale = new Sale(basket, () => picker.repaint(), signal), changed = () => sale.changed();
   async function refused(/** @type {number} */ seat) {
-    fill(news, seats.states[seat] === free
-      ? note(`A sale has at most ${counted(seatsMax, "seat")}. Sell these first.`)
+    fill(sale.news, seats.states[seat] === free ? note(tooMany(show, seatsMax))
       : await whoseSeat(show, seats, seat, signal).catch((error) => note(explain(error))));
-  }
-  function changed() {
-    fields.method = method.value;
-    element.dispatchEvent(new Event("input"));
-    fill(news);
-    fill(list, basketLines(basket, picker.redraw));
-    fill(outcome, chosen.size ? basket.outcome()
-      : ["Choose seats on the map.", isHere && " The returned seats have a tick."]);
-    payment.hidden = basket.difference <= 0;
   }
   const isHere = returned?.orders[0].event_id === show.event_id;
   const mine = new Set(isHere ? returned?.seats.map((one) => numberOf(seats.venue, one)) : []);
   const picker = seatPicker(staged, seats, { chosen, mine, changed, seatsMax, refused }, signal);
-  async function work() {
-    const booking = basket.booking();
-    try {
-      await finish(place, booking);
-    } catch (error) {
-      if (unanswered(place)) return showUnfinished(panel, basket, booking);
-      if (isRefusal(error, "seats_unavailable")) {
-        await seats.load(signal, true);
-        dropTaken();
-        picker.redraw();
-      }
-      throw error;
-    }
-  }
-  const element = form([
-    list, !returned && make("div.pair", {}, holderEntries(fields, " (optional)")),
-  ], { label: returned ? "Exchange seats" : "Sell tickets", work });
-  element.oninput = () => basket.remember();
-  method.onchange = changed;
-  const submit = /** @type {HTMLElement} */ (element.querySelector("[type=submit]"));
-  element.append(make("div.due", {}, news, outcome, payment, submit.parentElement));
-  const best = bestSeats(basket, sourceEntry(show, staged.presales, presale), (text) => {
-    picker.redraw();
-    fill(news, Boolean(text) && note(text));
-    submit.focus({ preventScroll: true });
-  }, signal);
-  fill(panel, isPast(show) && note("This show is over. Check that you have the right date."),
-    make("div.picking.till", {}, best, picker.element,
-      card(returned ? "New seats" : "Sale", element)));
-  dropTaken();
+  const best = bestSeats(sale, seats, sourceEntry(basket, staged.presales), signal);
   changed();
   picker.follow();
+  return make("div.picking.till", {}, best, picker.element,
+    card(returned ? "New seats" : "Sale", sale.element));
 }
 
 /** @type {import("./show.js").Tab} */
@@ -180,7 +98,7 @@ export async function showExchange(main, [id, otherShow], signal) {
   const others = shows.filter((show) => show.event_id !== order.event_id
     && show.currency === order.currency && !whyNotSelling(show));
   const target = select([from.show, ...others].map((show) =>
-    [show.event_id, `${show.name} · ${when(show.starts_at, show.time_zone)}`]), to.show.event_id);
+    [show.event_id, nameAndDate(show)]), to.show.event_id);
   target.onchange = () => location.replace(`#exchange/${id}/${target.value}`);
   const panel = make("div.stack");
   fill(main, make("div", {}, title("Exchange seats", link("Back to the order", `#order/${id}`)),

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {Record<string, number>} Prices by section or row, in the currency's minor unit
- * @typedef {{id: string, name: string, prices?: Prices}} TicketType
+ * @typedef {{id: string, name: string, prices?: Prices, sellers_only?: boolean}} TicketType
  *
  * @typedef {object} Show an event of the API
  * @property {string} event_id
@@ -62,7 +62,21 @@
  * @typedef {{seat_id: string, amount: number, ticket_type: string | null, refunded?: number}}
  *   PricedSeat
  *
+ * @typedef {object} Hold
+ * @property {string} hold_id
+ * @property {string} event_id
+ * @property {string} user_id
+ * @property {string} [order_id]
+ * @property {string} status
+ * @property {string[]} seat_ids
+ * @property {PricedSeat[]} seats
+ * @property {number} amount
+ * @property {string} currency
+ * @property {string} expires_at
+ * @property {Order["holder"]} [holder]
+ *
  * @typedef {object} Order
+ * @property {string} hold_id
  * @property {string} order_id
  * @property {string} number
  * @property {string} event_id
@@ -77,7 +91,9 @@
  * @property {OpenRefund[]} [open_refunds]
  * @property {string} currency
  * @property {string | null} confirmed_at
- * @property {{provider: string, method?: string} | null} payment
+ * @property {{provider: string, status: string, method?: string, reference?: string,
+ *   payment_id: string, reservation?: boolean} | null} payment
+ * @property {{phone?: string, note?: string, sale_holds?: string}} [metadata]
  * @property {{name?: string, email?: string, language?: string}} [holder]
  * @property {string} [reference]
  * @property {string} [reason]

@@ -73,3 +73,6 @@ export function shiftClock(clock, ms) {
 export const zoneHint = (zone) => zone
   ? `Times are local times at the hall (${zone.replaceAll("_", " ")}).`
   : "This hall has no time zone, so times are in your browser’s. You can set one under Halls.";
+
+/** @param {import("./types.js").Show} show */
+export const nameAndDate = (show) => `${show.name} · ${when(show.starts_at, show.time_zone)}`;

@@ -321,13 +321,14 @@ def sell_all_day(page, theatre, tonight):
     page.get_by_label("Sell from").select_option("Members")
     press(page, "Best 2 seats")
     see(page, "Circle, row L")
-    assert theatre.counts(tonight)["blocked"] == 4, "the presale's seats aren't public"
+    counts = theatre.counts(tonight)
+    assert counts["blocked"] + counts["held"] == 4, "the presale's seats aren't public"
     enter(page, **{"Name (optional)": "Ann Young"})
     sell(page, "£48", "Our card terminal")
 
 
 def sell_to_a_group(page, theatre, tomorrow):
-    """Ten seats are the most, and their total stays in view."""
+    """Ten seats are this show's limit, and their total stays in view."""
     theatre.open(page, f"show/{tomorrow}/sell")
     page.get_by_text("29 Mar 2031").wait_for()
     choose(page, *range(1, 12))
@@ -349,7 +350,8 @@ def refund_in_cash(page):
 
 @DEVICES
 def test_a_day_at_the_till_matches_the_drawer(page, theatre):
-    tonight, tomorrow = theatre.add_show(), theatre.add_show(starts_at="2031-03-29T19:30:00Z")
+    tonight = theatre.add_show()
+    tomorrow = theatre.add_show(starts_at="2031-03-29T19:30:00Z", max_seats_per_user=10)
     theatre.add_presale(tonight, [f"CIRCLE-L-{seat}" for seat in range(1, 5)])
     theatre.buy(tonight, "Zoë Adams", "STALLS-A-5", "STALLS-A-6")
     theatre.ask("POST", f"/orders/{theatre.buy(tomorrow, 'Ill', 'STALLS-K-1')}/cancel", refund=2000)

@@ -174,3 +174,23 @@ def test_the_operators_page_names_its_group(browser, site):
         see(page, "Showing group 1")
         expect(page.locator("#event")).to_contain_text("PlayB")
         expect(page.locator("#event")).not_to_contain_text("PlayA")
+
+
+@pytest.mark.slow
+def test_a_cashier_of_the_second_group_reserves_and_takes_the_money(browser, groups, shows):
+    groups.make_shows(1, Matinee=28)
+    with visit(browser, f"{groups.url}/organize#cashiers", refusals=[*REFUSALS, 403]) as page:
+        sign_in(page, groups.key)
+        enter(page, Name="Cas")
+        page.get_by_label("Group").select_option("1")
+        press(page, "Create key")
+        key = page.get_by_label("Key for Cas").input_value()
+        press(page, "Sign out")
+        sign_in(page, key)
+        page.get_by_role("link", name="Matinee").click()
+        choose(page, 1)
+        press(page, "Reserve")
+        enter(page, Name="Ann")
+        press(page, "Reserve seats")
+        press(page, "Mark as paid")
+        see(page, "Sold. 1 ticket")

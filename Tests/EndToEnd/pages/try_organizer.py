@@ -64,8 +64,8 @@ def buy(cluster, event, name, *seats):
     return cluster.ask("POST", f"/reservations/{hold}/commit", {"payment_token": "tok_visa"})
 
 
-def lose_answer(page, path, button):
-    """Lets the next POST to `path` happen, and reloads the page before it is answered."""
+def withhold_answer(page, path, button):
+    """Lets the next POST to `path` happen, but never gives the page its answer."""
     with page.expect_request(lambda one: one.method == "POST" and re.search(path, one.url)):
         page.evaluate("""(path) => {
           const send = fetch;
@@ -75,6 +75,10 @@ def lose_answer(page, path, button):
         }""", path)
         press(page, button)
     page.wait_for_function("() => window.isLost")
+
+
+def lose_answer(page, path, button):
+    withhold_answer(page, path, button)
     page.reload()
 
 
@@ -82,8 +86,8 @@ def use_keys(page, cluster):
     look(page, "signing in")
     sign_in(page, "wrong")
     see(page, "This key is wrong")
-    sign_in(page, new_key(cluster, "seller")["key"])
-    see(page, "isn’t allowed to manage shows")
+    sign_in(page, new_key(cluster, "buyer")["key"])
+    see(page, "isn’t allowed here")
     key = new_key(cluster, "organizer", organization="empty")
     sign_in(page, key["key"])
     see(page, "First, draw your hall")
@@ -208,6 +212,9 @@ def sell_at_box_office(page, cluster, event):
     choose(page, 4, 5, 6)
     page.get_by_label("Ticket type for Stalls, row A, seat 6").select_option(label="Child")
     enter(page, **{"Name (optional)": "Bo Cash"})
+    see(page, "The buyer pays €100.20.")
+    (hold,) = cluster.ask("GET", f"/events/{event}/reservations")["data"]
+    cluster.ask("DELETE", f"/reservations/{hold['hold_id']}")
     buy(cluster, event, "Quick", "A-4")
     press(page, "Sell tickets")
     see(page, "Some of these seats were just taken")
@@ -334,7 +341,7 @@ def price_in_other_currencies(page, cluster, _event):
 
 
 def test_a_show_is_run_from_draft_to_cancellation(browser, cluster):
-    with visit(browser, f"{cluster.url}/organize", refusals=[401, 403, 404, 409, 412],
+    with visit(browser, f"{cluster.url}/organize", refusals=[401, 403, 404, 409, 410, 412],
                permissions=["clipboard-read", "clipboard-write"], **ELSEWHERE) as page:
         use_keys(page, cluster)
         event = create_show(page, cluster)

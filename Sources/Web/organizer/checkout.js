@@ -1,0 +1,121 @@
+// Holds what is in a basket, and turns it into a booking. Run these functions through `inTurn`.
+import { newKey, Refusal } from "../common/api.js";
+import { total, worth } from "./amounts.js";
+import { counted, explain, holderOf, Mistake } from "./controls.js";
+import { changeHold, createHold, entryOf, handOver, holdSeats, releaseHolds } from "./holding.js";
+import { nameSeats } from "./seating.js";
+import { isRefusal } from "./session.js";
+import { nameAndDate } from "./zones.js";
+
+/** @typedef {import("./basket.js").Basket} Basket */
+
+/** @param {import("./types.js").Show} show @param {number} max */
+export const tooMany = (show, max) => `A sale has at most ${counted(max, "seat")}. ${
+  max === show.max_seats_per_user ? "A manager can raise “Seats per buyer” in the show’s details."
+    : "Sell these first."}`;
+
+/** @param {unknown} error @param {import("./basket.js").Source} date @param {number} count */
+function whyNotHeld(error, { show, presale }, count) {
+  if (presale && isRefusal(error, "not_on_sale")) return "This presale isn’t open now.";
+  const isLargePick = error instanceof Refusal && error.message.startsWith("pick.quantity");
+  if (!isLargePick && !isRefusal(error, "limit_exceeded")) return explain(error);
+  const max = show.max_seats_per_user;
+  return max && count > max ? tooMany(show, max) : "These are too many seats for one sale. The "
+    + "person who runs Holdfast can raise seller_seats_per_hold_max.";
+}
+
+/** @param {unknown} error @returns {string[]} */
+const takenSeats = (error) => (error instanceof Refusal && error.problem.conflicts || [])
+  .map((/** @type {{seat_id: string}} */ one) => one.seat_id);
+
+/**
+ * Holds the chosen seats on every date, or throws a `Mistake`. Seats that are gone on the map's own
+ * date leave the basket, and the result says so.
+ * @param {Basket} basket @returns {Promise<string>}
+ */
+export async function holdBasket(basket) {
+  const { chosen, venue } = basket, dates = chosen.size > 0 ? basket.dates : [];
+  await releaseHolds(dates.map((date) => basket.slot(date)));
+  for (const date of dates) {
+    const lines = basket.lines(date);
+    if (lines.length === 0) break;
+    const tickets = lines[0].type && Object.fromEntries(lines.map(({ id, type }) => [id, type.id]));
+    try {
+      await holdSeats(basket.slot(date), lines.map(({ id }) => id), tickets);
+    } catch (error) {
+      const taken = takenSeats(error), names = nameSeats(venue, taken);
+      const reason = names ? `${names} isn’t free. Choose other seats, or leave this date out.`
+        : whyNotHeld(error, date, lines.length);
+      if (date !== basket.source) throw new Mistake(`${nameAndDate(date.show)}: ${reason}`);
+      if (!names) throw new Mistake(reason);
+      for (const seat of venue.numbers(taken)) chosen.delete(seat);
+      await holdBasket(basket);
+      return `Some of these seats were just taken (${names}).`;
+    }
+  }
+  return "";
+}
+
+/**
+ * Replaces the chosen seats with the best ones, and returns what there is to say about them.
+ * @param {Basket} basket @param {{quantity: number}} pick
+ */
+export async function holdBest(basket, pick) {
+  const find = (/** @type {boolean} */ together) =>
+    createHold(basket.slot(basket.source), { pick: { ...pick, together } }).catch((error) => {
+      if (isRefusal(error, "seats_unavailable")) return undefined;
+      throw new Mistake(whyNotHeld(error, basket.source, pick.quantity));
+    });
+  await releaseHolds();
+  const together = await find(true), hold = together ?? await find(false);
+  basket.chosen.clear();
+  for (const seat of basket.venue.numbers(hold?.seat_ids ?? [])) basket.chosen.add(seat);
+  return together ? "" : hold ? "These seats aren’t all next to each other."
+    : "There aren’t enough free seats of that kind.";
+}
+
+/**
+ * The orders of a subscriber share a reference, and each names all their holds. So any till can
+ * finish the sale. Personal details go into `metadata`, because erasure covers it.
+ * @param {Basket} basket
+ */
+function annotations(basket) {
+  const { fields, dates } = basket, holder = holderOf(fields), isSeason = dates.length > 1;
+  const holds = dates.map((date) => entryOf(basket.slot(date))?.hold?.hold_id).join(" ");
+  const metadata = Object.entries({
+    phone: fields.phone.trim(), note: fields.note.trim(), sale_holds: isSeason && holds,
+  }).filter(([, text]) => text);
+  return {
+    holder: holder.name || holder.email ? holder : null,
+    metadata: metadata.length > 0 ? Object.fromEntries(metadata) : null,
+    reference: isSeason ? `Subscription ${newKey().slice(0, 8).toUpperCase()}` : null,
+  };
+}
+
+/**
+ * Gives the holds their buyer and their final prices.
+ * @param {Basket} basket @param {import("./booking.js").Booking["kind"]} kind
+ * @returns {Promise<import("./booking.js").Booking>}
+ */
+export async function checkOut(basket, kind) {
+  const { dates, due, returned, venue, fields, show } = basket, loss = await holdBasket(basket);
+  if (loss) throw new Mistake(loss);
+  // No money has been asked for a reservation yet.
+  if (basket.due !== due && kind !== "reservation") {
+    throw new Mistake("The prices have changed. Check the total, and try again.");
+  }
+  const charges = basket.charges(), notes = returned ? undefined : annotations(basket), parts = [];
+  for (const [index, date] of dates.entries()) {
+    const own = charges[index].filter(({ amount, listed }) => amount !== listed);
+    const amounts = own[0] && Object.fromEntries(own.map(({ id, amount }) => [id, amount]));
+    const slot = basket.slot(date);
+    if (notes || amounts) await changeHold(slot, { ...notes, amounts });
+    const amount = total(charges[index]) - worth(returned?.seats ?? []);
+    parts.push({ event: slot.event, hold: String(entryOf(slot)?.hold?.hold_id), amount });
+  }
+  handOver();
+  const about = [
+    nameSeats(venue, charges[0].map(({ id }) => id)), ...dates.map((one) => nameAndDate(one.show)),
+  ];
+  return { kind, key: newKey(), parts, method: fields.method, currency: show.currency, about };
+}
