@@ -138,10 +138,10 @@ export async function showDetails(panel, { show, tag, hall }, signal) {
   /** @type {Draft} */
   const draft = kept(place)
     ?? { fields: fieldsOf(show, hall), before: fieldsOf(show, hall), known: { show, tag } };
+  const ticks = draft.ticks ??= {};
   const play = playOf({ ...show, name: draft.before.name });
   const others = (await showsBeside(show.event_id, signal)).filter((one) =>
     playOf(one) === play && one.event_id !== show.event_id && !isOver(one));
-  const ticks = draft.ticks ??= {};
   for (const one of others) ticks[one.event_id] ??= isAhead(one.starts_at);
   const forget = () => {
     keep(place, undefined);

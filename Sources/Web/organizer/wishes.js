@@ -1,16 +1,17 @@
-// A show's waiting list or ballot: its settings, and how many people wait.
+// A show's waiting list or ballot: its settings, and who waits.
 import { number } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
 import { sendsMail } from "../common/settings.js";
 import { bound, card, choice, entry, form, hint, input, Mistake, note, select, toast }
   from "./controls.js";
-import { figures } from "./figures.js";
+import { figures, table } from "./figures.js";
 import { drawHint } from "./queue.js";
-import { ask, isRefusal, read, refresh, watch } from "./session.js";
+import { ask, isRefusal, read, readAll, refresh, watch } from "./session.js";
 import { isOver } from "./status.js";
 import { isAhead, when } from "./zones.js";
 
 const refreshEveryMs = 2_000;
+const namesMax = 500;
 const offerSecondsMax = 604_800;
 /** An offer that is made at night is still there on the next day. */
 const usualOfferSeconds = 86_400, nightSeconds = 43_200;
@@ -32,6 +33,25 @@ function ballotFigures({ draw, ballot }, show) {
   if (ballot) return { "Entries decided": `${number(ballot.decided)} of ${number(draw.entries)}` };
   return draw.closed_at || !show.on_sale_at ? { Ballot: "Waiting for the draw" }
     : { Draw: when(show.on_sale_at, show.time_zone, { day: "numeric", month: "short" }) };
+}
+
+/**
+ * @typedef {Pick<import("./types.js").Order, "holder">
+ *   & {pick: {quantity: number}, position: number | null, expires_at?: string}} Wish
+ * @param {import("./types.js").Show} show @param {AbortSignal} signal
+ */
+async function whoWaits(show, signal) {
+  /** @type {Wish[]} */
+  const wishes = await readAll(`/events/${show.event_id}/wishes/open`, signal, {}, namesMax)
+    // A node of the last release takes "open" for a wish's id.
+    .catch((error) => (isRefusal(error, "not_found") ? [] : Promise.reject(error)));
+  wishes.sort((one, other) => (one.position ?? 0) - (other.position ?? 0));
+  return wishes.length > 0 && card("Who is waiting",
+    table(["Name", "Seats", "Place"], wishes.map(({ holder, pick, position, expires_at: end }) => [
+      [holder?.name, holder?.email].filter(Boolean).join(" · ") || "No name", pick.quantity,
+      end ? `Has an offer until ${when(end, show.time_zone)}` : position ?? "In the draw",
+    ]), ""),
+    wishes.length >= namesMax && hint(`These are the ${wishes.length} who joined first.`));
 }
 
 /** @type {import("./show.js").Tab} */
@@ -60,6 +80,7 @@ export async function showWishes(panel, { show }, signal) {
     refresh();
   }
   const progress = make("div", { hidden: before.state === "off" && before.wishes === 0 });
+  const names = make("div");
   fill(panel, progress, card("Waiting list",
     hint("Buyers say which seats they want. When such seats are free, they are reserved for the "
       + `first buyer on the list. ${sendsMail ? "Buyers who gave an email address are told."
@@ -79,11 +100,16 @@ export async function showWishes(panel, { show }, signal) {
         "Hold a ballot: draw lots among everybody who joins before sales open",
         bound(fields, "isBallot", { type: "checkbox", disabled: before.wishes > 0 })),
       isAhead(show.on_sale_at) && drawHint(),
-    ], { label: "Save", work })));
+    ], { label: "Save", work })), names);
   return progress.hidden || watch(progress, refreshEveryMs, signal, async () => {
     const list = await read(path, signal);
     fill(progress, figures({
       Waiting: list.waiting, "Joined so far": list.wishes, ...ballotFigures(list, show),
     }));
+    // A long list takes many requests, so it is read only once.
+    if (list.wishes > namesMax && names.hasChildNodes()) return;
+    const fresh = make("div", {}, await whoWaits(show, signal));
+    // Replacing the same text would drop the selection of somebody who is copying an address.
+    if (!fresh.isEqualNode(names.firstChild)) fill(names, fresh);
   });
 }

@@ -117,10 +117,26 @@ def test_a_cancelled_show_keeps_its_people_to_contact(page, theatre):
         ("Ann", "1", ""), ("Bo", "4", ""), ("Cy", "5", "020 7946 0123")]
 
 
-def test_a_new_waiting_lists_offers_outlast_a_night(page, theatre):
+def test_a_waiting_list_has_names_and_its_offers_outlast_a_night(page, theatre):
     event = theatre.add_show()
     theatre.open(page, f"show/{event}/wishes")
     page.get_by_label("Open: buyers can join").check()
     press(page, "Save")
     see(page, "Saved.")
     assert theatre.read(f"/events/{event}/wishes")["offer_seconds"] == 86_400
+    theatre.buy(event, "First", "STALLS-A-12")
+    wishes = [theatre.ask("POST", f"/events/{event}/wishes", user_id=name, holder={"name": name},
+                          pick={"quantity": 1, "accessible": name != "Ann"})["wish_id"]
+              for name in ("Ann", "Gone", "Bo")]
+    theatre.ask("DELETE", f"/events/{event}/wishes/{wishes[1]}")
+    expect(page.locator("tbody tr")).to_have_text([re.compile("Ann1Has an offer until"), "Bo11"])
+    look(page, "who is waiting")
+
+
+def test_lists_count_free_tickets_in_a_show_without_types(page, theatre):
+    event = theatre.add_show(ticket_types=[])
+    theatre.buy(event, "Critic", "STALLS-B-1", "STALLS-B-2", amounts={"STALLS-B-1": 0})
+    theatre.open(page, f"show/{event}/lists/summary")
+    expect(page.get_by_role("row", name="Free ticket")).to_have_text("Free ticket1£0.00")
+    rows = downloaded(page, "Download orders (CSV)")
+    assert [row["Ticket type"] for row in rows] == ["Free ticket", ""]
