@@ -11,10 +11,10 @@ const fieldNames = {
 };
 
 /**
- * Compares JSON values, whatever the order of their keys.
+ * Compares JSON values, whatever the order of their keys. The API leaves out flags that are false.
  * @param {unknown} one @param {unknown} other @returns {boolean}
  */
-export function isSame(one, other) {
+export function isSame(one = false, other = false) {
   if (!one || !other || typeof one !== "object") return one === other;
   const [left, right] = /** @type {Record<string, unknown>[]} */ ([one, other]);
   return Object.keys({ ...left, ...right }).every((name) => isSame(left[name], right[name]));

@@ -79,7 +79,7 @@ export function bodyOf(fields, hall) {
       const prices = amounts(texts, id);
       return {
         id, name: name.trim(), prices: Object.keys(prices).length ? prices : undefined,
-        sellers_only: isOurs || undefined,
+        sellers_only: Boolean(isOurs),
       };
     }),
     max_seats_per_user: Number(fields.seatsMax) || null,

@@ -55,14 +55,14 @@ function carriedTypes(own, before, after) {
 }
 
 /**
- * A new time of day applies to every date, but a move to another day doesn't. The end and the close
- * of sales are measured from each date's own start.
+ * A new time of day applies to the other days, but a move to another day doesn't. The end and the
+ * close of sales are measured from each date's own start.
  * @param {Body} own @param {Edit} edit @param {Hall} hall
  */
 function carriedTimes(own, { before, after }, { time_zone: zone }) {
   const [[ownDay], [oldDay, oldTime], [day, time]] =
     [own, before, after].map((body) => toClock(body.starts_at, zone).split("T"));
-  const start = day === oldDay && time !== oldTime
+  const start = day === oldDay && time !== oldTime && ownDay !== day
     ? fromClock(`${ownDay}T${time}`, zone) : own.starts_at;
   /** @param {"ends_at" | "off_sale_at"} name */
   function following(name) {

@@ -81,6 +81,11 @@ def test_a_type_stays_for_the_box_office_only_in_the_whole_run(page, theatre):
     types = [show["ticket_types"] for show in theatre.shows()]
     assert [(one[0]["name"], one[-1]["name"], one[-1]["prices"], one[-1]["sellers_only"])
             for one in types] == [("Adult", "Class", {"STALLS": 800}, True)] * 3
+    follow(page, "Details")
+    page.get_by_label("Box office only").last.uncheck()
+    press(page, "Save changes")
+    see(page, "You changed 3 dates.")
+    assert not any(show["ticket_types"][-1].get("sellers_only") for show in theatre.shows())
 
 
 def reserve(theatre, event, name, seat):
