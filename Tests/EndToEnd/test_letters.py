@@ -39,6 +39,13 @@ def globe(cluster, tmp_path):
         yield theatre
 
 
+@pytest.fixture
+def late(cluster, tmp_path):
+    """A theatre whose mailer has saved its cursor and has stopped."""
+    with Theatre(cluster, tmp_path).mailing() as theatre:
+        return theatre
+
+
 def by_name(messages):
     named = {message["To"].split("@")[0]: message for message in messages}
     assert len(named) == len(messages)
@@ -149,8 +156,10 @@ def test_a_moved_seats_refund_goes_to_its_show_and_its_corrected_address(globe):
 def test_an_exchange_tells_its_difference_to_a_corrected_address(globe):
     cheap = globe.exchange(globe.buy(pay="cash"), globe.tosca,
                            holder={"name": "Ann", "email": "new@example.org"})
-    (message,) = [one for one in globe.news() if one["To"] == "new@example.org"]
+    mail = globe.news()
+    (message,) = [one for one in mail if one["To"] == "new@example.org"]
     expect(message, "Your new tickets: Tosca", "We owe you 10.00 EUR")
+    assert [one["To"] for one in mail if "We owe you" in text_of(one)] == ["new@example.org"]
     globe.exchange(cheap, holder=cheap["holder"])
     globe.only("Your new tickets: Hamlet", "paid a difference of 10.00 EUR", "Tosca, Thursday")
 
@@ -167,6 +176,67 @@ def test_tickets_that_are_passed_on_are_not_called_cancelled(globe):
     expect(mail["bob"], "Your order has changed: Hamlet", "40.00 EUR to the card or account that")
     expect(mail["ann"], "Your refund: Hamlet", "40.00 EUR", old["number"])
     assert not codes_in(mail["ann"]) and "ord_" not in text_of(mail["ann"])
+
+
+def test_a_cancellation_names_only_its_own_seats(globe):
+    order = globe.buy(count=2, pay="cash")
+    globe.act(order, "cancel", seat_ids=["S-A-1"])
+    globe.buy(seat_ids=["S-A-1"], pay="cash")
+    globe.news()
+    globe.act(order, "cancel")
+    assert "A-1" not in text_of(globe.only("Your order is cancelled: Hamlet", "Stalls A-2"))
+
+
+def test_every_cancellation_without_a_refund_says_so(globe):
+    order = globe.buy(count=3, pay="cash")
+    globe.act(order, "cancel", seat_ids=["S-A-1"])
+    assert not any("no refund" in text_of(message) for message in globe.news())
+    globe.act(order, "cancel", seat_ids=["S-A-2"], refund=0)
+    globe.only("Your order has changed: Hamlet", "no refund")
+    globe.act(order, "cancel", refund=0)
+    globe.only("Your order is cancelled: Hamlet", "no refund")
+
+
+def test_a_guest_with_a_reservation_hears_of_a_new_date(globe):
+    for name, paying in [("ann", {"reservation": True}), ("bob", {"seconds": 600})]:
+        hold = globe.ask("POST", f"/events/{globe.hamlet}/reservations", person(name) | {
+            "client_reservation_id": name, "seat_ids": [next(globe.seats)]})
+        globe.ask("POST", f"/reservations/{hold['hold_id']}/commit", {"paying": paying})
+    globe.ask("PATCH", f"/events/{globe.hamlet}", {"starts_at": "2031-07-01T18:00:00Z"})
+    message = globe.only("New date: Hamlet", "to Tuesday, 1 July 2031", "stay reserved")
+    assert message["To"] == "ann@example.org" and "valid" not in text_of(message)
+
+
+def test_late_tickets_go_to_a_corrected_address_once(late):
+    order = late.buy("typo", pay="cash")
+    late.ask("PATCH", f"/orders/{order['order_id']}", {"holder": person("ann")["holder"]})
+    with late.mailing():
+        assert late.only("Your tickets: Hamlet")["To"] == "ann@example.org"
+
+
+def test_a_late_mail_does_not_say_that_a_cancelled_show_has_no_refund(late):
+    late.act(late.buy(pay="cash"), "cancel", refund=0)
+    late.ask("PATCH", f"/events/{late.hamlet}", {"status": "cancelled"})
+    with late.mailing():
+        late.only("Your order is cancelled: Hamlet", "no refund")
+
+
+def test_a_corrected_address_hears_of_the_difference_after_its_tickets_have_ended(late):
+    order = late.exchange(late.buy(pay="cash"), tickets={"S-A-2": "child"},
+                          holder={"name": "Ann", "email": "new@example.org"})
+    late.act(order, "cancel")
+    with late.mailing():
+        told = [one["To"] for one in late.news() if "We owe you 25.00" in text_of(one)]
+    assert told == ["new@example.org"]
+
+
+def test_a_new_holder_hears_that_a_refund_went_to_the_card_that_paid(late):
+    order = late.act(late.buy(), "reissue", **person("bob"))
+    late.act(order, "cancel")
+    wait_until(lambda: not late.read(order)["refund_owed"], "the refund")
+    with late.mailing():
+        (message,) = [one for one in late.news() if one["To"] == "bob@example.org"]
+    expect(message, "Your order is cancelled: Hamlet", "refunded to the card or account that paid")
 
 
 def test_a_buyer_sees_no_history(globe):

@@ -97,8 +97,10 @@ struct MailFollower {
     }
 
     private mutating func addressAllBuyers(_ notice: Notice) throws {
-        try lookup.confirmedOrders(of: notice.event) {
-            try outbox.add($0.compactMap(notice.addressed))
+        for status in ["pending", "confirmed"] {
+            try lookup.readOrders(of: notice.event, query: "status=\(status)") {
+                try outbox.add($0.compactMap(notice.addressed))
+            }
         }
     }
 

@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPProtocol
 import Inventory
 import Primitives
@@ -111,8 +112,10 @@ extension Notice {
 
     /// The notice of a new date for one order. Nil if the buyer has no address, or bought later.
     func addressed(to order: JSONValue) -> Notice? {
+        let reservedAt = order.list("payments").last?.time("created_at")
+        let bookedAt = order.isReservation ? reservedAt : order.time("confirmed_at")
         guard let id = order["order_id"]?.text, order["holder"]?["email"] != nil,
-            order.time("confirmed_at").map({ $0 <= at }) == true
+            bookedAt.map({ $0 <= at }) == true
         else { return nil }
         return copy(for: id)
     }

@@ -27,9 +27,12 @@ extension Wording {
         othersStay: "This doesn’t affect the tickets of your other orders.",
         ask: "If you didn’t ask for these seats, don’t pay for them.",
         payBy: { "They are reserved for you until \($0)." },
-        moved: { "The show has moved from \($0) to \($1). Your tickets stay valid." },
+        moved: { "The show has moved from \($0) to \($1)." },
+        staysValid: "Your tickets stay valid.",
+        staysReserved: "Your seats stay reserved.",
         money: Money(
             refunded: { "\($0) has been refunded." },
+            refundedToCard: { "\($0) has been refunded to the card or account that paid." },
             chargedBack: {
                 "The bank has already returned \($0), because the payment was disputed."
             },

@@ -28,9 +28,14 @@ extension Wording {
         othersStay: "Les billets de vos autres commandes ne sont pas concernés.",
         ask: "Si vous n’avez pas demandé ces places, ne les payez pas.",
         payBy: { "Elles sont réservées jusqu’au \($0)." },
-        moved: { "L’événement est déplacé du \($0) au \($1). Vos billets restent valables." },
+        moved: { "L’événement est déplacé du \($0) au \($1)." },
+        staysValid: "Vos billets restent valables.",
+        staysReserved: "Vos places restent réservées.",
         money: Money(
             refunded: { "La somme de \($0) a été remboursée." },
+            refundedToCard: {
+                "La somme de \($0) a été remboursée sur le moyen de paiement utilisé."
+            },
             chargedBack: { "La banque a déjà restitué \($0), car le paiement a été contesté." },
             underWay: {
                 "Nous procédons au remboursement de \($0) sur le moyen de paiement utilisé. "

@@ -27,12 +27,12 @@ extension Wording {
         othersStay: "Die Tickets Ihrer anderen Bestellungen sind davon nicht betroffen.",
         ask: "Wenn Sie diese Plätze nicht angefragt haben, bezahlen Sie bitte nicht.",
         payBy: { "Sie sind bis \($0) reserviert." },
-        moved: {
-            "Die Veranstaltung wurde von \($0) auf \($1) verlegt. Ihre Tickets bleiben "
-                + "gültig."
-        },
+        moved: { "Die Veranstaltung wurde von \($0) auf \($1) verlegt." },
+        staysValid: "Ihre Tickets bleiben gültig.",
+        staysReserved: "Ihre Plätze bleiben reserviert.",
         money: Money(
             refunded: { "\($0) wurden erstattet." },
+            refundedToCard: { "\($0) wurden auf das verwendete Zahlungsmittel erstattet." },
             chargedBack: {
                 "Die Bank hat \($0) bereits zurückgebucht, weil die Zahlung angefochten wurde."
             },

@@ -28,9 +28,14 @@ extension Wording {
         othersStay: "Questo non riguarda i biglietti degli altri tuoi ordini.",
         ask: "Se non hai richiesto questi posti, non pagarli.",
         payBy: { "Sono riservati fino a \($0)." },
-        moved: { "L’evento è stato spostato da \($0) a \($1). I biglietti restano validi." },
+        moved: { "L’evento è stato spostato da \($0) a \($1)." },
+        staysValid: "I biglietti restano validi.",
+        staysReserved: "I posti restano prenotati.",
         money: Money(
             refunded: { "L’importo di \($0) è stato rimborsato." },
+            refundedToCard: {
+                "L’importo di \($0) è stato rimborsato sul metodo di pagamento usato."
+            },
             chargedBack: {
                 "La banca ha già stornato \($0), perché il pagamento è stato contestato."
             },

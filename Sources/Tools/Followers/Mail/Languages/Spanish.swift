@@ -28,9 +28,12 @@ extension Wording {
         othersStay: "Esto no afecta a las entradas de tus otros pedidos.",
         ask: "Si no has pedido estas entradas, no las pagues.",
         payBy: { "Están reservadas hasta el \($0)." },
-        moved: { "El evento pasa del \($0) al \($1). Tus entradas siguen siendo válidas." },
+        moved: { "El evento pasa del \($0) al \($1)." },
+        staysValid: "Tus entradas siguen siendo válidas.",
+        staysReserved: "Tu reserva se mantiene.",
         money: Money(
             refunded: { "Se han reembolsado \($0)." },
+            refundedToCard: { "Se han reembolsado \($0) al medio de pago utilizado." },
             chargedBack: { "El banco ya ha devuelto \($0), porque se disputó el pago." },
             underWay: {
                 "Estamos tramitando un reembolso de \($0) al medio de pago utilizado. Puede "

@@ -9,7 +9,7 @@ struct Wording {
 
     struct Money {
         /// Only these say that money has gone back.
-        let refunded, chargedBack: Sentence
+        let refunded, refundedToCard, chargedBack: Sentence
         let underWay, delayed, disputed, failed, collect, owed, due, owedInAll: Sentence
         let surcharge, toPayer: Sentence
         let surplus, nothing: String
@@ -24,6 +24,7 @@ struct Wording {
     let keep, issued, replaced, givenAway, notValid, validBelow, othersStay, ask: String
     let payBy: Sentence
     let moved: @Sendable (_ former: String, _ new: String) -> String
+    let staysValid, staysReserved: String
     let money: Money
     /// From Sunday, and from January.
     let weekdays, months: String

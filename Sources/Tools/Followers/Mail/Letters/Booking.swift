@@ -21,6 +21,21 @@ struct Booking {
         refunds.filter { $0.at == time && $0.reason == .orderCancelled }
     }
 
+    /// Whether the seats that the order lost at that time brought no money back. False if the
+    /// history lacks a refund, because it may be theirs.
+    func hasNoRefund(forSeatsAt time: WallTime) -> Bool {
+        var known: Int64 = 0
+        for refund in self.refunds where !refund.isSurplus { known += refund.amount }
+        return refunds(forSeatsAt: time).isEmpty && document.money("amount") > 0
+            && known >= document.money("refunded")
+    }
+
+    /// A cancelled order's `seat_ids` also has the seats that were cancelled earlier.
+    var lastSeats: [String] {
+        let earlier = Set(document.list("removals").flatMap { $0.seatIDs })
+        return document.seatIDs.filter { !earlier.contains($0) }
+    }
+
     /// Only then may one letter have the codes and links of both orders.
     func hasAddress(of other: Booking) -> Bool {
         address != nil && address.map(EmailAddress.key) == other.address.map(EmailAddress.key)
@@ -30,6 +45,11 @@ struct Booking {
     func hasHolder(of other: Booking) -> Bool {
         document["user_id"] == other.document["user_id"]
             && (name == nil || other.name == nil || name?.lowercased() == other.name?.lowercased())
+    }
+
+    /// Whether the former order's address was probably mistyped, so a stranger may read its mail.
+    func correctsAddress(of former: Booking) -> Bool {
+        address != nil && !hasAddress(of: former) && hasHolder(of: former) && name == former.name
     }
 }
 
@@ -41,6 +61,8 @@ struct Refund {
     let amount, owed: Int64
     /// The money that has gone back, according to the ledger.
     let returned: Int64
+    /// Whether the provider has paid it back, and not a person.
+    let wentToCard: Bool
     /// Nil if nothing is owed.
     let wait: RefundWait?
     let isByProvider, isCash: Bool
@@ -58,6 +80,7 @@ struct Refund {
         reason = RefundReason(rawValue: refund["reason"]?.text ?? "")
         (amount, owed) = (refund.money("amount"), open?.money("amount") ?? 0)
         returned = movements.reduce(0) { $0 - $1.money("amount") }
+        wentToCard = movements.last?["type"]?.text == Movement.Kind.refund.rawValue
         let wait = open.map { RefundWait(rawValue: $0["waits_for"]?.text ?? "") ?? .review }
         self.wait = wait
         isByProvider = provider != PaymentRow.external && provider != PaymentRow.moved
@@ -72,6 +95,13 @@ struct Refund {
 }
 
 extension JSONValue {
+    var seatIDs: [String] { list("seat_ids").compactMap(\.text) }
+
+    /// Whether the order's guest is yet to pay at a till.
+    var isReservation: Bool {
+        self["status"]?.text == "pending" && self["payment"]?["reservation"] != nil
+    }
+
     /// Limited far above any price, so that sums can't overflow.
     func money(_ key: String) -> Int64 { max(-(1 << 50), min(1 << 50, self[key]?.integer ?? 0)) }
 }

@@ -36,9 +36,9 @@ extension Letter {
         sections.append(section)
     }
 
-    /// Says that the seats in `document` no longer admit anybody.
-    mutating func add(_ sentence: String, seatsIn document: JSONValue?, of show: Show) {
-        paragraphs.append("\(sentence)\n\(show.names(ofSeatsIn: document))")
+    /// Says that the seats no longer admit anybody.
+    mutating func add(_ sentence: String, seats: [String], of show: Show) {
+        paragraphs.append("\(sentence)\n\(show.names(ofSeats: seats))")
     }
 
     /// Says where the money is. Refunds in the same state are added up.
@@ -46,8 +46,8 @@ extension Letter {
         var sums: [(sentence: KeyPath<Wording.Money, Wording.Sentence>, amount: Int64)] = []
         for refund in refunds {
             let rest = refund.amount - refund.returned - refund.owed
-            let parts = [
-                (\Wording.Money.refunded, refund.returned), (refund.sentenceIfOwed, refund.owed),
+            let parts: [(KeyPath<Wording.Money, Wording.Sentence>, Int64)] = [
+                (refund.sentenceIfReturned, refund.returned), (refund.sentenceIfOwed, refund.owed),
                 (\.chargedBack, order.document["dispute_lost"] == nil ? 0 : rest),
             ]
             for (sentence, amount) in parts where amount > 0 {
@@ -68,6 +68,10 @@ extension Letter {
 }
 
 extension Refund {
+    fileprivate var sentenceIfReturned: KeyPath<Wording.Money, Wording.Sentence> {
+        wentToCard ? \.refundedToCard : \.refunded
+    }
+
     fileprivate var sentenceIfOwed: KeyPath<Wording.Money, Wording.Sentence> {
         switch wait {
         case .provider: \.underWay

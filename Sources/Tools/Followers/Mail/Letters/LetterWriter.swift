@@ -16,6 +16,8 @@ final class LetterWriter {
     /// What each address was last told about each refund, and by which notice. Forgetting it only
     /// costs a message that has no news.
     private var told: [[String]: (notice: String, returned: Int64, wait: RefundWait?)] = [:]
+    /// The last letter that had only an order's tickets, by the order's id.
+    private var ticketsTold: [String: (notice: String, digest: UInt128)] = [:]
 
     private static let toldCountMax = 100_000
     /// A letter about money has no tickets this long after the show.
@@ -33,7 +35,7 @@ final class LetterWriter {
         }
         return switch notice.kind {
         case .offer: nil
-        case .tickets: try isPurchase ? tickets(order, notice) : exchange(order, notice)
+        case .tickets: try isPurchase ? ticketsOnce(order, notice) : exchange(order, notice)
         case .copy: tickets(order, notice)
         case .newTickets: try change(order, notice)
         case .cancellation: try cancellation(order, notice)
@@ -56,28 +58,41 @@ final class LetterWriter {
         else { return nil }
         let words = letter.words
         letter.paragraphs = [words.payBy(words.text(of: end, in: show.zone)), words.ask]
-        letter.sections = [letter.section(about: show, [show.names(ofSeatsIn: wish)])]
+        letter.sections = [letter.section(about: show, [show.names(ofSeats: wish.seatIDs)])]
         letter.sections[0].link = (words.pay, "\(shopURL)/#event/\(show.id)/wish/\(notice.subject)")
         return letter
     }
 
-    private func tickets(
-        _ order: Booking, _ notice: Notice, _ heading: KeyPath<Wording, String> = \.tickets
-    ) -> Letter? {
-        guard order.isValid, var letter = begin(heading, to: order.document, order.show, notice)
+    private func tickets(_ order: Booking, _ notice: Notice) -> Letter? {
+        guard order.isValid, var letter = begin(\.tickets, to: order.document, order.show, notice)
         else { return nil }
         addWithCalendar(order, to: &letter)
+        return letter
+    }
+
+    /// If an address is corrected while the tickets wait, two notices lead to the same letter.
+    private func ticketsOnce(_ order: Booking, _ notice: Notice) -> Letter? {
+        guard let letter = tickets(order, notice) else { return nil }
+        let digest = SHA256.first128(Array("\(letter.recipient.text) \(letter.text)".utf8))
+        if let last = ticketsTold[order.id], last.notice != notice.id, last.digest == digest {
+            return nil
+        }
+        if ticketsTold.count > Self.toldCountMax { ticketsTold = [:] }
+        ticketsTold[order.id] = (notice.id, digest)
         return letter
     }
 
     private func newDate(_ order: Booking, _ notice: Notice) -> Letter? {
         // The show may have moved back since.
         guard notice.number != order.show.start.rawValue,
-            var letter = tickets(order, notice, \.newDate)
+            order.isValid || order.document.isReservation, !order.show.isCancelled,
+            var letter = begin(\.newDate, to: order.document, order.show, notice)
         else { return nil }
         let dates = [WallTime(notice.number), order.show.start]
             .map { letter.words.text(of: $0, in: order.show.zone) }
-        letter.paragraphs = [letter.words.moved(dates[0], dates[1])]
+        let stays = order.isValid ? letter.words.staysValid : letter.words.staysReserved
+        letter.paragraphs = ["\(letter.words.moved(dates[0], dates[1])) \(stays)"]
+        addWithCalendar(order, to: &letter)
         return letter
     }
 
@@ -85,20 +100,19 @@ final class LetterWriter {
     private func exchange(_ order: Booking, _ notice: Notice) throws -> Letter? {
         let exchange = order.document["exchange"]
         let former = try lookup.order(exchange?["order_id"]?.text)
-        guard let former, former.hasAddress(of: order) else {
-            guard var letter = tickets(order, notice, \.newTickets) else { return nil }
-            letter.paragraphs = [letter.words.issued]
-            // The former address was probably mistyped.
-            if let former, former.hasHolder(of: order), former.name == order.name {
-                try addDifference(from: former, to: order, in: &letter, notice)
-            }
-            return letter
-        }
         let heading = order.isValid ? \Wording.newTickets : \.changed
         guard var letter = begin(heading, to: order.document, order.show, notice) else {
             return nil
         }
-        letter.add(letter.words.replaced, seatsIn: exchange, of: former.show)
+        guard let former, former.hasAddress(of: order) else {
+            if order.isValid { letter.paragraphs = [letter.words.issued] }
+            if let former, order.correctsAddress(of: former) {
+                try addDifference(from: former, to: order, in: &letter, notice)
+            }
+            addWithCalendar(order, to: &letter)
+            return letter.paragraphs.isEmpty ? nil : letter
+        }
+        letter.add(letter.words.replaced, seats: exchange?.seatIDs ?? [], of: former.show)
         if former.show.id != order.show.id {
             let date = letter.words.text(of: former.show.start, in: former.show.zone)
             letter.paragraphs[0] += "\n\(former.show.title), \(date)"
@@ -144,8 +158,10 @@ final class LetterWriter {
         else { return nil }
         letter.add(
             isPassedOn ? letter.words.givenAway : letter.words.replaced,
-            seatsIn: next?.document["exchange"], of: order.show)
-        try add(order.refunds(forSeatsAt: notice.at), of: order, to: &letter, notice)
+            seats: next?.document["exchange"]?.seatIDs ?? [], of: order.show)
+        if next?.correctsAddress(of: order) != true {
+            try add(order.refunds(forSeatsAt: notice.at), of: order, to: &letter, notice)
+        }
         try addRemainder(of: order, to: &letter)
         return letter
     }
@@ -154,7 +170,7 @@ final class LetterWriter {
     private func change(_ order: Booking, _ notice: Notice) throws -> Letter? {
         let removal = order.document.list("removals").first { $0.time("at") == notice.at }
         let refunds = order.refunds(forSeatsAt: notice.at)
-        guard removal != nil || !refunds.isEmpty else { return tickets(order, notice) }
+        guard removal != nil || !refunds.isEmpty else { return ticketsOnce(order, notice) }
         guard var letter = begin(\.changed, to: order.document, order.show, notice) else {
             return nil
         }
@@ -162,19 +178,25 @@ final class LetterWriter {
         if notice.number > 0, !refunds.isEmpty, !hasNews(refunds, for: letter, notice) {
             return nil
         }
-        if let removal { letter.add(letter.words.notValid, seatsIn: removal, of: order.show) }
+        if let removal { letter.add(letter.words.notValid, seats: removal.seatIDs, of: order.show) }
+        if order.hasNoRefund(forSeatsAt: notice.at) {
+            letter.paragraphs.append(letter.words.money.nothing)
+        }
         try add(refunds, of: order, to: &letter, notice)
         try addRemainder(of: order, to: &letter)
         return letter
     }
 
     private func cancellation(_ order: Booking, _ notice: Notice) throws -> Letter? {
-        let heading = order.show.isCancelled ? \Wording.showCancelled : \.orderCancelled
+        // A cancelled show refunds its orders, so an order without a refund has ended before it.
+        let isRefunded = order.document.money("refunded") > 0 || order.document.money("amount") == 0
+        let isByShow = order.show.isCancelled && isRefunded
+        let heading = isByShow ? \Wording.showCancelled : \.orderCancelled
         guard var letter = begin(heading, to: order.document, order.show, notice) else {
             return nil
         }
-        letter.add(letter.words.notValid, seatsIn: order.document, of: order.show)
-        if order.document.money("refunded") == 0, order.document.money("amount") > 0 {
+        letter.add(letter.words.notValid, seats: order.lastSeats, of: order.show)
+        if order.hasNoRefund(forSeatsAt: notice.at) {
             letter.paragraphs.append(letter.words.money.nothing)
         }
         try add(order.refunds(forSeatsAt: notice.at), of: order, to: &letter, notice)

@@ -63,10 +63,8 @@ final class Lookup {
         return nil
     }
 
-    func confirmedOrders(of event: String, query: String = "", _ take: ([JSONValue]) throws -> Void)
-        throws
-    {
-        let orders = "/events/\(event)/orders?status=confirmed\(query)"
+    func readOrders(of event: String, query: String, _ take: ([JSONValue]) throws -> Void) throws {
+        let orders = "/events/\(event)/orders?\(query)"
         var path: String? = orders
         while let next = path, let page = try reader.document(next) {
             try take(page.list("data"))
@@ -78,7 +76,8 @@ final class Lookup {
         guard !show.isCancelled else { return false }
         let key = EmailAddress.key(of: address.text)
         var isFound = false
-        try confirmedOrders(of: show.id, query: "&q=\(percentEncoded(address.text))") { orders in
+        let query = "status=confirmed&q=\(percentEncoded(address.text))"
+        try readOrders(of: show.id, query: query) { orders in
             let addresses = orders.compactMap { $0["holder"]?["email"]?.text }
             if addresses.map(EmailAddress.key).contains(key) { isFound = true }
         }

@@ -47,9 +47,7 @@ struct Show {
         return "\(name) \(id.dropFirst(section.count + 1))".oneLine
     }
 
-    func names(ofSeatsIn document: JSONValue?) -> String {
-        (document?.list("seat_ids") ?? []).compactMap(\.text).map(name).joined(separator: ", ")
-    }
+    func names(ofSeats ids: [String]) -> String { ids.map(name).joined(separator: ", ") }
 }
 
 /// The shop. The sender stands in for the facts that it lacks.
