@@ -36,10 +36,17 @@ app.jinja_env.globals.update(holdfast_url=NODES[0], seats_max=SEATS_MAX, new_key
 @contextmanager
 def transaction() -> Iterator[sqlite3.Connection]:
     with closing(sqlite3.connect(FOLDER / "shop.db")) as database, database:
+        database.row_factory = sqlite3.Row
         database.executescript("""
+            CREATE TABLE IF NOT EXISTS payments (key PRIMARY KEY, open_hold UNIQUE, card, id);
             CREATE TABLE IF NOT EXISTS webhooks (id PRIMARY KEY);
             CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY, user_id, number, status);""")
         yield database
+
+
+def sql(query: str, *values: str) -> list[sqlite3.Row]:
+    with transaction() as database:
+        return database.execute(query, values).fetchall()
 
 
 @app.before_request
@@ -57,9 +64,7 @@ def log_in() -> Response:
 
 @app.get("/")
 def show_home() -> Response:
-    with transaction() as database:
-        query = "SELECT id, number, status FROM orders WHERE user_id = ?"
-        orders = database.execute(query, [session["user_id"]]).fetchall()
+    orders = sql("SELECT id, number, status FROM orders WHERE user_id = ?", session["user_id"])
     return render_template("home.html", events=client.read_all("/events"), orders=orders)
 
 
@@ -98,16 +103,45 @@ def charge(card: str, amount: int, currency: str, idempotency_key: str) -> bool:
     return card == "good"
 
 
+def pay_back(payment_id: str, amount: int, idempotency_key: str) -> None:
+    """Stands in for your payment provider, too."""
+    app.logger.info("Paying back %d of %s for %s", amount, payment_id, idempotency_key)
+
+
+def finish_payment(key: str, hold_id: str, card: str, payment_id: str | None) -> holdfast.Order:
+    """Takes a row of `payments`. Every step can be repeated after a crash."""
+    is_paid, close = False, "UPDATE payments SET open_hold = NULL WHERE key = ?"
+    try:
+        if not payment_id:
+            # This locks the seats until the report, so the hold can't expire during the charge.
+            order = cashier.buy(hold_id, key=key, paying={})
+            if order["status"] == "pending":
+                payment_id = order["payment_id"]
+                sql("UPDATE payments SET id = ? WHERE key = ?", payment_id, key)
+        if payment_id:
+            hold = client.read_hold(hold_id)
+            is_paid = charge(card, hold["amount"], hold["currency"], payment_id)
+            order = cashier.report_payment(payment_id, "succeeded" if is_paid else "failed")
+    except holdfast.Problem as problem:
+        if problem.code and problem.status not in (401, 403):  # Otherwise, try again later.
+            if payment_id and is_paid:
+                pay_back(payment_id, hold["amount"], f"refused-{payment_id}")
+            sql(close, key)
+        raise
+    sql(close, key)
+    return order
+
+
 @app.post("/holds/<hold_id>")
 def pay(hold_id: str) -> Response:
     require_owner(client.read_hold(hold_id))
-    # This locks the seats until the report, so the hold can't expire while the card is charged.
-    order = cashier.buy(hold_id, key=request.form["key"], paying={})
-    if order["status"] == "pending":
-        payment_id = order["payment_id"]
-        is_paid = charge(request.form["card"], order["amount"], order["currency"], payment_id)
-        order = cashier.report_payment(payment_id, "succeeded" if is_paid else "failed")
-    if order["status"] == "confirmed":
+    # If the hold has an unfinished payment, that one goes on, because only its key fits the lock.
+    key = str(uuid5(NAMESPACE_URL, hold_id + request.form["key"]))
+    query = """INSERT INTO payments VALUES (?, ?, ?, NULL)
+        ON CONFLICT DO UPDATE SET key = key RETURNING *"""
+    (row,) = sql(query, key, hold_id, request.form["card"])
+    order = finish_payment(row["key"], hold_id, row["card"], row["open_hold"] and row["id"])
+    if order["status"] in ("confirmed", "cancelled"):
         return redirect(f"/orders/{order['order_id']}")
     flash(REFUSALS["payment_declined"])
     return redirect(request.path)
@@ -119,12 +153,33 @@ def show_tickets(order_id: str) -> Response:
     return render_template("tickets.html", order=order)
 
 
+def is_still_owed(change: holdfast.Change) -> bool:
+    """Staff may have paid a refund out since it fell due."""
+    paid = change["order"]["order_id"]
+    return any(refund["refund_id"] == change["refund"]["refund_id"]
+               for order_id in {paid, change.get("refunded_order_id", paid)}
+               for refund in cashier.order(order_id).get("open_refunds", []))
+
+
+def settle_money(change: holdfast.Change) -> None:
+    """Acts only on this shop's own payments, because webhooks also tell of the box office's."""
+    refund = change.get("refund", {})
+    payment_id = refund.get("payment_id") or change.get("payment_id", "")
+    for row in sql("SELECT * FROM payments WHERE id = ?", payment_id):
+        if change["type"] == "payment.overdue" and row["open_hold"]:
+            finish_payment(*row)
+        if change["type"] == "refund.due" and is_still_owed(change):
+            pay_back(payment_id, refund["amount"], refund["refund_id"])
+            cashier.report_refund(refund["refund_id"])
+
+
 @app.post("/hooks")
 def receive_webhook() -> Response:
     try:
         hook = holdfast.verify_webhook(secret("hook-secret"), request.get_data(), request.headers)
     except holdfast.InvalidWebhook:
         abort(400)
+    settle_money(hook["data"])
     with transaction() as database:
         added = database.execute("INSERT OR IGNORE INTO webhooks VALUES (?)", [hook["id"]])
         if added.rowcount and hook["type"].startswith("order."):

@@ -7,6 +7,7 @@ saved before it begins and can be repeated, so another call continues after a cr
 import contextlib
 import copy
 import hashlib
+import json
 import re
 from collections.abc import Iterator
 from typing import Literal, NotRequired, Protocol, TypedDict, cast
@@ -43,6 +44,7 @@ class Sale(Basket):
     failed_part: NotRequired[int]
     owed: int  # what you must give back, once the sale is undone
     refund_ids: list[str]  # for `report_refund`, after you have given it back
+    unbooked: int  # the part of `owed` that has no refund in the ledger
 
 
 class Declined(Exception):
@@ -68,6 +70,8 @@ def sell_basket(client: Client, till: Till, basket: Basket, *, give_up: bool = F
     """
     seller = _Seller(client, till, copy.deepcopy(till.load(basket["key"]) or _new_sale(basket)))
     sale = seller.sale
+    if _contents(sale) != _contents(basket):
+        raise ValueError("this key belongs to another basket")
     steps = {"holding": seller.hold, "locking": seller.lock, "charging": seller.charge,
              "booking": seller.book, "undoing": seller.undo}
     while sale["step"] in steps:
@@ -93,7 +97,14 @@ def _new_sale(basket: Basket) -> Sale:
         raise ValueError("a basket needs a key, and a reference of 1 to 128 ASCII characters")
     # Each part is copied, because the list may have the same dictionary twice.
     return cast(Sale, {**basket, "parts": [part.copy() for part in parts], "step": "holding",
-                       "amount": 0, "currency": "", "owed": 0, "refund_ids": []})
+                       "amount": 0, "currency": "", "owed": 0, "unbooked": 0, "refund_ids": []})
+
+
+def _contents(basket: Basket) -> str:
+    """Leaves out what a sale fills in, and the order of fields, which a database may change."""
+    parts = [[part.get("event_id"), part["hold"]] if "hold" in part else part.get("hold_id")
+             for part in basket["parts"]]
+    return json.dumps([basket["user_id"], parts], sort_keys=True)
 
 
 def _is_reference(text: object) -> bool:
@@ -144,6 +155,8 @@ class _Seller:
                 else:
                     hold = self.client.hold(part["event_id"], key=self.key(number),
                                             user_id=self.sale["user_id"], **part["hold"])
+            if hold["user_id"] != self.sale["user_id"]:
+                raise _Failure("other_user", number)
             part["hold_id"], part["event_id"] = hold["hold_id"], hold["event_id"]
             part["amount"] = hold["amount"]
             self.sale["currency"] = self.sale["currency"] or hold["currency"]
@@ -216,7 +229,7 @@ class _Seller:
         # A group that is down must not keep the other groups' seats locked.
         for number, part in enumerate(self.parts):
             try:
-                order = self.undo_part(number) if "hold_id" in part else None
+                order = self.undo_part(number) if self.has_own_hold(number) else None
             except HoldfastError as error:
                 errors.append(error)
                 continue
@@ -226,9 +239,18 @@ class _Seller:
                     refund["refund_id"] for refund in order.get("open_refunds", [])]
             elif "charge" in self.sale:
                 self.sale["owed"] += part["amount"]
+                self.sale["unbooked"] += part["amount"]
         if errors:
             raise errors[0]
         return "undone"
+
+    def has_own_hold(self, number: int) -> bool:
+        """A part has an `amount` once its hold is known to be the buyer's."""
+        part = self.parts[number]
+        if "hold_id" in part and "amount" not in part:
+            with contextlib.suppress(_Failure), _refusal_fails(number):
+                return self.client.read_hold(part["hold_id"])["user_id"] == self.sale["user_id"]
+        return "amount" in part
 
     def undo_part(self, number: int) -> Order | None:
         """Frees a part's seats. Returns its order if that has this sale's money."""

@@ -40,6 +40,8 @@ export interface Sale extends Basket {
   owed: number;
   /** For `reportRefund`, after you have given it back. */
   refund_ids: string[];
+  /** The part of `owed` that has no refund in the ledger. */
+  unbooked: number;
 }
 
 /** Throw it in `charge` if no money was taken, and none will be. */
@@ -64,6 +66,9 @@ export async function sellBasket(
   client: Client, till: Till, basket: Basket, { giveUp = false } = {},
 ): Promise<Sale> {
   const sale: Sale = structuredClone(await till.load(basket.key) ?? newSale(basket));
+  if (contents(sale) !== contents(basket)) {
+    throw new TypeError("this key belongs to another basket");
+  }
   const seller = new Seller(client, till, sale);
   const steps = {
     holding: seller.hold, locking: seller.lock, charging: seller.charge, booking: seller.book,
@@ -95,7 +100,19 @@ function newSale(basket: Basket): Sale {
   if (!basket.key || !isReference(basket.reference)) {
     throw new TypeError("a basket needs a key, and a reference of 1 to 128 ASCII characters");
   }
-  return { ...basket, parts, step: "holding", amount: 0, currency: "", owed: 0, refund_ids: [] };
+  return {
+    ...basket, parts, step: "holding", amount: 0, currency: "", owed: 0, unbooked: 0,
+    refund_ids: [],
+  };
+}
+
+/** Leaves out what a sale fills in, and the order of fields, which a database may change. */
+function contents(basket: Basket): string {
+  const parts = basket.parts.map((part) => (part.hold ? [part.event_id, part.hold] : part.hold_id));
+  const sorted = (_: string, value: unknown) => (value && typeof value === "object"
+    ? Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))
+    : value);
+  return JSON.stringify([basket.user_id, parts], sorted);
 }
 
 function isReference(text: unknown): boolean {
@@ -166,6 +183,7 @@ class Seller {
       const call = part.hold_id ? client.readHold(part.hold_id) : client.hold(
         part.event_id ?? "", await this.key(number), { ...part.hold, user_id: sale.user_id });
       const hold = await refusalFails(number, call, { evenOfKey: true });
+      if (hold.user_id !== sale.user_id) throw new Failure("other_user", number);
       [part.hold_id, part.event_id, part.amount] = [hold.hold_id, hold.event_id, hold.amount];
       sale.currency ||= hold.currency;
       if (hold.currency !== sale.currency) throw new Failure("mixed_currencies", number);
@@ -249,6 +267,7 @@ class Seller {
           sale.refund_ids.push(...(order.open_refunds ?? []).flatMap((one) => one.refund_id ?? []));
         } else if (sale.charge) {
           sale.owed += part.amount ?? 0;
+          sale.unbooked += part.amount ?? 0;
         }
       } catch (error) {
         if (!(error instanceof HoldfastError)) throw error;
@@ -264,6 +283,11 @@ class Seller {
     const { client } = this;
     const refusalOf = async (call: Promise<unknown>) => (await failureOf(number, call))?.code;
     if (!part.hold_id) return undefined;
+    // A part has an `amount` once its hold is known to be the buyer's.
+    if (part.amount === undefined) {
+      const hold = client.readHold(part.hold_id);
+      if (await refusalOf(hold) || (await hold).user_id !== this.sale.user_id) return undefined;
+    }
     if (!part.order_id) {
       const code = await refusalOf(client.release(part.hold_id));
       if (code !== "payment_pending" && code !== "hold_committed") return undefined;

@@ -53,11 +53,7 @@
     get mine() { return [...this.#settings.mine]; }
     set mine(ids) { this.#set({ mine: listOf(ids) }); }
     get selected() { return [...this.#settings.selected]; }
-    set selected(ids) {
-      const selected = listOf(ids);
-      this.#serial += 1;
-      this.#set({ selected });
-    }
+    set selected(ids) { this.#select(listOf(ids)); }
 
     connectedCallback() {
       // Values that were set before this script had loaded hide the accessors.
@@ -78,10 +74,22 @@
     /** @param {string} name @param {string | null} old @param {string | null} value */
     attributeChangedCallback(name, old, value) {
       if (old === value) return;
-      if (name === "event" && old) this.selected = [];
-      if (name === "token" || name === "code") this[name] = value ?? "";
+      if (name === "event" && old) this.#select([]);
+      if (name === "token" || name === "code") this.#set({ [name]: value ?? "" });
       else if (name === "max") this.#send();
       else if (maps.has(this)) this.#load();
+    }
+
+    /** @param {string[]} selected */
+    #select(selected) {
+      this.#serial += 1;
+      this.#set({ selected });
+      if (selected.length) return;
+      // The frame may have no map, and the shop's form must not keep another event's seats.
+      queueMicrotask(() => this.#reported && this.#announce({
+        ...JSON.parse(this.#reported), seat_ids: [], seats: [], amount: 0, orphans: [],
+        shifted: null,
+      }));
     }
 
     /** @param {Partial<import("./frame.js").Settings>} change */
@@ -143,6 +151,11 @@
       if (error) this.#fail(error);
       if (!selection || serial !== this.#serial) return;
       this.#settings.selected = [...selection.seat_ids];
+      this.#announce(selection);
+    }
+
+    /** @param {NonNullable<import("./frame.js").Report["selection"]>} selection */
+    #announce(selection) {
       const before = this.#reported;
       this.#reported = selection.seats.length ? JSON.stringify({ ...selection, lost: [] }) : "";
       if (this.#reported === before && !selection.lost.length) return;

@@ -134,8 +134,9 @@ def check_end(shop, story, sale):
     others = "HHHHHH" if story == "lock-lost" else ""
     assert shop.taken() == (["", others] if failure else ["B", "B"])
     orders = shop.orders()
-    assert sale["refund_ids"] == [
-        refund["refund_id"] for order in orders for refund in order.get("open_refunds", [])]
+    refunds = [refund for order in orders for refund in order.get("open_refunds", [])]
+    assert sale["refund_ids"] == [refund["refund_id"] for refund in refunds]
+    assert sale["unbooked"] == sale["owed"] - sum(refund["amount"] for refund in refunds)
     if not failure:
         assert [(one["order_id"], one["reference"], one["payment"]["reference"]) for one in orders
                 ] == [(part["order_id"], "Season 7", "ch_1") for part in sale["parts"]]
@@ -287,3 +288,22 @@ def test_a_malformed_basket_is_not_begun(shop):
         shop.basket = good | fields
         expect(shop.sell(), error="Misuse")
     assert shop.saved is None
+
+
+@pytest.mark.parametrize("failure", ["other_user", "given_up"])
+def test_another_users_hold_is_neither_bought_nor_released(shop, failure):
+    shop.basket["parts"] = [{"hold_id": shop.site.hold(event, "S-A-1", user_id=user)}
+                            for event, user in zip(shop.events, ["ann", "ben"], strict=True)]
+    expect(shop.sell(give_up=failure == "given_up")["result"], failure=failure)
+    assert (shop.taken(), shop.charges) == (["", "H"], {})
+
+
+def test_another_basket_with_a_used_key_is_not_reported_as_sold(shop):
+    sale, good = shop.sell()["result"], shop.basket
+    first, second = good["parts"]
+    for fields in [{"user_id": "ben"}, {"parts": [first]}, {"parts": [first, first]},
+                   {"parts": [first, second | {"hold": {"pick": {"quantity": 2}}}]}]:
+        shop.basket = good | fields
+        expect(shop.sell(), error="Misuse")
+    shop.basket = json.loads(json.dumps(sale, sort_keys=True))
+    check_end(shop, "sold", shop.sell()["result"])

@@ -159,6 +159,10 @@ def take_money(amount, currency, idempotency_key):
     if "CRASH" in os.environ:
         os._exit(9)
     return types.SimpleNamespace(declined=False, id="ch_1")
+def give_back(payment_id, amount, idempotency_key):
+    if "LATE_CRASH" in os.environ:
+        os._exit(8)
+    print("back", payment_id, amount)
 {code}"""]
 
 
@@ -166,6 +170,19 @@ def test_the_guides_token_holds_seats(site, tmp_path):
     (tmp_path / "shop-1-secret").write_text(TOKEN_SECRET)
     command = example("Clients.md", "sign_token", site)
     assert run(*command, site.show(0), cwd=tmp_path) == "customer-17\n"
+
+
+def test_the_guides_season_gives_refused_money_back_after_a_crash(site, tmp_path):
+    event = site.show(0)
+    command = [*example("SeveralShows.md", "sell_basket", site), event]
+    assert attempt("env", "CRASH=1", *command, cwd=tmp_path).returncode == 9
+    (order,) = site.ask("GET", f"/events/{event}/orders")["data"]
+    site.ask("POST", f"/payments/{order['payment']['payment_id']}", {"status": "failed"})
+    site.ask("DELETE", f"/reservations/{order['hold_id']}")
+    site.hold(event, *order["seat_ids"])
+    assert attempt("env", "LATE_CRASH=1", *command, cwd=tmp_path).returncode == 8
+    assert run(*command, cwd=tmp_path).startswith(f"back ch_1 {2 * PRICE}\n")
+    assert "back" not in run(*command, cwd=tmp_path)
 
 
 def test_the_guides_season_is_finished_by_the_next_process(site, tmp_path):

@@ -99,6 +99,21 @@ def test_the_selection_follows_sales_prices_and_properties(browser, cluster, sit
         await_event(page, "change", amount=100)
 
 
+def test_a_cleared_selection_is_reported_even_without_a_map(browser, cluster, site, event):
+    with site.showing(browser, cluster.url, element(event)) as (page, _):
+        assign(page, selected=seats(1))
+        await_event(page, "change", seat_ids=seats(1))
+        assign(page, event="")
+        assert page.evaluate("seen.change.map(({ seat_ids }) => seat_ids)") == [seats(1), []]
+
+
+def test_properties_from_before_the_script_win_over_attributes(browser, cluster, site, event):
+    early = {"event": event, "token": "new", "selected": seats(1)}
+    html = element("old", 'token="old"') + f"<script>Object.assign(map, {early})</script>"
+    with site.showing(browser, cluster.url, html) as (page, _):
+        assert {name: page.evaluate(f"map.{name}") for name in early} == early
+
+
 def test_the_map_says_why_an_event_is_not_on_sale(browser, cluster, site):
     event = cluster.make_event("Later", HALL, {"*": 4500}, on_sale_at="2031-01-01T10:00:00Z")
     with site.showing(browser, cluster.url, element(event), refusals=[404]) as (page, frame):

@@ -1,0 +1,108 @@
+"""The example shop's money, when a payment is interrupted or has to go back."""
+
+import importlib.util
+import uuid
+
+import pytest
+from cluster import ROOT, wait_until
+from two_groups import PRICE, SELLER_KEY
+
+
+class Checkout:
+    """A customer with a hold, and the shop's payment provider."""
+
+    def __init__(self, site, shop):
+        self.site, self.browser = site, shop.app.test_client()
+        self.event, self.charges, self.refunds, self.meanwhile = site.show(0), {}, {}, None
+        self.hold = site.hold(self.event, "S-A-1")
+        self.cursor = site.ask("GET", "/changes?after=latest")["next"]
+        shop.charge = self.charge
+        shop.pay_back = lambda _, amount, key: self.refunds.update({key: amount})
+        self.browser.post("/login", data={"customer": "ann"})
+
+    def charge(self, _card, amount, _currency, key):
+        self.charges[key] = amount
+        if self.meanwhile:
+            self.meanwhile()
+        return True
+
+    def pay(self, meanwhile=None):
+        self.meanwhile = meanwhile
+        form = {"key": uuid.uuid4().hex, "card": "good"}
+        page = self.browser.post(f"/holds/{self.hold}", data=form, follow_redirects=True)
+        self.meanwhile = None
+        return page
+
+    def order(self):
+        return self.site.ask("GET", f"/events/{self.event}/orders")["data"][0]
+
+    def deliver(self, change):
+        hook = {"id": uuid.uuid4().hex, "type": change["type"], "data": change}
+        assert self.browser.post("/hooks", json=hook).status_code == 204
+
+    def due_refunds(self):
+        changes = self.site.ask("GET", f"/changes?after={self.cursor}")["data"]
+        return [change for change in changes if change["type"] == "refund.due"]
+
+    def money(self):
+        return list(self.charges.values()), list(self.refunds.values())
+
+
+@pytest.fixture
+def checkout(site, tmp_path, monkeypatch):
+    for name in ("buyer-key", "seller-key", "cookie-secret", "hook-secret"):
+        (tmp_path / name).write_text(SELLER_KEY)
+    monkeypatch.setenv("SHOP_FOLDER", str(tmp_path))
+    monkeypatch.setenv("SHOP_NODES", site.url)
+    monkeypatch.chdir(ROOT / "Sources/Clients/example")
+    spec = importlib.util.spec_from_file_location("example_shop", "shop.py")
+    spec.loader.exec_module(shop := importlib.util.module_from_spec(spec))
+    monkeypatch.setattr(shop.holdfast, "verify_webhook", lambda *_: shop.request.json)
+    return Checkout(site, shop)
+
+
+def crash():
+    raise TimeoutError
+
+
+def test_a_new_checkout_finishes_an_interrupted_payment(checkout):
+    assert checkout.pay(crash).status_code == 500
+    assert "is confirmed" in checkout.pay().text
+    assert checkout.money() == ([PRICE], [])
+
+
+def test_an_overdue_payment_is_finished_without_its_buyer(checkout):
+    checkout.pay(crash)
+    for payment_id in ["pay_of_another_till", *checkout.charges]:
+        checkout.deliver({"type": "payment.overdue", "payment_id": payment_id})
+    assert (checkout.order()["status"], checkout.money()) == ("confirmed", ([PRICE], []))
+
+
+def test_money_for_seats_that_staff_have_given_away_goes_back(checkout, site):
+    checkout.pay(crash)
+    site.ask("POST", f"/payments/{next(iter(checkout.charges))}", {"status": "failed"})
+    site.ask("DELETE", f"/reservations/{checkout.hold}")
+    site.hold(checkout.event, "S-A-1", user_id="ben")
+    assert "Someone else" in checkout.pay().text
+    assert checkout.money() == ([PRICE], [PRICE])
+
+
+def test_a_show_that_is_cancelled_during_the_charge_is_paid_back_once(checkout, site):
+    checkout.pay(lambda: site.ask("PATCH", f"/events/{checkout.event}", {"status": "cancelled"}))
+    for change in wait_until(checkout.due_refunds) * 2:
+        checkout.deliver(change)
+    assert (checkout.order()["refund_owed"], checkout.money()) == (0, ([PRICE], [PRICE]))
+    assert "card was declined" not in checkout.pay().text
+
+
+@pytest.mark.parametrize("staff_have", ["taken", "paid-out"])
+def test_the_shop_does_not_pay_back_money_that_staff_handle(checkout, site, staff_have):
+    if staff_have == "taken":
+        site.ask("POST", f"/reservations/{checkout.hold}/commit", {
+            "paid": {"method": "cash", "reference": "R", "amount": PRICE, "currency": "EUR"}})
+    checkout.pay()
+    order = site.ask("POST", f"/orders/{checkout.order()['order_id']}/cancel", {})
+    if staff_have == "paid-out":
+        site.ask("POST", f"/payments/{order['open_refunds'][0]['refund_id']}/refunded", {})
+    checkout.deliver(*wait_until(checkout.due_refunds))
+    assert not checkout.refunds
