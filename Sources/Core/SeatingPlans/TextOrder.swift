@@ -4,7 +4,7 @@ struct TextOrder {
     private(set) var plan: SeatingPlan
     private var hasMovedRows = false
     private var hasMovedSeats = false
-    private var hasDoubleLetters = false
+    private var hasTwinLetters = false
 
     init(in plan: SeatingPlan) {
         self.plan = plan
@@ -15,7 +15,7 @@ struct TextOrder {
                 rows = order.map { rows[$0] }
                 hasMovedRows = true
             }
-            hasDoubleLetters = hasDoubleLetters || Self.mixesLetters(ids)
+            hasTwinLetters = hasDoubleLetters || Self.mixesLetters(ids)
             let ordered = rows.map { orderSeats(of: $0) }
             self.plan.sections[index].content = .rows(ordered)
         }
@@ -27,7 +27,7 @@ struct TextOrder {
         return [
             hasMovedRows ? "rows \(moved)" : nil, hasMovedSeats ? "seats \(moved)" : nil,
             // Row AA is in front of row A in some halls, and behind row Z in others.
-            hasDoubleLetters ? "rows seem to be sorted as text, with AA before B\(kept)" : nil,
+            hasTwinLetters ? "rows seem to be sorted as text, with AA before B\(kept)" : nil,
             Self.byNumber(plan.sections.map(\.id)) == nil
                 ? nil : "sections seem to be sorted as text, with 10 before 2\(kept)",
         ].compactMap(\.self)
