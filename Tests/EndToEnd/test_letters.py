@@ -139,6 +139,24 @@ def test_the_buyer_hears_of_a_refund_that_bounces_at_another_show(globe):
     globe.only("Your refund: Hamlet", "40.00 EUR has been refunded")
 
 
+def test_only_one_person_is_asked_to_claim_a_bounced_refund(globe):
+    passed_on = globe.act(globe.buy(pay="tok_refund_fails"), "reissue", **person("bob"))
+    globe.act(passed_on, "cancel")
+    await_wait(globe, passed_on, "payout")
+    asked = {str(mail["To"]) for mail in globe.news() if "has failed" in text_of(mail)}
+    assert len(asked) == 1 and "bob@" in asked.pop()
+
+
+def test_a_new_holder_is_not_promised_the_former_holders_money(globe):
+    order = globe.buy(pay="cash")
+    globe.act(order, "refunds", amount=500)
+    passed_on = globe.act(order, "reissue", **person("bob"))
+    globe.news()
+    globe.act(passed_on, "cancel")
+    (message,) = globe.news()
+    assert "35.00 EUR" in text_of(message) and "40.00 EUR" not in text_of(message)
+
+
 def test_a_moved_seats_refund_goes_to_its_show_and_its_corrected_address(globe):
     old = globe.buy(count=2, pay=SLOW_REFUND)
     globe.news()

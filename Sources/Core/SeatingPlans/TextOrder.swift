@@ -15,7 +15,7 @@ struct TextOrder {
                 rows = order.map { rows[$0] }
                 hasMovedRows = true
             }
-            hasTwinLetters = hasDoubleLetters || Self.mixesLetters(ids)
+            hasTwinLetters = hasTwinLetters || Self.mixesLetters(ids)
             let ordered = rows.map { orderSeats(of: $0) }
             self.plan.sections[index].content = .rows(ordered)
         }

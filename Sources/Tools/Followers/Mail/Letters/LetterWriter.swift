@@ -231,6 +231,7 @@ final class LetterWriter {
         let isToCard = order.document["payment"]?["provider"]?.text != PaymentRow.external
         let isAnother = !holder.hasHolder(of: payer) && !holder.hasAddress(of: payer)
         let refunds = owed.refunds.filter(notice.concerns)
+            .filter { $0.wait != .payout || holder.address == nil }
         guard holder.address == nil || isToCard && isAnother,
             var letter = begin(\.refund, to: payer.document, payer.show, notice),
             hasNews(refunds, for: letter, notice)
@@ -267,7 +268,9 @@ final class LetterWriter {
         letter.add(refunds, of: order)
         remember(refunds, in: letter, notice)
         let owed = order.document.money("refund_owed")
-        if owed > refunds.reduce(0, { $0 + $1.owed }) {
+        // A reissue's total may have money that was promised to the former holder.
+        let isReissue = order.document["exchange"]?["reissued"] != nil
+        if !isReissue, owed > refunds.reduce(0, { $0 + $1.owed }) {
             letter.add(letter.words.money.owedInAll, owed, order.show)
         }
     }
