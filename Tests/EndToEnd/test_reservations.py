@@ -108,7 +108,8 @@ def test_mark_stays_until_it_is_removed_and_spares_the_default(cluster, event):
 
 def test_shop_keeps_its_language_until_it_is_removed(cluster):
     bodies = [{"language": "de"}, {"name": "Globe"}, {"language": None}]
-    assert [cluster.ask("PUT", "/shop", body)["language"] for body in bodies] == ["de", "de", None]
+    shops = [cluster.ask("PUT", "/shop", body) for body in bodies]
+    assert [shop.get("language") for shop in shops] == ["de", "de", None]
 
 
 def test_reservation_for_a_past_date_does_not_lapse_at_once(cluster, tills):

@@ -151,8 +151,8 @@ def test_a_finger_scrolls_the_page_and_a_tap_zooms(browser, cluster):
         touch = page.context.new_cdp_session(page)
         for step, kind in enumerate(["touchStart"] + ["touchMove"] * 4):
             touch.send("Input.dispatchTouchEvent",
-                       {"type": kind, "touchPoints": [{"x": x, "y": y + step * 15}]})
-        page.wait_for_function("(before) => scrollY < before", arg=before)
+                       {"type": kind, "touchPoints": [{"x": x, "y": y - step * 15}]})
+        page.wait_for_function("(before) => scrollY > before", arg=before)
         touch.send("Input.dispatchTouchEvent", {"type": "touchCancel", "touchPoints": []})
         canvas.scroll_into_view_if_needed()
         page.touchscreen.tap(*see_drawing(page)([300, 300]))

@@ -142,6 +142,6 @@ def test_lists_count_free_tickets_in_a_show_without_types(page, theatre):
     event = theatre.add_show(ticket_types=[])
     theatre.buy(event, "Critic", "STALLS-B-1", "STALLS-B-2", amounts={"STALLS-B-1": 0})
     theatre.open(page, f"show/{event}/lists/summary")
-    expect(page.get_by_role("row", name="Free ticket")).to_have_text("Free ticket1£0.00")
+    expect(page.get_by_role("row", name="Free ticket")).to_have_text("Free ticket1£0")
     rows = downloaded(page, "Download orders (CSV)")
     assert [row["Ticket type"] for row in rows] == ["Free ticket", ""]

@@ -64,7 +64,7 @@ class Theatre:
         self.cluster, self.ask, self.folder = cluster, cluster.ask, folder
         self.seats, self.count = (f"S-A-{number}" for number in itertools.count(1)), 0
         self.outbox = folder / "cursor.outbox"
-        self.ask("PUT", "/shop", SHOP)
+        self.ask("PUT", "/shop", SHOP | {"language": None})
         self.hamlet, self.tosca = (
             cluster.make_event(name, HALL, {"S": price}, ticket_types=TYPES)
             for name, price in (("Hamlet", 4000), ("Tosca", 3000)))

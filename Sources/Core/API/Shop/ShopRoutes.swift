@@ -82,6 +82,6 @@ extension NamedSchema {
         fields.nullable("logo_url", shop?.logoURL)
         fields.nullable("color", shop?.color)
         fields.always("email_required", shop?.requiresEmail)
-        fields.nullable("language", shop?.language)
+        fields.maybe("language", shop?.language)
     }
 }
