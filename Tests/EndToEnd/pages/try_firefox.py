@@ -58,7 +58,7 @@ def test_a_ticket_can_be_bought_in_firefox(start_cluster, tmp_path):
         send("ElementClick", id=find("#find"))
         send("ElementClick", id=find("#type-1 [value=child]"))
         pay = find("//button[. = 'Pay €67']")
-        send("ElementSendKeys", id=find(".basket [type=email]"), text="ann@example.org")
+        send("ElementSendKeys", id=find(".basket [inputmode=email]"), text="ann@example.org")
         find("#tok_visa")
         send("ElementClick", id=pay)
         find(".ticket + .ticket .qr")
