@@ -1,4 +1,4 @@
-// Who buys here: the user of a shop's token, or this browser's session. Only calls that need the
+// The buyer is the user of a shop's token, or this browser's session. Only calls that need the
 // token carry it, so that an edge can cache maps and lists.
 import { call, everyCall, Refusal } from "../common/api.js";
 import { inGroupOf } from "../common/groups.js";

@@ -158,7 +158,7 @@ public struct OrderFields: Encodable, Hashable, Sendable {
     }
 }
 
-/// Who gets the new tickets.
+/// The recipient of the new tickets.
 public struct ReissueFields: Encodable, Hashable, Sendable {
     public var user: String?
     public var holder: FieldChange<Holder>?
