@@ -106,8 +106,9 @@ export class Wishes {
 
   async #ask() {
     const { sale, id } = this;
-    const wish = await readWish(id) ?? (this.#isAlive ? undefined : this.#wish);
+    // If the ballot ended between reads in the other order, a winner would seem to have lost.
     const list = await readIfThere(`/events/${id}/wishes`);
+    const wish = await readWish(id) ?? (this.#isAlive ? undefined : this.#wish);
     if (list && sale.isInLine) {
       this.#isLineSoldOut = (await readIfThere(`/events/${id}/queue`))?.remaining === 0;
     }

@@ -111,9 +111,10 @@ def test_a_ballots_loser_gets_the_seats_that_the_winner_declines(browser, cluste
             look(office, "the organizer's ballot")
             show.open_sale()
             figure(office, "Ballot", "Finished")
-            see(one, re.compile("We have seats for you|didn’t get seats"))
-            has_won = one.get_by_role("heading", name="We have seats for you").is_visible()
-            winner, loser = (one, other) if has_won else (other, one)
+            # The status line announces an offer before its heading appears.
+            won = one.get_by_role("heading", name="We have seats for you")
+            expect(won.or_(one.get_by_text("didn’t get seats"))).to_be_visible()
+            winner, loser = (one, other) if won.is_visible() else (other, one)
             see(loser, "You didn’t get seats in the ballot")
             check_looks(loser, "a lost ballot")
             press(winner, "Decline these seats")
