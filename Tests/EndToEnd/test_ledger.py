@@ -94,6 +94,21 @@ def test_a_link_never_leads_to_another_holders_order(cluster, is_move):
 
 
 @TWINS
+@pytest.mark.parametrize("way", ["erasure", "correction"])
+def test_two_holders_do_not_become_one_when_their_names_are_removed(cluster, is_move, way):
+    office = Office(cluster, is_move)
+    first = office.buy([1, 2], holder={"name": "Ann"})
+    part = office.commit(office.offer(first, [2], [3], holder={"name": "Bob"}))
+    office.ask("PATCH", f"/orders/{part['order_id']}", {"holder": None})
+    if way == "erasure":
+        cluster.client().call("DELETE", "/users/ann/personal-data")
+    else:
+        office.ask("PATCH", f"/orders/{first['order_id']}", {"holder": None})
+    assert "moved_to" not in office.read_as_buyer(first)
+    assert "order_id" not in office.read_as_buyer(part)["exchange"]
+
+
+@TWINS
 def test_cash_is_owed_to_the_right_order_until_it_is_paid_out(cluster, is_move):
     office = Office(cluster, is_move)
     first = office.commit(office.hold(office.old, [1, 2]), paid=CASH | {"amount": 8000})

@@ -111,7 +111,7 @@ extension FeatureLevel {
     var matchesAddressKeys: Bool { self >= .eleventh }
     /// Whether commands may have sellers' ticket types, a report's method and a shop's language.
     package var hasBoxOfficeFields: Bool { self >= .eleventh }
-    /// Whether an exchange remembers that its holder was erased.
+    /// Whether an order remembers that its holder was erased.
     var marksErasedHolders: Bool { self >= .eleventh }
     /// Whether an order can give back the fees of the orders that it has replaced.
     var inheritsFees: Bool { self >= .eleventh }

@@ -31,15 +31,14 @@ extension EventShard {
 
     /// If the user has handed an order over, its name and address are somebody else's, and stay.
     mutating func performErasure(_ command: ErasePersonalData, _ numbers: [UInt64]) -> Outcome {
-        let marksExchanges = level.marksErasedHolders
+        let marksHolders = level.marksErasedHolders
         for number in numbers {
             updateTerms(ofHold: number) { row in
                 row.annotations.metadata = nil
                 // A digest would confirm a guess.
                 row.firstAnnotations = nil
                 if row.subjects?.users.last == command.user {
-                    let isExchange = row.exchangedOrder > 0 || row.moveSource != nil
-                    if marksExchanges, isExchange { row.isHolderErased = true }
+                    if marksHolders, row.annotations.holder != nil { row.isHolderErased = true }
                     row.annotations.holder = nil
                 }
                 let last = row.subjects?.users.suffix(1) ?? []

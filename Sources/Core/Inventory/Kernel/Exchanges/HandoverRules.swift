@@ -43,6 +43,10 @@ extension EventShard {
                 change = change ?? Annotations()
                 change?.holder = TicketHolder()
             }
+        } else if level.marksErasedHolders, change?.holder == .blank,
+            annotations(ofHold: row.holdNumber).holder != nil
+        {
+            updateTerms(ofHold: row.holdNumber) { $0.isHolderErased = true }
         }
         let email = annotations(ofHold: row.holdNumber).holder?.email
         annotate(

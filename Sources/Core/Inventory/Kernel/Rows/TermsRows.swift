@@ -24,7 +24,7 @@ package struct HoldTermsRow: Hashable, Sendable {
     /// The digest of the annotations in the request that created the hold.
     var firstAnnotations: UInt64?
     var subjects: DataSubjects?
-    /// Only set for exchanges.
+    /// Tells a holder who was removed from one who was never named.
     var isHolderErased: Bool?
     package init(
         holdNumber: UInt64, allotment: UInt8, exchangedOrder: UInt64, exchangedSeats: [SeatIndex]
