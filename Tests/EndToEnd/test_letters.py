@@ -215,7 +215,7 @@ def test_every_cancellation_without_a_refund_says_so(globe):
     globe.only("Your order is cancelled: Hamlet", "no refund")
 
 
-def test_a_guest_with_a_reservation_hears_of_a_new_date(globe):
+def test_a_guest_with_a_reservation_hears_of_a_new_date_and_a_cancellation(globe):
     for name, paying in [("ann", {"reservation": True}), ("bob", {"seconds": 600})]:
         hold = globe.ask("POST", f"/events/{globe.hamlet}/reservations", person(name) | {
             "client_reservation_id": name, "seat_ids": [next(globe.seats)]})
@@ -223,6 +223,9 @@ def test_a_guest_with_a_reservation_hears_of_a_new_date(globe):
     globe.ask("PATCH", f"/events/{globe.hamlet}", {"starts_at": "2031-07-01T18:00:00Z"})
     message = globe.only("New date: Hamlet", "to Tuesday, 1 July 2031", "stay reserved")
     assert message["To"] == "ann@example.org" and "valid" not in text_of(message)
+    globe.ask("PATCH", f"/events/{globe.hamlet}", {"status": "cancelled"})
+    message = globe.only("The show is cancelled: Hamlet", "nothing to pay")
+    assert message["To"] == "ann@example.org" and "refund" not in text_of(message)
 
 
 def test_late_tickets_go_to_a_corrected_address_once(late):

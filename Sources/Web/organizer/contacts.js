@@ -1,6 +1,5 @@
 // The people who expect to see a show, and who have to be told if it is moved or cancelled.
 import { make } from "../common/dom.js";
-import { hint } from "./controls.js";
 import { table } from "./figures.js";
 import { nameSeats } from "./seating.js";
 import { readAll } from "./session.js";
@@ -51,7 +50,5 @@ export function contactList({ venue, orders }) {
       lines(nameSeats(venue, order.seat_ids), !order.confirmed_at && "Reserved, not paid"),
       make("span.tick-box"),
     ]), ""),
-    orders.some((order) => !order.confirmed_at)
-      && hint("People who have only reserved get no email, so tell them yourself."),
   ];
 }

@@ -70,8 +70,8 @@ struct MailFollower {
             }
             lookup.beginTurn()
             let notices = page.changes.flatMap(Notice.all)
-            for notice in notices where notice.kind == .newDate { try addressAllBuyers(notice) }
-            try outbox.add(notices.filter { $0.kind != .newDate })
+            for notice in notices where notice.subject.isEmpty { try addressAllBuyers(notice) }
+            try outbox.add(notices.filter { !$0.subject.isEmpty })
             try file.save(.after(page.next))
             for (notice, delivery) in slow { try settle(notice, delivery.result(within: .zero)) }
             let now = SystemClock.monotonicNow()
@@ -97,7 +97,7 @@ struct MailFollower {
     }
 
     private mutating func addressAllBuyers(_ notice: Notice) throws {
-        for status in ["pending", "confirmed"] {
+        for status in notice.audience {
             try lookup.readOrders(of: notice.event, query: "status=\(status)") {
                 try outbox.add($0.compactMap(notice.addressed))
             }

@@ -14,6 +14,8 @@ struct Notice: Hashable {
         /// Money is given back without any seat.
         case refund
         case cancellation, replacement, newDate
+        /// The show of an unpaid reservation is cancelled.
+        case lostReservation
         /// A refund has arrived or failed.
         case settlement
         /// The order's payment makes a refund for another order.
@@ -24,7 +26,7 @@ struct Notice: Hashable {
             switch self {
             case .offer: 0
             case .tickets, .copy, .newTickets, .refund, .replacement: 1
-            case .cancellation: 2
+            case .cancellation, .lostReservation: 2
             case .newDate: 3
             case .settlement, .payer: 4
             }
@@ -58,7 +60,7 @@ struct Notice: Hashable {
 }
 
 extension Notice {
-    /// The notice of a new date has no subject yet.
+    /// A notice about a whole show has no subject yet.
     static func all(for change: ChangePage.Change) -> [Notice] {
         let (document, order) = (change.document, change.document["order"])
         guard let at = document.time("at"),
@@ -79,6 +81,9 @@ extension Notice {
         case "order.cancelled" where order?.time("confirmed_at") != nil: notice.kind = .cancellation
         case "refund.due", "refund.succeeded", "refund.failed": return notice.forRefund(in: change)
         case "wish.offered" where document["wish"]?["holder"]?["email"] != nil: notice.kind = .offer
+        case "event.changed" where document["event"]?["status"]?.text == "cancelled":
+            // A late reader sees this status in the show's earlier changes too.
+            (notice.kind, notice.id) = (.lostReservation, event)
         case "event.changed":
             guard let former = document.time("former_starts_at") else { return [] }
             (notice.kind, notice.number) = (.newDate, former.rawValue)
@@ -110,14 +115,19 @@ extension Notice {
             + (other == nil ? [] : [toPayer])
     }
 
-    /// The notice of a new date for one order. Nil if the buyer has no address, or bought later.
+    /// The statuses of the orders that a notice about a whole show may concern. An order can only
+    /// move from the first to the second, so reading them in turn misses none.
+    var audience: [String] { ["pending", kind == .newDate ? "confirmed" : "failed"] }
+
+    /// A notice about a whole show, for one order. Nil if it has no address, or isn't concerned.
     func addressed(to order: JSONValue) -> Notice? {
+        guard let id = order["order_id"]?.text, order["holder"]?["email"] != nil else { return nil }
+        if kind == .lostReservation {
+            return order.isReservation || order.isLapsedReservation ? copy(for: id) : nil
+        }
         let reservedAt = order.list("payments").last?.time("created_at")
         let bookedAt = order.isReservation ? reservedAt : order.time("confirmed_at")
-        guard let id = order["order_id"]?.text, order["holder"]?["email"] != nil,
-            bookedAt.map({ $0 <= at }) == true
-        else { return nil }
-        return copy(for: id)
+        return bookedAt.map { $0 <= at } == true ? copy(for: id) : nil
     }
 
     /// A further message about the same change.

@@ -30,6 +30,7 @@ extension Wording {
         moved: { "The show has moved from \($0) to \($1)." },
         staysValid: "Your tickets stay valid.",
         staysReserved: "Your seats stay reserved.",
+        notReserved: "Your reservation for these seats has ended, and you have nothing to pay:",
         money: Money(
             refunded: { "\($0) has been refunded." },
             refundedToCard: { "\($0) has been refunded to the card or account that paid." },

@@ -31,6 +31,7 @@ extension Wording {
         moved: { "L’événement est déplacé du \($0) au \($1)." },
         staysValid: "Vos billets restent valables.",
         staysReserved: "Vos places restent réservées.",
+        notReserved: "Votre réservation de ces places est annulée, sans aucun frais.",
         money: Money(
             refunded: { "La somme de \($0) a été remboursée." },
             refundedToCard: {

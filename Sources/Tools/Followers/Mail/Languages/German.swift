@@ -30,6 +30,7 @@ extension Wording {
         moved: { "Die Veranstaltung wurde von \($0) auf \($1) verlegt." },
         staysValid: "Ihre Tickets bleiben gültig.",
         staysReserved: "Ihre Plätze bleiben reserviert.",
+        notReserved: "Ihre Reservierung für diese Plätze entfällt, und Sie zahlen nichts:",
         money: Money(
             refunded: { "\($0) wurden erstattet." },
             refundedToCard: { "\($0) wurden auf das verwendete Zahlungsmittel erstattet." },

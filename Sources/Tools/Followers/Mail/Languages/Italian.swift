@@ -31,6 +31,7 @@ extension Wording {
         moved: { "L’evento è stato spostato da \($0) a \($1)." },
         staysValid: "I biglietti restano validi.",
         staysReserved: "I posti restano prenotati.",
+        notReserved: "La prenotazione di questi posti è annullata, e non c’è nulla da pagare:",
         money: Money(
             refunded: { "L’importo di \($0) è stato rimborsato." },
             refundedToCard: {

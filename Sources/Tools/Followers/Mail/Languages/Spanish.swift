@@ -31,6 +31,7 @@ extension Wording {
         moved: { "El evento pasa del \($0) al \($1)." },
         staysValid: "Tus entradas siguen siendo válidas.",
         staysReserved: "Tu reserva se mantiene.",
+        notReserved: "Tu reserva de estos asientos queda anulada, y no tienes que pagar nada:",
         money: Money(
             refunded: { "Se han reembolsado \($0)." },
             refundedToCard: { "Se han reembolsado \($0) al medio de pago utilizado." },

@@ -24,7 +24,7 @@ struct Wording {
     let keep, issued, replaced, givenAway, notValid, validBelow, othersStay, ask: String
     let payBy: Sentence
     let moved: @Sendable (_ former: String, _ new: String) -> String
-    let staysValid, staysReserved: String
+    let staysValid, staysReserved, notReserved: String
     let money: Money
     /// From Sunday, and from January.
     let weekdays, months: String

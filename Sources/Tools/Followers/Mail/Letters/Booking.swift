@@ -102,6 +102,11 @@ extension JSONValue {
         self["status"]?.text == "pending" && self["payment"]?["reservation"] != nil
     }
 
+    /// A till that releases a reservation makes its payment `declined` instead.
+    var isLapsedReservation: Bool {
+        self["payment"]?["status"]?.text == "cancelled" && self["payment"]?["reservation"] != nil
+    }
+
     /// Limited far above any price, so that sums can't overflow.
     func money(_ key: String) -> Int64 { max(-(1 << 50), min(1 << 50, self[key]?.integer ?? 0)) }
 }

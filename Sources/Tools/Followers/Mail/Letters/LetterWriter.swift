@@ -41,6 +41,7 @@ final class LetterWriter {
         case .cancellation: try cancellation(order, notice)
         case .replacement: try replacement(order, notice, outbox)
         case .newDate: newDate(order, notice)
+        case .lostReservation: lostReservation(order, notice)
         case .refund: try refund(order, notice)
         case .settlement:
             try refund(lookup.order(with: notice.refund, from: order) ?? order, notice)
@@ -93,6 +94,15 @@ final class LetterWriter {
         let stays = order.isValid ? letter.words.staysValid : letter.words.staysReserved
         letter.paragraphs = ["\(letter.words.moved(dates[0], dates[1])) \(stays)"]
         addWithCalendar(order, to: &letter)
+        return letter
+    }
+
+    private func lostReservation(_ order: Booking, _ notice: Notice) -> Letter? {
+        guard var letter = begin(\.showCancelled, to: order.document, order.show, notice) else {
+            return nil
+        }
+        letter.add(letter.words.notReserved, seats: order.document.seatIDs, of: order.show)
+        letter.add(order, link: nil)
         return letter
     }
 
