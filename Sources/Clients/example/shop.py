@@ -154,21 +154,28 @@ def show_tickets(order_id: str) -> Response:
 
 
 def is_still_owed(change: holdfast.Change) -> bool:
-    """Staff may have paid a refund out since it fell due."""
-    paid = change["order"]["order_id"]
-    return any(refund["refund_id"] == change["refund"]["refund_id"]
-               for order_id in {paid, change.get("refunded_order_id", paid)}
-               for refund in cashier.order(order_id).get("open_refunds", []))
+    """Staff may have paid a refund out since it fell due, or reissued its order."""
+    ids = [change["order"]["order_id"], change.get("refunded_order_id")]
+    for order in (cashier.order(one) for one in ids if one):
+        if any(refund["refund_id"] == change["refund"]["refund_id"]
+               for refund in order.get("open_refunds", [])):
+            return True
+        ids.append(order.get("moved_to"))
+    return False
 
 
 def settle_money(change: holdfast.Change) -> None:
     """Acts only on this shop's own payments, because webhooks also tell of the box office's."""
-    refund = change.get("refund", {})
-    payment_id = refund.get("payment_id") or change.get("payment_id", "")
-    for row in sql("SELECT * FROM payments WHERE id = ?", payment_id):
-        if change["type"] == "payment.overdue" and row["open_hold"]:
-            finish_payment(*row)
-        if change["type"] == "refund.due" and is_still_owed(change):
+    if change["type"] in ("payment.overdue", "order.confirmed"):
+        for row in sql("SELECT * FROM payments WHERE open_hold = ?", change["order"]["hold_id"]):
+            try:
+                finish_payment(*row)
+            except holdfast.Problem as problem:
+                if problem.status not in (409, 410):  # Otherwise, the money has gone back.
+                    raise
+    if change["type"] == "refund.due":
+        refund, payment_id = change["refund"], change["refund"]["payment_id"]
+        if sql("SELECT 1 FROM payments WHERE id = ?", payment_id) and is_still_owed(change):
             pay_back(payment_id, refund["amount"], refund["refund_id"])
             cashier.report_refund(refund["refund_id"])
 

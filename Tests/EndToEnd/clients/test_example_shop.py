@@ -16,6 +16,7 @@ class Checkout:
         self.event, self.charges, self.refunds, self.meanwhile = site.show(0), {}, {}, None
         self.hold = site.hold(self.event, "S-A-1")
         self.cursor = site.ask("GET", "/changes?after=latest")["next"]
+        self.cashier = shop.cashier
         shop.charge = self.charge
         shop.pay_back = lambda _, amount, key: self.refunds.update({key: amount})
         self.browser.post("/login", data={"customer": "ann"})
@@ -73,8 +74,8 @@ def test_a_new_checkout_finishes_an_interrupted_payment(checkout):
 
 def test_an_overdue_payment_is_finished_without_its_buyer(checkout):
     checkout.pay(crash)
-    for payment_id in ["pay_of_another_till", *checkout.charges]:
-        checkout.deliver({"type": "payment.overdue", "payment_id": payment_id})
+    for hold in ["hold_of_another_till", checkout.hold]:
+        checkout.deliver({"type": "payment.overdue", "order": {"hold_id": hold}})
     assert (checkout.order()["status"], checkout.money()) == ("confirmed", ([PRICE], []))
 
 
@@ -85,6 +86,24 @@ def test_money_for_seats_that_staff_have_given_away_goes_back(checkout, site):
     site.hold(checkout.event, "S-A-1", user_id="ben")
     assert "Someone else" in checkout.pay().text
     assert checkout.money() == ([PRICE], [PRICE])
+
+
+def test_an_interrupted_charge_goes_back_if_the_guest_then_pays_cash(checkout, site):
+    checkout.pay(crash)
+    site.ask("POST", f"/payments/{next(iter(checkout.charges))}", {"status": "failed"})
+    order = site.ask("POST", f"/reservations/{checkout.hold}/commit", {
+        "paid": {"method": "cash", "reference": "R", "amount": PRICE, "currency": "EUR"}})
+    checkout.deliver({"type": "order.confirmed", "order": order})
+    assert checkout.money() == ([PRICE], [PRICE])
+
+
+def test_a_refund_is_paid_although_its_order_was_reissued(checkout, site):
+    checkout.pay()
+    order = checkout.order()["order_id"]
+    checkout.cashier.refund(order, key="a", amount=500)
+    checkout.cashier.reissue(order, key="b")
+    checkout.deliver(*wait_until(checkout.due_refunds))
+    assert checkout.money() == ([PRICE], [500])
 
 
 def test_a_show_that_is_cancelled_during_the_charge_is_paid_back_once(checkout, site):
