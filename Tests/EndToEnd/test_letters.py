@@ -143,8 +143,27 @@ def test_only_one_person_is_asked_to_claim_a_bounced_refund(globe):
     passed_on = globe.act(globe.buy(pay="tok_refund_fails"), "reissue", **person("bob"))
     globe.act(passed_on, "cancel")
     await_wait(globe, passed_on, "payout")
-    asked = {str(mail["To"]) for mail in globe.news() if "has failed" in text_of(mail)}
-    assert len(asked) == 1 and "bob@" in asked.pop()
+    last = {mail["To"][:3]: text_of(mail) for mail in globe.news()}
+    assert "pay it another way" in last["bob"] and "pay it another way" not in last["ann"]
+    assert "40.00 EUR didn’t reach your card" in last["ann"]
+
+
+def test_a_reissue_to_the_same_holder_hides_no_debt(globe):
+    order = globe.buy(pay="cash")
+    globe.act(order, "refunds", amount=500)
+    again = globe.act(order, "reissue")
+    globe.news()
+    globe.act(again, "cancel")
+    globe.only("Your order is cancelled: Hamlet", "In all, 40.00 EUR")
+
+
+def test_the_payout_of_an_exchange_is_told_to_its_corrected_address(globe):
+    order = globe.buy(pay="cash", count=2)
+    globe.exchange(order, globe.tosca, holder={"name": "Ann", "email": "new@example.org"})
+    await_wait(globe, order, "payout")
+    globe.news()
+    globe.pay_out(order)
+    assert globe.only("Your refund: Hamlet", "10.00 EUR")["To"] == "new@example.org"
 
 
 def test_a_new_holder_is_not_promised_the_former_holders_money(globe):
@@ -236,10 +255,12 @@ def test_late_tickets_go_to_a_corrected_address_once(late):
 
 
 def test_a_late_mail_does_not_say_that_a_cancelled_show_has_no_refund(late):
-    late.act(late.buy(pay="cash"), "cancel", refund=0)
+    order = late.buy(pay="cash")
+    late.act(order, "refunds", amount=500)
+    late.act(order, "cancel", refund=0)
     late.ask("PATCH", f"/events/{late.hamlet}", {"status": "cancelled"})
     with late.mailing():
-        late.only("Your order is cancelled: Hamlet", "no refund")
+        expect(late.news()[-1], "Your order is cancelled: Hamlet", "no refund")
 
 
 def test_a_corrected_address_hears_of_the_difference_after_its_tickets_have_ended(late):

@@ -192,10 +192,14 @@ function whyInvalid({ order, event }) {
       : event.status === "cancelled" ? words.cancelled : words.payAtBoxOffice;
     return [note, words.stamps.pending];
   }
-  if (order.status === "failed") return [words.orderFailed, words.stamps.unpaid];
+  if (order.status === "failed") {
+    const note = event.status === "cancelled" ? words.cancelled : words.orderFailed;
+    return [note, words.stamps.unpaid];
+  }
   const isRefunded = order.status === "cancelled" && order.refunded > 0 && order.refund_owed === 0;
   const stamp = isRefunded ? words.refunded : words.stamps.cancelled;
-  if (event.status === "cancelled") return [words.cancelled, stamp];
+  const isForfeit = order.status === "cancelled" && order.amount > 0 && order.refunded === 0;
+  if (event.status === "cancelled" && !isForfeit) return [words.cancelled, stamp];
   if (order.status === "confirmed") return [words.past, words.stamps.past];
   return [order.moved_to ? words.restCancelled : words.orderCancelled, stamp];
 }

@@ -64,6 +64,10 @@ extension Wording {
             owedInAll: { "In all, \($0) is still to be paid back for this order." },
             surcharge: { "You have paid a difference of \($0)." },
             toPayer: { "This concerns tickets for \($0) that were paid for with your order." },
+            bounced: {
+                "The refund of \($0) didn’t reach your card or account. "
+                    + "We are settling it with the tickets’ last holder."
+            },
             surplus: "We received a payment that didn’t buy any tickets.",
             nothing: "There is no refund for this cancellation."),
         weekdays: "Sunday Monday Tuesday Wednesday Thursday Friday Saturday",

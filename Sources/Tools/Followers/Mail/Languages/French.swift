@@ -66,6 +66,10 @@ extension Wording {
             owedInAll: { "Au total, il reste \($0) à rembourser pour cette commande." },
             surcharge: { "Vous avez payé une différence de \($0)." },
             toPayer: { "Il s’agit de billets pour \($0) qui ont été payés avec votre commande." },
+            bounced: {
+                "Le remboursement de \($0) ne vous est pas parvenu. "
+                    + "Nous réglons cela avec le dernier titulaire des billets."
+            },
             surplus: "Nous avons reçu un paiement pour lequel aucun billet n’a été émis.",
             nothing: "Cette annulation ne donne pas lieu à un remboursement."),
         weekdays: "dimanche lundi mardi mercredi jeudi vendredi samedi",

@@ -69,6 +69,10 @@ extension Wording {
             owedInAll: { "Insgesamt stehen für diese Bestellung noch \($0) zur Erstattung aus." },
             surcharge: { "Sie haben einen Aufpreis von \($0) bezahlt." },
             toPayer: { "Es geht um Tickets für \($0), die mit Ihrer Bestellung bezahlt wurden." },
+            bounced: {
+                "Die Erstattung von \($0) ist nicht bei Ihnen angekommen. "
+                    + "Wir klären das mit der Person, die die Tickets zuletzt hatte."
+            },
             surplus: "Wir haben eine Zahlung erhalten, für die keine Tickets gebucht wurden.",
             nothing: "Für diese Stornierung gibt es keine Erstattung."),
         weekdays: "Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag",

@@ -67,6 +67,10 @@ extension Wording {
             owedInAll: { "In totale, restano da rimborsare \($0) per questo ordine." },
             surcharge: { "Hai pagato una differenza di \($0)." },
             toPayer: { "Si tratta di biglietti per \($0) pagati con il tuo ordine." },
+            bounced: {
+                "Il rimborso di \($0) non è arrivato sul tuo conto. "
+                    + "Ce ne occupiamo con l’ultimo titolare dei biglietti."
+            },
             surplus: "Abbiamo ricevuto un pagamento per cui non sono stati emessi biglietti.",
             nothing: "Per questo annullamento non è previsto un rimborso."),
         weekdays: "domenica lunedì martedì mercoledì giovedì venerdì sabato",

@@ -59,6 +59,10 @@ extension Wording {
             owedInAll: { "En total, quedan \($0) por devolver de este pedido." },
             surcharge: { "Has pagado una diferencia de \($0)." },
             toPayer: { "Se trata de entradas para \($0) que se pagaron con tu pedido." },
+            bounced: {
+                "El reembolso de \($0) no ha llegado a tu cuenta. "
+                    + "Lo resolveremos con el último titular de las entradas."
+            },
             surplus: "Hemos recibido un pago por el que no se han emitido entradas.",
             nothing: "Esta cancelación no tiene reembolso."),
         weekdays: "domingo lunes martes miércoles jueves viernes sábado",

@@ -11,7 +11,7 @@ struct Wording {
         /// Only these say that money has gone back.
         let refunded, refundedToCard, chargedBack: Sentence
         let underWay, delayed, disputed, failed, collect, owed, due, owedInAll: Sentence
-        let surcharge, toPayer: Sentence
+        let surcharge, toPayer, bounced: Sentence
         let surplus, nothing: String
     }
 

@@ -91,6 +91,8 @@ struct Refund {
             && movements[0].time("at") ?? .zero < (at ?? .zero) + Self.promptness
     }
 
+    /// Whether a person has paid it out, or has to.
+    var isByHand: Bool { wait == .payout || returned > 0 && !wentToCard }
     var isSurplus: Bool { reason != .orderCancelled && reason != .goodwill }
 }
 

@@ -140,7 +140,7 @@ final class LetterWriter {
 
     private func addDifference(
         from former: Booking, to order: Booking, in letter: inout Letter, _ notice: Notice
-    ) throws(TooEarly) {
+    ) throws {
         guard order.document["exchange"]?["reissued"] == nil else { return }
         let move = former.document.list("removals").first { $0["moved_to"]?.text == order.id }
         guard let time = former.show.id == order.show.id ? notice.at : move?.time("at") else {
@@ -199,7 +199,9 @@ final class LetterWriter {
 
     private func cancellation(_ order: Booking, _ notice: Notice) throws -> Letter? {
         // A cancelled show refunds its orders, so an order without a refund has ended before it.
-        let isRefunded = order.document.money("refunded") > 0 || order.document.money("amount") == 0
+        let isRefunded =
+            !order.hasNoRefund(forSeatsAt: notice.at)
+            || order.document.money("refunded") >= order.document.money("amount")
         let isByShow = order.show.isCancelled && isRefunded
         let heading = isByShow ? \Wording.showCancelled : \.orderCancelled
         guard var letter = begin(heading, to: order.document, order.show, notice) else {
@@ -217,11 +219,11 @@ final class LetterWriter {
     // MARK: money
 
     private func refund(_ order: Booking, _ notice: Notice) throws -> Letter? {
-        let holder = try lookup.latest(order)
+        let refunds = order.refunds.filter(notice.concerns)
+        let holder = try lookup.latest(lookup.corrected(order, at: refunds.first?.at) ?? order)
         guard var letter = begin(\.refund, to: holder.document, order.show, notice) else {
             return nil
         }
-        let refunds = order.refunds.filter(notice.concerns)
         if refunds.isEmpty {
             // The refund is for an order that can't be found, so only the notice knows about it.
             letter.add(letter.words.money.due, notice.number, order.show)
@@ -241,13 +243,19 @@ final class LetterWriter {
         let isToCard = order.document["payment"]?["provider"]?.text != PaymentRow.external
         let isAnother = !holder.hasHolder(of: payer) && !holder.hasAddress(of: payer)
         let refunds = owed.refunds.filter(notice.concerns)
-            .filter { $0.wait != .payout || holder.address == nil }
+            .filter { holder.address == nil || !($0.isByHand && notice.isAboutArrival) }
         guard holder.address == nil || isToCard && isAnother,
             var letter = begin(\.refund, to: payer.document, payer.show, notice),
             hasNews(refunds, for: letter, notice)
         else { return nil }
         letter.paragraphs = [letter.words.money.toPayer(owed.show.title)]
-        letter.add(refunds, of: owed)
+        for refund in refunds {
+            if holder.address != nil, refund.isByHand {
+                letter.add(letter.words.money.bounced, refund.amount, owed.show)
+            } else {
+                letter.add([refund], of: owed)
+            }
+        }
         remember(refunds, in: letter, notice)
         addIfComing(payer, to: &letter, notice)
         return letter
@@ -271,7 +279,7 @@ final class LetterWriter {
 
     private func add(
         _ refunds: [Refund], of order: Booking, to letter: inout Letter, _ notice: Notice
-    ) throws(TooEarly) {
+    ) throws {
         if refunds.contains(where: \.isBeingPassedOn) {
             throw TooEarly(awaited: "the event that has the money")
         }
@@ -279,8 +287,7 @@ final class LetterWriter {
         remember(refunds, in: letter, notice)
         let owed = order.document.money("refund_owed")
         // A reissue's total may have money that was promised to the former holder.
-        let isReissue = order.document["exchange"]?["reissued"] != nil
-        if !isReissue, owed > refunds.reduce(0, { $0 + $1.owed }) {
+        if owed > refunds.reduce(0, { $0 + $1.owed }), try !lookup.isPassedOn(order) {
             letter.add(letter.words.money.owedInAll, owed, order.show)
         }
     }

@@ -50,6 +50,27 @@ final class Lookup {
         return reachable
     }
 
+    /// The new order of an exchange at that time, if it has corrected the address.
+    func corrected(_ order: Booking, at time: WallTime?) throws(CommandFailure) -> Booking? {
+        let move = order.document.list("removals").first { $0.time("at") == time }
+        guard let next = try self.order((move ?? order.document)["moved_to"]?.text),
+            move != nil || next.document.time("confirmed_at") == time
+        else { return nil }
+        return next.correctsAddress(of: order) ? next : nil
+    }
+
+    /// Whether reissues have brought the order from another holder.
+    func isPassedOn(_ order: Booking) throws(CommandFailure) -> Bool {
+        var first = order
+        while let exchange = first.document["exchange"], exchange["reissued"] != nil {
+            guard let former = try self.order(exchange["order_id"]?.text),
+                former.hasHolder(of: order)
+            else { return true }
+            first = former
+        }
+        return false
+    }
+
     /// The order that a refund is for: this one, or one that has taken its seats. A change doesn't
     /// name an order of another event once that is archived.
     func order(with refund: String?, from first: Booking) throws(CommandFailure) -> Booking? {
