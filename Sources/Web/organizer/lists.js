@@ -19,7 +19,8 @@ import { when } from "./zones.js";
  * @typedef {{show: Show, venue: Venue, orders: Order[], signal: AbortSignal}} Sold
  */
 
-const tick = () => make("span.tick-box");
+/** A guest with a reservation has to go to the till first. @param {Order} order */
+const tick = (order) => (order.confirmed_at ? make("span.tick-box") : "Not paid");
 
 /**
  * "Adams, Zoë" for Zoë Adams. Buyers type one name, so its last word has to do for the surname.
@@ -45,7 +46,7 @@ function byName({ show, venue, orders }) {
     [surnameFirst(order), order.reference].filter(Boolean).join(" · "),
     nameSeats(venue, order.seat_ids),
     Array.from(Map.groupBy(order.seats, (seat) => seatType(show, seat)),
-      ([name, seats]) => `${seats.length} ${name}`).join(", "), tick(),
+      ([name, seats]) => `${seats.length} ${name}`).join(", "), tick(order),
   ]), "")];
 }
 
@@ -57,7 +58,8 @@ function bySeat({ show, venue, orders }) {
   const hasTypes = lines.some(({ seat }) => seatType(show, seat));
   return [table(["Seat", "Name", ...hasTypes ? ["Type"] : [], "In"],
     lines.map(({ order, seat, number }) => [
-      seatName(venue, number), buyerOf(order), ...hasTypes ? [seatType(show, seat)] : [], tick(),
+      seatName(venue, number), buyerOf(order), ...hasTypes ? [seatType(show, seat)] : [],
+      tick(order),
     ]), "")];
 }
 
@@ -105,12 +107,14 @@ export async function showLists(panel, opened, signal, part = "") {
   const [heading, write] = /** @type {[string, (sold: Sold) => unknown]} */ (lists.get(current));
   const expected = await expectedAt(show, signal);
   const sold = expected.filter(({ status }) => status === "confirmed");
-  const orders = sortedByName(current === "contacts" ? expected : sold);
+  const isWhole = isCancelled ? current === "contacts" : current !== "summary";
+  const orders = sortedByName(isWhole ? expected : sold);
   const saved = isCancelled || current === "contacts" ? expected : sold;
   const venue = venueOf(opened);
   const which = select(Array.from(lists, ([name, [label]]) => [name, label]), current);
   which.onchange = () => location.replace(`#show/${show.event_id}/lists/${which.value}`);
-  const tickets = counted(orders.flatMap((order) => order.seats).length, "ticket");
+  const tickets = counted((current === "contacts" ? expected : sold)
+    .flatMap((order) => order.seats).length, "ticket");
   fill(panel,
     make("div.inline.screen", {}, entry("List", which), button("Print", () => print(), ".primary"),
       button("Download orders (CSV)", () => downloadOrders(show, venue, saved, paidBy)),

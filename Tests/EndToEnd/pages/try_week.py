@@ -115,6 +115,8 @@ def test_any_till_releases_a_reservation_or_takes_its_money_once(till, theatre):
     see(first, "£48.")
     reserve(first, "Ann Caller")
     check(first, "a reservation")
+    door_list = till(f"show/{event}/lists", key=theatre.key)
+    expect(door_list.get_by_role("row", name="Caller, Ann")).to_contain_text("Not paid")
     second = till(f"show/{event}/reservations", "Eve")
     see(second, "5 seats reserved · £120 to pay")
     second.get_by_role("link", name="Gone Away").click()
