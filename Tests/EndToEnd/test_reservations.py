@@ -50,8 +50,9 @@ def test_any_till_takes_the_money_once_or_releases_the_seats(cluster, tills, eve
     assert report(second, dropped, "failed")["status"] == "failed"
     for _ in range(2):
         order = report(second, paid, "succeeded", method="cash", reference="1")
-    with refused("hold_committed"):
-        report(first, paid, "succeeded", method="card", reference="1")
+    for till, reference in [(first, "1"), (second, "2")]:
+        with refused("hold_committed"):
+            report(till, paid, "succeeded", method="cash", reference=reference)
     rows = [row for row in cluster.ask("GET", "/ledger")["data"] if row["event_id"] == event]
     assert [(row["seller"], row["method"], row["amount"]) for row in rows] == [("b", "cash", 4000)]
     assert second.call("POST", f"/orders/{order['order_id']}/cancel", {}).json["refunded"] == 4000
@@ -118,10 +119,11 @@ def test_reservation_for_a_past_date_does_not_lapse_at_once(cluster, tills):
     assert reserve(tills[0], held)["pay_by"] > held["expires_at"]
 
 
-def test_exchange_between_shows_cannot_be_reserved(cluster, tills, event):
+def test_exchange_cannot_be_reserved(cluster, tills, event):
     till, dearer = tills[0], cluster.make_event("Gala", HALL, {"S": 5000})
     order = report(till, reserve(till, hold(till, event)), "succeeded")
     exchange = {name: order[name] for name in ("order_id", "seat_ids")}
-    held = till.hold(dearer, key="k", user_id="u", seat_ids=["S-A-1"], exchange=exchange)
-    with refused("invalid_field"):
-        reserve(till, held)
+    for target in (dearer, event):
+        held = till.hold(target, key="k", user_id="u", pick={"quantity": 3}, exchange=exchange)
+        with refused("invalid_field"):
+            reserve(till, held)

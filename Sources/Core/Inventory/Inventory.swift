@@ -154,7 +154,11 @@ package struct Inventory: Sendable {
         switch command {
         case .system(let command):
             return system.judge(command, at: max(system.clock, now))
-        case .signed: return judge(command.unsigned, at: now, by: level)
+        case .signed(let owner, let shard, _):
+            let index = shardIndex(shard)
+            eventShards[index].signer = owner
+            defer { eventShards[index].signer = nil }
+            return judge(command.unsigned, at: now, by: level)
         case .shard(let shard, let command):
             let index = shardIndex(shard)
             let scope = EntryScope(

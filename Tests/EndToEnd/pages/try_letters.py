@@ -98,3 +98,16 @@ def test_an_unfit_address_is_left_out_and_the_name_stays(globe):
         assert answer.headers["holdfast-warning"].startswith('ignored field "holder.email"')
     with pytest.raises(Problem, match=r"holder\.email"):
         hold("ann", Prefer="handling=strict")
+
+
+def test_a_typing_error_does_not_remove_a_good_address(globe):
+    good, typo = ({"holder": {"name": "Ann", "email": f"ann@example{end}"}} for end in (".org", ""))
+    hold = globe.ask("POST", f"/events/{globe.hamlet}/reservations", good | {
+        "client_reservation_id": "c", "user_id": "u", "seat_ids": [next(globe.seats)]})
+    cash = {"method": "cash", "reference": "R", "amount": hold["amount"], "currency": "EUR"}
+    order = globe.ask("POST", f"/reservations/{hold['hold_id']}/commit", typo | {"paid": cash})
+    assert order["holder"] == good["holder"]
+    with pytest.raises(Problem, match=r"holder\.email"):
+        globe.ask("PATCH", f"/orders/{order['order_id']}", typo)
+    with pytest.raises(Problem, match=r"holder\.email"):
+        globe.act(order, "reissue", **typo)

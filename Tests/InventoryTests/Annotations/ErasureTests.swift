@@ -47,6 +47,17 @@ struct ErasureTests {
         world.inventory.order(order)?.terms?.annotations
     }
 
+    @Test(arguments: ["mailto:a@example.org", "a(b)@example.org"])
+    mutating func holdWithAnAddressThatAReleaseStoredCanBeRepeated(_ stored: String) throws {
+        func named(_ email: String?) -> Annotations {
+            Annotations(holder: TicketHolder(name: "Ann", email: email))
+        }
+        let first = hold(1, named(stored)).hold?.id
+        let again = hold(1, named(EmailAddress(stored)?.text)).hold?.id
+        let other = hold(1, named("b@example.org")).hold?.id
+        #expect(first != nil && again == first && other == nil)
+    }
+
     @Test mutating func erasureReachesHoldsAndOrdersInEveryState() throws {
         let (kept, cancelled, others) = (try order(0), try order(1), try order(2, user: "v"))
         _ = world.cancel(cancelled)

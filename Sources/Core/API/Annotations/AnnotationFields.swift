@@ -9,20 +9,23 @@ struct AnnotationFields {
     private var metadata: [MetadataEntry]??
     private var holder: HolderBody??
 
-    mutating func visit(_ fields: inout BodyReader) {
+    /// - Parameter isChange: if so, an unfit address makes the whole holder unfit, because the name
+    ///   alone would replace a good address.
+    mutating func visit(_ fields: inout BodyReader, isChange: Bool = false) {
         fields.added {
             $0.settable("reference", &reference, ReferenceKind())
             $0.settable("metadata", &metadata, MetadataKind())
-            $0.settable("holder", &holder, HolderKind())
+            $0.settable("holder", &holder, HolderKind(isChange: isChange))
         }
     }
 
     /// For a call that takes no other annotation.
-    mutating func visitHolder(_ fields: inout BodyReader) {
-        fields.settable("holder", &holder, HolderKind())
+    mutating func visitHolder(_ fields: inout BodyReader, isChange: Bool = false) {
+        fields.settable("holder", &holder, HolderKind(isChange: isChange))
     }
 
     var areGiven: Bool { reference != nil || metadata != nil || holder != nil }
+    var ignoresAddress: Bool { holder??.ignoresAddress == true }
 
     /// For a `PATCH`, in which `null` removes a field.
     var change: Annotations? {
@@ -54,13 +57,14 @@ private struct ReferenceKind: FieldKind {
 }
 
 private struct HolderKind: FieldKind {
+    let isChange: Bool
     var remark: StaticString?
     var schema: Schema { .named(.holder) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> HolderBody {
         guard try body.json.isAtString() else {
             var holder = try ObjectKind(empty: HolderBody(), name: .holder).read(&body)
-            holder.checkAddress(&body)
+            holder.checkAddress(&body, isChange: isChange)
             return holder
         }
         return HolderBody(name: try HolderNameKind().read(&body))
@@ -153,6 +157,7 @@ private struct HolderBody: RequestBody {
     var name: String?
     var email: String?
     var language: String?
+    var ignoresAddress = false
 
     private static let emailSchema = Schema.text(bytesMin: 0, bytesMax: EmailAddress.bytesMax)
 
@@ -167,7 +172,7 @@ private struct HolderBody: RequestBody {
     }
 
     /// Leaves out an unfit address. Without a name, nothing would be left of the holder.
-    mutating func checkAddress(_ body: inout BodyReader) {
+    mutating func checkAddress(_ body: inout BodyReader, isChange: Bool) {
         guard let typed = email else { return }
         email = EmailAddress(typed)?.text
         guard email == nil, var text = typed.normalized.nilIfEmpty else { return }
@@ -176,7 +181,8 @@ private struct HolderBody: RequestBody {
         let wasFit =
             text.isPrintable(bytesMax: EmailAddress.bytesMax)
             && text.withUTF8(Self.fitsReleasedRule)
-        guard wasFit || holder.name != nil else { return body.note(problem) }
+        guard wasFit || holder.name != nil && !isChange else { return body.note(problem) }
+        ignoresAddress = true
         body.ignored.addInvalid("email", problem, wasFit: wasFit)
     }
 

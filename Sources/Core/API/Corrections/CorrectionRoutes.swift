@@ -47,7 +47,7 @@ private struct ReissueBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("user_id", &user, .id)
-        annotations.visitHolder(&fields)
+        annotations.visitHolder(&fields, isChange: true)
     }
 
     mutating func notice(_ field: IgnoredField) throws(JSONError) { try seats.notice(field) }

@@ -71,7 +71,7 @@ private struct HoldChangeBody: RequestBody {
             $0.nullable("tickets", &tickets, TicketsKind())
             $0.nullable("amounts", &amounts, AmountsKind())
         }
-        annotations.visit(&fields)
+        annotations.visit(&fields, isChange: true)
     }
 
     func check() throws(Problem) {

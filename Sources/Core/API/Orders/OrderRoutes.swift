@@ -96,7 +96,7 @@ private struct OrderChangeBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("user_id", &user, .id)
-        annotations.visit(&fields)
+        annotations.visit(&fields, isChange: true)
     }
 
     mutating func notice(_ field: IgnoredField) throws(JSONError) { try seats.notice(field) }

@@ -113,6 +113,7 @@ extension Request {
                 hold: hold, key: key, form, proof: purchase.proof, paymentBits: paymentBits,
                 orderBits: orderBits)
             payment.annotations = purchase.annotations.additions
+            payment.keepsAddress = purchase.annotations.ignoresAddress
             return .purchase(payment)
         }
         if let key = purchase.key {

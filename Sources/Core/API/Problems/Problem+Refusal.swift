@@ -180,8 +180,8 @@ extension HoldOptionFault {
         switch self {
         case .unknownSection(let position):
             .unprocessable("pick.sections[\(position)]", "is not a section of this event")
-        case .moveReserved:
-            .unprocessable("paying.reservation", "can't be used for an exchange between events")
+        case .exchangeReserved:
+            .unprocessable("paying.reservation", "can't be used for an exchange")
         case .orderNotExchangeable:
             .unprocessable(
                 "exchange.order_id",

@@ -183,6 +183,8 @@ package struct NewPayment: Sendable {
     package var paymentBits: UInt128
     package var orderBits: UInt128
     @Rare package var annotations: Annotations?
+    /// Whether the new holder's address was ignored, so that the hold's stays.
+    package var keepsAddress = false
     package init(
         hold: HoldID, key: String, _ form: PurchaseForm, proof: PaymentProof? = nil,
         paymentBits: UInt128, orderBits: UInt128

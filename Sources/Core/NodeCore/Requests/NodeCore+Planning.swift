@@ -261,11 +261,12 @@ extension NodeCore {
         {
             return .refuse(.saleClosed(.paused))
         }
-        // The old order couldn't be refunded for as long as the reservation lasts.
+        // The old seats would have to stay as they are for as long as the reservation lasts.
         if case .paying(_, isReservation: true) = payment.form, isOurs(payment.hold),
-            inventory.hold(payment.hold)?.terms?.move != nil
+            let terms = inventory.hold(payment.hold)?.terms,
+            terms.exchange != nil || terms.move != nil
         {
-            return .refuse(.optionRefused(.moveReserved))
+            return .refuse(.optionRefused(.exchangeReserved))
         }
         let plan =
             pledge(before: .shard(shard, command), of: payment.hold)
@@ -291,6 +292,10 @@ extension NodeCore {
             order: OrderID(beside: payment.hold, bits: payment.orderBits),
             deadline: configuration.paymentDeadline)
         command.annotations = readable(payment.annotations)
+        if payment.keepsAddress, isOurs(payment.hold) {
+            let holder = inventory.hold(payment.hold)?.terms?.annotations.holder
+            command.annotations?.holder?.email = holder?.email
+        }
         switch payment.form {
         case .token(let token):
             command.token = token

@@ -37,11 +37,23 @@ extension EventShard {
     /// Whether a request that repeats a hold's key has the annotations that the hold was created
     /// with. If it was created without any, the members may have been too old to store them.
     func isAnnotated(_ hold: HoldRow, as command: HoldSeats) -> Bool {
-        guard !holdTerms.isEmpty, let first = holdTerms[hold.number]?.firstAnnotations else {
-            return true
-        }
+        guard !holdTerms.isEmpty, let row = holdTerms[hold.number] else { return true }
         let asked = command.annotations
-        return first == asked?.fieldsDigest
-            || first == asked?.readable(at: .ninth).fieldsDigest
+        return row.wasCreated(with: asked) || row.wasCreated(with: asked?.readable(at: .ninth))
+    }
+}
+
+extension HoldTermsRow {
+    func wasCreated(with asked: Annotations?) -> Bool {
+        guard let first = firstAnnotations, first != asked?.fieldsDigest else { return true }
+        // Earlier versions stored addresses that are now corrected or left out.
+        guard let stored = annotations.holder?.email,
+            EmailAddress(stored)?.text.hasSameUTF8(as: asked?.holder?.email ?? "")
+                ?? (asked?.holder?.email == nil)
+        else { return false }
+        var (former, holder) = (asked ?? Annotations(), asked?.holder ?? TicketHolder())
+        holder.email = stored
+        former.holder = holder
+        return first == former.fieldsDigest
     }
 }

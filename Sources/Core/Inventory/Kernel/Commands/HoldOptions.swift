@@ -97,8 +97,8 @@ package enum HoldOptionFault: Hashable, Sendable {
     case tooManyAllotments
     /// The order to exchange isn't confirmed, or its event is cancelled or archived.
     case orderNotExchangeable
-    /// An exchange between events was to be paid as a reservation.
-    case moveReserved
+    /// An exchange was to be paid as a reservation.
+    case exchangeReserved
     /// The order to exchange was paid in another currency.
     case otherCurrency
     /// A hold of another event that is being paid for will replace the seats.

@@ -74,8 +74,7 @@ extension EventShard {
         // A reissue takes all seats, so it is the order's last exchange.
         let new = orders[index].successor
         guard orders.contains(new) else { return .refuse(.notFound(.order)) }
-        let first = holdTerms[orders[new].row.holdNumber]?.firstAnnotations
-        return first == nil || first == reissue.annotations?.fieldsDigest
+        return holdTerms[orders[new].row.holdNumber]?.wasCreated(with: reissue.annotations) != false
             ? .answer(.order(view(ofOrder: new), .replayed)) : .refuse(.idempotencyKeyReused)
     }
 

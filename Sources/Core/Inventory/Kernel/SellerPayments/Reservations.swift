@@ -29,6 +29,12 @@ extension EventShard {
         schedule(payment: index)
     }
 
+    /// Two tills may well use the same receipt number.
+    func isRepeated(_ report: SettlePayment, of paid: PaymentRow) -> Bool {
+        (paid.reference, paid.method) == (report.reference, report.method ?? "")
+            && signer?.hasSameUTF8(as: paid.seller ?? "") != false
+    }
+
     /// Called before the money is posted. A reservation belongs to the till that is paid for it.
     mutating func noteTill(of index: PaymentIndex, method: String?) {
         let till = payments[index].row.reservedUntil == nil ? nil : signer

@@ -86,9 +86,7 @@ extension EventShard {
             refund: RefundID(beside: payment.id, bits: 0))
         switch plan(ofSuccess: success, index, at: now) {
         // Another till was faster, so this one has to return the money.
-        case nil
-        where payment.reservedUntil != nil
-            && (payment.reference, payment.method) != (command.reference, command.method ?? ""):
+        case nil where payment.reservedUntil != nil && !isRepeated(command, of: payment):
             return .refuse(.holdCommitted(orders[order].row.id))
         case nil: return replay
         case .book?: return .perform(.book(index))
