@@ -115,7 +115,8 @@ export function guestList(event, scan, isLeaving) {
       if (own !== turn) return;
       if (tickets.length === 0) {
         return isComplete ? say(`No ticket for “${name}” at this show. Try the buyer’s last name `
-          + "or their whole email address.") : fill(element);
+          + "or their whole email address. Reservations are paid at the till first.")
+          : fill(element);
       }
       const isNew = !element.querySelector("li");
       fill(element, make("ul", { "aria-label": "Tickets found" }, tickets.flatMap(lines)),

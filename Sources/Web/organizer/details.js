@@ -37,7 +37,7 @@ export const playEntries = (fields, ...more) => make("div.stack", {},
 /** @param {Fields} fields */
 export const buyerEntries = (fields) => [
   entry("Seats per buyer", bound(fields, "seatsMax", { type: "number", min: 1 }),
-    "If empty, there is no limit."),
+    "If empty, there is no limit. It also limits groups at the box office."),
   entry("Minutes to pay", bound(fields, "holdMinutes", {
     type: "number", required: true, min: 1,
     max: Math.max(15, Math.ceil(fields.holdSeconds.max / 60)),
@@ -109,13 +109,14 @@ async function review({ fields, before, known }, ticked, hall, send) {
   const after = bodyOf(fields, hall), zone = hall.time_zone;
   const edit = { before: bodyOf(before, hall), after, currency: fields.currency };
   checkBody(after, hall);
-  const dates = [{ known, body: after, changes: difference(edit.before, after) }];
+  /** @type {DateChange[]} */
+  const dates = [{ known, body: after, changes: difference(edit.before, after), doubt: [] }];
   for (const date of ticked) dates.push(await carryOver(date, edit, hall));
   const moved = dates.filter(({ changes }) => changes.starts_at);
   const starts = moved.map(({ body }) => String(body.starts_at));
   const twice = starts.find((start, index) => starts.indexOf(start) < index);
   if (twice) throw new Mistake(`Two dates would start on ${when(twice, zone)}. Untick one.`);
-  const doubts = dates.flatMap(({ changes }) => pastTimes(changes, zone));
+  const doubts = dates.flatMap(({ changes, doubt }) => [...pastTimes(changes, zone), ...doubt]);
   for (const { known: { show }, body, changes } of dates) {
     if (!changes.starts_at && !changes.ends_at) continue;
     const times = { starts_at: String(body.starts_at), ends_at: body.ends_at };

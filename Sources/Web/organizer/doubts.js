@@ -53,5 +53,5 @@ export async function otherShows(hall, dates, own) {
  * @param {string[]} doubts @param {() => unknown} work
  */
 export const confirmDespite = (doubts, work) => doubts.length === 0 ? work()
-  : question("Is the date right?", doubts.map((text) => make("p", {}, text)),
+  : question("Is this right?", doubts.map((text) => make("p", {}, text)),
     { label: "Continue anyway", kind: ".danger", work });

@@ -19,7 +19,10 @@ import { when } from "./zones.js";
  * @typedef {{show: Show, venue: Venue, orders: Order[], signal: AbortSignal}} Sold
  */
 
-/** A guest with a reservation has to go to the till first. @param {Order} order */
+/**
+ * A guest with a reservation has to go to the till first.
+ * @param {Order} order
+ */
 const tick = (order) => (order.confirmed_at ? make("span.tick-box") : "Not paid");
 
 /**

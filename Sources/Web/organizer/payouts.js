@@ -3,9 +3,11 @@ import { money } from "../buyer/words.js";
 import { make } from "../common/dom.js";
 import { inGroupOf } from "../common/groups.js";
 import { total } from "./amounts.js";
-import { button, card, counted, entry, hint, question, select, toast } from "./controls.js";
-import { ways } from "./ledger.js";
-import { ask, readAll, refresh } from "./session.js";
+import {
+  button, card, counted, entry, hint, Mistake, question, select, toast,
+} from "./controls.js";
+import { wayOf, ways } from "./ledger.js";
+import { ask, isCashier, isRefusal, readAll, refresh } from "./session.js";
 
 /** @typedef {import("./types.js").OwedRefund} OwedRefund */
 
@@ -34,10 +36,11 @@ const isOurs = ({ waits_for: wait }) => wait === "payout" || wait === "review";
 /** @param {OwedRefund} refund */
 const line = (refund) => make("li", {}, make("div", {},
   make("div.about", {}, make("a", { href: `#order/${refund.order_id}` }, buyerOf(refund)),
-    hint(refund.provider === "external" ? "You took this money yourself."
+    hint(refund.provider === "external" ? `Paid by: ${wayOf(refund)}.`
       : reasons[refund.waits_for])),
   make("strong", {}, money(refund.amount, refund.currency)),
-  isOurs(refund) && button("Mark as paid out", () => confirmPayout(refund))));
+  isOurs(refund)
+    && button(isCashier() ? "Pay out" : "Mark as paid out", () => confirmPayout(refund))));
 
 /** @param {string} heading @param {OwedRefund[]} refunds */
 const list = (heading, refunds) => refunds.length > 0 && card(heading,
@@ -51,16 +54,26 @@ export const openRefunds = (refunds) => [
   list("Refunds that are waiting", refunds.filter((one) => !isOurs(one))),
 ];
 
-/** @param {OwedRefund} refund */
+/**
+ * Cashiers record a payout before they make it, because they may be refused.
+ * @param {OwedRefund} refund
+ */
 function confirmPayout({ refund_id: id, amount, currency, method }) {
   const way = select([...ways], method && ways.has(method) ? method : "transfer");
-  question(`Have you paid out ${money(amount, currency)}?`,
+  const sum = money(amount, currency);
+  const [heading, label, news] = isCashier()
+    ? [`Record ${sum} before you pay it out`, "Record the payout", `Now give the buyer ${sum}.`]
+    : [`Have you paid out ${sum}?`, "Yes, it’s paid out", "The refund is marked as paid out."];
+  question(heading,
     [entry("Paid out by", way, "It counts in today’s takings.")], {
-      label: "Yes, it’s paid out",
+      label,
       async work() {
-        await ask("POST", `/payments/${id}/refunded`,
-          { body: { reference: `box office: ${way.value}` } });
-        toast("The refund is marked as paid out.");
+        const body = { reference: `box office: ${way.value}` };
+        await ask("POST", `/payments/${id}/refunded`, { body }).catch((error) => {
+          throw isRefusal(error, "forbidden")
+            ? new Mistake("Pay nothing. You didn’t take this money, so ask a manager.") : error;
+        });
+        toast(news);
         refresh();
       },
     });

@@ -102,7 +102,9 @@ export function reservationCard(own, dates, venue) {
   ] });
   element.className = "inline";
   const seats = counted(orders.flatMap((order) => order.seats).length, "seat");
-  return card(`Reserved. ${seats} · ${sum} to pay`, warning, element);
+  const doomed = live.filter(({ show }) => show.cancel_at).map(({ show }) =>
+    note(`${nameAndDate(show)} is about to be cancelled. Ask a manager before you take money.`));
+  return card(`Reserved. ${seats} · ${sum} to pay`, warning, doomed, element);
 }
 
 /** @param {Dated[]} dates */

@@ -12,7 +12,8 @@ import { fromClock, toClock, when } from "./zones.js";
  * @typedef {import("./types.js").Show} Show
  * @typedef {ReturnType<typeof bodyOf>} Body
  * @typedef {{before: Body, after: Body, currency: string}} Edit
- * @typedef {{known: {show: Show, tag: string}, body: Body, changes: Partial<Body>}} DateChange
+ * @typedef {{known: {show: Show, tag: string}, body: Body, changes: Partial<Body>,
+ *   doubt: string[]}} DateChange
  */
 
 /**
@@ -74,6 +75,14 @@ function carriedTimes(own, { before, after }, { time_zone: zone }) {
   return { starts_at: start, ends_at: following("ends_at"), off_sale_at: following("off_sale_at") };
 }
 
+/** @param {Body} own @param {Body} before the edited date @param {Body} carried */
+function losesOwnPrice(own, before, carried) {
+  const lists = [[own, before, carried], ...own.ticket_types.map((type) =>
+    [own, before, carried].map((body) => counterpart(body.ticket_types, type)))];
+  return lists.some(([mine, ...others]) => Object.entries(mine?.prices ?? {})
+    .some(([key, amount]) => others.every((one) => one && one.prices?.[key] !== amount)));
+}
+
 /** @param {Show} show @param {unknown} error */
 const aboutDate = (show, error) => `${when(show.starts_at, show.time_zone)}: ${explain(error)}`;
 
@@ -95,7 +104,9 @@ export async function carryOver(date, edit, hall) {
       throw new Mistake(`Its prices are in ${show.currency}.`);
     }
     checkBody(body, hall);
-    return { known: { show, tag: headers.get("ETag") ?? "" }, body, changes };
+    const doubt = !losesOwnPrice(own, before, body) ? []
+      : [`${when(show.starts_at, show.time_zone)} has a price of its own, which this replaces.`];
+    return { known: { show, tag: headers.get("ETag") ?? "" }, body, changes, doubt };
   } catch (error) {
     throw new Mistake(`${aboutDate(show, error)} Untick this date to save the others.`);
   }

@@ -32,14 +32,14 @@ async function movementsBetween(first, last, shows, signal) {
   return byTime(all.filter(({ day }) => first <= day && day <= last));
 }
 
-/** @param {number} cash the day's balance @param {string} currency */
+/** @param {Movement[]} cash the day's @param {string} currency */
 function drawer(cash, currency) {
   const place = `float/${currency}`, outcome = make("strong", { role: "status" });
   const float = input({ inputMode: "decimal", placeholder: "0", value: kept(place) ?? "" });
   function tell() {
     keep(place, float.value);
     try {
-      const sum = parseAmount(float.value.trim() || "0", currency) + cash;
+      const sum = parseAmount(float.value.trim() || "0", currency) + total(cash);
       outcome.textContent = `The drawer should hold ${money(sum, currency)}.`;
     } catch (mistake) {
       outcome.textContent = explain(mistake);
@@ -48,7 +48,8 @@ function drawer(cash, currency) {
   float.oninput = tell;
   tell();
   return card("Count the drawer", entry(`Cash at the start of the day (${currency})`, float),
-    outcome);
+    outcome,
+    new Set(cash.map(sellerOf)).size > 1 && moneyTable("Cash of", cash, currency, sellerOf));
 }
 
 /**
@@ -71,7 +72,7 @@ function sums(currency, movements, shows, isOneDay) {
     make("div.halves", {},
       card("By payment", moneyTable("Paid by", byWay(movements), currency, wayOf)),
       card("By seller", moneyTable("Seller", movements, currency, sellerOf))),
-    isOneDay ? drawer(of("Cash"), currency)
+    isOneDay ? drawer(groups.get("Cash") ?? [], currency)
       : card("By day", moneyTable("Date", movements, currency, ({ day }) => day)),
     card("By show",
       moneyTable("Show", movements, currency, ({ event_id: id }) => titles.get(id) ?? id)));

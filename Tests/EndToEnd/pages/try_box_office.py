@@ -325,6 +325,8 @@ def sell_all_day(page, theatre, tonight):
     assert counts["blocked"] + counts["held"] == 4, "the presale's seats aren't public"
     enter(page, **{"Name (optional)": "Ann Young"})
     sell(page, "£48", "Our card terminal")
+    next_sale(page)
+    expect(page.get_by_label("Sell from")).to_have_value("")
 
 
 def sell_to_a_group(page, theatre, tomorrow):

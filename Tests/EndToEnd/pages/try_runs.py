@@ -43,6 +43,16 @@ def test_prices_and_times_change_on_the_ticked_dates(page, theatre):
         ("30T19:00", "30T22:00", "30T18:00", {"STALLS": 3000, "CIRCLE": 2400})]
 
 
+def test_the_page_asks_before_it_replaces_a_dates_own_price(page, theatre):
+    first = theatre.add_show()
+    theatre.add_show(starts_at="2031-03-29T14:00:00Z", prices={"*": 1500})
+    theatre.open(page, f"show/{first}/details")
+    set_price(page, "Stalls", "30")
+    press(page, "Save changes")
+    see(page, "14:00 has a price of its own")
+    assert theatre.shows()[1]["prices"] == {"*": 1500}
+
+
 def test_a_change_that_stops_in_the_middle_of_a_run_can_be_finished(page, theatre):
     dates = [theatre.add_show(starts_at=f"2031-03-0{day}T19:30:00Z") for day in "1234"]
     theatre.open(page, f"show/{dates[0]}/details")

@@ -137,6 +137,23 @@ def test_any_till_releases_a_reservation_or_takes_its_money_once(till, theatre):
     assert "0161 496" not in json.dumps(orders(theatre, event))
 
 
+def test_a_cashier_is_refused_before_paying_out_another_tills_money(till, theatre):
+    event = theatre.add_show()
+    page = till(f"show/{event}/sell")
+    press(page, "Best 2 seats")
+    see(page, "£48.")
+    press(page, "Sell tickets")
+    see(page, "Sold. ")
+    order = orders(theatre, event)[0]["order_id"]
+    theatre.ask("POST", f"/orders/{order}/cancel")
+    page.reload()
+    for one, answer in [(till(f"order/{order}", "Eve"), "Pay nothing"), (page, "buyer £48")]:
+        press(one, "Pay out")
+        press(one, "Record the payout")
+        see(one, answer)
+    assert ledger(theatre) == [("Cas", "cash", 4800), ("Cas", "cash", -4800)]
+
+
 def test_a_school_of_60_takes_at_most_12_clicks(till, theatre):
     event = theatre.add_show(ticket_types=[*TYPES, SCHOOL])
     page = till("shows")
