@@ -103,7 +103,7 @@ def test_two_holders_do_not_become_one_when_their_names_are_removed(cluster, is_
     if way == "erasure":
         cluster.client().call("DELETE", "/users/ann/personal-data")
     else:
-        office.ask("PATCH", f"/orders/{first['order_id']}", {"holder": None})
+        office.ask("PATCH", f"/orders/{first['order_id']}", {"holder": {"language": "de"}})
     assert "moved_to" not in office.read_as_buyer(first)
     assert "order_id" not in office.read_as_buyer(part)["exchange"]
 

@@ -100,13 +100,15 @@ def test_an_unfit_address_is_left_out_and_the_name_stays(globe):
         hold("ann", Prefer="handling=strict")
 
 
-def test_a_typing_error_does_not_remove_a_good_address(globe):
-    good, typo = ({"holder": {"name": "Ann", "email": f"ann@example{end}"}} for end in (".org", ""))
+@pytest.mark.parametrize("name", ["Ann", "Bob"])
+def test_a_typing_error_keeps_a_good_address_only_for_the_same_name(globe, name):
+    good = {"holder": {"name": "Ann", "email": "ann@example.org"}}
+    typo = {"holder": {"name": name, "email": "me@example"}}
     hold = globe.ask("POST", f"/events/{globe.hamlet}/reservations", good | {
         "client_reservation_id": "c", "user_id": "u", "seat_ids": [next(globe.seats)]})
     cash = {"method": "cash", "reference": "R", "amount": hold["amount"], "currency": "EUR"}
     order = globe.ask("POST", f"/reservations/{hold['hold_id']}/commit", typo | {"paid": cash})
-    assert order["holder"] == good["holder"]
+    assert order["holder"] == (good["holder"] if name == "Ann" else {"name": name})
     with pytest.raises(Problem, match=r"holder\.email"):
         globe.ask("PATCH", f"/orders/{order['order_id']}", typo)
     with pytest.raises(Problem, match=r"holder\.email"):

@@ -183,7 +183,7 @@ package struct NewPayment: Sendable {
     package var paymentBits: UInt128
     package var orderBits: UInt128
     @Rare package var annotations: Annotations?
-    /// Whether the new holder's address was ignored, so that the hold's stays.
+    /// Whether the new holder's address was ignored. The hold's then stays, for the same name.
     package var keepsAddress = false
     package init(
         hold: HoldID, key: String, _ form: PurchaseForm, proof: PaymentProof? = nil,

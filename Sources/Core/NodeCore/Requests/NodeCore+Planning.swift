@@ -294,7 +294,8 @@ extension NodeCore {
         command.annotations = readable(payment.annotations)
         if payment.keepsAddress, isOurs(payment.hold) {
             let holder = inventory.hold(payment.hold)?.terms?.annotations.holder
-            command.annotations?.holder?.email = holder?.email
+            let names = [holder, command.annotations?.holder].compactMap { $0?.name?.lowercased() }
+            if names.first == names.last { command.annotations?.holder?.email = holder?.email }
         }
         switch payment.form {
         case .token(let token):

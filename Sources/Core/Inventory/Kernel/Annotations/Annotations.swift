@@ -11,6 +11,8 @@ package struct TicketHolder: Hashable, Sendable {
         self.name = name
         self.email = email
     }
+
+    var namesSomebody: Bool { name != nil || email != nil }
 }
 
 /// One of a shop's own texts about a hold or an order.

@@ -38,7 +38,9 @@ extension EventShard {
                 // A digest would confirm a guess.
                 row.firstAnnotations = nil
                 if row.subjects?.users.last == command.user {
-                    if marksHolders, row.annotations.holder != nil { row.isHolderErased = true }
+                    if marksHolders, row.annotations.holder?.namesSomebody == true {
+                        row.isHolderErased = true
+                    }
                     row.annotations.holder = nil
                 }
                 let last = row.subjects?.users.suffix(1) ?? []

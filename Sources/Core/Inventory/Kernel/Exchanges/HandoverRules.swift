@@ -43,8 +43,8 @@ extension EventShard {
                 change = change ?? Annotations()
                 change?.holder = TicketHolder()
             }
-        } else if level.marksErasedHolders, change?.holder == .blank,
-            annotations(ofHold: row.holdNumber).holder != nil
+        } else if level.marksErasedHolders, change?.holder?.namesSomebody == false,
+            annotations(ofHold: row.holdNumber).holder?.namesSomebody == true
         {
             updateTerms(ofHold: row.holdNumber) { $0.isHolderErased = true }
         }

@@ -77,7 +77,9 @@ extension EventShard {
     /// Nil if an erasure has made it impossible to tell.
     func holder(ofHold number: UInt64, user: String) -> HolderMarks? {
         let named = annotations(ofHold: number).holder
-        if named == nil, holdTerms[forRules: number]?.isHolderErased == true { return nil }
+        if named?.namesSomebody != true, holdTerms[forRules: number]?.isHolderErased == true {
+            return nil
+        }
         return [user, named?.name?.lowercased(), named?.email.map(EmailAddress.key)]
             .map { Array(($0 ?? "").utf8) }
     }

@@ -64,7 +64,7 @@ final class Lookup {
         var first = order
         while let exchange = first.document["exchange"], exchange["reissued"] != nil {
             guard let former = try self.order(exchange["order_id"]?.text),
-                former.hasHolder(of: order)
+                former.hasAddress(of: order) || order.correctsAddress(of: former)
             else { return true }
             first = former
         }
