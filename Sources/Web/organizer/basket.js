@@ -38,8 +38,8 @@ export class Basket {
     /** @type {Choices & Texts} */
     this.fields = {
       name: "", email: "", phone: "", note: "", method: "cash", price: "", types: {}, others: [],
-      // Without seats, the other dates are those of a customer who has left.
-      ...earlier?.fields, ...this.chosen.size === 0 && { others: [], price: "" },
+      // Without seats, these are the details of a customer who has left.
+      ...this.chosen.size > 0 && earlier.fields,
     };
   }
 

@@ -71,6 +71,7 @@ function wayBack(orders) {
   if (orders[0].disputed) return "It waits until their bank has decided the dispute.";
   const providers = orders.flatMap(({ payment }) => (payment ? [payment.provider] : []));
   if (!providers.includes("external")) return "It goes to the card or account that paid.";
+  if (isCashier()) return "Pay nothing yet. The order will show what you have to pay out.";
   return providers.every((one) => one === "external")
     ? "You pay it out yourself, because you took the money."
     : "The part that was paid online goes back automatically, and you pay out the rest.";

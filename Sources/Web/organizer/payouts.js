@@ -7,7 +7,7 @@ import {
   button, card, counted, entry, hint, Mistake, question, select, toast,
 } from "./controls.js";
 import { wayOf, ways } from "./ledger.js";
-import { ask, isCashier, isRefusal, readAll, refresh } from "./session.js";
+import { ask, isCashier, isRefusal, read, readAll, refresh } from "./session.js";
 
 /** @typedef {import("./types.js").OwedRefund} OwedRefund */
 
@@ -58,16 +58,22 @@ export const openRefunds = (refunds) => [
  * Cashiers record a payout before they make it, because they may be refused.
  * @param {OwedRefund} refund
  */
-function confirmPayout({ refund_id: id, amount, currency, method }) {
+function confirmPayout({ refund_id: id, order_id: order, amount, currency, method }) {
   const way = select([...ways], method && ways.has(method) ? method : "transfer");
   const sum = money(amount, currency);
   const [heading, label, news] = isCashier()
-    ? [`Record ${sum} before you pay it out`, "Record the payout", `Now give the buyer ${sum}.`]
+    ? [`Record ${sum} before you pay it out`, "Record the payout", `Now pay back ${sum}.`]
     : [`Have you paid out ${sum}?`, "Yes, it’s paid out", "The refund is marked as paid out."];
   question(heading,
     [entry("Paid out by", way, "It counts in today’s takings.")], {
       label,
       async work() {
+        // The API accepts the same report twice.
+        /** @type {import("./types.js").Order | undefined} */
+        const now = isCashier() ? await read(`/orders/${order}`) : undefined;
+        if (now && !now.open_refunds?.some((one) => one.refund_id === id)) {
+          throw new Mistake("This payout is already recorded. Don’t pay it twice.");
+        }
         const body = { reference: `box office: ${way.value}` };
         await ask("POST", `/payments/${id}/refunded`, { body }).catch((error) => {
           throw isRefusal(error, "forbidden")

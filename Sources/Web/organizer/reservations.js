@@ -60,9 +60,12 @@ export async function datesOfSale(own, signal) {
   })).flat();
 }
 
+/** @param {Dated} one @param {Dated} other */
+const byStart = (one, other) => Date.parse(one.show.starts_at) - Date.parse(other.show.starts_at);
+
 /** @param {Dated[]} dates */
 export const datesCard = (dates) => dates.length > 1 && card("Dates of this subscription",
-  make("ul.items", {}, dates.map(({ order, show }) => make("li", {},
+  make("ul.items", {}, [...dates].sort(byStart).map(({ order, show }) => make("li", {},
     make("a", { href: `#order/${order.order_id}` }, nameAndDate(show)),
     make("span.hint", {}, money(order.amount, order.currency)), orderBadge(order)))));
 

@@ -79,8 +79,8 @@ function carriedTimes(own, { before, after }, { time_zone: zone }) {
 function losesOwnPrice(own, before, carried) {
   const lists = [[own, before, carried], ...own.ticket_types.map((type) =>
     [own, before, carried].map((body) => counterpart(body.ticket_types, type)))];
-  return lists.some(([mine, ...others]) => Object.entries(mine?.prices ?? {})
-    .some(([key, amount]) => others.every((one) => one && one.prices?.[key] !== amount)));
+  return lists.some(([mine, ...others]) => Object.keys({ ...mine?.prices, ...others[0]?.prices })
+    .some((key) => others.every((one) => one && one.prices?.[key] !== mine?.prices?.[key])));
 }
 
 /** @param {Show} show @param {unknown} error */
@@ -105,7 +105,7 @@ export async function carryOver(date, edit, hall) {
     }
     checkBody(body, hall);
     const doubt = !losesOwnPrice(own, before, body) ? []
-      : [`${when(show.starts_at, show.time_zone)} has a price of its own, which this replaces.`];
+      : [`${when(show.starts_at, show.time_zone)} has another price, which this replaces.`];
     return { known: { show, tag: headers.get("ETag") ?? "" }, body, changes, doubt };
   } catch (error) {
     throw new Mistake(`${aboutDate(show, error)} Untick this date to save the others.`);

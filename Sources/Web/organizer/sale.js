@@ -10,10 +10,8 @@ import { inTurn, releaseHolds, renewalTime } from "./holding.js";
 import { moneyBack } from "./order.js";
 import { seasonEntries } from "./season.js";
 import { seatName } from "./seating.js";
-import { keep, kept } from "./session.js";
 import { isPast } from "./status.js";
 import { finish } from "./unfinished.js";
-import { isAhead } from "./zones.js";
 
 /** @typedef {import("./basket.js").Basket} Basket */
 
@@ -150,10 +148,6 @@ export class Sale {
         if (basket.chosen.size !== count) throw new Mistake("Check the seats, and try again.");
         return checkOut(basket, kind);
       }));
-      // The next customer is probably no member.
-      if (!kept(`basket/${basket.place}`) && !isAhead(basket.show.on_sale_at)) {
-        keep(`source/${basket.show.event_id}`, undefined);
-      }
     } catch (error) {
       till?.removeAttribute("inert");
       this.changed();

@@ -41,7 +41,6 @@ function dateChoice({ fields }, date, changed) {
       toast(`A sale has at most ${datesMax} dates.`);
     }
     if (box.checked) fields.others.push(date);
-    fields.others.sort((a, b) => Date.parse(a.show.starts_at) - Date.parse(b.show.starts_at));
     changed();
   };
   const remarks = [date.presale?.allotment, obstacle].filter(Boolean);

@@ -16,11 +16,11 @@ import { admissionsOf, usedWarning, withOrigins } from "./order.js";
 import { buyerOf } from "./payouts.js";
 import { Sale } from "./sale.js";
 import { loadSeats, nameSeats, numberOf, seatPicker, venueOf } from "./seating.js";
-import { kept, key, read } from "./session.js";
+import { keep, kept, key, read } from "./session.js";
 import { showsBeside } from "./shows.js";
 import { isPast } from "./status.js";
 import { finish, unfinishedCard } from "./unfinished.js";
-import { nameAndDate } from "./zones.js";
+import { isAhead, nameAndDate } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").Presale} Presale
@@ -37,9 +37,14 @@ async function showTill(panel, staged, signal, returned) {
     : loadSeats(staged, signal));
   const basket = new Basket({ show, presale }, seats.venue, returned), { place } = basket;
   const earlier = unanswered(place, show.currency), address = location.hash;
-  // A hold that can't be released now ends by itself.
-  signal.addEventListener("abort", () =>
-    key() && location.hash !== address && inTurn(releaseHolds).catch(() => {}));
+  signal.addEventListener("abort", () => {
+    if (!key() || location.hash === address) return;
+    // A hold that can't be released now ends by itself.
+    inTurn(releaseHolds).catch(() => {});
+    // The next customer is probably no member.
+    const isServed = !kept(`basket/${place}`)?.seats.length;
+    if (isServed && !isAhead(show.on_sale_at)) keep(`source/${show.event_id}`, undefined);
+  });
   if (earlier && Date.now() < (earlier.resumeUntil ?? 0)) return finish(place, earlier);
   // It takes the place of the map, because "Try again" books its seats, whatever is chosen by then.
   if (earlier) return fill(panel, unfinishedCard(place, earlier));

@@ -49,7 +49,7 @@ def test_the_page_asks_before_it_replaces_a_dates_own_price(page, theatre):
     theatre.open(page, f"show/{first}/details")
     set_price(page, "Stalls", "30")
     press(page, "Save changes")
-    see(page, "14:00 has a price of its own")
+    see(page, "14:00 has another price")
     assert theatre.shows()[1]["prices"] == {"*": 1500}
 
 

@@ -138,8 +138,8 @@ def test_any_till_releases_a_reservation_or_takes_its_money_once(till, theatre):
 
 
 def test_a_cashier_is_refused_before_paying_out_another_tills_money(till, theatre):
-    event = theatre.add_show()
-    page = till(f"show/{event}/sell")
+    event, key = theatre.add_show(), cashier(theatre, "Cas")
+    page = till(f"show/{event}/sell", key=key)
     press(page, "Best 2 seats")
     see(page, "£48.")
     press(page, "Sell tickets")
@@ -147,8 +147,10 @@ def test_a_cashier_is_refused_before_paying_out_another_tills_money(till, theatr
     order = orders(theatre, event)[0]["order_id"]
     theatre.ask("POST", f"/orders/{order}/cancel")
     page.reload()
-    for one, answer in [(till(f"order/{order}", "Eve"), "Pay nothing"), (page, "buyer £48")]:
+    other, twin = till(f"order/{order}", "Eve"), till(f"order/{order}", key=key)
+    for one in (other, page, twin):
         press(one, "Pay out")
+    for one, answer in [(other, "Pay nothing"), (page, "pay back £48"), (twin, "already recorded")]:
         press(one, "Record the payout")
         see(one, answer)
     assert ledger(theatre) == [("Cas", "cash", 4800), ("Cas", "cash", -4800)]
