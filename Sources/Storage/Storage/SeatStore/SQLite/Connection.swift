@@ -16,9 +16,6 @@ package enum StoreMode: Sendable {
 /// One SQLite connection, opened with `SQLITE_OPEN_NOMUTEX`. Its owner must ensure that no two
 /// threads use it at the same time (sqlite.org/threadsafe.html).
 final class Connection {
-    /// The path of a file without a name, which is deleted when its connection closes
-    /// (sqlite.org/inmemorydb.html, "Temporary Databases").
-    static let temporary = ""
     let path: String
     private let handle: OpaquePointer
     private var syncedFiles: [IncrementallySyncedFile] = []
@@ -62,6 +59,9 @@ final class Connection {
         // If this is set before the first access, SQLite keeps the WAL's index in memory, not in a
         // file (sqlite.org/wal.html, "Use of WAL Without Shared-Memory").
         if mode == .readOnly { try execute("PRAGMA locking_mode = EXCLUSIVE") }
+        // A container may have no writable folder for temporary files. SQLite would want one once a
+        // statement's journal has 64 KiB, as in a migration (sqlite.org/tempfiles.html §2.5).
+        try execute("PRAGMA temp_store = MEMORY")
     }
 
     /// Whether SQLite refuses to write. It knows only once it has read the file's header.
