@@ -259,13 +259,38 @@ def test_a_restore_of_80_000_orders_needs_no_more_memory_than_their_node(shop, f
         assert peak <= node
 
 
-@pytest.mark.slow
-@pytest.mark.timeout(3600)
-def test_a_copy_that_is_killed_50_times_never_restores_less_than_before(shop, folder, tmp_path):
+def make_remote(tmp_path):
+    """Returns the options for commands that use `offsite:`."""
     rclone = require("rclone", "rclone")
     settings = {"cwd": tmp_path, "env": os.environ | {"RCLONE_CONFIG": str(tmp_path / "conf")}}
     remote = [f"remote={tmp_path}/remote", "password=secret"]
     run(rclone, "config", "create", "offsite", "crypt", *remote, **settings)
+    return settings
+
+
+def test_a_copy_replaces_cut_and_rewritten_files_but_no_whole_ones(folder, tmp_path):
+    settings = make_remote(tmp_path)
+    folder.mkdir()
+    # rclone sets a file's time last, so a killed upload leaves a later time than the original's.
+    copies = {"whole.tar": ("new", 0), "cut.log": ("n", 0)}
+    copies |= {"rewritten.log": ("old", 2), "put-back.log": ("old", 0)}
+    for name, (text, days_ago) in copies.items():
+        file = folder / name
+        file.write_text(text)
+        os.utime(file, (0, time.time() - days_ago * 86_400))
+        run("rclone", "copy", file, "offsite:now", **settings)
+        file.write_text("new")
+        os.utime(file, (0, time.time() - 86_400))
+    run("sh", "-ec", CARRY_OFF.replace("/var/lib/holdfast-backup", str(folder)), **settings)
+    assert run("rclone", "cat", "offsite:now", **settings) == "new" * 4
+    replaced = run("rclone", "lsf", "offsite:removed", **settings).split()
+    assert sorted(replaced) == ["cut.log", "put-back.log", "rewritten.log"]
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(3600)
+def test_a_copy_that_is_killed_50_times_never_restores_less_than_before(shop, folder, tmp_path):
+    settings = make_remote(tmp_path)
     folder = tmp_path / "live"
     carry_off = CARRY_OFF.replace("/var/lib/holdfast-backup", str(folder))
 

@@ -142,7 +142,8 @@ def test_a_shop_says_what_breaks_and_survives_its_machine(debian, tmp_path):  # 
         shop.sell()
         shop.await_problems("mail_failing")
         wait_until(lambda: not list(old.glob("var/lib/holdfast-backup/*.part")), "a closed file")
-        shop.machine.run(f"{REMOTE}; rclone mkdir offsite:removed\n{CARRY_OFF}")
+        shop.machine.run(f"{REMOTE}; rclone mkdir offsite:now; rclone mkdir offsite:removed")
+        shop.machine.run(CARRY_OFF)
 
     run("cp", "-a", old / "root/shop", old / "root/offsite", new / "root")
     with switched_on(new) as shop.machine:
