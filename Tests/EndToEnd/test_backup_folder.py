@@ -268,8 +268,17 @@ def make_remote(tmp_path):
     return settings
 
 
+def test_a_failed_copy_exits_with_an_error(folder, tmp_path):
+    settings = make_remote(tmp_path)
+    run("rclone", "mkdir", "offsite:removed", **settings)
+    carry_off = CARRY_OFF.replace("/var/lib/holdfast-backup", str(folder))
+    assert attempt("sh", "-c", carry_off, **settings).returncode != 0
+
+
 def test_a_copy_replaces_cut_and_rewritten_files_but_no_whole_ones(folder, tmp_path):
     settings = make_remote(tmp_path)
+    without_hashes = f":chunker,hash_type=none,remote={tmp_path}/remote:"
+    settings["env"]["RCLONE_CONFIG_OFFSITE_REMOTE"] = without_hashes
     folder.mkdir()
     # rclone sets a file's time last, so a killed upload leaves a later time than the original's.
     copies = {"whole.tar": ("new", 0), "cut.log": ("n", 0)}
