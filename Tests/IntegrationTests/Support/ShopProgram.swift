@@ -38,6 +38,7 @@ struct ShopProgram {
         if kept.level >= 8 { try changeSales() }
         if kept.level >= 9 { try runEvening() }
         if kept.level >= 10 { try runShop() }
+        if kept.level >= 11 { try runBoxOffice() }
         try send("GET", "/events/\(event)/seatmap?include=availability&consistency=linearizable")
     }
 
@@ -126,6 +127,23 @@ struct ShopProgram {
             #""user_id":"fay","pick":{"quantity":1,"price_max":1},\#(holder)"#)
         try send("PATCH", path, #""cancel_at":"2999-01-01T00:00:00Z""#)
         try send("PATCH", path, #""cancel_at":null"#)
+    }
+
+    private mutating func runBoxOffice() throws {
+        let path = "/events/\(event)"
+        try send("PUT", "/shop", #""name":"Globe","language":"de""#)
+        let guest = #"{"id":"guest","name":"Guest","prices":{"*":0},"sellers_only":true}"#
+        try send("PATCH", path, #""ticket_types":[{"id":"adult","name":"Adult"},\#(guest)]"#)
+        let order = try send(
+            "POST", "/reservations/\(try hold())/commit",
+            #""paying":{"reservation":true},"idempotency_key":"by phone""#)
+        let payment = try #require(order?["payment_id"]?.text)
+        try send("POST", "/payments/\(payment)", #""status":"succeeded","method":"cash""#)
+        let id = try #require(order?["order_id"]?.text)
+        let refunded = try send("POST", "/orders/\(id)/refunds", #""amount":500"#)
+        let refund = try #require(refunded?["open_refunds"]?[0]?["refund_id"]?.text)
+        try send("POST", "/payments/\(refund)/refunded", #""reference":"R-2""#)
+        try send("POST", "/health/reports", #""program":"mail","name":"tickets""#)
     }
 
     /// Holds the next seat. `SEAT` in `own` is replaced with its name.

@@ -3,7 +3,7 @@ import Primitives
 
 extension RowSample {
     static let dateHistories = others(
-        "unreleased event", \.events, event(1, seats: 5),
+        "772d743 event", \.events, event(1, seats: 5),
         [
             "never moved": { $0.dateHistory = DateHistory() },
             "moved and paused": {

@@ -4,9 +4,9 @@ import Primitives
 extension RowSample {
     static let ledgers =
         others(
-            "unreleased payment", \.payments, payment(1, order: 1),
+            "772d743 payment", \.payments, payment(1, order: 1),
             ["with movements": { ($0.storedMovements, $0.paidEntry) = ([.blank], 7) }])
         + others(
-            "unreleased refund", \.refunds, refund(1, payment: 1),
+            "772d743 refund", \.refunds, refund(1, payment: 1),
             ["waiting, for another order": { ($0.wait, $0.beneficiary) = (.balance, 2) }])
 }

@@ -11,7 +11,7 @@ extension RowSample {
             $0.features.shops = [Shop(of: nil), shop]
         }
         shop.language = "de"
-        let german = RowSample("unreleased shop with a language", shard: .system) {
+        let german = RowSample("772d743 shop with a language", shard: .system) {
             $0.features.shops = [shop]
         }
         let events = others(
@@ -23,10 +23,10 @@ extension RowSample {
             ["then public": { $0.then = .public }])
         return [shops, german] + events + allotments
             + others(
-                "unreleased event", \.events, event(1, seats: 5),
+                "772d743 event", \.events, event(1, seats: 5),
                 ["with sellers' types": { $0.content.sellersTypes = ["school"] }])
             + others(
-                "unreleased payment", \.payments, payment(1, order: 1),
+                "772d743 payment", \.payments, payment(1, order: 1),
                 ["reserved": { $0.reservedUntil = WallTime(9) }])
     }()
 }

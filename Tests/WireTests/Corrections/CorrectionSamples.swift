@@ -44,7 +44,7 @@ extension CommandSamples {
             { .feature(.resend($0)) }
         ).with(),
         CommandForms(
-            "unreleased", "resendTickets with a key",
+            "772d743", "resendTickets with a key",
             ResendTickets(event: id(1), email: "JÖRG@bücher.example"), { .feature(.resend($0)) }
         ).with(),
         CommandForms(

@@ -16,7 +16,7 @@ enum CommandSamples {
     private static let refundWaits = RefundWait.allCases.map { wait in
         let report = ObserveRefund(refund: id(1), reference: "", word: .delayed, wait: wait)
         return Sample(
-            name: "unreleased settleRefund waiting for \(wait)",
+            name: "772d743 settleRefund waiting for \(wait)",
             command: .shard(shard, .observeRefund(report)))
     }
     static let all = samples.map(\.command)

@@ -22,15 +22,15 @@ extension CommandSamples {
                     (shop.priceNote, shop.requiresEmail) = ("VAT", true)
                 }
             ]),
-            CommandForms("unreleased", "setShop", Shop(of: nil), system: { .setShop($0) })
+            CommandForms("772d743", "setShop", Shop(of: nil), system: { .setShop($0) })
                 .only(["language": { $0.language = "de" }]),
-            CommandForms("unreleased", "createEvent", event, { .createEvent($0) })
+            CommandForms("772d743", "createEvent", event, { .createEvent($0) })
                 .only(["sellers' types": { $0.sellersTypes = ["school"] }]),
-            CommandForms("unreleased", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
+            CommandForms("772d743", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
                 .only(["sellers' types": { ($0.sellersTypes, $0.publicTypes) = (["a"], ["b"]) }]),
-            CommandForms("unreleased", "beginCheckout", checkout, { .beginPayment($0) })
+            CommandForms("772d743", "beginCheckout", checkout, { .beginPayment($0) })
                 .only(["reservation": { $0.isReservation = true }]),
-            CommandForms("unreleased", "settlePayment", report, { .settlePayment($0) })
+            CommandForms("772d743", "settlePayment", report, { .settlePayment($0) })
                 .only(["method": { $0.method = "cash" }]),
             CommandForms("6a18edf", "publishVenue", publication, system: { .publishVenue($0) })
                 .only(["address": { $0.address = "a" }]),

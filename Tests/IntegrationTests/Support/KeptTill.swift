@@ -1,0 +1,33 @@
+import HTTPProtocol
+import Testing
+
+/// A sale with the rows of feature level 11 and file format 19, and the answers that never change.
+enum KeptTill {
+    static let level = 11
+
+    /// A type for sellers only, a moved show, two reservations, and a refund that is still owed.
+    /// - Parameter key: distinguishes it from other sales in the cluster.
+    static func play(in cluster: TestCluster, key: String) throws -> [KeptRelease.Exchange] {
+        let types =
+            #","ticket_types":[{"id":"adult","name":"Adult"},"#
+            + #"{"id":"guest","name":"Guest","prices":{"*":0},"sellers_only":true}]"#
+        let sale = try Sale(
+            in: cluster, key: "\(key) till", startsAt: KeptSale.start, terms: types, rows: 1,
+            seatsPerRow: 10)
+        let reserved = try ["S-A-1", "S-A-2"].map { seat in
+            let hold = try sale.hold(with: #""seat_ids":["\#(seat)"]"#, user: "rex", key: seat)
+            let body = #"{"paying":{"reservation":true},"idempotency_key":"\#(seat)"}"#
+            return try cluster.persist(.post("/reservations/\(hold)/commit", body).asAdmin)
+        }
+        try sale.change("", #""starts_at":"2999-06-01T20:00:00Z""#, method: .patch)
+        let payment = try #require(reserved[0]["payment_id"]?.text)
+        try sale.expect(.post, "/payments/\(payment)", #""status":"succeeded","method":"cash""#)
+        let orders = try reserved.map { "/orders/\(try #require($0["order_id"]?.text))" }
+        try cluster.persist(
+            .post(orders[0] + "/refunds", #"{"amount":500}"#).asAdmin.with("Idempotency-Key", "r")
+        ).expect(200)
+        return try (orders + ["/events/\(sale.event)/log"]).map {
+            try KeptRelease.Exchange(method: "GET", path: $0, body: "").asked(cluster)
+        }
+    }
+}
