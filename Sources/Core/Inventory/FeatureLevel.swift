@@ -17,8 +17,9 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package static let ninth = FeatureLevel(rawValue: 9)
     package static let tenth = FeatureLevel(rawValue: 10)
     package static let eleventh = FeatureLevel(rawValue: 11)
-    /// The level of this program. Releases have levels 3, 8, 9 and 10, whose rules never change.
-    package static let current = eleventh
+    package static let twelfth = FeatureLevel(rawValue: 12)
+    /// The level of this program. Releases have levels 3 and 8 to 11, whose rules never change.
+    package static let current = twelfth
 
     package static func < (a: FeatureLevel, b: FeatureLevel) -> Bool { a.rawValue < b.rawValue }
 }
