@@ -36,6 +36,9 @@ enum LoadCommand {
                             and a new buyer's token for each hold. FILE has the secret that the
                             nodes' `buyer_tokens` list with the kid "\(Browsers.keyID)"
           --cash            pay at the till, without a provider
+          --paying DIR      sell as a shop with its own checkout does: hold with DIR/shop-key, then
+                            commit with `paying` and report the payment with DIR/seller-key. DIR is
+                            the folder that `holdfast new-cluster` wrote
           --ttl N           seconds that a hold lasts, 1…900; default 600
           --event-seats N   approximate seats per event, 1000…1000000; default 80000
           --events N        events on sale at once, 1…10000; default 1
@@ -95,6 +98,7 @@ enum LoadCommand {
             case "--named": options.offer.areNamed = true
             case "--browser": options.tokenSecretFile = try arguments.value()
             case "--cash": options.paysCash = true
+            case "--paying": options.shopFolder = try arguments.value()
             case "--ttl": options.ttlSeconds = try arguments.integer(in: 1...900)
             case "--event-seats":
                 options.offer.stadium = Stadium(
@@ -110,6 +114,9 @@ enum LoadCommand {
             guard ![.purchase, .sellout, .mixed].contains(kind), options.pace == .asAnswered else {
                 throw .usage("--pipeline can't be used with this command or with --rate")
             }
+        }
+        if options.shopFolder != nil, options.paysCash || options.tokenSecretFile != nil {
+            throw .usage("--paying can't be used with --cash or --browser")
         }
         if kind == .sellout {
             options.offer.stadium = .full

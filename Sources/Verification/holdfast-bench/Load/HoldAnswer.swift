@@ -1,8 +1,9 @@
-/// The fields of a new hold that its payment needs. They are found without building a tree of JSON,
-/// because the load shares the processor with the nodes.
+/// The fields of a new hold, or of its pending order, that its payment needs. They are found without
+/// building a tree of JSON, because the load shares the processor with the nodes.
 struct HoldAnswer: Hashable {
     private(set) var id = ""
     private(set) var amount: Int64 = 0
+    private(set) var payment: String?
 
     /// Reads JSON without white space, as nodes write it. Nil if it has no `hold_id`.
     init?(_ body: Span<UInt8>) {
@@ -25,6 +26,7 @@ struct HoldAnswer: Hashable {
             case UInt8(ascii: "}"): depth -= 1
             case quote:
                 if let text = value(after: #""hold_id":""#, while: { $0 != quote }) { id = text }
+                payment = payment ?? value(after: #""payment_id":""#, while: { $0 != quote })
                 if let text = value(after: #""amount":"#, while: { 0x30...0x39 ~= $0 }) {
                     amount = Int64(text) ?? 0
                 }

@@ -37,6 +37,8 @@ struct LoadOptions: Hashable, Sendable {
     /// The file with the secret for buyers' tokens, if requests are to be those of browsers.
     var tokenSecretFile: String?
     var paysCash = false
+    /// The folder with `shop-key` and `seller-key`, if a shop's own checkout sells.
+    var shopFolder: String?
     /// How long holds last.
     var ttlSeconds = 600
 

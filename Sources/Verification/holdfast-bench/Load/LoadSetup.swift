@@ -29,12 +29,16 @@ struct LoadSetup {
     /// Creates everything that the load needs, and returns the load.
     func prepare() throws(BenchError) -> any Workload {
         let browsers = try options.browsers(run: run)
+        let payee = try shopKey("seller-key").map(PurchaseWorkload.Payee.checkout)
+        let buyersKey = try shopKey("shop-key")
         let events = try createEvents()
-        let holds = HoldWorkload(options, eventIDs: events, run: run, browsers: browsers)
+        let holds = HoldWorkload(
+            options, eventIDs: events, run: run, browsers: browsers, key: buyersKey)
         let load: any Workload =
             switch options.kind {
             case .holds: holds
-            case .purchase, .sellout: PurchaseWorkload(holds, till: options.paysCash ? key : nil)
+            case .purchase, .sellout:
+                PurchaseWorkload(holds, payee: payee ?? (options.paysCash ? .till(key) : .provider))
             case .refuse: try takeSeats(of: events[0])
             case .seatmap: ReadWorkload.seatMaps(eventID: events[0], nodes: nodes)
             case .revalidate: ReadWorkload.knownSeatMaps(eventID: events[0], nodes: nodes)
@@ -61,6 +65,11 @@ struct LoadSetup {
                 nodes.leader = place
             }
         }
+    }
+
+    private func shopKey(_ name: String) throws(BenchError) -> AdminKey? {
+        guard let folder = options.shopFolder else { return nil }
+        return try AdminKey.read("\(folder)/\(name)")
     }
 
     private func inGroup(_ path: String) -> String {

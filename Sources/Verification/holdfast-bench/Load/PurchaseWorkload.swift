@@ -1,48 +1,91 @@
 import HTTPProtocol
 
-/// Each connection holds seats and pays for them. Only the payment is measured.
+/// Each connection holds seats and pays for them. Only the payment's last call is measured.
 final class PurchaseWorkload: Workload {
+    /// Who takes the money.
+    enum Payee {
+        case provider
+        /// A seller who commits with `paid`.
+        case till(AdminKey)
+        /// A seller who commits with `paying`, and then reports the payment.
+        case checkout(AdminKey)
+    }
+
+    private enum Step {
+        case commit(HoldAnswer)
+        case report(payment: String)
+    }
+
     let goal = "holds paid"
     private let holds: HoldWorkload
-    /// By connection: the hold to pay for next.
-    private var unpaid: [Int: (id: String, amount: Int64)] = [:]
+    /// By connection: what comes after its hold.
+    private var steps: [Int: Step] = [:]
     /// By connection: the buyer who uses it.
     private var buyers: [Int: Int] = [:]
-    private let till: AdminKey?
+    private let payee: Payee
 
-    /// - Parameter till: the key of a seller who takes cash. If nil, buyers pay by card.
-    init(_ holds: HoldWorkload, till: AdminKey? = nil) { (self.holds, self.till) = (holds, till) }
+    init(_ holds: HoldWorkload, payee: Payee = .provider) {
+        (self.holds, self.payee) = (holds, payee)
+    }
 
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
-        guard let (holdID, amount) = unpaid[connection] else {
+        switch steps[connection] {
+        case nil:
             buyers[connection] = holds.nextBuyer
             return holds.next(on: connection, to: &bytes)
+        case .commit(let hold)?:
+            appendCommit(of: hold, buyer: buyers[connection] ?? 0, to: &bytes)
+        case .report(let payment)?:
+            bytes.appendRequest(
+                "POST", "/payments/\(payment)", key: key,
+                body: Array(#"{"status":"succeeded"}"#.utf8))
         }
-        if let browsers = holds.browsers, let buyer = buyers[connection], till == nil {
-            browsers.appendCommit(of: holdID, buyer: buyer, to: &bytes)
-            return .leader
-        }
-        var body: [UInt8] = []
-        body.appendJSONObject { object in
-            object.field("idempotency_key", holdID)
-            guard till != nil else { return object.field("payment_token", "tok_visa") }
-            object.object("paid") { paid in
-                paid.field("method", "cash")
-                paid.field("reference", "till")
-                paid.field("amount", amount)
-                paid.field("currency", "EUR")
-            }
-        }
-        bytes.appendRequest("POST", "/reservations/\(holdID)/commit", key: till, body: body)
         return .leader
     }
 
+    private var key: AdminKey? {
+        switch payee {
+        case .provider: nil
+        case .till(let key), .checkout(let key): key
+        }
+    }
+
+    private func appendCommit(of hold: HoldAnswer, buyer: Int, to bytes: inout [UInt8]) {
+        if let browsers = holds.browsers, case .provider = payee {
+            return browsers.appendCommit(of: hold.id, buyer: buyer, to: &bytes)
+        }
+        var body: [UInt8] = []
+        body.appendJSONObject { object in
+            object.field("idempotency_key", hold.id)
+            switch payee {
+            case .provider: object.field("payment_token", "tok_visa")
+            case .till:
+                object.object("paid") { paid in
+                    paid.field("method", "cash")
+                    paid.field("reference", "till")
+                    paid.field("amount", hold.amount)
+                    paid.field("currency", "EUR")
+                }
+            case .checkout:
+                object.object("paying") { _ in }
+                object.field("expected_amount", hold.amount)
+            }
+        }
+        bytes.appendRequest("POST", "/reservations/\(hold.id)/commit", key: key, body: body)
+    }
+
     func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement {
-        if unpaid.removeValue(forKey: connection) != nil {
+        switch (steps.removeValue(forKey: connection), payee) {
+        case (nil, _):
+            guard status == 201, let hold = HoldAnswer(body) else { return .wrong }
+            steps[connection] = .commit(hold)
+            return .preparation
+        case (.commit?, .checkout):
+            guard status == 202, let payment = HoldAnswer(body)?.payment else { return .wrong }
+            steps[connection] = .report(payment: payment)
+            return .preparation
+        case (.commit?, .provider), (.commit?, .till), (.report?, _):
             return status == 200 ? .good : status == 402 ? .refused : .wrong
         }
-        guard status == 201, let hold = HoldAnswer(body) else { return .wrong }
-        unpaid[connection] = (hold.id, hold.amount)
-        return .preparation
     }
 }

@@ -77,7 +77,11 @@ struct HoldWriter {
     private var body: [UInt8] = []
 
     /// - Parameter run: makes this run's keys unique.
-    init(_ offer: Offer, eventIDs: [String], run: String, browsers: Browsers? = nil) {
+    init(
+        _ offer: Offer, eventIDs: [String], run: String, browsers: Browsers? = nil,
+        key: AdminKey? = nil
+    ) {
+        let authorization = key.map { "Authorization: Bearer \($0.text)\r\n" } ?? ""
         self.browsers = browsers
         paths = eventIDs.map { "/events/\($0)/reservations" }
         heads = paths.map { path in
@@ -85,7 +89,7 @@ struct HoldWriter {
                 """
                 POST \(path) HTTP/1.1\r
                 Host: holdfast\r
-                Content-Type: application/json\r
+                \(authorization)Content-Type: application/json\r
                 Content-Length:\u{20}
                 """.utf8)
         }

@@ -52,10 +52,14 @@ final class HoldWorkload: Workload {
     var nextBuyer: Int { supply.taken }
     var eventOnSale: String { eventIDs[lastEvent] }
 
-    init(_ options: LoadOptions, eventIDs: [String], run: String, browsers: Browsers? = nil) {
+    init(
+        _ options: LoadOptions, eventIDs: [String], run: String, browsers: Browsers? = nil,
+        key: AdminKey? = nil
+    ) {
         (self.eventIDs, self.browsers) = (eventIDs, browsers)
         supply = SeatSupply(options.offer, eventCount: eventIDs.count)
-        writer = HoldWriter(options.offer, eventIDs: eventIDs, run: run, browsers: browsers)
+        writer = HoldWriter(
+            options.offer, eventIDs: eventIDs, run: run, browsers: browsers, key: key)
         holdsMax = options.holdsMax
     }
 
