@@ -51,7 +51,6 @@ import Testing
         #expect(configuration.elections.heartbeat == Milliseconds(50))
         #expect(configuration.api.holdTTL.defaultSeconds == 600)
         #expect(configuration.api.venueBodyBytesMax == 16 * 1_024 * 1_024)
-        #expect(configuration.warnings.isEmpty)
     }
 
     @Test func apiKeysAreRead() throws {
@@ -201,18 +200,17 @@ import Testing
              {"node_id": 2, "raft_address": "b:1", "http_url": "http://127.0.0.1:8102"}]
             """
         let configuration = try load(["members": two])
-        #expect(configuration.warnings == ["2 members tolerate only as many failures as 1"])
+        #expect(configuration.warnings.first == "2 members tolerate only as many failures as 1")
     }
 
-    @Test(
-        arguments: [
-            ("127.0.0.1", 0), ("localhost", 0), ("[::1]", 0), ("10.0.0.7", 1), ("payments", 1),
-        ])
-    func aRemoteSimulatedProviderGivesAWarning(_ host: String, _ warnings: Int) throws {
-        let provider = sampleKeys["payment_provider"]?.replacing("127.0.0.1", with: host)
-        let configuration = try load(["payment_provider": provider])
-        #expect(configuration.payments.url == "http://\(host):10100")
-        #expect(configuration.warnings.count { $0.contains("any token pays") } == warnings)
+    @Test func theSimulatedProviderGivesAWarningEvenOnThisMachine() throws {
+        #expect(try load().warnings == [PaymentProviderKind.simulationWarning])
+    }
+
+    @Test func ownPaymentsNeedNoProgramAndGiveNoWarning() throws {
+        let configuration = try load(["payment_provider": #"{"kind": "own"}"#])
+        #expect(configuration.payments.url == nil && !configuration.core.hasPaymentProgram)
+        #expect(configuration.warnings.isEmpty)
     }
 
     /// Balancers keep connections for up to 600 s.
@@ -222,7 +220,6 @@ import Testing
 
     @Test func havingNoKeyThatCanCreateEventsGivesAWarning() throws {
         let configuration = try load(["api_keys": "[]"])
-        #expect(configuration.warnings.count == 1)
         #expect(configuration.warnings.first?.contains("organizer") == true)
     }
 }

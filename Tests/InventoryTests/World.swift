@@ -381,6 +381,8 @@ extension Refusal {
         case .unknownSeat: "unknown seat"
         case .pricesInvalid(let fault): "prices \(fault)"
         case .amountMismatch(let amount, let currency): "costs \(amount) \(currency)"
+        case .noProvider: "no provider"
+        case .amountChanged(let amount, let currency): "now costs \(amount) \(currency)"
         case .feature(let refusal): refusal.tag
         case .saleClosed(let status): "closed \(status)"
         case .eventInvalid(let fault): "event \(fault)"

@@ -16,6 +16,7 @@ extension Answer {
         case .paymentAwaits(_, .buyer): "buyer must act"
         case .paymentAwaits(_, .seller): "seller takes money"
         case .tokenMissing: "token missing"
+        case .refundSettled: "done"
         case .eventOrders: "event orders"
         case .changes: "changes"
         case .unfinished: "unfinished"
@@ -97,6 +98,8 @@ extension Refusal {
         case .unknownSeat: "unknown seat"
         case .pricesInvalid: "prices invalid"
         case .amountMismatch: "amount mismatch"
+        case .noProvider: "no provider"
+        case .amountChanged(let amount, _): "amount changed to \(amount)"
         case .feature(let refusal): refusal.word
         case .eventInvalid(let fault): "event \(fault)"
         case .tooFewSeats: "too few seats"

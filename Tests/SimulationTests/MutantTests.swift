@@ -55,6 +55,8 @@
             Regression(mutant: .ownReplayWindow, seed: 13),
             Regression(mutant: .paidSeatsReleased, seed: 1),
             Regression(mutant: .lapsedHoldPaid, seed: 2),
+            Regression(mutant: .expectedAmountIgnored, seed: 22),
+            Regression(mutant: .ownPaymentDriven, seed: 214),
             Regression(mutant: .purchaseKeyPerHold, seed: 1),
             Regression(mutant: .claimedSeatsBlocked, seed: 2),
             Regression(mutant: .claimsForgotten, seed: 96),

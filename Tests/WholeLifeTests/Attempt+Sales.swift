@@ -101,6 +101,14 @@ extension Attempt {
     static let purchases = [
         purchase("by card", .cancel), purchase("by invoice", .free),
         purchase("by invoice without end", .report),
+        Attempt("at the price that was shown") { show, sale in
+            guard sale.level >= .twelfth else { return [] }
+            return purchase("", .cancel).commands(show, &sale).compactMap { command in
+                guard case .shard(_, .beginPayment(var payment)) = command else { return nil }
+                payment.expectedAmount = sale.inventory.hold(payment.hold)?.amount
+                return .beginPayment(payment)
+            }
+        },
         Attempt("as a reservation") { show, sale in
             guard sale.level >= .eleventh else { return [] }
             return purchase("", .free).commands(show, &sale).compactMap { command in

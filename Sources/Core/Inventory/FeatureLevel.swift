@@ -120,6 +120,8 @@ extension FeatureLevel {
     var promisesMovedSeats: Bool { self >= .eleventh }
     /// Whether any cancellation at an archived event calls for a new certificate.
     var outdatesCertificates: Bool { self >= .eleventh }
+    /// Whether a commit without a provider is refused if its hold costs money.
+    var refusesWithoutProvider: Bool { self >= .twelfth }
 }
 
 // Features that a leader leaves out until every member has them.
@@ -144,4 +146,5 @@ extension FeatureLevel {
     package var hasNamedWishes: Bool { self >= .tenth }
     package var hasScheduledCancellations: Bool { self >= .tenth }
     package var hasDescriptions: Bool { self >= .tenth }
+    package var hasExpectedAmounts: Bool { self >= .twelfth }
 }

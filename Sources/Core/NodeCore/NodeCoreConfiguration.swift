@@ -37,6 +37,7 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// How long a seller may take to collect money before the feed reports the payment as overdue.
     package var sellerPaymentTimeout: Milliseconds = .seconds(86_400)
     package var paymentProvider: String = "simulated"
+    package var hasPaymentProgram = true
     /// Whether buyers pay in the provider's own window, without a token.
     package var paysInWindow = false
     /// How long changes stay in the feed.

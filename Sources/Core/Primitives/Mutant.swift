@@ -76,6 +76,10 @@
     case paidSeatsReleased = "paid-seats-released"
     /// A hold can be paid for after its end.
     case lapsedHoldPaid = "lapsed-hold-paid"
+    /// A buyer is charged the hold's present price, although they were shown another one.
+    case expectedAmountIgnored = "expected-amount-ignored"
+    /// A free hold gets a price just before its commit, and the former provider is asked for it.
+    case ownPaymentDriven = "own-payment-driven"
     /// One idempotency key pays for several holds.
     case purchaseKeyPerHold = "purchase-key-per-hold"
     /// An organizer can block seats that somebody has.

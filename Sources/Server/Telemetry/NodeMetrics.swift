@@ -146,6 +146,8 @@ package enum PurchaseOutcome: Int, MetricLabel {
     case confirmed, replayed, pending, declined, gone, refused, redirected, unavailable, unknown
     /// A guest will pay at the box office.
     case reserved
+    /// A seller has begun to take the money.
+    case paying
 
     package static var name: String { "outcome" }
 }
@@ -153,6 +155,7 @@ package enum PurchaseOutcome: Int, MetricLabel {
 /// The calls that are limited together.
 package enum LimitedCalls: Int, MetricLabel {
     case holds, commits, reads, queue, backOffice, joins, wishes, payments, door, unpaidSeats
+    case orders
 
     package static var name: String { "calls" }
 }

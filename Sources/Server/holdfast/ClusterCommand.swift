@@ -1,4 +1,5 @@
 import CommandSupport
+import NodeDirectory
 import HTTPProtocol
 import SystemIO
 
@@ -62,6 +63,10 @@ enum ClusterCommand {
             }
             for (program, nodes) in reports.groups(by: { $0.program.map { [$0] } ?? [] }) {
                 writeToStandardOutput("\(program) (\(nodes))\n")
+            }
+            let simulated = PaymentProviderKind.simulated.rawValue
+            if reports.contains(where: { $0.status.paymentProvider == simulated }) {
+                writeToStandardOutput("warning: \(PaymentProviderKind.simulationWarning)\n")
             }
             writeToStandardOutput(explanation(of: status, client))
         }

@@ -35,6 +35,8 @@ package struct ClusterStatus {
     package let bootstrapNode: String?
     /// The node's program version, for people. Nil if an older version doesn't report it.
     package let program: String?
+    /// Nil if an older version doesn't report it.
+    package let paymentProvider: String?
     /// The details that the leader needs to add this node.
     package let introduction: (incarnation: String, url: String, raftAddress: String)?
 
@@ -70,6 +72,7 @@ package struct ClusterStatus {
         } else {
             impairments = []
         }
+        paymentProvider = document["payment_provider"]?.text
         program = document["program"].flatMap(Self.words)
         if let incarnation = document["incarnation"]?.text, let url = document["http_url"]?.text,
             let raftAddress = document["raft_address"]?.text

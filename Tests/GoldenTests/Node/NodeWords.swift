@@ -81,6 +81,7 @@ extension Answer {
         case .paymentAwaits(let order, .buyer): ("buyer must act", "order \(order.id.number)")
         case .paymentAwaits(let order, .seller): ("seller takes money", "order \(order.id.number)")
         case .tokenMissing: ("refused", "no token")
+        case .refundSettled: ("done", "")
         case .unknownSeats: ("unknown seats", "")
         case .notLeader(let hint): ("not the leader", "\(hint.leader) leads \(hint.term.word)")
         case .unavailable(.noLeader): ("unavailable", "no leader")
@@ -161,6 +162,8 @@ extension Refusal {
         case .ttlOutOfRange: "time out of range"
         case .paymentDeclined(let payment): "payment \(payment.id.number) declined"
         case .amountMismatch: "amount differs"
+        case .noProvider: "no provider"
+        case .amountChanged: "amount changed"
         case .feature(let refusal): "\(refusal)"
         case .eventInvalid(let fault): "event: \(fault)"
         case .tooFewSeats: "too few seats"

@@ -13,6 +13,9 @@ extension CommandSamples {
         let checkout = BeginPayment(
             hold: id(1), key: "k", token: "", provider: "external", payment: id(2), order: id(3),
             deadline: .seconds(9), deadlineRule: .free)
+        let booking = BookPaid(
+            hold: id(1), key: "k", payment: id(2), order: id(3), method: "cash", reference: "r",
+            amount: 500, currency: "EUR")
         let report = SettlePayment(payment: id(2), isPaid: true, reference: "r")
         let forms: [[Sample]] = [
             CommandForms("6a18edf", "setShop", Shop(of: nil), system: { .setShop($0) }).with([
@@ -30,6 +33,10 @@ extension CommandSamples {
                 .only(["sellers' types": { ($0.sellersTypes, $0.publicTypes) = (["a"], ["b"]) }]),
             CommandForms("772d743", "beginCheckout", checkout, { .beginPayment($0) })
                 .only(["reservation": { $0.isReservation = true }]),
+            CommandForms("unreleased", "beginCheckout", checkout, { .beginPayment($0) })
+                .only(["expected amount": { $0.expectedAmount = -500 }]),
+            CommandForms("unreleased", "bookPaid", booking, { .bookPaid($0) })
+                .only(["expected amount": { $0.expectedAmount = 500 }]),
             CommandForms("772d743", "settlePayment", report, { .settlePayment($0) })
                 .only(["method": { $0.method = "cash" }]),
             CommandForms("6a18edf", "publishVenue", publication, system: { .publishVenue($0) })

@@ -13,6 +13,8 @@ struct BodyNotes: Sendable {
 
     var ignored = IgnoredFields()
     var order = OrderLookup.unneeded
+    /// Whether a commit has an `expected_amount` that counts.
+    var expectsAmount = false
 }
 
 extension Incoming {
@@ -44,6 +46,13 @@ extension Incoming {
         case .outcome(.refused(.eventInvalid(.cancellationInThePast))):
             var incoming = self
             return incoming.ignore("cancel_at", for: .cancellationInThePast) ? incoming : nil
+        // As an earlier version would, this ignores the field, or refuses it in strict handling.
+        case .unavailable(.membersAreOlder) where notes.expectsAmount:
+            var incoming = self
+            incoming.notes.ignored.addInvalid(
+                "expected_amount",
+                .invalid("expected_amount", "works only after all nodes are upgraded"))
+            return incoming
         default: return nil
         }
     }

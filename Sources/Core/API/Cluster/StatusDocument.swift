@@ -35,6 +35,7 @@ extension NamedSchema {
         // The description doesn't have this field.
         if configuration?.mayBeKilled == true { fields.always("may_be_killed", true) }
         fields.list("impairments", status?.impairments, .impairment)
+        fields.maybe("payment_provider", configuration?.paymentProvider)
         fields.maybe("program", configuration?.program, .program)
     }
 

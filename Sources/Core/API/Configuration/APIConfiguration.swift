@@ -65,6 +65,8 @@ package struct APIConfiguration: Equatable, Sendable {
     /// Memory for the events that clients follow: thirty thousand of a theatre, or thirty of a
     /// million seats.
     package var followedBytesMax = 192 << 20
+    /// The setting `payment_provider.kind`.
+    package var paymentProvider = "none"
     /// A provider may have several secrets. Each of its webhooks matches one.
     package var webhookSecrets: [WebhookSecret] = []
 

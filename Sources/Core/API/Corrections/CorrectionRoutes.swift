@@ -25,6 +25,7 @@ extension RouteGroup {
             },
             Route(
                 .refundOrder, .post, "/orders/{id}/refunds", [.id(OrderID.self)], for: .seller,
+                limit: .orders,
                 "Give money back without cancelling a seat", headers: [.idempotencyKey.required],
                 body: .json(.goodwill),
                 answers: [.json(.ok, .order)],

@@ -8,8 +8,8 @@ extension RouteGroup {
     static let changes = RouteGroup(
         routes: [
             Route(
-                .listChanges, .get, "/changes", for: .seller, "Follow orders, payments and refunds",
-                [.read, .long],
+                .listChanges, .get, "/changes", for: .seller, limit: .orders,
+                "Follow orders, payments and refunds", [.read, .long],
                 query: [
                     DescribedParameter(
                         "after", .word.saying("`next` from the previous response, or `latest`.")),

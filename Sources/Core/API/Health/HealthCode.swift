@@ -35,9 +35,7 @@ package enum WatchedProgram: String, CaseIterable, Sendable {
         case .backup: "The backup program hasn't confirmed that it has the latest sales. \(advice)"
         case .mail: "Buyers get no mail, because the mail program is silent. \(advice)"
         case .payments: "Nobody can pay, because the payment program doesn't answer. \(advice)"
-        case .webhooks:
-            "The shop gets no webhooks, because `holdfast webhooks` is silent. Start it, or see "
-                + "its log."
+        case .webhooks: "The shop gets no webhooks, because their program is silent. \(advice)"
         }
     }
 }

@@ -22,13 +22,16 @@ package enum CallClass: String, CaseIterable, Sendable {
     case door
     /// Seats that were held, and haven't been paid for.
     case unpaidSeats = "unpaid_seats"
+    /// A shop's calls for each order: cancellations, refunds, and reading the changes. Without a
+    /// limit of their own, they count as `backOffice`.
+    case orders
 
     /// The class that includes this one, or this one itself.
     var broad: CallClass {
         switch self {
         case .joins, .wishes: .queue
         case .payments: .commits
-        case .door: .backOffice
+        case .door, .orders: .backOffice
         case .holds, .commits, .reads, .queue, .backOffice, .unpaidSeats: self
         }
     }

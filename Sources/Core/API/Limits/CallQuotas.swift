@@ -33,7 +33,9 @@ package struct CallQuotas: Sendable {
     package mutating func take(
         _ incoming: Incoming, from peer: IPAddress?, at now: MonotonicTime
     ) -> Problem? {
-        guard var calls = incoming.endpoint.callClass else { return nil }
+        guard var calls = incoming.endpoint.callClass, !incoming.endpoint.isReport else {
+            return nil
+        }
         // A buyer's own orders are no work for the back office.
         if incoming.buyer != nil, calls == .backOffice { calls = .reads }
         // Repeating a commit is how a buyer learns what their bank has decided.
@@ -42,8 +44,15 @@ package struct CallQuotas: Sendable {
         {
             calls = .reads
         }
-        let counted = calls == .door ? calls : calls.broad
-        return take(charges(counted, of: incoming, from: peer), at: now)
+        let isApart = calls == .door || calls == .orders && isLimited(.orders)
+        return take(charges(isApart ? calls : calls.broad, of: incoming, from: peer), at: now)
+    }
+
+    /// Counts a report that has had no effect. A report that settles a payment or a refund is never
+    /// limited, because the money has already moved. Only its answer tells the two apart.
+    /// - Returns: the refusal that replaces its answer, or nil.
+    package mutating func take(idleReport incoming: Incoming, at now: MonotonicTime) -> Problem? {
+        take(charges(.backOffice, of: incoming, from: nil), at: now)
     }
 
     /// Counts a call against the quotas that depend on its body: its user's, and those of joins,
@@ -170,6 +179,23 @@ package struct CallQuotas: Sendable {
             peer.map {
                 (.address, incoming.head.client(at: $0, trusting: rules.trustedProxies).subscriber)
             }
+        }
+    }
+}
+
+extension Endpoint {
+    /// Whether the call reports money that a seller has taken or paid out.
+    package var isReport: Bool { self == .settlePayment || self == .payOutRefund }
+}
+
+extension Answer {
+    /// Whether the leader has answered a report, and has changed nothing for it.
+    package var isOfIdleReport: Bool {
+        switch self {
+        case .outcome(.refused), .refundSettled: true
+        // A late payment for another event's seats is booked by steps, before its own command.
+        case .outcome(.order(let order, .replayed)): order.terms?.move == nil
+        default: false
         }
     }
 }

@@ -41,8 +41,8 @@ extension RouteGroup {
             },
             Route(
                 .cancelOrder, .post, "/orders/{id}/cancel", [.id(OrderID.self)], for: .seller,
-                "Cancel an order or some of its seats", body: .optionalJSON(.cancellation),
-                answers: [.json(.ok, .order)],
+                limit: .orders, "Cancel an order or some of its seats",
+                body: .optionalJSON(.cancellation), answers: [.json(.ok, .order)],
                 refusals: [
                     .paymentPending, .idempotencyKeyReused, .limitExceeded, .unknownSeat,
                     .orderReplaced,

@@ -17,7 +17,7 @@ extension RouteGroup {
                     .idempotencyKeyMissing, .paymentDeclined, .paymentRefused, .forbidden,
                     .idempotencyInProgress, .holdCommitted, .holdExpired, .holdReleased,
                     .eventArchived, .idempotencyKeyReused, .limitExceeded, .amountMismatch,
-                    .notOnSale,
+                    .notOnSale, .amountChanged, .noProvider,
                 ]
             ) { request, draw throws(Problem) in .write(try request.newPayment(draw)) },
             Route(
@@ -93,6 +93,24 @@ extension NamedSchema {
 
 extension Incoming {
     var receipt: HTTPResponse { json(.ok, .receipt, ()) }
+}
+
+extension Problem {
+    static let noProvider = Problem(
+        .noProvider,
+        "This cluster has no payment provider. The shop has to take the money, and commit with "
+            + "paid or paying.")
+
+    static func amountChanged(to amount: Int64, _ currency: String) -> Problem {
+        var problem = Problem(
+            .amountChanged,
+            "The hold now costs \(amount) \(currency) (in minor units). Nothing was charged.")
+        problem.members = [
+            JSONValue.Member("amount", .integer(amount)),
+            JSONValue.Member("currency", .string(currency)),
+        ]
+        return problem
+    }
 }
 
 extension Rendering {

@@ -63,6 +63,8 @@ extension Incoming {
         case .pricesInvalid(let fault): fault.problem(in: "prices")
         case .amountMismatch(let amount, let currency):
             Problem(.amountMismatch, "The hold costs \(amount) \(currency) (in minor units).")
+        case .noProvider: .noProvider
+        case .amountChanged(let amount, let currency): .amountChanged(to: amount, currency)
         case .eventInvalid(let fault): fault.problem
         case .tooFewSeats(let available):
             Problem(

@@ -43,6 +43,7 @@ extension Problem {
             as: [
                 .maybe("seat_id", .word), .maybe("admitted_at", .time),
                 .maybe("gate", .word.orNull), .maybe("group", .count), .maybe("moved_to", .word),
+                .maybe("amount", .integer()), .maybe("currency", .currency),
             ])
         fields.when(!errors.isEmpty) { $0.list("errors", errors, .fieldError) }
         fields.when(!conflicts.isEmpty) {

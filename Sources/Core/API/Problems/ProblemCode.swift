@@ -45,6 +45,10 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
     case ttlOutOfRange = "ttl_out_of_range"
     /// The amount that a seller received isn't the price of the hold.
     case amountMismatch = "amount_mismatch"
+    /// The price of the hold isn't the one that the buyer was shown.
+    case amountChanged = "amount_changed"
+    /// The shop takes all money itself, so a buyer can't pay here.
+    case noProvider = "no_provider"
     /// A reader of the feed has fallen too far behind.
     case changesGone = "changes_gone"
     /// The caller has used up a quota.
@@ -106,6 +110,8 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
         case .unknownSeat: (.unprocessableContent, "Unknown seat")
         case .ttlOutOfRange: (.unprocessableContent, "TTL out of range")
         case .amountMismatch: (.unprocessableContent, "Amount mismatch")
+        case .amountChanged: (.conflict, "Amount changed")
+        case .noProvider: (.unprocessableContent, "No provider")
         case .changesGone: (.gone, "Changes gone")
         case .rateLimited: (.tooManyRequests, "Rate limited")
         case .headersTooLarge: (.requestHeaderFieldsTooLarge, "Request header fields too large")

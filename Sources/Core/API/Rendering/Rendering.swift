@@ -36,6 +36,7 @@ struct Rendering {
         case .paymentUnderWay(let order): underWay(order)
         case .paymentAwaits(let order, let step): underWay(order, step)
         case .tokenMissing: tokenMissing
+        case .refundSettled: done
         case .eventOrders(let page): eventOrders(page)
         case .changes(let page): changes(page)
         case .changesForgotten: changesGone

@@ -54,6 +54,10 @@ package enum Refusal: Error, Hashable, Sendable {
     case pricesInvalid(PriceFault)
     /// The hold costs this much, but the seller reports another amount.
     case amountMismatch(Int64, String)
+    /// The hold costs this much, but the buyer was shown another amount.
+    case amountChanged(Int64, String)
+    /// The purchase needs a provider, but the shop takes all money itself.
+    case noProvider
     case feature(FeatureRefusal)
     case eventInvalid(EventFault)
     /// Only this many seats could be chosen in the requested way.

@@ -185,6 +185,8 @@ package struct NewPayment: Sendable {
     @Rare package var annotations: Annotations?
     /// Whether the new holder's address was ignored. The hold's then stays, for the same name.
     package var keepsAddress = false
+    /// The price that the buyer was shown.
+    package var expectedAmount: Int64?
     package init(
         hold: HoldID, key: String, _ form: PurchaseForm, proof: PaymentProof? = nil,
         paymentBits: UInt128, orderBits: UInt128

@@ -102,7 +102,7 @@ extension WriteOperation {
                 .payment(word.payment), .payment, eventKeys: .refused,
                 sellers: word.isPaid ? .anySale : .ownSalesIfIssued)
         case .payOutRefund(let refund, _):
-            .init(.refund(refund), .backOffice, eventKeys: .refused, sellers: .ownSales)
+            .init(.refund(refund), .payment, eventKeys: .refused, sellers: .ownSales)
         case .webhook(let notice):
             .init(.notice(notice.subject), .payment, eventKeys: .refused, sellers: .anySale)
         case .keys(.issue(let key)):

@@ -47,7 +47,9 @@ extension NodeCore {
         case .plan(let request, let operation):
             submitConfirmed(operation, from: request, &effects)
         case .providerCall(let id):
-            if var call = payments.request(of: id, in: inventory, isRestored: isRestored) {
+            if var call = payments.request(of: id, in: inventory, isRestored: isRestored),
+                !answersItself(call, &effects)
+            {
                 call.term = raft.term
                 call.history = inventory.history
                 effects.providerCalls.append(call)

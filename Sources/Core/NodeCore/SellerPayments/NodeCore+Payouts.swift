@@ -29,6 +29,9 @@ extension NodeCore {
                 || refund.status == .confirmed && refund.reference == reference
         else { return .refuse(.notFound(.refund)) }
         let word = ObserveRefund(refund: id, reference: reference, word: .paidOut)
+        if refund.status == .confirmed, judge(.shard(id.shard, .observeRefund(word))) != nil {
+            return .answer(.refundSettled)
+        }
         return proposal(.observeRefund(word), of: id, .refund)
     }
 }

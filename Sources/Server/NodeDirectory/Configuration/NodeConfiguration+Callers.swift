@@ -14,17 +14,19 @@ extension NodeConfiguration {
                 quota: try object.requiredNumber("quota", 1...1_000_000),
                 windowSeconds: try object.requiredNumber("window_seconds", 1...86_400))
             switch (limit.calls, limit.caller) {
-            case (.commits, .user), (.reads, .user), (.backOffice, .user), (.door, .user):
+            case (.commits, .user), (.reads, .user), (.backOffice, .user), (.door, .user),
+                (.orders, .user):
                 throw object.error(
                     "by",
                     .inconsistent("these calls name no user, so limit them by address or key"))
             case (.unpaidSeats, .key):
                 throw object.error("by", .inconsistent("seats are limited by address or by user"))
-            case (.backOffice, .address), (.door, .address):
+            case (.backOffice, .address), (.door, .address), (.orders, .address):
                 throw object.error(
                     "by", .inconsistent("these calls need a key, so limit them by key"))
             case (.holds, _), (.commits, _), (.reads, _), (.queue, _), (.backOffice, .key),
-                (.joins, _), (.wishes, _), (.payments, _), (.door, .key), (.unpaidSeats, _):
+                (.joins, _), (.wishes, _), (.payments, _), (.door, .key), (.unpaidSeats, _),
+                (.orders, .key):
                 callRules.limits.append(limit)
             }
             try object.finish()

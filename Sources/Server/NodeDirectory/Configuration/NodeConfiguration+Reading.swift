@@ -121,7 +121,9 @@ extension NodeConfiguration {
             "seller_payment_seconds", 60...2_592_000, .seconds, into: &core.sellerPaymentTimeout)
         try root.read("changes_days", 1...365, .days, into: &core.feedAge)
         switch payments.provider {
-        case .simulated, .stripe, .razorpay:
+        case .own where try provider.optionalText("url") == nil:
+            _ = try provider.optionalText("webhook_secret_file")
+        case .simulated, .stripe, .razorpay, .own:
             payments.url = try provider.outboundURL("url")
             payments.webhookSecret = try provider.secretFile("webhook_secret_file")
         case .nobody:
@@ -187,14 +189,19 @@ extension NodeConfiguration {
         core.group = group
         core.freeBytesMin = diskFreeBytesMin
         core.paymentProvider = payments.provider.rawValue
+        api.paymentProvider = payments.provider.rawValue
+        core.hasPaymentProgram = payments.url != nil
         core.paysInWindow = payments.provider == .razorpay
         core.writeBehindRowsEarly = min(core.writeBehindRowsEarly, core.writeBehindRowsMax / 2)
         core.freshnessInterval = min(
             core.freshnessInterval, Milliseconds(core.stalenessMax.rawValue / 4))
         api.stalenessMax = core.stalenessMax
         api.forwardedBytesMax = ForwardSender.bodyBytesMax
-        api.webhookSecrets = (payments.webhookSecret?.saved.readings ?? []).map {
-            WebhookSecret(provider: payments.provider.rawValue, secret: $0)
+        // With `own`, the file doesn't name the former provider.
+        let senders =
+            payments.provider == .own ? [.simulated, .stripe, .razorpay] : [payments.provider]
+        api.webhookSecrets = (payments.webhookSecret?.saved.readings ?? []).flatMap { secret in
+            senders.map { WebhookSecret(provider: $0.rawValue, secret: secret) }
         }
         server.http.bodyBytesMax = api.bodyBytesMax
     }

@@ -1,5 +1,4 @@
 package import API
-import HTTPProtocol
 package import HTTPConnections
 import Inventory
 package import NodeCore
@@ -87,7 +86,7 @@ package struct NodeConfiguration: Equatable, Sendable {
         if payments.provider == .nobody {
             warnings.append(
                 "payment_provider.kind is none, so payments and refunds are impossible. Use this "
-                    + "only to look at a backup")
+                    + "only to look at a backup. If your shop takes the money itself, use own")
         }
         for secret in secrets {
             if let surplus = secret.saved.surplus {
@@ -96,9 +95,8 @@ package struct NodeConfiguration: Equatable, Sendable {
                         + "version 0.1 use all of it as the secret, and need exactly the same file")
             }
         }
-        if payments.provider == .simulated, let url = payments.url, !Self.isOnThisMachine(url) {
-            warnings.append(
-                "the payment provider at \(url) is simulated; any token pays, and no money moves")
+        if payments.provider == .simulated {
+            warnings.append(PaymentProviderKind.simulationWarning)
         }
         return warnings
     }
@@ -106,13 +104,6 @@ package struct NodeConfiguration: Equatable, Sendable {
     /// Every secret that the node knows, with the file that holds it.
     package var secrets: [ConfiguredSecret] {
         [clusterSecret, otherClusterSecret, payments.webhookSecret].compactMap(\.self)
-    }
-
-    /// Judges by the URL alone, because a name may later resolve differently.
-    private static func isOnThisMachine(_ url: String) -> Bool {
-        guard let host = HTTPURL(url)?.host.lowercased() else { return false }
-        let address = SocketAddress(host.contains(":") ? "[\(host)]:0" : "\(host):0")
-        return host == "localhost" || address?.isLoopback == true
     }
 }
 
@@ -145,7 +136,12 @@ package enum PaymentProviderKind: String, CaseIterable, Sendable {
     case simulated
     case stripe
     case razorpay
+    /// The shop takes all money itself. A payment program only finishes a former provider's work.
+    case own
     /// For inspecting a copy. Its open payments and due refunds belong to the cluster that the copy
     /// was taken from.
     case nobody = "none"
+
+    package static let simulationWarning =
+        "payments are simulated, so anybody who may buy gets tickets for free"
 }

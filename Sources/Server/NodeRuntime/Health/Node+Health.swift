@@ -25,6 +25,10 @@ struct HealthChecks {
     fileprivate var foundAt: [Finding: Instant] = [:]
     fileprivate var sharedAt = MonotonicTime.zero
 
+    static let formerProgramSilence =
+        "Payments or refunds wait for the former provider, but its program doesn't answer. Follow "
+        + "\"Change the provider\" in the runbook."
+
     fileprivate static let interval = Milliseconds.seconds(2)
     /// How long a finding may take to pass.
     fileprivate static let patience = Milliseconds.seconds(20)
@@ -82,10 +86,11 @@ extension Node {
                 Finding(code: Impairment.writesStalled.code, detail: detail, mayPass: true))
         }
         if let detail = checks.paymentProblem {
+            let silences = [WatchedProgram.payments.silence, HealthChecks.formerProgramSilence]
             findings.append(
                 Finding(
                     code: HealthCode.paymentsFailing.rawValue, detail: detail,
-                    mayPass: detail == WatchedProgram.payments.silence))
+                    mayPass: silences.contains(detail)))
         }
         return findings
     }
@@ -108,8 +113,12 @@ extension Node {
         )
             + findings(
                 about: core.blockedRefunds,
-                "The payment provider holds back refunds. Top up your balance there, or follow "
-                    + "\"Refunds due\" in the runbook.")
+                provider == nil
+                    ? "Refunds wait for the former provider, which may have made some of them "
+                        + "already. Pay nothing before you have read \"Change the provider\" in "
+                        + "the runbook."
+                    : "The payment provider holds back refunds. Top up your balance there, or "
+                        + "follow \"Refunds due\" in the runbook.")
             + findings(
                 about: byHand.unexplained,
                 "A refund waits for a dispute that the payment provider hasn't reported. Pay "

@@ -1,4 +1,6 @@
 import API
+import Inventory
+import NodeCore
 import NodeDirectory
 import PaymentProtocol
 import Primitives
@@ -14,9 +16,10 @@ struct ProviderLink {
 }
 
 extension NodeConfiguration {
-    /// How buyers pay if there is no payment program to ask.
+    /// How buyers pay if no payment program has a say in it.
     var paymentForm: PaymentForm? {
-        payments.url == nil ? PaymentForm(ofProvider: payments.provider.rawValue) : nil
+        payments.url == nil || payments.provider == .own
+            ? PaymentForm(ofProvider: payments.provider.rawValue) : nil
     }
 }
 
@@ -52,6 +55,7 @@ extension Node {
     /// Periodically asks the payment program how pages should show its provider's form. Without an
     /// answer, pages keep the last one.
     func learnPaymentForm() {
+        guard !core.takesOwnPayments else { return watchFormerProvider() }
         provider?.client.askForForm(of: provider?.kind ?? "") { [weak self] form, problem in
             guard let self else { return }
             checks.paymentProblem =
@@ -65,6 +69,31 @@ extension Node {
             loop.schedule(after: form == nil ? Self.formRetryInterval : Self.formInterval) {
                 [weak self] in self?.learnPaymentForm()
             }
+        }
+    }
+}
+
+extension Node {
+    /// With `own`, a payment program is missed only while a former provider has work left.
+    private func watchFormerProvider() {
+        func note(_ problem: String?) {
+            checks.paymentProblem = problem
+            loop.schedule(after: Self.formRetryInterval) { [weak self] in
+                self?.watchFormerProvider()
+            }
+        }
+        let work = core.inventory.workOfProvider
+        // Without a program, refunds are a problem of their own, because a person can pay them.
+        guard work.payments > 0 || work.refunds > 0 && provider != nil else { return note(nil) }
+        guard let provider else {
+            return note(
+                "Payments are still open at the former provider, and their seats stay locked. "
+                    + "Follow \"Change the provider\" in the runbook.")
+        }
+        provider.client.askForForm(of: provider.kind) { form, problem in
+            note(
+                problem.map { "The former provider's payments and refunds fail: \($0)" }
+                    ?? (form == nil ? HealthChecks.formerProgramSilence : nil))
         }
     }
 }

@@ -42,6 +42,12 @@ final class CallLimiter: Sendable {
         return problem.map { response(to: incoming, $0) }
     }
 
+    /// The refusal that replaces the answer to a report without an effect. Nil if the answer stays.
+    func refusal(ofIdleReport incoming: Incoming, at now: MonotonicTime) -> HTTPResponse? {
+        quotas.withLock { $0.take(idleReport: incoming, at: now) }
+            .map { response(to: incoming, $0) }
+    }
+
     /// The refusal of a request for too many unpaid seats. Nil if it is admitted.
     func takeSeats(
         of operation: Operation, for request: inout PendingRequest, from peer: IPAddress?,
@@ -84,11 +90,23 @@ final class CallLimiter: Sendable {
 extension RequestHandler {
     /// Whether the user may make this call. If not, sends the refusal.
     func isTaken(_ decision: Decision, _ incoming: Incoming, _ origin: Origin) -> Bool {
-        guard let limiter, case .submit(let operation) = decision else { return true }
+        guard let limiter else { return true }
+        guard case .submit(let operation) = decision else {
+            return !incoming.endpoint.isReport || isTaken(idleReport: incoming, origin)
+        }
         let isCounted = incoming.isLimitedAfterDecoding && (mayLead || !incoming.isCountedByLeader)
         let peer = isCounted ? sender(of: incoming, origin) : nil
         guard let refusal = limiter.refusal(of: operation, incoming, from: peer, at: loop.now)
         else { return true }
+        finish(refusal, incoming, origin, since: loop.now)
+        return false
+    }
+
+    /// Whether a report without an effect gets its answer. If not, sends the refusal.
+    func isTaken(idleReport incoming: Incoming, _ origin: Origin) -> Bool {
+        guard let refusal = limiter?.refusal(ofIdleReport: incoming, at: loop.now) else {
+            return true
+        }
         finish(refusal, incoming, origin, since: loop.now)
         return false
     }
@@ -128,6 +146,7 @@ extension CallClass {
         case .payments: .payments
         case .door: .door
         case .unpaidSeats: .unpaidSeats
+        case .orders: .orders
         }
     }
 }

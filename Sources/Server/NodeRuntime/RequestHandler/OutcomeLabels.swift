@@ -28,7 +28,8 @@ extension HoldOutcome {
         case .outcomeUnknown: self = .unknown
         case .outcome, .paymentUnderWay, .paymentAwaits, .tokenMissing, .events, .layout, .seatMap,
             .orders, .eventOrders, .changes, .unfinished, .changesForgotten, .status, .holds,
-            .feature, .unknownSeats, .transferFailed, .membershipChangeFailed:
+            .feature, .unknownSeats, .transferFailed, .membershipChangeFailed,
+            .refundSettled:
             self = .refused
         }
     }
@@ -42,6 +43,7 @@ extension PurchaseOutcome {
         case .outcome(.order(_, .replayed)): self = .replayed
         case .paymentAwaits(let order, _) where order.payments.last?.isReservation == true:
             self = .reserved
+        case .paymentAwaits(_, .seller): self = .paying
         case .paymentUnderWay, .paymentAwaits: self = .pending
         case .outcome(.refused(.paymentDeclined)): self = .declined
         case .outcome(.refused(.holdExpired)), .outcome(.refused(.holdReleased)),
@@ -52,7 +54,7 @@ extension PurchaseOutcome {
         case .outcomeUnknown: self = .unknown
         case .outcome, .tokenMissing, .events, .layout, .seatMap, .orders, .eventOrders, .changes,
             .unfinished, .changesForgotten, .status, .holds, .feature, .unknownSeats,
-            .transferFailed, .membershipChangeFailed:
+            .transferFailed, .membershipChangeFailed, .refundSettled:
             self = .refused
         }
     }

@@ -314,6 +314,11 @@ extension RequestHandler: HandlerInterface {
     package func receiveReply(_ reply: Reply) {
         guard var request = pending.remove(reply.id) else { return }
         limiter?.settleSeats(of: &request, with: reply.answer)
+        if request.incoming.endpoint.isReport, reply.answer.isOfIdleReport,
+            !isTaken(idleReport: request.incoming, request.origin)
+        {
+            return
+        }
         guard request.hasTurn else { return receive(reply, for: request) }
         endTurn(of: request) {
             hasRoomForOutput

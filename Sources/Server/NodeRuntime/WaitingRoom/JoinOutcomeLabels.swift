@@ -13,7 +13,8 @@ extension JoinOutcome {
         case .outcomeUnknown: self = .unknown
         case .outcome, .paymentUnderWay, .paymentAwaits, .tokenMissing, .events, .layout, .seatMap,
             .orders, .eventOrders, .changes, .unfinished, .changesForgotten, .status, .holds,
-            .feature, .unknownSeats, .transferFailed, .membershipChangeFailed:
+            .feature, .unknownSeats, .transferFailed, .membershipChangeFailed,
+            .refundSettled:
             self = .refused
         }
     }

@@ -43,6 +43,10 @@ struct NewCluster {
         case simulated
         case stripe
         case razorpay
+        case own
+
+        /// Whether a company takes the money, behind a payment program.
+        var isCompany: Bool { self == .stripe || self == .razorpay }
     }
 
     struct File {
@@ -51,7 +55,7 @@ struct NewCluster {
     }
 
     /// The keys, which are the same in all groups.
-    private struct Keys {
+    struct Keys {
         let admin = NewCluster.random(24)
         let shop = NewCluster.random(24)
         let seller = NewCluster.random(24)
@@ -74,10 +78,10 @@ struct NewCluster {
     var isLocal: Bool
     private(set) var group = 0
     private var groupCount = 1
-    private let keys = Keys()
-    private var id = random(16)
-    private var clusterSecret = random(32)
-    private var webhookSecret = random(32)
+    let keys = Keys()
+    private(set) var id = random(16)
+    private(set) var clusterSecret = random(32)
+    private(set) var webhookSecret = random(32)
 
     init(nodes: [Node], payments: Payments, edges: [String]) {
         self.nodes = nodes
@@ -103,7 +107,7 @@ struct NewCluster {
         Hex.encode(SecureRandom.bytes(count: count))
     }
 
-    private static func digest(_ key: String) -> String {
+    static func digest(_ key: String) -> String {
         Hex.encode(SHA256.digest(Array(key.utf8)).bytes)
     }
 
@@ -127,8 +131,10 @@ struct NewCluster {
             var files = [
                 File(path: "\(folder)/node.json", text: configuration(of: node)),
                 File(path: "\(folder)/cluster-secret", text: clusterSecret + "\n"),
-                File(path: "\(folder)/webhook-secret", text: webhookSecret + "\n"),
             ]
+            if payments != .own {
+                files.append(File(path: "\(folder)/webhook-secret", text: webhookSecret + "\n"))
+            }
             guard hasPaymentProgram(node) else { return files }
             let program = "node-\(node.id)/holdfast-payments"
             files += [
@@ -140,7 +146,7 @@ struct NewCluster {
     }
 
     /// Lets the backups of several groups share a machine.
-    private var backupSuffix: String { isLocal || group == 0 ? "" : "@\(group)" }
+    var backupSuffix: String { isLocal || group == 0 ? "" : "@\(group)" }
 
     /// The files for `/etc` on the machine that keeps the backup.
     var backupFiles: [File] {
@@ -159,11 +165,13 @@ struct NewCluster {
 
     /// Real payments go through a program beside each node. The simulated provider has a ledger, so
     /// it runs only once.
-    private func hasPaymentProgram(_ node: Node) -> Bool {
-        hasProvider && (node.id == 1 || payments != .simulated && !isLocal)
+    func hasPaymentProgram(_ node: Node) -> Bool {
+        hasProvider && payments != .own && (node.id == 1 || payments.isCompany && !isLocal)
     }
 
-    private var hasProvider: Bool { model == nil || model?.payments != nil }
+    var hasProvider: Bool { model == nil || model?.payments != nil }
+
+    var isSimulated: Bool { hasProvider && payments == .simulated }
 
     private func configuration(of node: Node) -> String {
         let members = nodes.map { member in
@@ -239,21 +247,30 @@ struct NewCluster {
                 { "calls": "payments", "by": "address", "quota": 60, "window_seconds": 3600 },
                 { "calls": "door", "by": "key", "quota": 30000, "window_seconds": 60 },
                 { "calls": "back_office", "by": "key", "quota": 600, "window_seconds": 60 },
+                { "calls": "orders", "by": "key", "quota": 360000, "window_seconds": 60 },
         \(shopLimits)    ],
 
         """
     }
 
     private var providerSettings: String {
-        """
+        guard payments != .own else {
+            return """
 
-            "payment_provider": {
-                "kind": "\(payments.rawValue)",
-                "url": "http://\(paymentHost):\(paymentPort)",
-                "webhook_secret_file": "webhook-secret",
-            },
+                    // Your shop takes the money, and commits with `paying` or `paid`.
+                    "payment_provider": { "kind": "own" },
 
-        """
+                """
+        }
+        return """
+
+                "payment_provider": {
+                    "kind": "\(payments.rawValue)",
+                    "url": "http://\(paymentHost):\(paymentPort)",
+                    "webhook_secret_file": "webhook-secret",
+                },
+
+            """
     }
 
     private var keyLines: String {
@@ -320,120 +337,6 @@ struct NewCluster {
             # Arguments of `holdfast-payments`; see `man holdfast-payments`.
             ARGUMENTS="\(payments.rawValue) --listen \(host):\(paymentPort) \(own) \
             --node-secret-file \(folder)/webhook-secret\(targets)\(share)"
-
-            """
-    }
-
-    var kubernetesFiles: [File] {
-        let digests = """
-              ADMIN_KEY_SHA256: "\(Self.digest(keys.admin))"
-              SHOP_KEY_SHA256: "\(Self.digest(keys.shop))"
-            """
-        let text = """
-            # For cluster-configs/kubernetes. Written by `holdfast new-cluster`.
-            apiVersion: v1
-            kind: ConfigMap
-            metadata:
-              name: holdfast-cluster
-            data:
-              CLUSTER_ID: "\(id)"
-            \(model?.sharedSettings ?? digests)
-            ---
-            apiVersion: v1
-            kind: Secret
-            metadata:
-              name: holdfast-nodes
-            stringData:
-              cluster-secret: "\(clusterSecret)"
-              webhook-secret: "\(webhookSecret)"
-
-            """
-        return [File(path: "kubernetes.yaml", text: text)]
-    }
-}
-
-// MARK: what to type next
-
-extension NewCluster {
-    func nextSteps(in directory: String) -> String {
-        let head = """
-            \(directory) has the new cluster's files and the only copy of its keys, so keep it safe.
-
-            """
-        guard !nodes.isEmpty else {
-            return head + "Next:\n  kubectl apply -f \(directory)/kubernetes.yaml\n"
-        }
-        if let shop { return head + shop.nextSteps(in: directory, payments: payments) }
-        return head + startingSteps(in: directory) + """
-            Buyers need a key. To use the built-in buyer's page, set "open_sales" in each node.json.
-
-            """
-    }
-
-    func startingSteps(in directory: String) -> String {
-        isLocal ? localSteps(directory) : steps(directory)
-    }
-
-    private func localSteps(_ directory: String) -> String {
-        let numbers = nodes.map { "\($0.id)" }.joined(separator: " ")
-        let provider = """
-              . node-1/holdfast-payments/settings
-              holdfast-payments $ARGUMENTS 2> payments.log &
-
-            """
-        return """
-            To try it on this machine:
-              cd \(directory)
-            \(hasProvider ? provider : "")  for K in \(numbers); do
-                  holdfast init --new-cluster --config node-$K/holdfast/node.json
-                  holdfast serve --config node-$K/holdfast/node.json 2> node-$K.log &
-              done
-              . backup/holdfast-backup/settings
-              holdfast backup $ARGUMENTS 2> backup.log &
-
-            """
-    }
-
-    private func steps(_ directory: String) -> String {
-        // Copies single files, because `scp -r` would overwrite the mode of existing folders.
-        let copies = nodes.flatMap { node in
-            (["holdfast"] + (hasPaymentProgram(node) ? ["holdfast-payments"] : [])).map {
-                "  scp \(directory)/node-\(node.id)/\($0)/* root@\(node.host):/etc/\($0)/\n"
-            }
-        }
-        var text = """
-            Once the package is installed on each machine:
-            \(copies.joined())Then, on each machine, as root:
-              systemctl enable --now holdfast
-              runuser -u holdfast -- holdfast init --new-cluster --config /etc/holdfast/node.json
-
-            """
-        switch payments {
-        case .simulated:
-            guard hasProvider else { break }
-            text += "And on \(nodes[0].host): systemctl enable --now holdfast-payments\n"
-        case .stripe, .razorpay:
-            if payments == .stripe, returnURL == nil {
-                text += """
-                    Add --return-url with your shop's public address to ARGUMENTS in
-                    /etc/holdfast-payments/settings, because banks send buyers back there.
-
-                    """
-            }
-            if payments == .stripe, model != nil, publishableKey == nil {
-                text += "If group 0's ARGUMENTS have --publishable-key, add that too.\n"
-            }
-            text += """
-                Then write the provider's API key to /etc/holdfast-payments/key, and its webhook
-                secret to /etc/holdfast-payments/provider-secret, and run
-                  systemctl enable --now holdfast-payments
-
-                """
-        }
-        return text + """
-            To keep a backup, install the package on another machine, BACKUP_HOST, and run
-              scp \(directory)/backup/holdfast-backup/* root@BACKUP_HOST:/etc/holdfast-backup/
-              ssh root@BACKUP_HOST systemctl enable --now holdfast-backup\(backupSuffix)
 
             """
     }

@@ -31,8 +31,9 @@ enum NewClusterCommand {
           --from ADDRESS     with --smtp: the sender, such as "Globe <tickets@globe.example>". The
                              default is tickets@DOMAIN
           --dir DIR          folder to create, holdfast-cluster by default. It must not exist
-          --payments WORD    payment provider: stripe, razorpay or simulated. With simulated,
-                             every card works and no money moves. It is the default without --shop
+          --payments WORD    who takes the money: own (your shop or box office), stripe, razorpay
+                             or simulated. With simulated, every card works and no money moves. It
+                             is the default without --shop
           --publishable-key KEY  for Stripe: pk_live_…, with which the pages show Stripe's form
           --return-url URL   for Stripe: your shop's public address, to which banks send buyers back
           --edge ADDRESS     your proxy in front of the nodes, such as nginx. Nodes trust the
@@ -70,6 +71,11 @@ enum NewClusterCommand {
             FileSystem.restrictNewFiles()
             try writeFiles(groups.files, to: directory)
             writeToStandardOutput(groups.nextSteps(in: directory))
+            if groups.groups[0].isSimulated {
+                writeToStandardError(
+                    "warning: \(PaymentProviderKind.simulationWarning). To sell, use --payments "
+                        + "own, stripe or razorpay.\n")
+            }
             return ExitCode.success
         }
     }
@@ -124,7 +130,7 @@ extension NewCluster {
         else { throw .misused("--node is required, 1 to \(Self.nodesMax) times, or else --shop") }
         let provider = model?.payments?.rawValue ?? arguments.value("--payments") ?? "simulated"
         guard let payments = Payments(rawValue: provider) else {
-            throw .misused("--payments must be stripe, razorpay or simulated")
+            throw .misused("--payments must be own, stripe, razorpay or simulated")
         }
         let edges = arguments.values("--edge")
         if let edge = edges.first(where: { !Self.isAddress($0) }) {
@@ -157,7 +163,8 @@ extension NewCluster {
         else { throw .misused("--shop can't be combined with --node, --edge or --kubernetes") }
         // A public shop must not give its tickets away by default.
         guard let payments = arguments.value("--payments") else {
-            throw .misused("--shop needs --payments stripe or razorpay, or simulated for a trial")
+            throw .misused(
+                "--shop needs --payments stripe, razorpay or own, or simulated for a trial")
         }
         guard payments != "stripe" || arguments.value("--publishable-key") != nil else {
             throw .misused("a shop with Stripe needs --publishable-key, or nobody can pay")

@@ -110,7 +110,7 @@ struct NewGroups {
                        \(directory)/edge/haproxy-groups.cfg
 
             """
-        if groups[0].payments != .simulated, count > Self.groupsAtUsualLimitMax {
+        if groups[0].payments.isCompany, count > Self.groupsAtUsualLimitMax {
             text += """
 
                 PAYMENTS

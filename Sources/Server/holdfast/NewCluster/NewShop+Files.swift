@@ -17,9 +17,7 @@ extension NewShop {
 
     func nextSteps(in directory: String, payments: NewCluster.Payments) -> String {
         var text = "To open the shop at \(url), run as root:\n  holdfast-install \(directory)\n"
-        if payments == .simulated {
-            text += "Payments are simulated, so anybody can get tickets without paying.\n"
-        } else {
+        if payments.isCompany {
             text += "It asks for the secret of the provider's webhook for \(url)/webhooks.\n"
         }
         return text + (mailServer == nil ? "Buyers get no mail, because --smtp is missing.\n" : "")
@@ -87,7 +85,7 @@ extension NewShop {
                 access_log /var/log/nginx/holdfast.log holdfast;
                 include \(Self.edgeFolder)/holdfast-pages.conf;
                 include \(Self.edgeFolder)/holdfast-server.conf;
-            \(cluster.payments == .simulated ? "" : webhooks)}
+            \(cluster.payments.isCompany ? webhooks : "")}
 
             """
     }

@@ -28,6 +28,8 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case conservation = "every seat is accounted for"
         case bookedOnce = "an order's seats are booked once"
         case moneyBalances = "the books balance"
+        case chargedAsShown = "a buyer is charged what they were shown"
+        case ownChargesNothing = "a cluster without a provider charges nobody"
         case ledgerMatches = "the ledger matches the provider's"
         case ledgerOnlyGrows = "the ledger's past never changes"
         case oneOutcomeAKey = "one accepted outcome per idempotency key"

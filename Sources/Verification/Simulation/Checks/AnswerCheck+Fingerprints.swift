@@ -13,6 +13,8 @@ extension Answer {
         {
             return nil
         }
+        // It depends on the leader's settings, and `CheckoutCheck` knows that rule.
+        if case .outcome(.refused(.noProvider)) = self { return nil }
         if case .outcome(let outcome) = self { return outcome.fingerprint }
         if case .paymentUnderWay = self { return AnswerKind.payment.fingerprint }
         if case .paymentAwaits = self { return AnswerKind.payment.fingerprint }
@@ -122,7 +124,8 @@ extension Refusal {
             return hash.value
         case .notOnSale, .saleClosed, .eventInvalid, .limitExceeded, .ttlOutOfRange,
             .layoutIncomplete, .pricesInvalid, .amountMismatch, .tooFewSeats, .optionRefused,
-            .fareInvalid, .refundTooHigh, .refundDiffers, .orderReplaced,
+            .fareInvalid, .refundTooHigh, .refundDiffers, .orderReplaced, .amountChanged,
+            .noProvider,
             .feature:
             // Refusals are rare enough to hash as text.
             var hash = AnswerKind.refused.hash
@@ -224,6 +227,7 @@ extension Command {
     /// Matches `WriteOperation.command`, which lacks what a leader adds from its state. The log has
     /// annotations only if all members could read them at that moment.
     var asAsked: Command {
+        if case .shard(_, .beginPayment) = unsigned { return unsigned.atAnyProvider }
         guard case .shard(let shard, .hold(var hold)) = unsigned else { return unsigned }
         hold.annotations = nil
         if var options = hold.options {
@@ -234,6 +238,15 @@ extension Command {
             hold.options = options
         }
         return .shard(shard, .hold(hold))
+    }
+
+    /// A leader with `own` names no provider, and drops the token.
+    var atAnyProvider: Command {
+        guard case .shard(let shard, .beginPayment(var payment)) = self,
+            payment.provider != PaymentRow.external
+        else { return self }
+        (payment.provider, payment.token) = (NodeSale.provider, "")
+        return .shard(shard, .beginPayment(payment))
     }
 }
 
@@ -293,23 +306,23 @@ extension NewPayment {
     fileprivate func command(deadline: Milliseconds) -> ShardCommand {
         let payment = PaymentID(beside: hold, bits: paymentBits)
         let order = OrderID(beside: hold, bits: orderBits)
+        var command = BeginPayment(
+            hold: hold, key: key, token: "", provider: NodeSale.provider, payment: payment,
+            order: order, deadline: deadline)
+        command.expectedAmount = expectedAmount
         switch form {
-        case .token(let token):
-            return .beginPayment(
-                BeginPayment(
-                    hold: hold, key: key, token: token, provider: NodeSale.provider,
-                    payment: payment, order: order, deadline: deadline))
+        case .token(let token): command.token = token
         case .paid(let method, let reference, let amount, let currency):
-            return .bookPaid(
-                BookPaid(
-                    hold: hold, key: key, payment: payment, order: order, method: method,
-                    reference: reference, amount: amount, currency: currency))
+            var booking = BookPaid(
+                hold: hold, key: key, payment: payment, order: order, method: method,
+                reference: reference, amount: amount, currency: currency)
+            booking.expectedAmount = expectedAmount
+            return .bookPaid(booking)
         case .paying(let seconds, _):
-            return .beginPayment(
-                BeginPayment(
-                    hold: hold, key: key, token: "", provider: PaymentRow.external,
-                    payment: payment, order: order, deadline: .seconds(Int64(seconds ?? 0)),
-                    deadlineRule: seconds == nil ? .report : .free))
+            command.provider = PaymentRow.external
+            command.deadline = .seconds(Int64(seconds ?? 0))
+            command.deadlineRule = seconds == nil ? .report : .free
         }
+        return .beginPayment(command)
     }
 }

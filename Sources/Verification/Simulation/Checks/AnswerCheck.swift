@@ -167,7 +167,7 @@ package struct AnswerCheck {
         switch operation {
         case .write(let write):
             guard let fingerprint = answer.writeFingerprint,
-                let command = write.command(paymentDeadline: paymentDeadline)
+                let command = write.command(paymentDeadline: paymentDeadline)?.atAnyProvider
             else { return nil }
             guard case .hold = write, answer.isNewHold else {
                 return .command(command, fingerprint: fingerprint, .applicationOrState)

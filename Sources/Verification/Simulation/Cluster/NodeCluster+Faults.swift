@@ -15,6 +15,10 @@ extension NodeCluster {
         invariant(!machine.isUp, "node \(id) is up")
         // A node that began on an earlier version restarts on the current one.
         if machine.boot > 0 { machine.configuration.featureLevel = .current }
+        if machine.boot > 0, changesProvider {
+            let isOwn = machine.configuration.paymentProvider == PaymentRow.own
+            machine.configuration.paymentProvider = isOwn ? NodeSale.provider : PaymentRow.own
+        }
         machine.boot += 1
         if let snapshot = machine.arrived {
             do { try install(snapshot, machine) } catch { return failStart(machine, error) }

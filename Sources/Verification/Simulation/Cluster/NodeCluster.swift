@@ -14,6 +14,8 @@ package struct NodeCluster {
     package let shardCount: Int
     package var provider = NodeProvider()
     package var timings = NodeTimings()
+    /// Whether each restart changes a node from `own` to the provider, or back.
+    var changesProvider = false
     package internal(set) var safety: NodeSafety
     package internal(set) var history = NodeHistory()
     package internal(set) var trace = NodeTrace()

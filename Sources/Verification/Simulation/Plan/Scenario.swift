@@ -82,6 +82,12 @@ package struct Scenario: Sendable {
             clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
             limits.featureLevelAtFirst = .current
         }
+        if seed % 32 == 22 {
+            clientLoad.hasCouple = true
+            clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
+            limits.isOwnAtFirst = seed % 128 != 22
+            limits.featureLevelAtFirst = seed % 128 == 118 ? .eleventh : .current
+        }
         if [18, 20, 23].contains(seed % 32) { addWishes() }
         timings.reportsDisconnections = seed % 8 == 7 || seed % 32 == 24
         if seed % 4 == 0 { restrictToCheckableRules() }
@@ -179,6 +185,8 @@ package struct NodeLimits: Hashable, Sendable {
     package var retirement: Retirement?
     /// The nodes' feature level until they restart, after which they have the current version.
     package var featureLevelAtFirst = FeatureLevel.current
+    /// Whether the nodes begin with `own`. Each restart then changes a node to or from a provider.
+    package var isOwnAtFirst = false
     /// The chance that the core takes the rare path where it has a free choice.
     package var buggifyPermille = 0
 
@@ -235,6 +243,7 @@ package struct NodeLimits: Hashable, Sendable {
         node.past.cachedBytesMax = [0, 0, 5, 1_000].pick(&random) * PastOrder.bytesMin
         node.past.idleTime = Milliseconds([0, 300, 5_000].pick(&random))
         node.featureLevel = featureLevelAtFirst
+        if isOwnAtFirst { node.paymentProvider = PaymentRow.own }
         node.buggify = Buggify(
             permille: buggifyPermille, seed: seed ^ UInt64(node.raft.id.rawValue))
     }
@@ -262,6 +271,8 @@ package struct ClientLoad: Hashable, Sendable {
     package var hasBoxOffice = false
     /// Whether sellers with issued keys exchange between events, keep fees and erase buyers.
     package var hasAgency = false
+    /// Whether a hold changes while somebody pays for it.
+    package var hasCouple = false
     /// Whether the box office's tickets are scanned.
     package var hasDoor = false
     /// Whether events have waiting lists and ballots.

@@ -57,6 +57,7 @@ package struct SimulationRun {
             log: scenario.log, files: files
         ) { scenario.limits.configure(&$0, seed: scenario.seed) }
         cluster.timings = scenario.timings
+        cluster.changesProvider = scenario.limits.isOwnAtFirst
         // In blocks of seeds, so that the seeds which catch planted bugs share one kind.
         cluster.provider.confirmsAtOnce = scenario.seed / 1_024 % 2 == 1
         // Separate generators, so that a fault's draws don't affect the clients.
@@ -472,6 +473,7 @@ package struct SimulationRun {
             answers.violations + ChargeAudit(cluster.provider, answers).violations
             + LedgerAudit(cluster.provider, cluster.history, answers.inventory).violations
             + ShopCheck(cluster.history, answers.inventory).violations
+            + CheckoutCheck(cluster.history, cluster.provider, answers).violations
         for violation in violations { cluster.safety.violate(violation.rule, violation.what) }
     }
 }

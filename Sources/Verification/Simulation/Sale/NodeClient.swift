@@ -116,7 +116,7 @@ struct NodeClient {
             if !orders.contains(order.id) { orders.append(order.id) }
         case .outcome, .events, .layout, .seatMap, .orders, .eventOrders, .changes,
             .changesForgotten, .unfinished, .tokenMissing, .status, .unknownSeats, .holds,
-            .feature, .transferFailed, .membershipChangeFailed:
+            .feature, .transferFailed, .membershipChangeFailed, .refundSettled:
             break
         }
         return think()

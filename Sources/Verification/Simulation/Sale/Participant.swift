@@ -50,6 +50,7 @@ extension ClientLoad {
             (changesEvents, Organizer(PRNG(seed: mix64(~seed)))),
             (hasBoxOffice, BoxOffice(PRNG(seed: mix64(seed ^ 0x5EA75)), usher)),
             (hasAgency, Agency(PRNG(seed: mix64(seed ^ 0xA6E7C1)))),
+            (hasCouple, Couple(PRNG(seed: mix64(seed ^ 0xC0091E)))),
             (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
             (hasWishes, Wishers(PRNG(seed: mix64(seed ^ 0x3154)), cancelsOrders: seed % 4 > 0)),
         ]

@@ -12,6 +12,24 @@ extension Inventory {
         return Set(owners.map { Owner($0).organization }).sorted { $0 ?? "" < $1 ?? "" }
     }
 
+    /// How many open payments and due refunds wait for a provider.
+    package var workOfProvider: (payments: Int, refunds: Int) {
+        var work = (payments: 0, refunds: 0)
+        for shard in eventShards.indices {
+            work.payments += eventShards[shard].openPayments.numbers.count {
+                let provider = eventShards[shard].payments[$0].row.provider
+                return provider != PaymentRow.external && provider != PaymentRow.own
+            }
+            work.refunds += eventShards[shard].dueRefunds.numbers.count {
+                let refund = eventShards[shard].refunds[$0].row
+                return refund.failedAt == nil && !eventShards[shard].needsPassingOn(refund)
+                    && eventShards[shard].payments[refund.paymentIndex].row.provider
+                        != PaymentRow.external
+            }
+        }
+        return work
+    }
+
     /// The due refunds that a person has to pay out: how many are for money that a seller took,
     /// and those that the provider or a bank has sent back. `unexplained` are those that the
     /// provider has refused because of a dispute that it hasn't reported.

@@ -18,6 +18,8 @@ package struct BeginPayment: Hashable, Sendable {
     package var deadlineRule: DeadlineRule
     /// True or nil. A reservation also ends with its show.
     package var isReservation: Bool?
+    /// The price that the buyer was shown. If the hold has another one, no payment starts.
+    package var expectedAmount: Int64?
     @Rare package var annotations: Annotations?
     package init(
         hold: HoldID, key: String, token: String, provider: String, payment: PaymentID,
@@ -37,6 +39,7 @@ package struct BeginPayment: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.added(1, "reservation", &isReservation, since: .eleventh)
+        try visitor.added(2, "expected_amount", &expectedAmount, since: .twelfth)
     }
 }
 

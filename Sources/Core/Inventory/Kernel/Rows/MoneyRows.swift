@@ -223,6 +223,9 @@ package struct PaymentRow: Hashable, Sendable {
     /// The `provider` of payments that sellers collect themselves. There is no provider to ask
     /// about them.
     package static let external = "external"
+    /// The `provider` in commits at a cluster whose shop takes all money itself. Such a payment
+    /// never brings any money.
+    package static let own = "own"
 
     var isDisputed: Bool { disputes.contains { $0.status == .open } }
 }

@@ -8,13 +8,18 @@ extension EventShard {
     }
 
     func decidePayment(_ command: BeginPayment, at now: WallTime) -> Decision<PaymentPlan> {
-        decidePurchase(
-            of: command.hold, key: command.key, command.payment, command.order, at: now)
+        let lacksProvider =
+            command.provider == PaymentRow.own && level.refusesWithoutProvider
+            && !Mutant.ownPaymentDriven.isPlanted
+        return decidePurchase(
+            of: command.hold, key: command.key, command.payment, command.order,
+            expecting: command.expectedAmount, lacksProvider: lacksProvider, at: now)
     }
 
     /// Decides whether a purchase with this key starts the payment or repeats an answer.
     func decidePurchase(
-        of hold: HoldID, key: String, _ payment: PaymentID, _ order: OrderID, at now: WallTime
+        of hold: HoldID, key: String, _ payment: PaymentID, _ order: OrderID,
+        expecting amount: Int64?, lacksProvider: Bool = false, at now: WallTime
     ) -> Decision<PaymentPlan> {
         guard let place = holdPlace(hold) else { return .refuse(refusal(ofMissing: hold)) }
         let row = holds.row(at: place)
@@ -33,7 +38,15 @@ extension EventShard {
         // The hold counts as released.
         case .held where events[row.eventIndex].isCancelled: return .refuse(.holdReleased)
         case .held where !canExchange(for: row): return .refuse(.holdReleased)
+        case .held where lacksProvider && row.amountToPay > 0: return .refuse(.noProvider)
         case .held:
+            // An exchange for cheaper seats has a negative amount, and nothing to pay.
+            if let amount, amount != row.amount, amount != row.amountToPay,
+                !Mutant.expectedAmountIgnored.isPlanted
+            {
+                let currency = events[row.eventIndex].row.content.currency
+                return .refuse(.amountChanged(row.amount, currency))
+            }
             // Ids are random, so a known id means that the request was sent again with another key.
             let isNew =
                 paymentIndex(payment) == nil

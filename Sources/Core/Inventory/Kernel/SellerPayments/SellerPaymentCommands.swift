@@ -14,6 +14,8 @@ package struct BookPaid: Hashable, Sendable {
     package var amount: Int64
     package var currency: String
     package var annotations: Annotations?
+    /// As in `BeginPayment`.
+    package var expectedAmount: Int64?
     package init(
         hold: HoldID, key: String, payment: PaymentID, order: OrderID, method: String,
         reference: String, amount: Int64, currency: String
@@ -26,6 +28,12 @@ package struct BookPaid: Hashable, Sendable {
         self.reference = reference
         self.amount = amount
         self.currency = currency
+    }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.added(1, "expected_amount", &expectedAmount, since: .twelfth)
     }
 }
 

@@ -7,7 +7,8 @@ extension EventShard {
 
     func decidePaidBooking(_ command: BookPaid, at now: WallTime) -> Decision<PaymentPlan> {
         let decision = decidePurchase(
-            of: command.hold, key: command.key, command.payment, command.order, at: now)
+            of: command.hold, key: command.key, command.payment, command.order,
+            expecting: command.expectedAmount, at: now)
         // The seller has taken money for seats that are already paid for. The seller must learn
         // this, or the money would never be returned.
         if case .answer(.order(let order, _)) = decision, !isRepeated(command),

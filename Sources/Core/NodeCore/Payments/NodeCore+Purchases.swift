@@ -1,0 +1,84 @@
+import Inventory
+import Primitives
+
+/// Turns a commit into the command that begins its payment.
+extension NodeCore {
+    mutating func plan(_ payment: NewPayment) -> Plan {
+        if payment.expectedAmount != nil, !members.featureLevel.hasExpectedAmounts {
+            return .answer(.unavailable(.membersAreOlder))
+        }
+        let shard = payment.hold.shard
+        let command = command(of: payment)
+        // Only new payments can exceed the limit. Repeated requests are answered as usual.
+        if isOurs(payment.hold), inventory.paymentCount(ofHold: payment.hold) >= Self.paymentsMax,
+            judge(.shard(shard, command)) == nil
+        {
+            return .refuse(.limitExceeded(.payments(max: UInt32(Self.paymentsMax))))
+        }
+        if isRestored, isOurs(payment.hold), inventory.isUncheckedOffer(payment.hold),
+            judge(.shard(shard, command)) == nil
+        {
+            return .refuse(.saleClosed(.paused))
+        }
+        // The old seats would have to stay as they are for as long as the reservation lasts.
+        if case .paying(_, isReservation: true) = payment.form, isOurs(payment.hold),
+            let terms = inventory.hold(payment.hold)?.terms,
+            terms.exchange != nil || terms.move != nil
+        {
+            return .refuse(.optionRefused(.exchangeReserved))
+        }
+        let plan =
+            pledge(before: .shard(shard, command), of: payment.hold)
+            ?? proposal(command, of: payment.hold, .hold)
+        switch payment.form {
+        case .token(let token) where !token.isEmpty && !takesOwnPayments: return plan
+        case .token where configuration.paysInWindow: return requiringLevel(plan)
+        case .token:
+            let hold = isOurs(payment.hold) ? inventory.hold(payment.hold) : nil
+            guard hold?.amount ?? 0 > 0, judge(.shard(shard, command)) == nil else {
+                return requiringLevel(plan)
+            }
+            return takesOwnPayments ? .refuse(.noProvider) : .answer(.tokenMissing)
+        case .paid, .paying: return plan
+        }
+    }
+
+    private func command(of payment: NewPayment) -> ShardCommand {
+        var command = BeginPayment(
+            hold: payment.hold, key: payment.key, token: "",
+            provider: configuration.paymentProvider,
+            payment: PaymentID(beside: payment.hold, bits: payment.paymentBits),
+            order: OrderID(beside: payment.hold, bits: payment.orderBits),
+            deadline: configuration.paymentDeadline)
+        command.annotations = readable(payment.annotations)
+        command.expectedAmount = payment.expectedAmount
+        if payment.keepsAddress, isOurs(payment.hold) {
+            let holder = inventory.hold(payment.hold)?.terms?.annotations.holder
+            let names = [holder, command.annotations?.holder].compactMap { $0?.name?.lowercased() }
+            if names.first == names.last { command.annotations?.holder?.email = holder?.email }
+        }
+        switch payment.form {
+        case .token(let token):
+            if !takesOwnPayments { command.token = token }
+        case .paid(let method, let reference, let amount, let currency):
+            var booking = BookPaid(
+                hold: command.hold, key: command.key, payment: command.payment,
+                order: command.order, method: method, reference: reference, amount: amount,
+                currency: currency)
+            booking.annotations = command.annotations
+            booking.expectedAmount = command.expectedAmount
+            return .bookPaid(booking)
+        case .paying(let seconds, let isReservation):
+            if isReservation { command.isReservation = true }
+            command.provider = PaymentRow.external
+            command.deadline =
+                seconds.map { .seconds(Int64($0)) } ?? configuration.sellerPaymentTimeout
+            command.deadlineRule = seconds == nil ? .report : .free
+        }
+        return .beginPayment(command)
+    }
+
+    /// The limit for one hold. Each payment is kept as long as its order, and needs several calls
+    /// to the provider.
+    private static let paymentsMax = 50
+}

@@ -1,0 +1,86 @@
+/// What to type next.
+extension NewCluster {
+    func nextSteps(in directory: String) -> String {
+        let head = """
+            \(directory) has the new cluster's files and the only copy of its keys, so keep it safe.
+
+            """
+        guard !nodes.isEmpty else {
+            return head + "Next:\n  kubectl apply -f \(directory)/kubernetes.yaml\n"
+        }
+        if let shop { return head + shop.nextSteps(in: directory, payments: payments) }
+        return head + startingSteps(in: directory) + """
+            Buyers need a key. To use the built-in buyer's page, set "open_sales" in each node.json.
+
+            """
+    }
+
+    func startingSteps(in directory: String) -> String {
+        isLocal ? localSteps(directory) : steps(directory)
+    }
+
+    private func localSteps(_ directory: String) -> String {
+        let numbers = nodes.map { "\($0.id)" }.joined(separator: " ")
+        let provider = """
+              . node-1/holdfast-payments/settings
+              holdfast-payments $ARGUMENTS 2> payments.log &
+
+            """
+        return """
+            To try it on this machine:
+              cd \(directory)
+            \(hasPaymentProgram(nodes[0]) ? provider : "")  for K in \(numbers); do
+                  holdfast init --new-cluster --config node-$K/holdfast/node.json
+                  holdfast serve --config node-$K/holdfast/node.json 2> node-$K.log &
+              done
+              . backup/holdfast-backup/settings
+              holdfast backup $ARGUMENTS 2> backup.log &
+
+            """
+    }
+
+    private func steps(_ directory: String) -> String {
+        // Copies single files, because `scp -r` would overwrite the mode of existing folders.
+        let copies = nodes.flatMap { node in
+            (["holdfast"] + (hasPaymentProgram(node) ? ["holdfast-payments"] : [])).map {
+                "  scp \(directory)/node-\(node.id)/\($0)/* root@\(node.host):/etc/\($0)/\n"
+            }
+        }
+        var text = """
+            Once the package is installed on each machine:
+            \(copies.joined())Then, on each machine, as root:
+              systemctl enable --now holdfast
+              runuser -u holdfast -- holdfast init --new-cluster --config /etc/holdfast/node.json
+
+            """
+        switch payments {
+        case .own: break
+        case .simulated:
+            guard hasProvider else { break }
+            text += "And on \(nodes[0].host): systemctl enable --now holdfast-payments\n"
+        case .stripe, .razorpay:
+            if payments == .stripe, returnURL == nil {
+                text += """
+                    Add --return-url with your shop's public address to ARGUMENTS in
+                    /etc/holdfast-payments/settings, because banks send buyers back there.
+
+                    """
+            }
+            if payments == .stripe, model != nil, publishableKey == nil {
+                text += "If group 0's ARGUMENTS have --publishable-key, add that too.\n"
+            }
+            text += """
+                Then write the provider's API key to /etc/holdfast-payments/key, and its webhook
+                secret to /etc/holdfast-payments/provider-secret, and run
+                  systemctl enable --now holdfast-payments
+
+                """
+        }
+        return text + """
+            To keep a backup, install the package on another machine, BACKUP_HOST, and run
+              scp \(directory)/backup/holdfast-backup/* root@BACKUP_HOST:/etc/holdfast-backup/
+              ssh root@BACKUP_HOST systemctl enable --now holdfast-backup\(backupSuffix)
+
+            """
+    }
+}

@@ -1,0 +1,79 @@
+import Inventory
+import NodeCore
+import Primitives
+import Simulation
+import Testing
+
+/// A cluster whose shop takes all money itself, and commits that say what they expect to pay.
+@Suite struct OwnPaymentTests {
+    private func purchase(
+        _ hold: HoldID, _ form: PurchaseForm, expecting amount: Int64? = nil, number: Int = 2
+    ) -> WriteOperation {
+        var payment = NewPayment(
+            hold: hold, key: "c", form, paymentBits: NodeSale.bits(number),
+            orderBits: NodeSale.bits(number))
+        payment.expectedAmount = amount
+        return .purchase(payment)
+    }
+
+    /// Holds seat 5 for nothing.
+    private func freeHold(in checkout: inout Checkout) throws -> HoldID {
+        let hold = NewHold(
+            event: checkout.sale.event, user: "guest", key: "free", seats: [NodeSale.seat(5)],
+            ttlSeconds: nil, amounts: [NodeSale.seat(5): 0], holdBits: 77)
+        return try #require(checkout.cluster.answer(to: .hold(hold))?.hold?.id)
+    }
+
+    @Test(arguments: ["tok_visa", ""])
+    func withOwnACommitThatNeedsAProviderLeavesTheHoldAndItsKey(_ token: String) {
+        var checkout = Checkout { $0.paymentProvider = PaymentRow.own }
+        #expect(checkout.commit(token: token).word == "no provider")
+        #expect(checkout.hold == .held)
+        let paying = purchase(checkout.sale.holdID(1), .paying(seconds: nil))
+        #expect(checkout.cluster.answer(to: paying).word == "seller takes money")
+        #expect(checkout.cluster.provider.log.isEmpty)
+    }
+
+    @Test func withOwnAFreeHoldIsBookedWhateverItsToken() throws {
+        var checkout = Checkout { $0.paymentProvider = PaymentRow.own }
+        let commit = purchase(try freeHold(in: &checkout), .token("x"))
+        #expect(checkout.cluster.answer(to: commit).word == "order confirmed")
+    }
+
+    @Test(arguments: [FeatureLevel.eleventh, .current])
+    func withOwnASeatThatOvertakesAFreeCommitIsNeitherBookedNorLocked(_ level: FeatureLevel) throws
+    {
+        var checkout = Checkout { ($0.paymentProvider, $0.featureLevel) = (PaymentRow.own, level) }
+        let hold = try freeHold(in: &checkout)
+        var change = HoldAmendment(hold: hold, extendSeconds: nil, releaseSeats: [], key: nil)
+        (change.addSeats, change.seatsMax) = ([NodeSale.seat(6)], 10)
+        checkout.cluster.submit(.amendHold(change), to: checkout.leader)
+        #expect(
+            checkout.cluster.answer(to: purchase(hold, .token("x"))).word
+                == (level == .current ? "no provider" : "payment declined"))
+        #expect(checkout.inventory.hold(hold)?.status == .held)
+        #expect(checkout.cluster.provider.log.isEmpty)
+    }
+
+    @Test(arguments: [
+        PurchaseForm.token("tok_visa"), .paying(seconds: 60),
+        .paid(method: "cash", reference: "r", amount: 5_000, currency: "EUR"),
+    ])
+    func aCommitThatExpectsAnotherAmountChargesNothingAndKeepsItsKey(_ form: PurchaseForm) {
+        var checkout = Checkout()
+        func word(expecting amount: Int64) -> String {
+            checkout.cluster.answer(to: purchase(checkout.sale.holdID(1), form, expecting: amount))
+                .word
+        }
+        #expect(word(expecting: 2_500) == "amount changed to 5000")
+        #expect(word(expecting: 0) == "amount changed to 5000")
+        #expect(["order confirmed", "seller takes money"].contains(word(expecting: 5_000)))
+        #expect(["order confirmed again", "seller takes money"].contains(word(expecting: 1)))
+    }
+
+    @Test func anExpectedAmountIsNotLoggedUntilAllMembersKnowIt() {
+        var checkout = Checkout { $0.featureLevel = .eleventh }
+        let commit = purchase(checkout.sale.holdID(1), .token("tok_visa"), expecting: 1)
+        #expect(checkout.cluster.answer(to: commit).word == "membersAreOlder")
+    }
+}
