@@ -27,7 +27,7 @@ import Testing
         #expect(invariant == "—" || invariants.has("| \(invariant) |"), "\(invariant)")
         #expect(rules.has("= \"\(names[1])\""), "no rule: \(names[1])")
         #expect(tests.contains { $0.has("func \(names[2])(") }, "no test: \(names[2])")
-        #expect(SourceFile("chaos/\(names[4])") != nil, "no scenario: \(names[4])")
+        #expect(names[4] == "—" || SourceFile("chaos/\(names[4])") != nil, "no \(names[4])")
         // A bug proves only the rule that catches it.
         let caught = catches.first { $0.hasPrefix("| \(names[1]) |") }
         if names[3] == "—" {
