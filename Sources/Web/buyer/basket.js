@@ -128,7 +128,7 @@ export class Basket {
     this.#holder.show(hold.holder);
     this.#form.show(hold);
     fill(this.#below,
-      this.#button(hold.amount > 0 ? words.pay(price) : words.book, () => this.#pay(),
+      this.#button(hold.amount > 0 ? words.pay(price) : words.book, () => this.#pay(hold.amount),
         { kind: "main", id: "pay" }),
       termsNotice(this.shop),
       make("div.more", {},
@@ -222,7 +222,8 @@ export class Basket {
     announce(words.extended);
   }
 
-  async #pay() {
+  /** @param amount is on the button. The hold may have another one by now */
+  async #pay(amount) {
     // The button doesn't show the new total yet.
     if (this.#wantedTypes.size > 0) return;
     if (!this.#holder.check()) return;
@@ -240,7 +241,7 @@ export class Basket {
     }
     // The buyer has left meanwhile, and wouldn't expect a payment on their return.
     if (this.#closing.signal.aborted) return;
-    await this.#settle((purchase, ...rest) => pay(purchase, token, ...rest), "sending");
+    await this.#settle((purchase, ...rest) => pay(purchase, { token, amount }, ...rest), "sending");
   }
 
   /** Shows how a payment goes on, and how it ends. */

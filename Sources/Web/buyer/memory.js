@@ -42,6 +42,7 @@ export function formerEvents(added) {
  * While a payment is under way it has the `token` and, after a provider's window, the `signature`;
  * then `declined`, the number of payments that came to nothing; in the end the `order`. `paidAt` is
  * when the latest payment was begun, and `isGivenUp` that the buyer doesn't want to approve it.
+ * `amount` is the price that the buyer saw when they began the payment.
  * `pendingOrder` is the order of a payment that the server has and hasn't settled.
  * If the hold was offered to a wish, the purchase has `isOffer` and no `request`.
  */

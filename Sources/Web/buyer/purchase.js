@@ -1,6 +1,7 @@
 // A purchase, from the hold to the order. Each step is written down before it is sent, so that it
 // can be sent again, unchanged, after a reload: the server then tells what became of it.
 import { call, newKey, NoAnswer, pause, Refusal } from "../common/api.js";
+import { commitAt } from "../common/commit.js";
 import { areReadsOpen } from "../common/settings.js";
 import { learnTime } from "./clock.js";
 import { postAsBuyer } from "./identity.js";
@@ -129,13 +130,14 @@ export const isPaying = ({ token }) => token !== undefined;
 
 /**
  * Pays with the token of the provider's form; with an empty one if the provider has a window
- * instead, or nothing costs anything. Goes on as `finish` does.
+ * instead, or nothing costs anything. `amount` is the price that the buyer has agreed to. Goes on
+ * as `finish` does.
  */
-export function pay(purchase, token, tell, signal) {
+export function pay(purchase, { token, amount }, tell, signal) {
   // Another tab may have ended a payment while the buyer was filling in the form.
   catchUp(purchase);
   delete purchase.signature;
-  rememberPayment(Object.assign(purchase, { token }));
+  rememberPayment(Object.assign(purchase, { token, amount }));
   return finish(purchase, tell, signal);
 }
 
@@ -146,18 +148,20 @@ export const prove = (purchase, { token, signature }) =>
 /**
  * Sends the commit of a payment until it is settled, and returns the order. Until then `tell` is
  * called with its `Progress`. Throws a `Refusal`: 402 when the card was declined, 422
- * `payment_refused` when none would do.
+ * `payment_refused` when none would do, 409 `amount_changed` when the hold has another price now.
  */
 export async function finish(purchase, tell, signal) {
+  const send = (body) =>
+    ask("POST", `/reservations/${purchase.hold}/commit`, { body, patienceMs: commitPatienceMs });
   while (!signal.aborted) {
     // The key follows from the hold and its ended payments: two tabs pay once.
     const number = purchase.declined ?? 0;
     let progress;
     try {
-      const { status, body } = await ask("POST", `/reservations/${purchase.hold}/commit`, { body: {
+      const { status, body } = await commitAt(purchase.amount, {
         payment_token: purchase.token || undefined, payment_signature: purchase.signature,
         idempotency_key: `pay-${purchase.hold}-${number}`,
-      }, patienceMs: commitPatienceMs });
+      }, send);
       if (status === 200) {
         end(purchase, { order: body.order_id });
         return body;
@@ -240,6 +244,7 @@ function goesOn(purchase, number, refusal) {
 
 function end(purchase, outcome) {
   delete purchase.token;
+  delete purchase.amount;
   delete purchase.signature;
   delete purchase.isGivenUp;
   delete purchase.pendingOrder;

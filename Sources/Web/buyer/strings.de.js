@@ -245,6 +245,8 @@ export default {
   unpaid: "Ihre Zahlung wurde nicht rechtzeitig abgeschlossen, und Ihre Plätze wurden "
     + "freigegeben. Falls etwas abgebucht wurde, bekommen Sie es zurück.",
   beingPaid: "Für diese Plätze läuft schon eine Zahlung. Bitte laden Sie die Seite neu.",
+  amountChanged: (price) => "Ihre Auswahl hat sich geändert, vielleicht auf einem anderen Gerät. "
+    + `Neue Summe: ${price}. Es wurde nichts abgebucht. Bitte prüfen und erneut bestätigen.`,
   alreadyPaid: "Diese Plätze sind schon für Sie gebucht. Laden Sie die Seite neu, um Ihr Ticket "
     + "zu sehen.",
   payInWindow: "Sie bezahlen in einem sicheren Fenster von Razorpay.",

@@ -232,6 +232,8 @@ export default {
   unpaid: "Your payment wasn’t completed in time, so your seats were released. If any money was "
     + "taken, you’ll get it back.",
   beingPaid: "A payment for these seats has already started. Please reload this page to see it.",
+  amountChanged: (price) => "Your basket has changed, perhaps on another device. New total: "
+    + `${price}. Nothing was charged. Please check your seats, and confirm again.`,
   alreadyPaid: "These seats are already booked for you. Please reload this page to see your "
     + "ticket.",
   payInWindow: "You’ll pay in a secure Razorpay window.",

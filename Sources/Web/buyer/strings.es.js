@@ -243,6 +243,8 @@ const words = {
   unpaid: "El pago no se completó a tiempo y tus asientos se han liberado. Si se te ha cobrado "
     + "algo, te lo devolveremos.",
   beingPaid: "Ya hay un pago en curso para estos asientos. Recarga la página, por favor.",
+  amountChanged: (price) => "Tu selección ha cambiado, quizá en otro dispositivo. Nuevo total: "
+    + `${price}. No se ha cobrado nada. Revísala y vuelve a confirmar.`,
   alreadyPaid: "Estos asientos ya son tuyos. Recarga la página para ver tu entrada.",
   payInWindow: "Pagarás en una ventana segura de Razorpay.",
   inWindow: "Completa el pago en la ventana de Razorpay",

@@ -246,6 +246,8 @@ const words = {
   unpaid: "Votre paiement n’a pas abouti à temps et vos places ont été libérées. Si une somme a "
     + "été débitée, elle vous sera remboursée.",
   beingPaid: "Un paiement est déjà en cours pour ces places. Veuillez recharger la page.",
+  amountChanged: (price) => "Votre panier a changé, peut-être sur un autre appareil. Nouveau "
+    + `total : ${price}. Rien n’a été débité. Vérifiez-le, puis confirmez à nouveau.`,
   alreadyPaid: "Ces places sont déjà à vous. Rechargez la page pour voir votre billet.",
   payInWindow: "Vous payerez dans une fenêtre sécurisée de Razorpay.",
   inWindow: "Terminez votre paiement dans la fenêtre de Razorpay",

@@ -239,6 +239,8 @@ const words = {
   unpaid: "Il pagamento non è stato completato in tempo e i tuoi posti sono stati liberati. Se ti "
     + "è stato addebitato qualcosa, riceverai un rimborso.",
   beingPaid: "Per questi posti c’è già un pagamento in corso. Ricarica la pagina.",
+  amountChanged: (price) => "La tua selezione è cambiata, forse su un altro dispositivo. Nuovo "
+    + `totale: ${price}. Non è stato addebitato nulla. Controllala e conferma di nuovo.`,
   alreadyPaid: "Questi posti sono già tuoi. Ricarica la pagina per vedere il biglietto.",
   payInWindow: "Pagherai in una finestra sicura di Razorpay.",
   inWindow: "Completa il pagamento nella finestra di Razorpay",

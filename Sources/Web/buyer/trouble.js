@@ -5,7 +5,7 @@ import { areReadsOpen } from "../common/settings.js";
 import { hasToken } from "./identity.js";
 import { purchases } from "./memory.js";
 import { isPaying } from "./purchase.js";
-import { duration, words } from "./words.js";
+import { duration, priceText, words } from "./words.js";
 
 /** An error whose message is written for the buyer. */
 export class Explained extends Error {}
@@ -23,7 +23,7 @@ export function explain(error) {
     case "no_leader": case "not_ready": case "storage_full": case "memory_full":
       return words.unavailable;
     case "unauthenticated": return whyUnauthenticated();
-    case "forbidden": return words.notSoldHere;
+    case "forbidden": case "no_provider": return words.notSoldHere;
     case "not_found": return words.notFound;
     case "event_archived": return words.past;
     case "not_on_sale": return error.isBallotFirst ? words.ballotFirst : words.notOnSale;
@@ -35,6 +35,7 @@ export function explain(error) {
     case "hold_released": return words.dropped;
     case "hold_committed": return words.alreadyPaid;
     case "payment_pending": case "idempotency_in_progress": return words.beingPaid;
+    case "amount_changed": return newTotal(error.problem);
     case "payment_declined": return words.reasons[error.problem.reason] ?? words.declined;
     case "payment_refused": return words.refused;
     default:
@@ -51,6 +52,9 @@ function whyThrottled({ limit, retryAfterMs }) {
   const wait = duration(Math.ceil(retryAfterMs / 60_000) * 60);
   return retryAfterMs > 10_000 ? words.tryAgainIn(wait) : words.tooFast;
 }
+
+const newTotal = ({ amount, currency }) =>
+  (currency ? words.amountChanged(priceText(amount, currency)) : words.failed);
 
 function whyUnauthenticated() {
   if (!hasToken()) return areReadsOpen ? words.signInFirst : words.notSoldHere;

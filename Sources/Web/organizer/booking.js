@@ -2,6 +2,7 @@
 // known, and every step can be repeated, so a reload, a second click or a closed tab does no harm.
 import { money } from "../buyer/words.js";
 import { Refusal } from "../common/api.js";
+import { commitAt } from "../common/commit.js";
 import { total } from "./amounts.js";
 import { explain, Mistake } from "./controls.js";
 import { ask, isRefusal, keep, kept, read, readAll } from "./session.js";
@@ -116,15 +117,22 @@ async function bookPart(part, { kind, key, method }) {
     return order.order_id;
   }
   if (kind === "payment") return reportPaid(order, { reference: key, method });
-  if (amount !== part.amount) {
-    throw new Mistake(`The prices have changed: it now comes to ${money(amount, currency)}. `
-      + "Reload the page to see them.");
-  }
+  // A cluster that is being upgraded doesn't check the amount.
+  if (amount !== part.amount) throw pricesChanged(hold);
   const payment = kind === "reservation" ? { paying: { reservation: true } }
     : { paid: { method, reference: "box office", amount, currency } };
-  const body = { ...amount > 0 && payment, idempotency_key: key };
-  return (await ask("POST", `/reservations/${hold.hold_id}/commit`, { body })).body.order_id;
+  const answer = await commitAt(amount, { ...amount > 0 && payment, idempotency_key: key },
+    (body) => ask("POST", `/reservations/${hold.hold_id}/commit`, { body }),
+  ).catch((error) => {
+    throw isRefusal(error, "amount_changed") ? pricesChanged(error.problem) : error;
+  });
+  return answer.body.order_id;
 }
+
+/** @param {{amount: number, currency: string}} now */
+const pricesChanged = ({ amount, currency }) => new Mistake(
+  `The prices have changed: it now comes to ${money(amount, currency)}. `
+  + "Reload the page to see them.");
 
 /**
  * A hold names its order only while it is booked.

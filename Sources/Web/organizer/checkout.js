@@ -1,4 +1,5 @@
 // Holds what is in a basket, and turns it into a booking. Run these functions through `inTurn`.
+import { money } from "../buyer/words.js";
 import { newKey, Refusal } from "../common/api.js";
 import { total, worth } from "./amounts.js";
 import { counted, explain, holderOf, Mistake } from "./controls.js";
@@ -100,9 +101,9 @@ function annotations(basket) {
 export async function checkOut(basket, kind) {
   const { dates, due, returned, venue, fields, show } = basket, loss = await holdBasket(basket);
   if (loss) throw new Mistake(loss);
-  // No money has been asked for a reservation yet.
-  if (basket.due !== due && kind !== "reservation") {
-    throw new Mistake("The prices have changed. Check the total, and try again.");
+  if (basket.due !== due) {
+    const sum = money(basket.due, show.currency);
+    throw new Mistake(`The prices have changed. Check the new total of ${sum}, and try again.`);
   }
   const charges = basket.charges(), notes = returned ? undefined : annotations(basket), parts = [];
   for (const [index, date] of dates.entries()) {
