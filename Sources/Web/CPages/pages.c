@@ -805,18 +805,22 @@ static const unsigned char page_194[] = {
 };
 
 static const unsigned char page_195[] = {
-#embed "../payment/razorpay.js"
+#embed "../payment/own.js"
 };
 
 static const unsigned char page_196[] = {
-#embed "../payment/script.js"
+#embed "../payment/razorpay.js"
 };
 
 static const unsigned char page_197[] = {
-#embed "../payment/simulated.js"
+#embed "../payment/script.js"
 };
 
 static const unsigned char page_198[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_199[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -1016,10 +1020,11 @@ static const struct holdfast_page pages[] = {
     {"organizer/wishes.js", page_192, sizeof page_192},
     {"organizer/zones.js", page_193, sizeof page_193},
     {"payment/form.js", page_194, sizeof page_194},
-    {"payment/razorpay.js", page_195, sizeof page_195},
-    {"payment/script.js", page_196, sizeof page_196},
-    {"payment/simulated.js", page_197, sizeof page_197},
-    {"payment/stripe.js", page_198, sizeof page_198},
+    {"payment/own.js", page_195, sizeof page_195},
+    {"payment/razorpay.js", page_196, sizeof page_196},
+    {"payment/script.js", page_197, sizeof page_197},
+    {"payment/simulated.js", page_198, sizeof page_198},
+    {"payment/stripe.js", page_199, sizeof page_199},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -1,14 +1,35 @@
 // The view of an event: what, when, and its sale.
 import { call } from "../common/api.js";
+import { isOpenSale } from "../common/settings.js";
+import { takesOwnPayments } from "../payment/form.js";
 import { billing } from "./about.js";
 import { countdown, everySecond, learnTime, secondsUntil, serverTime } from "./clock.js";
 import { fill, make } from "../common/dom.js";
+import { hasToken } from "./identity.js";
 import { otherDates, playOf } from "./play.js";
 import { codeForm, keepCode, linkedPresale } from "./presale.js";
 import { Sale } from "./sale.js";
 import { unpaidBaskets } from "./unpaid.js";
 import { takeLinkedWish } from "./wish.js";
 import { onSaleFrom, saleState, showTime, words } from "./words.js";
+
+/**
+ * If the shop has its own checkout, only free seats can be booked here. The view doesn't wait for
+ * the answer, because a basket says so too.
+ */
+async function tellWhatIsSold(sale, view) {
+  const { event_id: id, prices, ticket_types: types = [] } = sale.event;
+  const ofTypes = types.filter((type) => !type.sellers_only)
+    .flatMap((type) => Object.values(type.prices ?? {}));
+  const all = [...Object.values(prices), ...ofTypes];
+  if (!all.some((price) => price > 0) || !await takesOwnPayments(id)) return;
+  const hasFree = all.includes(0);
+  // A buyer chooses a free ticket type only in the basket, after holding the seat.
+  sale.holdsOnlyFreeSeats = !ofTypes.includes(0);
+  view.classList.toggle("elsewhere", !hasFree);
+  const text = hasFree ? words.onlyFreeHere : words.notSoldHere;
+  sale.side.prepend(make("p.note", { role: "status" }, text));
+}
 
 export async function show(main, id, signal) {
   const { body: event, headers, sentAt } = await call("GET", `/events/${id}`, { signal });
@@ -51,6 +72,8 @@ export async function show(main, id, signal) {
     billing(event, when, sale.place),
     presale && make("p.note", {}, words.presale(presale.allotment)), notice, isCodeFirst && code,
     view);
+  // Without a token, a closed sale refuses the question, and holds too.
+  if (isOpenSale || hasToken()) tellWhatIsSold(sale, view);
   await sale.open(!isCodeFirst && code);
   if (presale) keepCode(playOf(event), presale.code);
   otherDates(event, signal).then((dates) => dates && view.after(dates), () => {});

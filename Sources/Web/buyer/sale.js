@@ -16,7 +16,7 @@ import { endOfTurn, waitForTurn } from "./queue.js";
 import { keepInReach } from "./reach.js";
 import { Seats } from "./seats.js";
 import { shopOf } from "./shop.js";
-import { explain } from "./trouble.js";
+import { explain, Explained } from "./trouble.js";
 import { Venue } from "./venue.js";
 import { Wishes } from "./wishes.js";
 import { clockTime, saleState, words } from "./words.js";
@@ -32,6 +32,7 @@ export class Sale {
   hall = make("section.hall");
   place = make("p.place");
   isPresale = Boolean(linkedPresale());
+  holdsOnlyFreeSeats = false;
   #baskets = new Map();
   #shelf = make("div.shelf");
   #news = make("p.note", { role: "status", hidden: true });
@@ -247,8 +248,16 @@ export class Sale {
     this.#changed();
   }
 
+  /** Seats that the buyer can't pay for here would only be kept from others. */
+  #requireSoldHere(prices) {
+    if (this.holdsOnlyFreeSeats && prices.some((price) => price > 0)) {
+      throw new Explained(words.onlyFreeHere);
+    }
+  }
+
   /** Holds what was chosen by hand: in the basket that there is, or in a new one. */
   async #hold(numbers) {
+    this.#requireSoldHere(numbers.map((seat) => this.venue.price[seat]));
     const ids = numbers.map((seat) => this.venue.id(seat));
     const basket = [...this.#baskets.values()].find((one) => one.canChange);
     if (!basket) return this.#begin({ seat_ids: ids });
@@ -276,6 +285,7 @@ export class Sale {
   }
 
   async #begin(request) {
+    this.#requireSoldHere([request.pick?.price_max]);
     if (await this.#catchUp()) return;
     try {
       const found = await begin(this.event.event_id, { ...request, ...linkedPresale() });

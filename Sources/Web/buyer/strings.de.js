@@ -395,6 +395,8 @@ export default {
   offline: "Sie sind offline. Bitte prüfen Sie Ihre Verbindung und versuchen Sie es noch einmal.",
   unavailable: "Der Ticketshop ist vorübergehend nicht verfügbar. Bitte versuchen Sie es in ein "
     + "paar Minuten wieder.",
+  onlyFreeHere: "Auf dieser Seite gibt es nur kostenlose Tickets. Für alle anderen wenden Sie "
+    + "sich bitte an die Kasse.",
   notSoldHere: "Diese Tickets gibt es nicht auf dieser Seite. Bitte wenden Sie sich an die Kasse.",
   again: "Noch einmal versuchen",
   notFound: "Diese Seite gibt es nicht. Vielleicht ist die Adresse unvollständig.",

@@ -369,6 +369,8 @@ export default {
   noAnswer: "We can’t reach the ticket shop right now. Please try again.",
   offline: "You’re offline. Please check your connection and try again.",
   unavailable: "The ticket shop is temporarily unavailable. Please try again in a few minutes.",
+  onlyFreeHere: "Only free tickets can be booked on this page. For the others, please contact "
+    + "the box office.",
   notSoldHere: "These tickets aren’t sold on this page. Please contact the box office.",
   again: "Try again",
   notFound: "We couldn’t find this page. The address may be incomplete.",

@@ -381,6 +381,8 @@ const words = {
   offline: "No tienes conexión. Compruébala e inténtalo de nuevo.",
   unavailable: "La taquilla no está disponible en este momento. Inténtalo de nuevo en unos "
     + "minutos.",
+  onlyFreeHere: "En esta página solo se pueden reservar entradas gratuitas. Para las demás, "
+    + "ponte en contacto con la taquilla.",
   notSoldHere: "Estas entradas no se venden en esta página. Ponte en contacto con la taquilla.",
   again: "Reintentar",
   notFound: "No encontramos esta página. Puede que la dirección esté incompleta.",

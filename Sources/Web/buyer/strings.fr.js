@@ -389,6 +389,8 @@ const words = {
   offline: "Vous êtes hors ligne. Vérifiez votre connexion et réessayez.",
   unavailable: "La billetterie est momentanément indisponible. Veuillez réessayer dans quelques "
     + "minutes.",
+  onlyFreeHere: "Seuls les billets gratuits peuvent être réservés sur cette page. Pour les "
+    + "autres, veuillez contacter la billetterie.",
   notSoldHere: "Ces billets ne sont pas vendus sur cette page. Veuillez contacter la billetterie.",
   again: "Réessayer",
   notFound: "Cette page est introuvable. L’adresse est peut-être incomplète.",

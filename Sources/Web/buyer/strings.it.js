@@ -378,6 +378,8 @@ const words = {
   noAnswer: "Al momento non riusciamo a raggiungere la biglietteria. Riprova.",
   offline: "Sei offline. Controlla la connessione e riprova.",
   unavailable: "La biglietteria è temporaneamente non disponibile. Riprova tra qualche minuto.",
+  onlyFreeHere: "Su questa pagina si possono prenotare solo biglietti gratuiti. Per gli altri, "
+    + "rivolgiti alla biglietteria.",
   notSoldHere: "Questi biglietti non sono in vendita su questa pagina. Rivolgiti alla "
     + "biglietteria.",
   again: "Riprova",

@@ -2,7 +2,7 @@
 
 import { byID, list, make, write } from "../common/dom.js";
 import { showRunbook } from "./runbook.js";
-import { canWait, findings, most, samplesOf, sellsOn } from "./verdict.js";
+import { canWait, findings, most, paysBy, samplesOf, sellsOn } from "./verdict.js";
 import { clock, number, words } from "./words.js";
 
 const auditIsFreshMs = 5_000;
@@ -39,7 +39,8 @@ export function showOverview(watch) {
   if (!answering.some((node) => samplesOf(node).length > 0)) return;
   const due = most(watch, "holdfast_refunds_due");
   write(byID("refunds"), number(due));
-  write(byID("refunds-note"), due === 0 ? words.noRefunds : words.refundsSoon);
+  const whoRefunds = paysBy(watch, "own") ? words.refundsByShop : words.refundsSoon;
+  write(byID("refunds-note"), due === 0 ? words.noRefunds : whoRefunds);
   write(byID("oversell"), number(most(watch, "holdfast_oversell_total")));
   const last = watch.audit.last;
   const isFresh = last?.nodes === answering.length && Date.now() - last.at < auditIsFreshMs;

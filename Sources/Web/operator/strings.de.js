@@ -30,6 +30,7 @@ export const words = {
     `Geprüft um ${time}: Die Knoten sind sich über jeden Käufer einig.`,
   refundsDue: "Erstattungen offen",
   noRefunds: "Niemand wartet auf eine Erstattung.",
+  refundsByShop: "Ihr Shop oder Ihre Kasse zahlt sie aus und meldet sie dann.",
   refundsSoon: "Kartenerstattungen dauern meist Sekunden. Bargeld wartet auf Abholung.",
 
   sellsOn: "Der Verkauf läuft weiter.",

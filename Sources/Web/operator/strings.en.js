@@ -27,6 +27,7 @@ export const words = {
   agree: (time) => `Checked at ${time}: the nodes agree on the buyer of every seat.`,
   refundsDue: "refunds due",
   noRefunds: "Nobody is waiting for a refund.",
+  refundsByShop: "Your shop or box office pays them out, and then reports them.",
   refundsSoon: "Card refunds usually take seconds. Cash waits for its buyer.",
 
   sellsOn: "Sales continue.",

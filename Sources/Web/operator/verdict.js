@@ -56,6 +56,10 @@ export const samplesOf = (node) => node.readings.at(-1)?.samples ?? [];
 export const most = (watch, name) =>
   Math.max(0, ...[...watch.nodes.values()].map((node) => sum(samplesOf(node), name)));
 
+/** Whether any node has this kind of payment provider. */
+export const paysBy = (watch, kind) =>
+  watch.answering.some((node) => node.status.payment_provider === kind);
+
 /** `[{what, node?, count?, advice, runbook?}]` */
 export function findings(watch) {
   const found = new Map();
@@ -68,7 +72,7 @@ export function findings(watch) {
   else if (watch.answering.length === 0) add("nobodyAnswers");
   else {
     if (!watch.leader && !watch.answering.some((node) => node.status.leader_id)) add("noLeader");
-    else if (watch.paidInVainMs > moneyLateMaxMs) add("nobodyPays");
+    else if (watch.paidInVainMs > moneyLateMaxMs && !paysBy(watch, "own")) add("nobodyPays");
     addCounts(watch, add);
     for (const { node_id: id } of watch.members) {
       const node = watch.nodes.get(id);

@@ -60,14 +60,16 @@ async function describe({ show }) {
   const orders = expected.filter(({ status }) => status === "confirmed");
   const reserved = expected.length - orders.length;
   const seats = orders.flatMap((order) => order.seats);
+  const hasOnline = orders.some(({ payment }) => payment && payment.provider !== "external");
   return {
     heading: `Cancel ${show.name} on ${when(show.starts_at, show.time_zone)}?`,
     label: orders.length ? "Cancel show and refund" : "Cancel this show",
     consequences: (orders.length === 0 ? ["No tickets are sold, so nothing is refunded."] : [
       `This cancels ${counted(orders.length, "order")} with ${counted(seats.length, "ticket")}, `
         + `and refunds ${money(worth(seats), show.currency)}.`,
-      "Online payments go back automatically. Money that you took yourself is listed under Sales, "
-        + `for you to pay out. ${sendsMail ? "Buyers who gave an email address are told."
+      `${hasOnline ? "Online payments go back automatically. " : ""}Money that you took yourself `
+        + "is listed under Sales, for you to pay out. "
+        + `${sendsMail ? "Buyers who gave an email address are told."
           : "Holdfast doesn’t write to the buyers."}`,
     ]).concat(reserved === 0 ? [] : `It also ends ${counted(reserved, "reservation")}.`,
       expected.length === 0 ? [] : "The people to contact stay under Lists."),

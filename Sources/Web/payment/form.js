@@ -5,6 +5,7 @@ import { button, Explained } from "../buyer/trouble.js";
 import { words } from "../buyer/words.js";
 import { call } from "../common/api.js";
 import { inGroupOf } from "../common/groups.js";
+import { own } from "./own.js";
 import { razorpay } from "./razorpay.js";
 import { isForbidden } from "./script.js";
 import { simulated } from "./simulated.js";
@@ -47,7 +48,7 @@ import { stripe } from "./stripe.js";
  */
 
 /** @type {Record<string, Provider>} */
-const providers = { razorpay, simulated, stripe };
+const providers = { own, razorpay, simulated, stripe };
 
 /** A form that takes longer than this to appear counts as failed. */
 const patienceMs = 20_000;
@@ -73,6 +74,13 @@ function ask(event) {
     throw error;
   });
 }
+
+/**
+ * Whether the shop takes all money for this event in its own checkout. False if nobody answers.
+ * @param {string} event
+ */
+export const takesOwnPayments = (event) =>
+  ask(event).then(({ provider }) => provider === own, () => false);
 
 export class PaymentForm {
   /** Don't move this element, because a provider's frame would reload and lose its input. */
