@@ -21,6 +21,7 @@ export function showOverview(watch) {
   write(byID("sentence"), sentence);
   // Read aloud, and only when it changes.
   write(byID("said"), sentence);
+  byID("simulated").hidden = !paysBy(watch, "simulated");
   const lead = sellsOn(found) && watch.leaderID ? `${words.sellsOn} ` : "";
   const start = (finding) => (finding === found[0] ? lead : `${title(finding)}. `);
   list(byID("findings"), found, (finding) => title(finding) + start(finding) + finding.detail,

@@ -33,6 +33,7 @@ export const words = {
   refundsByShop: "Ihr Shop oder Ihre Kasse zahlt sie aus und meldet sie dann.",
   refundsSoon: "Kartenerstattungen dauern meist Sekunden. Bargeld wartet auf Abholung.",
 
+  simulated: "Zahlungen sind nur simuliert: Wer kaufen darf, bekommt Tickets umsonst.",
   sellsOn: "Der Verkauf läuft weiter.",
   // `#` is the node, or how many there are.
   findings: {

@@ -30,6 +30,7 @@ export const words = {
   refundsByShop: "Your shop or box office pays them out, and then reports them.",
   refundsSoon: "Card refunds usually take seconds. Cash waits for its buyer.",
 
+  simulated: "Payments are simulated: anybody who may buy gets tickets for free.",
   sellsOn: "Sales continue.",
   // `#` is the node, or how many there are.
   findings: {

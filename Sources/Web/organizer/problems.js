@@ -1,13 +1,28 @@
 // Shows what needs the organizer's attention, above every view.
+import { call } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
-import { allGroups, inGroup } from "../common/groups.js";
+import { allGroups, eachGroup, inGroup } from "../common/groups.js";
 import { readProblems } from "../common/health.js";
 import { isCashier, key } from "./session.js";
 
 const everyMs = 10_000;
 let shown = "";
+/** The keys with which the page has learnt the payment providers of all groups. */
+const informed = new Set();
+
+/** The simulated provider is no problem of `/health`, because a demo is meant to have it. */
+async function showSimulation() {
+  const used = key();
+  if (!used || informed.has(used)) return;
+  const { results, missing } = await eachGroup((group) =>
+    call("GET", inGroup(group, "/payment-form"), { key: used, patienceMs: 0 }));
+  if (missing.length === 0) informed.add(used);
+  const isSimulated = [...results.values()].some(({ body }) => body.provider === "simulated");
+  document.getElementById("simulated")?.toggleAttribute("hidden", !isSimulated);
+}
 
 export async function showProblems() {
+  showSimulation().catch(() => {});
   const used = key();
   const groups = used && !isCashier() ? await allGroups().catch(() => [0]) : [];
   const lists = await Promise.all(

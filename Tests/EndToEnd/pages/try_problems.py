@@ -1,6 +1,7 @@
 """The organizer and the operator see the same list of problems."""
 
 from playwright.sync_api import expect
+from try_organizer import new_key, see, sign_in
 from visit import check_accessibility, visit
 
 DETAIL = "Buyers get no mail. Check the <b>password</b>."
@@ -26,6 +27,17 @@ def test_both_pages_show_a_problem_until_it_is_repaired(browser, cluster):
         report(cluster, None)
         expect(console.locator("#sentence")).to_have_text("All is well")
         expect(office.get_by_text(DETAIL)).to_have_count(0)
+
+
+def test_the_staff_read_that_payments_are_simulated(browser, cluster):
+    warning = "Payments are simulated: anybody who may buy gets tickets for free."
+    for role in ("organizer", "seller"):
+        with visit(browser, f"{cluster.url}/organize", refusals=[403, 503]) as page:
+            sign_in(page, new_key(cluster, role)["key"])
+            see(page, warning)
+    with visit(browser, f"{cluster.url}/operate") as page:
+        see(page, warning)
+        check_accessibility(page, "simulated payments")
 
 
 def test_the_operators_page_has_every_finding_in_both_languages(browser, cluster):
