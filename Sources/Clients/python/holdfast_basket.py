@@ -107,6 +107,19 @@ def _contents(basket: Basket) -> str:
     return json.dumps([basket["user_id"], parts], sort_keys=True)
 
 
+def _in_turn(parts: list[Part]) -> list[tuple[int, Part]]:
+    """The parts with their places, in an order that is the same for all baskets and both clients.
+
+    Otherwise two baskets could each get one show, fail at the other, and both be undone.
+    """
+    def rank(part: Part) -> str:
+        if "hold" not in part:
+            return part["hold_id"]
+        return " ".join([part["event_id"], *sorted(part["hold"].get("seat_ids") or [])])
+
+    return sorted(enumerate(parts), key=lambda one: rank(one[1]))
+
+
 def _is_reference(text: object) -> bool:
     return isinstance(text, str) and re.fullmatch("[ -~]{1,128}", text) is not None
 
@@ -147,7 +160,7 @@ class _Seller:
         return hashlib.sha256(f"{self.sale['key']}/{number}".encode()).hexdigest()
 
     def hold(self) -> Step:
-        for number, part in enumerate(self.parts):
+        for number, part in _in_turn(self.parts):
             self.save()
             with _refusal_fails(number, even_of_key=True):
                 if "hold_id" in part:
@@ -168,7 +181,7 @@ class _Seller:
 
     def lock(self) -> Step:
         # Locking books a free part at once, so those come last.
-        for number, _ in sorted(enumerate(self.parts), key=lambda one: one[1]["amount"] == 0):
+        for number, _ in sorted(_in_turn(self.parts), key=lambda one: one[1]["amount"] == 0):
             with _refusal_fails(number, even_of_key=True):
                 _require_seats(self.lock_part(number), number)
         self.require_shows()

@@ -115,6 +115,17 @@ function contents(basket: Basket): string {
   return JSON.stringify([basket.user_id, parts], sorted);
 }
 
+/**
+ * The parts with their places, in an order that is the same for all baskets and both clients.
+ * Otherwise two baskets could each get one show, fail at the other, and both be undone.
+ */
+function inTurn(parts: Part[]): [number, Part][] {
+  const rank = ({ event_id: event, hold, hold_id: id = "" }: Part) =>
+    (hold ? [event, ...[...hold.seat_ids ?? []].sort()].join(" ") : id);
+  const compare = (one: string, other: string) => Number(one > other) - Number(one < other);
+  return [...parts.entries()].sort(([, one], [, other]) => compare(rank(one), rank(other)));
+}
+
 function isReference(text: unknown): boolean {
   return typeof text === "string" && /^[ -~]{1,128}$/.test(text);
 }
@@ -178,7 +189,7 @@ class Seller {
 
   async hold(): Promise<Step> {
     const { client, sale } = this;
-    for (const [number, part] of sale.parts.entries()) {
+    for (const [number, part] of inTurn(sale.parts)) {
       await this.save();
       const call = part.hold_id ? client.readHold(part.hold_id) : client.hold(
         part.event_id ?? "", await this.key(number), { ...part.hold, user_id: sale.user_id });
@@ -195,9 +206,9 @@ class Seller {
 
   async lock(): Promise<Step> {
     // Locking books a free part at once, so those come last.
-    const inTurn = [...this.sale.parts.entries()]
+    const freeLast = inTurn(this.sale.parts)
       .sort(([, one], [, other]) => Number(!one.amount) - Number(!other.amount));
-    for (const [number, part] of inTurn) {
+    for (const [number, part] of freeLast) {
       const order = await refusalFails(number, this.lockPart(number, part), { evenOfKey: true });
       requireSeats(order, number);
     }

@@ -1,9 +1,12 @@
 """Several shows, all or nothing. The shows are in two real groups."""
 
+import hashlib
 import itertools
 import json
 import queue
+import threading
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from cluster import PATIENCE_SECONDS
@@ -163,6 +166,48 @@ def test_a_crash_before_or_after_any_step_leads_to_the_same_end(shop, story):
         check_end(shop, story, shop.sell()["result"])
     print(f"{story}: {moment} crashes")
     assert moment >= 16
+
+
+@pytest.mark.parametrize("shows", [(0, 1), (0, 0)], ids=["two-shows", "one-show"])
+def test_one_of_two_baskets_with_the_same_seats_in_opposite_order_is_sold(shop, shows):
+    rival, in_step = Shop(shop.driver, shop.site), threading.Barrier(2, timeout=STUCK_SECONDS)
+    rival.begin()
+    parts = [{"event_id": shop.events[show], "hold": {"seat_ids": [f"S-A-{seat}"]}}
+             for seat, show in enumerate(shows, 1)]
+    shop.basket["parts"] = parts
+    rival.basket |= {"parts": parts[::-1], "user_id": "ben"}
+
+    def sell(one):
+        """A sale is saved after each hold. Neither goes on before both have had that answer."""
+        saves = itertools.count()
+
+        def serve(request, connection):
+            if request.path == "/till/save" and next(saves) in (1, 2):
+                in_step.wait()
+            one.serve(request, connection)
+
+        with Server(serve) as server:
+            one.url = server.url
+            return one.sell()["result"]
+
+    with ThreadPoolExecutor() as pool:
+        sales = list(pool.map(sell, [shop, rival]))
+    assert sorted(sale["step"] for sale in sales) == ["sold", "undone"]
+    assert [[part["hold"] for part in sale["parts"]] for sale in sales] == [
+        [part["hold"] for part in one.basket["parts"]] for one in (shop, rival)]
+
+
+def test_a_basket_that_was_begun_in_the_callers_order_is_finished(shop):
+    """Version 0.3.0 has held the first part, and has crashed before it could save the answer."""
+    shop.basket["parts"].reverse()
+    shop.saved = shop.basket | {"step": "holding", "amount": 0, "currency": "", "owed": 0,
+                                "unbooked": 0, "refund_ids": []}
+    key = hashlib.sha256(f"{shop.basket['key']}/0".encode()).hexdigest()
+    first = shop.site.groups[1].client(SELLER_KEY).hold(
+        shop.events[1], key=key, user_id="ann", pick={"quantity": 1})
+    sale = shop.sell()["result"]
+    assert sale["parts"][0]["hold_id"] == first["hold_id"]
+    assert (sale["step"], shop.taken()) == ("sold", ["B", "B"])
 
 
 def test_a_show_that_is_cancelled_while_locked_is_not_charged_for(shop):
