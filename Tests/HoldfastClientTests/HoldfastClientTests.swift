@@ -126,6 +126,23 @@ func onlyAStrictClientPrefersStrictHandling(_ strict: Bool) async throws {
     #expect(script.requests.count == 1)
 }
 
+@Test(arguments: [nil, 2_500] as [Int64?])
+func aCommitSendsTheExpectedAmountOnlyIfItHasOne(_ amount: Int64?) async throws {
+    let changed = #"""
+        {"code": "amount_changed", "status": 409, "detail": "", "amount": 4000, "currency": "EUR"}
+        """#
+    let script = Script([answer(409, changed)])
+    let fields = PaymentFields(token: "tok_visa", expectedAmount: amount)
+    let refusal = await #expect(throws: Problem.self) {
+        try await script.client().pay(for: "hold_1", fields: fields, key: "k")
+    }
+    let sent = String(decoding: script.requests.first?.httpBody ?? Data(), as: UTF8.self)
+    #expect(sent.contains(#""expected_amount":2500"#) == (amount != nil))
+    #expect(sent.contains("expected_amount") == (amount != nil))
+    #expect(refusal?.amount == 4_000)
+    #expect(refusal?.currency == "EUR")
+}
+
 /// After a lost answer, the caller must not be told that nothing was done.
 @Test func anUnknownOutcomeIsNotReportedAsARefusal() async throws {
     let unavailable = #"{"code": "no_leader", "status": 503, "detail": "Nothing was done."}"#

@@ -20,5 +20,13 @@ private protocol ReleasedHolder {
     init(name: String?, email: String?)
 }
 
+private protocol ReleasedPaymentFields {
+    init(
+        token: String?, signature: String?, paid: PaymentFields.Paid?,
+        paying: PaymentFields.Paying?, reference: String?, metadata: [String: String]?,
+        holder: Holder?)
+}
+
 extension HoldfastClient: ReleasedClient {}
 extension Holder: ReleasedHolder {}
+extension PaymentFields: ReleasedPaymentFields {}

@@ -71,6 +71,7 @@ class PaymentFields(Annotations, total=False):
     payment_signature: str
     paid: dict[str, Any]
     paying: dict[str, Any]
+    expected_amount: int | None  # what the buyer was shown
 
 
 class OrderFields(Annotations, total=False):
@@ -499,7 +500,12 @@ class Client:
 
         It is `pending` if the buyer must follow an `action`, after `paying`, or if the time is up.
         Then make the same call later. After a declined payment, take a new key.
+
+        If the hold doesn't cost `expected_amount`, nothing is charged. The `Problem` then has the
+        code `amount_changed`, and the present price in `body["amount"]`.
         """
+        if fields.get("expected_amount") is None:
+            fields.pop("expected_amount", None)  # An older cluster doesn't know the field.
         path, body = _path("reservations", hold_id, "commit"), {**fields, "idempotency_key": key}
         end = self._clock.now() + self._timeout
         answer = self._repeat("POST", path, body, {}, end)

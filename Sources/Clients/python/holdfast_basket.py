@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterator
 from typing import Literal, NotRequired, Protocol, TypedDict, cast
 
-from holdfast import Client, HoldfastError, HoldFields, Order, Problem, Unavailable
+from holdfast import Client, HoldfastError, HoldFields, Order, PaymentFields, Problem, Unavailable
 
 Step = Literal["holding", "locking", "charging", "booking", "undoing", "sold", "undone"]
 
@@ -23,6 +23,7 @@ class Part(TypedDict, total=False):
     event_id: str
     hold: HoldFields
     hold_id: str
+    expected_amount: int  # optional: the price that the buyer was shown for this part
     order_id: str
     payment_id: str
     amount: int
@@ -91,7 +92,8 @@ def _new_sale(basket: Basket) -> Sale:
     parts = basket["parts"]
     holds = [part["hold_id"] for part in parts if "hold_id" in part]
     if not parts or len(set(holds)) < len(holds) or any(
-            set(part) not in ({"hold_id"}, {"event_id", "hold"}) for part in parts):
+            set(part) - {"expected_amount"} not in ({"hold_id"}, {"event_id", "hold"})
+            for part in parts):
         raise ValueError("each part needs an event_id and a hold, or a hold_id of its own")
     if not basket["key"] or not _is_reference(basket["reference"]):
         raise ValueError("a basket needs a key, and a reference of 1 to 128 ASCII characters")
@@ -181,17 +183,31 @@ class _Seller:
 
     def lock(self) -> Step:
         # Locking books a free part at once, so those come last.
-        for number, _ in sorted(_in_turn(self.parts), key=lambda one: one[1]["amount"] == 0):
+        for number, part in sorted(_in_turn(self.parts), key=lambda one: one[1]["amount"] == 0):
+            expected = part.get("expected_amount", part["amount"])
             with _refusal_fails(number, even_of_key=True):
-                _require_seats(self.lock_part(number), number)
+                order = self.lock_part(number, expected)
+            _require_seats(order, number)
+            # A cluster that is being upgraded locks the seats at any price.
+            if order["status"] == "pending" and order["amount"] != expected:
+                raise _Failure("amount_changed", number)
         self.require_shows()
         self.sale["amount"] = sum(part["amount"] for part in self.parts)
         return "charging" if self.sale["amount"] else "booking"
 
-    def lock_part(self, number: int) -> Order:
+    def lock_part(self, number: int, expected: int | None = None) -> Order:
         part, key = self.parts[number], self.key(number)
-        order = self.client.buy(
-            part["hold_id"], key=key, paying={}, reference=self.sale["reference"])
+        fields: PaymentFields = {"paying": {}, "reference": self.sale["reference"]}
+        if expected is not None:
+            fields["expected_amount"] = expected
+        try:
+            order = self.client.buy(part["hold_id"], key=key, **fields)
+        except Problem as problem:
+            # A strict client is refused until all nodes know the field.
+            faults = [fault["field"] for fault in problem.body.get("errors", [])]
+            if expected is None or "expected_amount" not in faults:
+                raise
+            return self.lock_part(number)
         if order["status"] != "pending":
             # Any key gets a booked hold's order. But `paid` is refused if another key booked it.
             self.client.buy(part["hold_id"], key=key, paid={

@@ -13,6 +13,8 @@ export interface Part {
   event_id?: string;
   hold?: Omit<HoldFields, "user_id">;
   hold_id?: string;
+  /** Optional: the price that the buyer was shown for this part. */
+  expected_amount?: number | undefined;
   order_id?: string;
   payment_id?: string;
   amount?: number;
@@ -92,8 +94,8 @@ function newSale(basket: Basket): Sale {
   // Each part is copied, because the list may have the same object twice.
   const parts = basket.parts.map((part) => ({ ...part }));
   const holds = parts.flatMap((part) => part.hold_id ?? []);
-  const isNew = (part: Part) =>
-    ["hold_id", "event_id,hold"].includes(Object.keys(part).sort().join());
+  const isNew = (part: Part) => ["hold_id", "event_id,hold"]
+    .includes(Object.keys(part).filter((name) => name !== "expected_amount").sort().join());
   if (parts.length === 0 || new Set(holds).size < holds.length || !parts.every(isNew)) {
     throw new TypeError("each part needs an event_id and a hold, or a hold_id of its own");
   }
@@ -156,6 +158,11 @@ function refusalFails<Result>(
   });
 }
 
+function isAboutField(error: unknown, name: string): boolean {
+  const faults = error instanceof Problem && error.body["errors"];
+  return Array.isArray(faults) && faults.some(({ field }: { field: string }) => field === name);
+}
+
 /** Undefined if the call succeeds. */
 function failureOf(part: number, call: Promise<unknown>): Promise<Failure | undefined> {
   return refusalFails(part, call).then(() => undefined, (error: unknown) => {
@@ -209,17 +216,29 @@ class Seller {
     const freeLast = inTurn(this.sale.parts)
       .sort(([, one], [, other]) => Number(!one.amount) - Number(!other.amount));
     for (const [number, part] of freeLast) {
-      const order = await refusalFails(number, this.lockPart(number, part), { evenOfKey: true });
+      const expected = part.expected_amount ?? part.amount;
+      const locking = this.lockPart(number, part, expected);
+      const order = await refusalFails(number, locking, { evenOfKey: true });
       requireSeats(order, number);
+      // A cluster that is being upgraded locks the seats at any price.
+      if (order.status === "pending" && order.amount !== expected) {
+        throw new Failure("amount_changed", number);
+      }
     }
     await this.requireShows();
     this.sale.amount = this.sale.parts.reduce((sum, part) => sum + (part.amount ?? 0), 0);
     return this.sale.amount ? "charging" : "booking";
   }
 
-  async lockPart(number: number, part: Part): Promise<Order> {
+  async lockPart(number: number, part: Part, expected?: number): Promise<Order> {
     const [hold, key] = [part.hold_id ?? "", await this.key(number)];
-    const order = await this.client.buy(hold, key, { paying: {}, reference: this.sale.reference });
+    const fields = { paying: {}, reference: this.sale.reference };
+    const checked = expected === undefined ? fields : { ...fields, expected_amount: expected };
+    const order = await this.client.buy(hold, key, checked).catch((error: unknown) => {
+      // A strict client is refused until all nodes know the field.
+      if (!isAboutField(error, "expected_amount")) throw error;
+      return this.client.buy(hold, key, fields);
+    });
     if (order.status !== "pending") {
       // Any key gets a booked hold's order. But `paid` is refused if another key booked it.
       const paid = { method: "none", reference: key, amount: 0, currency: order.currency };

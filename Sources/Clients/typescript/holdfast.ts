@@ -58,6 +58,11 @@ export interface PaymentFields extends Annotations {
   payment_signature?: string;
   paid?: { method: string; reference: string; amount: number; currency: string };
   paying?: { seconds?: number; reservation?: boolean };
+  /**
+   * What the buyer was shown. If the hold costs something else, nothing is charged. The `Problem`
+   * then has the code `amount_changed`, and the present price in `body["amount"]`.
+   */
+  expected_amount?: number | undefined;
 }
 
 export interface OrderFields extends Annotations {

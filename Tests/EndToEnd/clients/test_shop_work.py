@@ -53,6 +53,14 @@ def test_a_signed_token_buys_and_only_an_organizer_refunds_its_order(connect, si
     expect(jwt.decode(token, TOKEN_SECRET.strip(), ["HS256"], audience="seats"), sub=user)
 
 
+def test_a_commit_with_another_expected_amount_learns_the_present_one(connect, site):
+    shop, hold = connect(SELLER_KEY, strict=True), site.hold(site.show(0), "S-A-1")
+    card = {"payment_token": "tok_visa"}
+    refusal = shop.attempt("buy", hold, "k", card | {"expected_amount": PRICE - 1})
+    expect(refusal["body"], code="amount_changed", amount=PRICE, currency="EUR")
+    expect(shop.do("buy", hold, "k", card | {"expected_amount": PRICE}), status="confirmed")
+
+
 def test_an_ignored_field_is_logged_without_secrets_and_the_call_succeeds(connect, site):
     shop, holder = connect(SELLER_KEY), {"holder": {"name": "X", "email": "a@example,org"}}
     held = shop.attempt("hold", site.show(0), "k", SEAT | holder | {"user_id": "x"})

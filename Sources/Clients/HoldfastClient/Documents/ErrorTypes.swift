@@ -16,10 +16,13 @@ public struct Problem: Error, Decodable, Hashable, Sendable {
     /// The first scan of a ticket that is in use.
     public let admittedAt: Date?
     public let gate: String?
+    /// The hold's present price, if the code is `amount_changed`.
+    public let amount: Int64?
+    public let currency: String?
 
     private enum CodingKeys: String, CodingKey {
         case code, status, detail, conflicts
-        case reason, gate
+        case reason, gate, amount, currency
         case movedTo = "moved_to"
         case admittedAt = "admitted_at"
     }

@@ -180,6 +180,9 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
     public var signature: String?
     public var paid: Paid?
     public var paying: Paying?
+    /// What the buyer was shown. If the hold costs something else, nothing is charged, and the
+    /// call throws a `Problem` with the code `amount_changed`.
+    public var expectedAmount: Int64?
     public var reference: String?
     public var metadata: [String: String]?
     public var holder: Holder?
@@ -195,6 +198,18 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
         self.reference = reference
         self.metadata = metadata
         self.holder = holder
+    }
+
+    // A further parameter of the initializer above would break protocols that name it.
+    public init(
+        token: String? = nil, signature: String? = nil, paid: Paid? = nil, paying: Paying? = nil,
+        expectedAmount: Int64?, reference: String? = nil, metadata: [String: String]? = nil,
+        holder: Holder? = nil
+    ) {
+        self.init(
+            token: token, signature: signature, paid: paid, paying: paying, reference: reference,
+            metadata: metadata, holder: holder)
+        self.expectedAmount = expectedAmount
     }
 
     /// Money that you have taken.
@@ -227,6 +242,7 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
         case paid, paying, reference, metadata, holder
         case token = "payment_token"
         case signature = "payment_signature"
+        case expectedAmount = "expected_amount"
     }
 }
 

@@ -67,7 +67,7 @@ extension URL {
 extension Problem {
     init(code: String, status: Int, detail: String) {
         (self.code, self.status, self.detail, conflicts) = (code, status, detail, nil)
-        (reason, movedTo, admittedAt, gate) = (nil, nil, nil, nil)
+        (reason, movedTo, admittedAt, gate, amount, currency) = (nil, nil, nil, nil, nil, nil)
     }
 }
 
