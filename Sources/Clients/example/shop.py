@@ -18,6 +18,7 @@ REFUSALS = {
     "seats_unavailable": "Someone else has taken one of these seats. Please choose again.",
     "hold_expired": "Your time ran out. Please choose again.",
     "not_on_sale": "These seats aren't on sale right now.",
+    "amount_changed": "Your seats or their price have changed. Please check, and pay again.",
     "payment_declined": "Your card was declined. Please try another one.",
 }
 
@@ -38,13 +39,14 @@ def transaction() -> Iterator[sqlite3.Connection]:
     with closing(sqlite3.connect(FOLDER / "shop.db")) as database, database:
         database.row_factory = sqlite3.Row
         database.executescript("""
-            CREATE TABLE IF NOT EXISTS payments (key PRIMARY KEY, open_hold UNIQUE, card, id);
+            CREATE TABLE IF NOT EXISTS payments (
+                key PRIMARY KEY, open_hold UNIQUE, card, id, amount);
             CREATE TABLE IF NOT EXISTS webhooks (id PRIMARY KEY);
             CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY, user_id, number, status);""")
         yield database
 
 
-def sql(query: str, *values: str) -> list[sqlite3.Row]:
+def sql(query: str, *values: str | int | None) -> list[sqlite3.Row]:
     with transaction() as database:
         return database.execute(query, values).fetchall()
 
@@ -108,13 +110,14 @@ def pay_back(payment_id: str, amount: int, idempotency_key: str) -> None:
     app.logger.info("Paying back %d of %s for %s", amount, payment_id, idempotency_key)
 
 
-def finish_payment(key: str, hold_id: str, card: str, payment_id: str | None) -> holdfast.Order:
+def finish_payment(key: str, hold_id: str, card: str, payment_id: str | None,
+                   amount: int | None) -> holdfast.Order:
     """Takes a row of `payments`. Every step can be repeated after a crash."""
     is_paid, close = False, "UPDATE payments SET open_hold = NULL WHERE key = ?"
     try:
         if not payment_id:
             # This locks the seats until the report, so the hold can't expire during the charge.
-            order = cashier.buy(hold_id, key=key, paying={})
+            order = cashier.buy(hold_id, key=key, paying={}, expected_amount=amount)
             if order["status"] == "pending":
                 payment_id = order["payment_id"]
                 sql("UPDATE payments SET id = ? WHERE key = ?", payment_id, key)
@@ -137,10 +140,11 @@ def pay(hold_id: str) -> Response:
     require_owner(client.read_hold(hold_id))
     # If the hold has an unfinished payment, that one goes on, because only its key fits the lock.
     key = str(uuid5(NAMESPACE_URL, hold_id + request.form["key"]))
-    query = """INSERT INTO payments VALUES (?, ?, ?, NULL)
+    query = """INSERT INTO payments VALUES (?, ?, ?, NULL, ?)
         ON CONFLICT DO UPDATE SET key = key RETURNING *"""
-    (row,) = sql(query, key, hold_id, request.form["card"])
-    order = finish_payment(row["key"], hold_id, row["card"], row["open_hold"] and row["id"])
+    (row,) = sql(query, key, hold_id, request.form["card"], request.form.get("amount", type=int))
+    payment_id = row["open_hold"] and row["id"]
+    order = finish_payment(row["key"], hold_id, row["card"], payment_id, row["amount"])
     if order["status"] in ("confirmed", "cancelled"):
         return redirect(f"/orders/{order['order_id']}")
     flash(REFUSALS["payment_declined"])

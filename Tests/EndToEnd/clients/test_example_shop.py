@@ -1,6 +1,7 @@
 """The example shop's money, when a payment is interrupted or has to go back."""
 
 import importlib.util
+import re
 import uuid
 
 import pytest
@@ -64,6 +65,19 @@ def checkout(site, tmp_path, monkeypatch):
 
 def crash():
     raise TimeoutError
+
+
+def test_the_shop_charges_only_what_its_checkout_has_shown(checkout, site):
+    def submit(page):
+        form = dict(re.findall(r'name="(\w+)" value="(.*?)"', page.text), card="good")
+        return checkout.browser.post(page.request.path, data=form, follow_redirects=True)
+
+    page = checkout.browser.get(f"/holds/{checkout.hold}")
+    site.ask("PATCH", f"/reservations/{checkout.hold}", {"add_seat_ids": ["S-A-2"]})
+    page = submit(page)
+    assert "have changed" in page.text and "Pay 90.00" in page.text and not checkout.charges
+    assert "is confirmed" in submit(page).text
+    assert checkout.money() == ([2 * PRICE], [])
 
 
 def test_a_new_checkout_finishes_an_interrupted_payment(checkout):
