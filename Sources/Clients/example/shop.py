@@ -8,7 +8,7 @@ from pathlib import Path
 from uuid import NAMESPACE_URL, uuid4, uuid5
 
 import holdfast
-from flask import Flask, abort, flash, redirect, render_template, request, session
+from flask import Flask, abort, flash, redirect, render_template, request, session, wrappers
 from flask.typing import ResponseReturnValue as Response
 
 FOLDER = Path(os.environ["SHOP_FOLDER"])
@@ -57,6 +57,13 @@ def require_login() -> Response | None:
     return None if is_allowed else render_template("login.html")
 
 
+@app.after_request
+def forbid_storing(response: wrappers.Response) -> wrappers.Response:
+    """After "Back", a stored page would lack the buyer's latest hold."""
+    response.cache_control.no_store = True
+    return response
+
+
 @app.post("/login")
 def log_in() -> Response:
     """Stands in for your login, and believes anybody."""
@@ -70,11 +77,16 @@ def show_home() -> Response:
     return render_template("home.html", events=client.read_all("/events"), orders=orders)
 
 
+@app.get("/events/<event_id>/holds")
+def own_holds(event_id: str) -> dict[str, list[str]]:
+    """The seats of each hold that the buyer has for this event."""
+    holds = client.live_holds(event_id, session["user_id"])
+    return {hold["hold_id"]: hold["seat_ids"] for hold in holds}
+
+
 @app.get("/events/<event_id>")
 def show_map(event_id: str) -> Response:
-    holds = client.live_holds(event_id, session["user_id"])
-    mine = [seat for hold in holds for seat in hold["seat_ids"]]
-    return render_template("event.html", event=client.event(event_id), holds=holds, mine=mine)
+    return render_template("event.html", event=client.event(event_id), holds=own_holds(event_id))
 
 
 @app.post("/events/<event_id>")
@@ -84,7 +96,14 @@ def hold_seats(event_id: str) -> Response:
         abort(400)
     # A form that is sent twice gets the same hold. After "Back", other seats get another one.
     key = str(uuid5(NAMESPACE_URL, repr([request.form["key"], seat_ids])))
-    hold = client.hold(event_id, key=key, user_id=session["user_id"], seat_ids=seat_ids)
+    try:
+        hold = client.hold(event_id, key=key, user_id=session["user_id"], seat_ids=seat_ids)
+    except holdfast.Problem as problem:
+        taken = {conflict["seat_id"] for conflict in problem.body.get("conflicts", [])}
+        if not taken or taken.difference(*own_holds(event_id).values()):
+            raise
+        flash("You have already reserved some of these seats.")
+        return redirect(request.path)
     return redirect(f"/holds/{hold['hold_id']}")
 
 

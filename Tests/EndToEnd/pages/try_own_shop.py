@@ -105,7 +105,50 @@ def test_the_example_sells_in_chromium_while_the_leader_dies(browser, cluster, s
             await_text(page, shop, "is cancelled")
 
 
-def test_the_example_repeats_nothing_and_refuses_strangers(browser, shop, event):
+def select_seats(page, url, *numbers):
+    page.goto(url)
+    for selector in [*TO_ROW, *(f".seat:text-is('{number}')" for number in numbers)]:
+        map_in(page).locator(selector).first.press("Enter")
+    expect(page.locator("[name=seat]")).to_have_count(len(numbers))
+
+
+def see_own_hold(page):
+    link = page.get_by_role("link", name="Pay for STALLS-A-1, STALLS-A-2")
+    expect(link).to_be_visible()
+    assert page.locator("holdfast-seats").evaluate("map => map.mine") == seats(1, 2)
+    expect(map_in(page).get_by_text("Someone else")).to_be_hidden()
+    link.click()
+    expect(page.locator("#pay")).to_have_text("Pay 90.00 EUR")
+
+
+def test_the_example_knows_the_buyers_hold_after_back(browser, shop, event):
+    # Playwright turns the back/forward cache off, which people's browsers have.
+    options = {"executable_path": require("chromium-headless-shell", "chromium-headless-shell"),
+               "ignore_default_args": ["--disable-back-forward-cache"],
+               "args": ["--enable-bfcache", "--no-proxy-server", "--disable-gpu"]}
+    with browser.browser_type.launch(**options) as caching, visit(caching, shop) as page:
+        log_in(page, "21")
+        select_seats(page, f"{shop}/events/{event}", 1, 2)
+        page.click("#reserve")
+        page.locator("#pay").wait_for()
+        page.go_back(wait_until="commit")
+        see_own_hold(page)
+
+
+@pytest.mark.parametrize("selected", [[1, 2], [5]], ids=["same-seats", "other-seats"])
+def test_the_example_learns_of_the_buyers_hold_in_another_tab(
+        browser, cluster, shop, event, selected):
+    with visit(browser, shop) as page:
+        log_in(page, "21")
+        select_seats(page, f"{shop}/events/{event}", *selected)
+        cluster.client().hold(event, key="other-tab", user_id="21", seat_ids=seats(1, 2))
+        if selected == [5]:
+            # The buyer comes back to this tab. Under Playwright, it was never hidden.
+            page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+        see_own_hold(page)
+
+
+def test_the_example_repeats_nothing_and_refuses_strangers(browser, cluster, shop, event):
     with visit(browser, shop) as page:
         def post(url, **form):
             return page.request.post(url, form=form)
@@ -113,8 +156,9 @@ def test_the_example_repeats_nothing_and_refuses_strangers(browser, shop, event)
         log_in(page, "18")
         show = f"{shop}/events/{event}"
         (checkout,) = {post(show, key="a", seat="STALLS-A-1").url for _ in range(2)}
-        assert "Someone else" in post(show, key="b", seat="STALLS-A-1").text()
-        assert 'map.mine = ["STALLS-A-1"]' in page.request.get(show).text()
+        assert "You have already" in post(show, key="b", seat="STALLS-A-1").text()
+        hold(cluster, event, seats(2))
+        assert "Someone else" in post(show, key="b", seat="STALLS-A-2").text()
         for _ in range(2):
             assert "card was declined" in post(checkout, key="c", card="bad").text()
         (tickets,) = {post(checkout, key=key, card="good").url for key in "dde"}
