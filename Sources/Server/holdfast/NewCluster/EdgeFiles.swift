@@ -27,18 +27,24 @@ struct EdgeFiles {
 
             """
         for (group, nodes) in groups.enumerated() {
-            let first = nodes.map { "\($0) fail_timeout=2s" }
-            text += upstream("\(group)", first + nodes.map { "\($0) backup max_fails=0" }) + "\n"
+            text += Self.upstream("holdfast_\(group)", ofGroup: nodes) + "\n"
         }
         let first = groups[0].map { "\($0) fail_timeout=10s" }
         let later = groups.dropFirst().joined().map { "\($0) fail_timeout=10s backup" }
-        return text + "# For calls that any group may answer.\n" + upstream("any", first + later)
+        return text + "# For calls that any group may answer.\n"
+            + Self.upstream("holdfast_any", first + later)
     }
 
-    private func upstream(_ name: String, _ servers: [String]) -> String {
+    static func upstream(_ name: String, ofGroup nodes: [String]) -> String {
+        upstream(
+            name, nodes.map { "\($0) fail_timeout=2s" } + nodes.map { "\($0) backup max_fails=0" })
+    }
+
+    private static func upstream(_ name: String, _ servers: [String]) -> String {
+        // The cache's zone is called `holdfast`.
         """
-        upstream holdfast_\(name) {
-            zone holdfast_\(name) \(64 + 2 * servers.count)k;
+        upstream \(name) {
+            zone \(name == "holdfast" ? "holdfast_nodes" : name) \(64 + 2 * servers.count)k;
         \(servers.map { "    server \($0);\n" }.joined())    keepalive 512;
         }
 

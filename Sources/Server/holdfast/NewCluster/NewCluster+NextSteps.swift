@@ -9,14 +9,36 @@ extension NewCluster {
             return head + "Next:\n  kubectl apply -f \(directory)/kubernetes.yaml\n"
         }
         if let shop { return head + shop.nextSteps(in: directory, payments: payments) }
-        return head + startingSteps(in: directory) + """
+        let steps = head + startingSteps(in: directory) + (site?.nextSteps(in: directory) ?? "")
+        guard payments != .own else {
+            return steps + (site == nil ? "" : "Then run: holdfast check-shop \(directory)\n")
+        }
+        return steps + """
             Buyers need a key. To use the built-in buyer's page, set "open_sales" in each node.json.
 
             """
     }
 
     func startingSteps(in directory: String) -> String {
-        isLocal ? localSteps(directory) : steps(directory)
+        (isLocal ? localSteps(directory) : steps(directory)) + webhookSteps(directory)
+    }
+
+    private func webhookSteps(_ directory: String) -> String {
+        guard webhooks != nil else { return "" }
+        guard !isLocal else {
+            return """
+                  . webhooks/holdfast-webhooks/settings
+                  holdfast webhooks $ARGUMENTS 2> webhooks.log &
+
+                """
+        }
+        let host = "root@\(nodes[0].host)"
+        return """
+            Give your shop the file hook-secret, and start the webhooks:
+              scp \(directory)/webhooks/holdfast-webhooks/* \(host):/etc/holdfast-webhooks/
+              ssh \(host) systemctl enable --now holdfast-webhooks\(serviceSuffix)
+
+            """
     }
 
     private func localSteps(_ directory: String) -> String {
@@ -79,7 +101,7 @@ extension NewCluster {
         return text + """
             To keep a backup, install the package on another machine, BACKUP_HOST, and run
               scp \(directory)/backup/holdfast-backup/* root@BACKUP_HOST:/etc/holdfast-backup/
-              ssh root@BACKUP_HOST systemctl enable --now holdfast-backup\(backupSuffix)
+              ssh root@BACKUP_HOST systemctl enable --now holdfast-backup\(serviceSuffix)
 
             """
     }

@@ -70,6 +70,10 @@ struct NewCluster {
     /// Lets the pages show Stripe's form.
     var publishableKey: String?
     var shop: NewShop?
+    var site: NewSite?
+    var webhooks: NewWebhooks?
+    /// The pages that may show the map.
+    var origins: [String] = []
     let mailKey = random(24)
     /// The running group whose keys and settings this one takes over.
     var model: RunningGroup?
@@ -103,7 +107,7 @@ struct NewCluster {
         return cluster
     }
 
-    private static func random(_ count: Int) -> String {
+    static func random(_ count: Int) -> String {
         Hex.encode(SecureRandom.bytes(count: count))
     }
 
@@ -121,6 +125,7 @@ struct NewCluster {
         guard model == nil else { return [] }
         var files = [("admin-key", keys.admin), ("shop-key", keys.shop)]
         if !nodes.isEmpty { files.append(("seller-key", keys.seller)) }
+        if let webhooks { files.append(("hook-secret", webhooks.secret)) }
         return files.map { File(path: $0, text: $1 + "\n") }
     }
 
@@ -145,13 +150,16 @@ struct NewCluster {
         }
     }
 
-    /// Lets the backups of several groups share a machine.
-    var backupSuffix: String { isLocal || group == 0 ? "" : "@\(group)" }
+    /// Lets the backups and webhooks of several groups share a machine.
+    var serviceSuffix: String { isLocal || group == 0 ? "" : "@\(group)" }
+
+    /// The files of the programs that follow the cluster.
+    var followerFiles: [File] { backupFiles + (webhooks?.files(for: self) ?? []) }
 
     /// The files for `/etc` on the machine that keeps the backup.
-    var backupFiles: [File] {
+    private var backupFiles: [File] {
         let folder = isLocal ? "backup/holdfast-backup" : "/etc/holdfast-backup"
-        let target = isLocal ? "\(folder)/data" : "/var/lib/holdfast-backup\(backupSuffix)"
+        let target = isLocal ? "\(folder)/data" : "/var/lib/holdfast-backup\(serviceSuffix)"
         let settings = """
             # Arguments of `holdfast backup`; see `holdfast backup --help`.
             ARGUMENTS="\(nodes.map(\.url).joined(separator: ",")) --follow \(target) \
@@ -159,7 +167,7 @@ struct NewCluster {
 
             """
         let key = File(path: "backup/holdfast-backup/key", text: keys.backup + "\n")
-        return [File(path: "backup/holdfast-backup/settings\(backupSuffix)", text: settings)]
+        return [File(path: "backup/holdfast-backup/settings\(serviceSuffix)", text: settings)]
             + (model == nil ? [key] : [])
     }
 
@@ -168,6 +176,9 @@ struct NewCluster {
     func hasPaymentProgram(_ node: Node) -> Bool {
         hasProvider && payments != .own && (node.id == 1 || payments.isCompany && !isLocal)
     }
+
+    /// Whether the provider's webhooks can go from the edge to a program on the same machine.
+    var hasPaymentProgramAtEdge: Bool { payments.isCompany && edges.isEmpty && groupCount == 1 }
 
     var hasProvider: Bool { model == nil || model?.payments != nil }
 
@@ -213,7 +224,7 @@ struct NewCluster {
                 "leader_routing": "forward",
 
                 // Edges that may name the client they forward for.
-                "trusted_proxies": [\(trusted.map { "\"\($0)\"" }.joined(separator: ", "))],
+                "trusted_proxies": \(Self.list(trusted)),
 
             \(model?.sharedSettings ?? sharedSettings)\(hasProvider ? providerSettings : "")}
 
@@ -235,7 +246,7 @@ struct NewCluster {
             "open_sales": \(shop != nil),
             // The box office sells to groups.
             "seller_seats_per_hold_max": 100,
-        \(shopSettings)
+        \(mapSettings)\(watchSettings)\(shopSettings)
             // Rate limits. Those by address apply only to callers without a key.
             "limits": [
                 { "calls": "holds", "by": "user", "quota": 20, "window_seconds": 60 },
@@ -279,6 +290,7 @@ struct NewCluster {
             ("seller", keys.seller, "seller"), ("backup", keys.backup, "operator"),
         ]
         if shop?.mailServer != nil { holders.append(("mail", mailKey, "seller")) }
+        if let webhooks { holders.append(("webhooks", webhooks.key, "seller")) }
         return holders.map { name, key, role in
             """
                     { "name": "\(name)", "sha256": "\(Self.digest(key))", "role": "\(role)" },
@@ -287,12 +299,34 @@ struct NewCluster {
         }.joined()
     }
 
+    private static func list(_ texts: [String]) -> String {
+        "[" + texts.map { "\"\($0)\"" }.joined(separator: ", ") + "]"
+    }
+
+    private var mapSettings: String {
+        guard !origins.isEmpty else { return "" }
+        return """
+                // These pages may show the map. Anybody may read it, so an edge can cache it.
+                "cors_origins": \(Self.list(origins)),
+                "open_reads": true,
+
+            """
+    }
+
+    private var watchSettings: String {
+        guard shop != nil || webhooks != nil else { return "" }
+        let others = [shop?.mailServer.map { _ in "mail" }, webhooks.map { _ in "webhooks" }]
+        return """
+                // GET /health fails if one of these programs is silent.
+                "watch": \(Self.list(["backup"] + others.compactMap { $0 })),
+
+            """
+    }
+
     private var shopSettings: String {
         guard let shop else { return "" }
         return """
                 "sends_mail": \(shop.mailServer != nil),
-                // GET /health fails if one of these programs is silent.
-                "watch": ["backup"\(shop.mailServer == nil ? "" : #", "mail""#)],
                 // Keeps the node's address out of the pages.
                 "open_monitoring": false,
                 // There is no other node to which nginx could turn in the meantime.

@@ -1,3 +1,4 @@
+import API
 import CommandSupport
 import HTTPProtocol
 import NodeDirectory
@@ -33,9 +34,18 @@ enum NewClusterCommand {
           --dir DIR          folder to create, holdfast-cluster by default. It must not exist
           --payments WORD    who takes the money: own (your shop or box office), stripe, razorpay
                              or simulated. With simulated, every card works and no money moves. It
-                             is the default without --shop
+                             is the default without --shop and --domain
           --publishable-key KEY  for Stripe: pk_live_…, with which the pages show Stripe's form
           --return-url URL   for Stripe: your shop's public address, to which banks send buyers back
+          --domain DOMAIN    the cluster's public name. DIR/edge gets an nginx site for it, which
+                             `holdfast-install` sets up with HTTPS
+          --inside ADDRESS   with --domain or --shop: the address or network of your shop's servers,
+                             as the edge sees it. The edge never limits them. Repeat for each
+          --origin URL       a site that may show the seat map, such as https://shop.example.org.
+                             Anybody can then read maps. Repeat for each site
+          --webhooks URL     your shop's receiver. DIR/webhooks gets the files of the service
+                             holdfast-webhooks, and DIR/hook-secret is for your shop. /health then
+                             fails unless the webhooks and the backup run
           --edge ADDRESS     your proxy in front of the nodes, such as nginx. Nodes trust the
                              client address that it reports. Repeat for each proxy that doesn't run
                              on a --node
@@ -48,14 +58,19 @@ enum NewClusterCommand {
           --kubernetes       write a ConfigMap and a Secret for cluster-configs/kubernetes
 
         DIR/admin-key is for operators and organizers (`--key-file`), DIR/shop-key for the shop's
-        servers, and DIR/seller-key for a box office and for programs that follow `GET /changes`.
-        DIR has the only copy of these keys, so keep it safe.
+        servers, and DIR/seller-key for your own checkout, a box office, and programs that follow
+        `GET /changes`. DIR has the only copy of these keys, so keep it safe.
 
         """
 
     static let syntax = CommandSyntax(
-        options: ["--return-url", "--publishable-key", "--shop", "--smtp", "--from", "--groups"],
-        repeatable: ["--node", "--dir", "--payments", "--edge", "--beside"],
+        options: [
+            "--return-url", "--publishable-key", "--shop", "--smtp", "--from", "--groups",
+            "--domain", "--webhooks",
+        ],
+        repeatable: [
+            "--node", "--dir", "--payments", "--edge", "--beside", "--inside", "--origin",
+        ],
         flags: ["--kubernetes"])
 
     static var command: Subcommand {
@@ -113,7 +128,8 @@ extension NewCluster {
     init(
         _ arguments: ParsedArguments, groups: Int = 1, model: RunningGroup? = nil
     ) throws(CommandFailure) {
-        let shop = try NewShop(arguments)
+        let site = try NewSite(arguments)
+        let shop = try NewShop(arguments, site: site)
         if shop != nil { try Self.checkShopOptions(arguments) }
         var nodes: [Node] = []
         for text in shop == nil ? arguments.values("--node") : ["127.0.0.1"] {
@@ -154,13 +170,35 @@ extension NewCluster {
         self.returnURL = returnURL ?? (payments == .stripe ? shop.map { $0.url + "/" } : nil)
         self.publishableKey = publishableKey
         self.shop = shop
+        self.site = site
         self.model = model
+        try readCheckoutOptions(arguments)
+    }
+
+    /// The options for a shop that has its own pages and checkout.
+    private mutating func readCheckoutOptions(_ arguments: ParsedArguments) throws(CommandFailure) {
+        guard !nodes.isEmpty || !arguments.hasAny(["--domain", "--origin", "--webhooks"]) else {
+            throw .misused("--kubernetes can't be combined with --domain, --origin or --webhooks")
+        }
+        // A public cluster must not give its tickets away by default.
+        guard site == nil || arguments.value("--payments") != nil else {
+            throw .misused(
+                "--domain needs --payments own, stripe or razorpay, or simulated for a trial")
+        }
+        origins = arguments.values("--origin")
+        if let text = origins.first(where: { WebOrigin($0) == nil || !NewShop.isPlain($0) }) {
+            throw .misused(
+                "--origin must be like https://shop.example.org, in lower case and without a "
+                    + "path, not \(text)")
+        }
+        webhooks = try NewWebhooks(arguments)
     }
 
     private static func checkShopOptions(_ arguments: ParsedArguments) throws(CommandFailure) {
-        guard arguments.values("--node").isEmpty, arguments.values("--edge").isEmpty,
-            !arguments.has("--kubernetes")
-        else { throw .misused("--shop can't be combined with --node, --edge or --kubernetes") }
+        guard !arguments.hasAny(["--node", "--edge", "--domain"]), !arguments.has("--kubernetes")
+        else {
+            throw .misused("--shop can't be combined with --node, --edge, --domain or --kubernetes")
+        }
         // A public shop must not give its tickets away by default.
         guard let payments = arguments.value("--payments") else {
             throw .misused(

@@ -55,8 +55,12 @@ struct NewGroups {
             guard arguments.value("--payments") == nil else {
                 throw .misused("with --beside, the payment provider is that of group 0")
             }
+            guard !arguments.hasAny(["--domain", "--origin"]) else {
+                throw .misused("with --beside, the domain and the origins are those of group 0")
+            }
             if arguments.has("--kubernetes") { return [try RunningGroup(manifest: path)] }
-            groups.append(try RunningGroup(configuration: path))
+            let hasWebhooks = arguments.value("--webhooks") != nil
+            groups.append(try RunningGroup(configuration: path, watchesWebhooks: hasWebhooks))
         }
         groups.sort { $0.number < $1.number }
         guard groups.map(\.number) == Array(groups.indices),
@@ -74,14 +78,18 @@ struct NewGroups {
     var files: [File] {
         let first = groups[0]
         if first.nodes.isEmpty { return first.kubernetesFiles }
-        if count == 1 { return first.shop?.files(for: first) ?? first.files + first.backupFiles }
+        if let shop = first.shop { return shop.files(for: first) }
+        let site = (first.site?.files(for: first) ?? []).map {
+            File(path: "edge/\($0.path)", text: $0.text)
+        }
+        if count == 1 { return first.files + first.followerFiles + site }
         let addresses = running.map(\.addresses) + groups.map { $0.nodes.map(\.address) }
         let ofGroups = groups.flatMap { cluster in
-            (cluster.files + cluster.backupFiles).map {
+            (cluster.files + cluster.followerFiles).map {
                 File(path: "group-\(cluster.group)/\($0.path)", text: $0.text)
             }
         }
-        return ofGroups + EdgeFiles(groups: addresses).files
+        return ofGroups + EdgeFiles(groups: addresses).files + site
     }
 
     func nextSteps(in directory: String) -> String {
@@ -93,8 +101,8 @@ struct NewGroups {
             running.isEmpty
             ? "\(directory) has the only copy of the keys, so keep it safe.\n"
             : """
-            The keys are those of group 0. Copy the backup's key from there, and the files of
-            "buyer_tokens" if you have any.
+            The keys are those of group 0. Copy the backup's key from there. If you have them, also
+            copy the webhooks' key and secret, and the files of "buyer_tokens".
 
             """
         for cluster in groups {
@@ -110,6 +118,7 @@ struct NewGroups {
                        \(directory)/edge/haproxy-groups.cfg
 
             """
+        text += groups[0].site?.nextSteps(in: directory) ?? ""
         if groups[0].payments.isCompany, count > Self.groupsAtUsualLimitMax {
             text += """
 
@@ -125,8 +134,8 @@ struct NewGroups {
             LAST
             Set "groups": \(count) in the configuration of each older node, and restart them one by
             one. If the groups share a provider's account, also restart the older payment programs
-            with --groups \(count). If you run `holdfast mail` or `webhooks`, start a copy for each
-            new group.
+            with --groups \(count). If you run `holdfast mail` or `webhooks`, each new group needs
+            a copy.
 
             """
     }

@@ -26,12 +26,12 @@ struct NewShop {
         var needsTLS: Bool { user != nil || !["localhost", "127.0.0.1"].contains(host) }
     }
 
-    let domain: String
+    let site: NewSite
     let mailServer: MailServer?
     /// The `From` of messages, with or without a name.
     let sender: String
 
-    var url: String { "https://\(domain)" }
+    var url: String { site.url }
 
     /// The sender's address without the name.
     var senderAddress: Substring {
@@ -39,23 +39,20 @@ struct NewShop {
     }
 
     /// Nil without `--shop`.
-    init?(_ arguments: ParsedArguments) throws(CommandFailure) {
+    init?(_ arguments: ParsedArguments, site: NewSite?) throws(CommandFailure) {
         let smtp = arguments.value("--smtp")
         let from = arguments.value("--from")
         guard smtp != nil || from == nil else { throw .misused("--from needs --smtp") }
-        guard let domain = arguments.value("--shop")?.lowercased() else {
+        guard let site, arguments.value("--shop") != nil else {
             guard smtp == nil else { throw .misused("--smtp needs --shop") }
             return nil
         }
-        guard Self.isHostName(domain), domain.contains("."), !NewCluster.isAddress(domain) else {
-            throw .misused("--shop must be a domain such as tickets.example.org, not \(domain)")
-        }
-        self.domain = domain
+        self.site = site
         mailServer = smtp.flatMap(MailServer.init)
         if let smtp, mailServer == nil {
             throw .misused("--smtp must be USER@HOST, USER@HOST:PORT or HOST:PORT, not \(smtp)")
         }
-        sender = from ?? "tickets@\(domain)"
+        sender = from ?? "tickets@\(site.domain)"
         let parts = senderAddress.split(separator: "@", omittingEmptySubsequences: false)
         guard Self.isPlain(sender), parts.count == 2, !parts[0].isEmpty,
             !parts[0].contains(where: " <>".contains), Self.isHostName(parts[1])
@@ -65,7 +62,7 @@ struct NewShop {
         }
     }
 
-    private static func isHostName(_ text: some StringProtocol) -> Bool {
+    static func isHostName(_ text: some StringProtocol) -> Bool {
         text.split(separator: ".", omittingEmptySubsequences: false).allSatisfy { label in
             !label.isEmpty && label.first != "-"
                 && label.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") }

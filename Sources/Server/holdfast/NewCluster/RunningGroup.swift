@@ -12,6 +12,7 @@ struct RunningGroup {
     /// Nil if it has no payment provider.
     var payments: NewCluster.Payments?
     var trustedProxies: [String] = []
+    var origins: [String] = []
     /// The lines that the new group's file takes over.
     var sharedSettings = ""
 
@@ -23,7 +24,8 @@ struct RunningGroup {
     ]
 
     /// Reads a node's configuration, but not the secrets that it names, which may be elsewhere.
-    init(configuration path: String) throws(CommandFailure) {
+    /// - Parameter watchesWebhooks: whether the new group gets a webhook program to watch.
+    init(configuration path: String, watchesWebhooks: Bool = false) throws(CommandFailure) {
         guard let file = try? JSONValue(parsing: Self.contents(path), dialect: .configuration),
             case .object(let settings) = file, case .array(let members)? = file["members"]
         else { throw CommandFailure("\(path) can't be read as a node's configuration") }
@@ -39,10 +41,15 @@ struct RunningGroup {
         if case .array(let proxies)? = file["trusted_proxies"] {
             trustedProxies = proxies.compactMap(\.text)
         }
+        origins = file.list("cors_origins").compactMap(\.text)
         sharedSettings = "    // The same as in group \(number).\n"
         for setting in settings where !Self.ownSettings.contains(setting.key) {
             if setting.key == "payment_provider", payments != nil { continue }
-            sharedSettings += "    \"\(setting.key)\": \(Self.lines(of: setting.value)),\n"
+            var value = setting.value
+            if setting.key == "watch", !watchesWebhooks {
+                value = .array(file.list("watch").filter { $0.text != "webhooks" })
+            }
+            sharedSettings += "    \"\(setting.key)\": \(Self.lines(of: value)),\n"
         }
     }
 
