@@ -237,6 +237,19 @@ def test_a_shop_with_its_own_certificate_sells_mails_and_admits(machine, browser
     assert call(machine, "/events")["data"] == []
 
 
+def test_a_shop_that_takes_the_money_itself_runs_no_payment_program(machine):
+    own = "holdfast new-cluster --shop tickets.example.org --dir shop --payments own"
+    output = machine.run(f"{own} --webhooks http://127.0.0.1:5000; {INSTALL} {OWN_CERTIFICATE}")
+    assert "is open" in output and "payment" not in output
+    assert machine.attempt("systemctl is-enabled holdfast-payments").returncode == 1
+    machine.run("systemctl is-enabled holdfast-webhooks; systemctl is-active holdfast-webhooks")
+    assert call(machine, "/payment-form") == {"provider": "own"}
+    assert status(machine, "/health") == 200
+    machine.run("holdfast new-cluster --node 10.0.0.1 --payments own --domain example.org")
+    edge = machine.attempt("holdfast-install holdfast-cluster/edge")
+    assert edge.returncode == 1 and "belongs to something else" in edge.stdout
+
+
 def start_authority(machine):
     """Returns certbot's arguments for it. It checks the challenge at nginx's port 80."""
     settings = {"listenAddress": "127.0.0.1:14000", "managementListenAddress": "127.0.0.1:15000"}
