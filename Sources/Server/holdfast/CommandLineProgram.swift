@@ -12,7 +12,8 @@ enum CommandLineProgram {
     static var commands: [Subcommand] {
         [
             NewClusterCommand.command, InitCommand.command, CheckCommand.command,
-            ServeCommand.command, BackupCommand.command, RestoreCommand.command,
+            CheckShopCommand.command, ServeCommand.command, BackupCommand.command,
+            RestoreCommand.command,
             ClusterCommand.command, VenueCommand.command, EventCommand.command,
             OrderCommand.command,
             DrawCommand.command,

@@ -1,0 +1,53 @@
+import CommandSupport
+import SystemIO
+
+/// `holdfast check-shop DIR`.
+enum CheckShopCommand {
+    private static let help = """
+        USAGE: holdfast check-shop DIR [--webhooks-settings FILE]
+
+        DIR is the folder that `holdfast new-cluster --payments own --domain …` wrote, for a cluster
+        of one group. Run the command as root, on the machine that sends the webhooks.
+
+        It checks the nodes, the edge, the embedded map, the shop's two keys, the webhooks and the
+        backup, and that only your shop can book a seat. Each check prints "ok", or "FAILED" with
+        the fix. If any check fails, the command exits with 1.
+
+        You can run it during a sale, because it changes nothing in the cluster. Your receiver gets
+        one signed webhook of the type `webhooks.checked`.
+
+        OPTIONS
+          --webhooks-settings FILE  the service's settings, /etc/holdfast-webhooks/settings by
+                             default
+
+        """
+
+    static var command: Subcommand {
+        Subcommand(
+            "check-shop", "check whether a cluster is ready for your own checkout", help: help,
+            CommandSyntax(words: ["DIR"], options: ["--webhooks-settings"])
+        ) { arguments in
+            let shop = try ShopCheck(directory: arguments.words[0].withoutTrailingSlashes)
+            let settings = arguments.value("--webhooks-settings")
+            let webhooks = { try shop.webhooks(settings ?? "/etc/holdfast-webhooks/settings") }
+            let results = [
+                run("nodes", shop.nodes), run("provider", shop.provider),
+                run("buyers", shop.buyers), run("edge", shop.edge), run("map", shop.map),
+                run("keys", shop.keys), run("webhooks", webhooks), run("backup", shop.backup),
+                run("health", shop.health),
+            ]
+            return results.contains(false) ? ExitCode.failure : ExitCode.success
+        }
+    }
+
+    /// - Parameter check: returns what it has found to be true.
+    private static func run(_ name: String, _ check: () throws -> String) -> Bool {
+        do {
+            writeToStandardOutput("ok      \(name): \(try check())\n")
+            return true
+        } catch {
+            writeToStandardOutput("FAILED  \(name): \(error)\n")
+            return false
+        }
+    }
+}

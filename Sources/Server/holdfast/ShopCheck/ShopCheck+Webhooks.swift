@@ -1,0 +1,109 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// `/health` takes a minute to miss the webhook program, and knows nothing of the receiver before
+/// the first change. So this check reads the service's own files, and calls the receiver.
+extension ShopCheck {
+    private static let service = "holdfast-webhooks"
+
+    func webhooks(_ settingsFile: String) throws -> String {
+        let arguments = words(in: settingsFile) { $0.isWhitespace || $0 == "\"" }
+        func value(of option: String) throws -> String {
+            guard let value = arguments.drop(while: { $0 != option }).dropFirst().first else {
+                throw CommandFailure(
+                    "\(settingsFile) can't be read, or has no \(option). Install the service "
+                        + "\(Self.service), and run this as root on its machine.")
+            }
+            return value
+        }
+        let (receiver, cursorFile) = (try value(of: "--to"), try value(of: "--cursor-file"))
+        try callReceiver(receiver, secretFile: try value(of: "--secret-file"))
+        let before = cursor(in: cursorFile)
+        return try patiently {
+            guard isLocked(cursorFile + ".lock") else {
+                throw CommandFailure(
+                    "their program isn't running. Start the service \(Self.service). "
+                        + Self.seeLog(of: Self.service))
+            }
+            guard let cursor = cursor(in: cursorFile),
+                before != nil && cursor != before || isLatest(cursor)
+            else {
+                throw CommandFailure(
+                    "their program doesn't deliver the changes. \(Self.seeLog(of: Self.service))")
+            }
+            return "their program follows the changes, and your receiver accepts a signed message"
+        }
+    }
+
+    private func callReceiver(_ receiver: String, secretFile: String) throws {
+        let secrets = words(in: secretFile, separatedBy: \.isWhitespace).compactMap {
+            Base64.decode($0.utf8.dropFirst("whsec_".count))
+        }
+        guard !secrets.isEmpty else {
+            throw CommandFailure(
+                "\(secretFile) has no secret. Copy \(directory)/hook-secret there.")
+        }
+        let (id, now) = ("check_" + NewCluster.random(16), SystemClock.wallNow())
+        let (type, seconds) = ("webhooks.checked", now.rawValue / 1_000)
+        let body = """
+            {"type":"\(type)","timestamp":"\(now.text)",\
+            "data":{"cursor":"","at":"\(now.text)","type":"\(type)"}}
+            """
+        let signatures = secrets.map {
+            let content = Array("\(id).\(seconds).\(body)".utf8)
+            return "v1,\(Base64.encode(HMACSHA256.authenticate(content, key: $0)))"
+        }
+        let call = ClusterClient.Call(
+            method: .post, url: receiver, body: Array(body.utf8),
+            headers: [
+                ("Content-Type", "application/json"), ("webhook-id", id),
+                ("webhook-timestamp", "\(seconds)"),
+                ("webhook-signature", signatures.joined(separator: " ")),
+            ], bodyBytesMax: 64 << 20)
+        let status: Int
+        do {
+            status = try stranger.send(call, with: .none).status
+        } catch {
+            throw CommandFailure("\(error). Start your receiver, or correct --to in the settings.")
+        }
+        guard (200..<300).contains(status) else {
+            throw CommandFailure(
+                "your receiver answers \(status). It needs the secret in \(secretFile), and has to "
+                    + "answer types that it doesn't know with 2xx.")
+        }
+    }
+
+    /// The program holds this lock while it runs.
+    private func isLocked(_ path: String) -> Bool {
+        // Trying the lock would create the file for root, and the service couldn't open it.
+        guard FileSystem.exists(path) else { return false }
+        do throws(DirectoryLockError) {
+            _ = try DirectoryLock(file: path)
+            return false
+        } catch {
+            if case .held = error { return true } else { return false }
+        }
+    }
+
+    /// Nil until the program has read from the cluster, and has delivered its first change.
+    private func cursor(in file: String) -> String? {
+        let line = words(in: file, separatedBy: \.isWhitespace)
+        return line.first == "after" ? line.dropFirst().first : nil
+    }
+
+    private func isLatest(_ cursor: String) -> Bool {
+        nodeURLs.contains { url in
+            let answer = try? get("\(url)/changes?limit=1&after=\(cursor)", as: admin)
+            return answer?.document?["data"] == .array([])
+        }
+    }
+
+    /// Leaves out comments. Empty if the file can't be read.
+    private func words(in file: String, separatedBy isSeparator: (Character) -> Bool) -> [String] {
+        String(decoding: (try? readFile(file)) ?? [], as: UTF8.self).split(separator: "\n")
+            .filter { !$0.hasPrefix("#") }
+            .flatMap { $0.split(whereSeparator: isSeparator).map(String.init) }
+    }
+}

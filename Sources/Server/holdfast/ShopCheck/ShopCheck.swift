@@ -1,0 +1,164 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// The checks of `holdfast check-shop`. Each returns what it has found to be true, or throws the
+/// fault with its fix.
+struct ShopCheck {
+    typealias Answer = ClusterClient.Answer
+
+    let directory: String
+    /// From the folder, because an operator's key could change the addresses that a node reports.
+    let nodeURLs: [String]
+    let origins: [String]
+    let admin: ClusterClient
+    let buyer: ClusterClient
+    let seller: ClusterClient
+    let stranger: ClusterClient
+
+    /// Longer than an election, and than the pause between two calls of a follower.
+    private static let patience = Milliseconds.seconds(12)
+
+    init(directory: String) throws(CommandFailure) {
+        guard !FileSystem.exists("\(directory)/group-0") else {
+            throw CommandFailure("\(directory) has several groups, and only one can be checked")
+        }
+        let group = try RunningGroup(configuration: Self.configuration(in: directory))
+        self.directory = directory
+        nodeURLs = group.addresses.map { "http://\($0)" }
+        origins = group.origins
+        admin = try ClusterClient(keyFile: "\(directory)/admin-key")
+        buyer = try ClusterClient(keyFile: "\(directory)/shop-key")
+        seller = try ClusterClient(keyFile: "\(directory)/seller-key")
+        stranger = try ClusterClient(keyFile: nil)
+    }
+
+    private static func configuration(in directory: String) -> String {
+        "\(directory)/node-1/holdfast/node.json"
+    }
+
+    // MARK: the cluster
+
+    func nodes() throws -> String {
+        try patiently {
+            let statuses = try nodeURLs.map(status)
+            guard let leader = statuses.first(where: { $0.role == "leader" }),
+                statuses.allSatisfy({ $0.cluster == leader.cluster && $0.leader == leader.node })
+            else {
+                throw CommandFailure(
+                    "the nodes don't follow one leader. A new cluster needs `holdfast init "
+                        + "--new-cluster` on each. Otherwise, see \"No leader\" in the runbook.")
+            }
+            guard Set(leader.members.map(\.id)) == Set(statuses.map(\.node)) else {
+                throw CommandFailure(
+                    "the members have changed. Correct `members` in "
+                        + "\(Self.configuration(in: directory)).")
+            }
+            for (url, status) in zip(nodeURLs, statuses) {
+                if let impairment = status.impairments.first {
+                    throw CommandFailure(
+                        "\(url): \(impairment.detail) Look up \(impairment.code) in the runbook.")
+                }
+                guard let member = leader.member(status.node), member.isHealthy, member.votes,
+                    try get("\(url)/readyz").status == 200
+                else { throw CommandFailure("\(url) doesn't keep up. \(Self.seeLog())") }
+            }
+            return "all \(statuses.count) are ready, and node \(leader.node) leads"
+        }
+    }
+
+    func provider() throws -> String {
+        for url in nodeURLs {
+            let kind = try status(of: url).paymentProvider
+            guard kind != "own" else { continue }
+            let harm = kind == "simulated" ? ", so buyers get tickets for free" : ""
+            throw CommandFailure(
+                "the provider of \(url) is \(kind ?? "unknown")\(harm). "
+                    + Self.set(#""payment_provider": {"kind": "own"}"#))
+        }
+        return "all nodes leave payments to your shop"
+    }
+
+    func health() throws -> String {
+        for url in nodeURLs {
+            let answer = try get("\(url)/health", as: admin)
+            guard answer.status != 200 else { continue }
+            let details = answer.document?.list("problems").compactMap { $0["detail"]?.text } ?? []
+            throw CommandFailure(details.isEmpty ? answer.detail : details.joined(separator: " "))
+        }
+        return "no node knows of a problem"
+    }
+
+    /// A node moves this time on only while the backup matches its log.
+    func backup() throws -> String {
+        let before = try backupTime()
+        return try patiently {
+            // The first value after a start proves nothing, so a later one has to follow it.
+            let first = before > 0 ? before : try backupTime()
+            admin.wait(.seconds(2))
+            guard first > 0, try backupTime() > first else {
+                throw CommandFailure(
+                    "no backup keeps up with the nodes. Start the service holdfast-backup. "
+                        + Self.seeLog(of: "holdfast-backup"))
+            }
+            return "its folder has the latest changes"
+        }
+    }
+
+    private func backupTime() throws -> Double {
+        let name = "holdfast_backup_complete_timestamp_seconds "
+        let answers = nodeURLs.compactMap { try? get("\($0)/metrics", as: admin) }
+        let lines = answers.flatMap {
+            String(decoding: $0.bytes, as: UTF8.self).split(separator: "\n")
+        }
+        return lines.filter { $0.hasPrefix(name) }.compactMap { Double($0.dropFirst(name.count)) }
+            .max() ?? 0
+    }
+
+    // MARK: calls
+
+    private func status(of url: String) throws -> ClusterStatus {
+        let answer = try get("\(url)/cluster/status", as: admin)
+        guard let status = ClusterStatus(answer.bytes) else {
+            throw CommandFailure("\(url): \(answer.detail) Is it a node of \(directory)?")
+        }
+        return status
+    }
+
+    func get(_ url: String, as client: ClusterClient? = nil) throws -> Answer {
+        try send(ClusterClient.Call(method: .get, url: url, bodyBytesMax: 64 << 20), as: client)
+    }
+
+    /// - Parameter client: nil sends no key.
+    func send(_ call: ClusterClient.Call, as client: ClusterClient?) throws -> Answer {
+        do {
+            return try (client ?? stranger).send(call, with: .key)
+        } catch {
+            let isNode = nodeURLs.contains { call.url.hasPrefix($0 + "/") }
+            let fix =
+                isNode
+                ? "Start the node. \(Self.seeLog())"
+                : "Check the domain's addresses, the certificate and its chain, and nginx."
+            throw CommandFailure("\(error). \(fix)")
+        }
+    }
+
+    /// Repeats a check that may fail for a moment, such as right after a start.
+    func patiently(_ check: () throws -> String) throws -> String {
+        let end = SystemClock.monotonicNow() + Self.patience
+        while SystemClock.monotonicNow() < end {
+            if let finding = try? check() { return finding }
+            admin.wait(Milliseconds(500))
+        }
+        return try check()
+    }
+
+    static func set(_ setting: String) -> String {
+        "Set \(setting) in each /etc/holdfast/node.json, and restart the nodes one by one."
+    }
+
+    static func seeLog(of service: String = "holdfast") -> String {
+        "If it runs, see `journalctl -u \(service)`."
+    }
+}
