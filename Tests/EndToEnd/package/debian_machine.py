@@ -1,4 +1,4 @@
-"""A Debian in a folder, with systemd and a network that has nothing but loopback."""
+"""A Debian in a folder, with systemd and a network of its own that begins with only loopback."""
 
 import contextlib
 import os
@@ -49,7 +49,7 @@ def install_packages(root: Path, commands: str) -> None:
 
 class Machine:
     def __init__(self, root: Path, first_process: str) -> None:
-        self.root = root
+        self.root, self.first_process = root, first_process
         # The words before a program of this machine that is to use the other one's network.
         self.network = ["nsenter", "--target", first_process, "--net"]
         self.shell = [*self.network, "--mount", "--pid", "--uts", "--ipc", "--root", "--wd"]
