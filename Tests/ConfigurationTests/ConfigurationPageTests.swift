@@ -85,9 +85,8 @@ import Testing
         #expect(nodes.map(\.nodeID.rawValue) == (1...UInt16(count)).map(\.self))
         for node in nodes {
             #expect(node.members.count == count)
-            let isAlone = count == 1
-            #expect(node.warnings.count { $0.contains("any token pays") } == (isAlone ? 0 : 1))
-            #expect(node.warnings.count == (isAlone ? 0 : 1))
+            // Only the example for development gives tickets away.
+            #expect(node.warnings == (count == 1 ? [PaymentProviderKind.simulationWarning] : []))
             // Only the settings that identify a node may differ.
             var other = node
             other.file = nodes[0].file

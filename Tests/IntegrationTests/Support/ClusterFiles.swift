@@ -87,10 +87,18 @@ struct ClusterFiles {
         let example = Self.repository.appending(path: "\(size.exampleFolder)/node-\(node).json")
         var text = try String(contentsOf: example, encoding: .utf8)
         func replace(_ old: String, _ new: String) { text = text.replacing(old, with: new) }
-        // This goes first, because a node may be given the port that is replaced here.
-        for host in ["payments.example.net", "127.0.0.1"] {
-            replace("\(host):10100", "127.0.0.1:\(providerPort)")
-        }
+        // Tests pay by card, which the examples for several machines don't offer.
+        replace(
+            #"{ "kind": "own" }"#,
+            """
+            {
+                    "kind": "simulated",
+                    "url": "http://127.0.0.1:10100",
+                    "webhook_secret_file": "webhook-secret",
+                }
+            """)
+        // This precedes the other ports, because a node may be given the one that is replaced here.
+        replace("127.0.0.1:10100", "127.0.0.1:\(providerPort)")
         for member in size.nodes {
             replace("holdfast-\(member).example.net:8101", "127.0.0.1:\(httpPort(of: member))")
             replace("holdfast-\(member).example.net:9101", "127.0.0.1:\(raftPort(of: member))")
