@@ -17,7 +17,7 @@ import urllib.parse
 import urllib.request
 
 import pytest
-from cluster import ROOT
+from cluster import ROOT, Cluster, wait_until
 from commands import require, run
 from ports import free_port
 
@@ -345,3 +345,42 @@ def test_a_sale_fills_the_dashboard_and_raises_no_alert(cluster, prometheus):
         check_dashboard(prometheus)
         check_series(prometheus, prometheus.rules())
         check_silence(prometheus)
+
+
+def sell_and_pay_back(cluster):
+    """As a shop with its own checkout: some cards fail, some buyers leave, and the show is off."""
+    shop = cluster.client()
+    rows = [{"id": "A", "seats": {"from": 1, "to": 40}}]
+    event = cluster.make_event("Final", [{"id": "S", "name": "S", "rows": rows}], {"*": 1000})
+    for number, status in enumerate(["succeeded", "succeeded", "failed", None] * 10):
+        key = f"buyer-{number}"
+        hold = shop.hold(event, key=key, user_id=key, pick={"quantity": 1})
+        order = shop.buy(hold["hold_id"], key=key, paying={} if status else {"seconds": 1})
+        if status:
+            shop.report_payment(order["payment_id"], status)
+    cluster.ask("PATCH", f"/events/{event}", {"status": "cancelled"})
+    wait_until(lambda: len(shop.owed_refunds()) == 20, "the refunds")
+    for refund in shop.owed_refunds()[:15]:
+        shop.report_refund(refund["refund_id"])
+
+
+def test_a_shop_with_its_own_checkout_raises_no_alert_about_payments(tmp_path):
+    config = tmp_path / "prometheus.yml"
+    with Cluster(tmp_path / "cluster", 1, ["--payments", "own"]) as cluster:
+        target = {"targets": [cluster.nodes[0].removeprefix("http://")]}
+        config.write_text(json.dumps({
+            "global": {"scrape_interval": "200ms", "evaluation_interval": "500ms"},
+            "rule_files": [str(MONITORING / "holdfast-alerts.yml")],
+            "scrape_configs": [{"job_name": "holdfast", "static_configs": [target]}]}))
+        prometheus = Prometheus(tmp_path, config, free_port())
+        try:
+            await_status(prometheus.url + "/-/ready", "Prometheus runs")
+            wait_until(lambda: prometheus.values("up == 1"), "the first scrape")
+            sell_and_pay_back(cluster)
+            # The rules have run twice since the last call.
+            settled = "min_over_time(holdfast_refunds_due_by_hand[2s]) == 5"
+            wait_until(lambda: prometheus.values(settled), "the gauge of refunds")
+            names = 'alertname=~"Holdfast(Commits|Money|Nobody|Payment|Problem|Refunds|Webhooks).*"'
+            assert not prometheus.values(f"ALERTS{{{names}}}")
+        finally:
+            prometheus.end()

@@ -360,7 +360,8 @@ tests:
           count by (job) (ALERTS{alertname="HoldfastPaymentsUnanswered", alertstate="firing"})
         eval_time: 3m
         exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
-  # Fires if payments no longer succeed. Doesn't if one a minute does, or if few buyers try.
+  # Fires if cards no longer succeed while the box office sells, or if a shop's commits all fail.
+  # Doesn't if one card a minute succeeds, or if few buyers try.
   - name: HoldfastNobodyPays
     interval: 1m
     input_series:
@@ -368,6 +369,12 @@ tests:
         values: 0+10x15
       - series: holdfast_payment_attempts_total{outcome="succeeded", job="holdfast-ill"}
         values: 0+9x3 27x11
+      - series: holdfast_commits_total{outcome="paying", job="holdfast-ill"}
+        values: 0+10x15
+      - series: holdfast_commits_total{outcome="paying", job="holdfast-ill-shop"}
+        values: 0+9x3 27x11
+      - series: holdfast_commits_total{outcome="unavailable", job="holdfast-ill-shop"}
+        values: 0x3 10+10x11
       - series: holdfast_commits_total{outcome="pending", job="holdfast-well"}
         values: 0+10x15
       - series: holdfast_payment_attempts_total{outcome="succeeded", job="holdfast-well"}
@@ -379,7 +386,9 @@ tests:
           count by (job) (
             max_over_time(ALERTS{alertname="HoldfastNobodyPays", alertstate="firing"}[1d]))
         eval_time: 15m
-        exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
+        exp_samples:
+          - {labels: '{job="holdfast-ill"}', value: 1}
+          - {labels: '{job="holdfast-ill-shop"}', value: 1}
   # Fires if 15 % are declined. Doesn't if 8 % are, or if all are but only 15 in five minutes.
   - name: HoldfastPaymentsFail
     interval: 1m
@@ -644,6 +653,28 @@ tests:
             value: 1
       - expr: ALERTS{alertname="HoldfastUnwatched", alertstate="firing"}
         eval_time: 6m
+
+  # A shop takes the money itself, at 5,000 holds and 2,000 commits a second. It has an election in
+  # the tenth minute. Then it cancels 40,000 orders one by one, and pays them back within an hour.
+  # A node counts the refunds by hand only every two seconds, so that gauge lags.
+  - name: a shop with its own checkout
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_holds_total{outcome="accepted", job="holdfast"}', values: 0+300000x80}
+      - {series: 'holdfast_holds_total{outcome="unknown", job="holdfast"}', values: 0x9 500x70}
+      - {series: 'holdfast_commits_total{outcome="paying", job="holdfast"}', values: 0+120000x80}
+      - {series: 'holdfast_commits_total{outcome="pending", job="holdfast"}', values: 0x80}
+      - {series: 'holdfast_commits_total{outcome="unknown", job="holdfast"}', values: 0x9 200x70}
+      - series: holdfast_payment_attempts_total{outcome="succeeded", job="holdfast"}
+        values: 0x80
+      - series: holdfast_refunds_due{job="holdfast"}
+        values: 0x19 0+1000x20 19500-500x39
+      - series: holdfast_refunds_due_by_hand{job="holdfast"}
+        values: 0x20 980+1000x19 19510-500x38 0
+    promql_expr_test:
+      - expr: |
+          count by (alertname) (max_over_time(ALERTS{alertstate="firing", job="holdfast"}[1d]))
+        eval_time: 80m
 
   # What people are told. The link begins with the label `runbook` from prometheus.yml.
   - interval: 1m

@@ -288,7 +288,9 @@ groups:
           summary: The payment program doesn't respond, so nobody can pay
           description: '{{ $labels.instance }} has had no response for 30 seconds.'
           runbook_url: '{{ $externalLabels.runbook }}/Payments.md#provider-unreachable'
-      # A provider that is down declines nothing, so payments stay open.
+      # A provider that is down declines nothing, so payments stay open. Money that a shop takes
+      # itself is no payment attempt. So if no commit waits for a provider, it is enough that some
+      # commits get through.
       - alert: HoldfastNobodyPays
         expr: |
           sum by (job, group) (
@@ -296,6 +298,11 @@ groups:
           unless on (job, group)
             sum by (job, group) (
               increase(holdfast_payment_attempts_total{outcome="succeeded"}[5m])) > 0
+          unless on (job, group) (
+            sum by (job, group) (
+              increase(holdfast_commits_total{outcome=~"paying|confirmed"}[5m])) > 0
+            unless sum by (job, group) (
+              increase(holdfast_commits_total{outcome="pending"}[5m])) > 0)
         for: 2m
         labels: {severity: page}
         annotations:
@@ -344,8 +351,11 @@ groups:
             complete.
           runbook_url: '{{ $externalLabels.runbook }}/Payments.md#some-payments-fail'
       - alert: HoldfastRefundsDue
-        # Older nodes lack the second metric.
-        expr: (holdfast_refunds_due - holdfast_refunds_due_by_hand or holdfast_refunds_due) > 0
+        # Older nodes lack the second metric. It lags by up to two seconds, so while a shop's own
+        # refunds pile up, the difference alone is always positive.
+        expr: |
+          (holdfast_refunds_due - holdfast_refunds_due_by_hand or holdfast_refunds_due) > 0
+          unless holdfast_refunds_due offset 10s <= holdfast_refunds_due_by_hand
         for: 10m
         labels: {severity: ticket}
         annotations:
