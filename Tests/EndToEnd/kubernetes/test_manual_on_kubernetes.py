@@ -13,6 +13,7 @@ from own_cluster import OwnCluster
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
 SETTINGS = "settings/kustomization.yaml"
 CREATE, INITIALISE = lines("--dir tickets"), lines("--new-cluster")
+TLS, STRIPE = lines("secret tls"), lines("=stripe-webhook-secret\n")
 UPDATE = lines("rollout status deployment -l app")
 RESTORE = lines("restore tickets/kubernetes.yaml\n").strip()
 OURS = "namespace/holdfast{,-group-1,-outside} priorityclass/holdfast-{nodes,programs}"
@@ -41,14 +42,16 @@ def desk(tmp_path_factory, pytestconfig):
 
 
 @pytest.fixture(scope="module")
-def shop(desk):
-    """Production, as the last release set it up."""
+def production(desk):
     if sum("taints" not in machine["spec"] for machine in desk.get("nodes")) < 3:
         pytest.skip("production needs three machines")
+
+
+@pytest.fixture(scope="module")
+def shop(desk, production):
+    """Production, as the last release set it up."""
     desk.take_manifests(RELEASE)
-    # Otherwise, its edges don't fit on these machines.
-    desk.edit("base/edge/edge.yaml", 'cpu: "1"', "cpu: 200m")
-    desk.run(f"{CREATE}{lines('secret tls')}kubectl apply -k $OVERLAY\n{INITIALISE}")
+    desk.run(f"PAYMENTS=stripe\n{CREATE}{TLS}{STRIPE}kubectl apply -k $OVERLAY\n{INITIALISE}")
     # Name servers remember for 30 s that a pod didn't exist, so two nodes may not have met yet.
     desk.run("sleep 40")
     return desk
@@ -88,13 +91,24 @@ def test_trial_sells_a_seat(desk):
     desk.run("kubectl delete namespace holdfast; rm -r tickets; sleep 30")
 
 
+def test_own_checkout_sells_without_a_payment_program(desk, production):
+    desk.take_manifests()
+    desk.edit(SETTINGS, "# - ../own", "- ../own")
+    desk.run(f"PAYMENTS=own\n{CREATE}{TLS}kubectl apply -k $OVERLAY\n{INITIALISE}")
+    assert not desk.pods("payments")
+    key = (desk.folder / "tickets/seller-key").read_text().strip()
+    assert desk.outside("check_out", key) == ["no_provider", "confirmed"]
+    eventually(lambda: not problems(desk))
+    desk.run("kubectl delete namespace holdfast; rm -r tickets")
+
+
 def test_released_cluster_takes_the_new_manifests_and_version_and_keeps_its_volumes(shop):
     claims = {claim["metadata"]["uid"] for claim in shop.get("pvc")}
     shop.order = shop.outside("buy")
     shop.take_manifests()
     with shop.sale("upgrade"):
         shop.run(UPDATE)
-    assert claims < {claim["metadata"]["uid"] for claim in shop.get("pvc")}
+    assert claims == {claim["metadata"]["uid"] for claim in shop.get("pvc")}
     assert len(shop.pods("edge")) >= 2
     eventually(lambda: not problems(shop))
 
@@ -161,10 +175,11 @@ def test_node_restarts_while_edges_wait_for_a_processor(shop, machines):
 
 def test_lost_site_is_restored_from_a_file_with_mail_and_webhooks(shop):
     shop.take_manifests()
-    shop.edit(SETTINGS, "# - ../", "- ../")
+    for program in ("mail", "webhooks"):
+        shop.edit(SETTINGS, f"# - ../{program}", f"- ../{program}")
     shop.environment["RECEIVER_URL"] = "http://outside.holdfast-outside/"
     shop.run("kubectl delete namespace holdfast\n" + CREATE[CREATE.index("kubectl") :])
-    shop.run(lines("secret tls") + lines("holdfast-mail") + "kubectl apply -k $OVERLAY")
+    shop.run(TLS + STRIPE + lines("holdfast-mail") + "kubectl apply -k $OVERLAY")
     advice = shop.run("BACKUP_FILE=$(ls backup-*.tar | tail -1)\n" + lines("--file"))
     shop.settle()
     eventually(lambda: has(shop, shop.order))
@@ -225,7 +240,8 @@ def test_node_is_added_and_removed(shop, machines):
 
 
 def test_second_group_sells_behind_the_same_edges(shop, machines):
-    shop.run(lines("--beside") + INITIALISE)
+    shop.run(lines("--beside") + lines("webhook-secret-1"))
+    shop.run(lines("two-groups/group-1") + INITIALISE)
     shop.run(lines("two-groups/group-0"))
     assert shop.outside("buy", None, 1)["status"] == "confirmed"
     assert shop.outside("ask", "POST", "/webhooks/1")[0] == 400

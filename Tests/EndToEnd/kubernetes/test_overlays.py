@@ -1,28 +1,128 @@
 """What can be checked without a cluster."""
 
 import ast
+import hashlib
+import os
 import re
 import shutil
 
 import pytest
 from cluster import ROOT
-from commands import PROGRAMS, run
+from commands import PROGRAMS, attempt, run
 from desk import BLOCKS, lines
 from images import HERE
 
+OVERLAYS = ["production", "blue-green", "two-groups/group-0", "two-groups/group-1"]
+NODES = ROOT / "cluster-configs/kubernetes/base/nodes"
+OWN = r"s|# (.*\.\./own)|\1|"
 
-@pytest.mark.parametrize(
-    "overlay", ["production", "blue-green", "two-groups/group-0", "two-groups/group-1"]
-)
-def test_one_file_sets_the_image_and_the_number_of_edges(overlay, tmp_path):
+# Replaces the paths and names that exist only in a pod.
+LOCAL = r"s#/etc/holdfast/secrets/|/var/lib/##; s#holdfast-(.)\.holdfast-nodes#127.0.0.\1#g; "
+LOCAL += "s#holdfast-payments#127.0.0.1#"
+
+
+def render(overlay, folder, edits=""):
+    """The overlay's manifests, after sed has edited the settings."""
     if not shutil.which("kubectl"):
         pytest.skip("kubectl is missing")
-    folder = shutil.copytree(ROOT / "cluster-configs", tmp_path / "configs") / "kubernetes"
-    edits = "s|registry.example|mine.example|; s|value: 2}|value: 7}|; s|# - |- |"
-    run("sed", "-i", edits, folder / "settings/kustomization.yaml")
-    text = run("kubectl", "kustomize", folder / overlay)
+    copy = shutil.copytree(ROOT / "cluster-configs", folder / "configs") / "kubernetes"
+    settings = [copy / name / "kustomization.yaml" for name in ("settings", "trial")]
+    run("sed", "-Ei", edits, *settings)
+    return run("kubectl", "kustomize", copy / overlay)
+
+
+def new_cluster(folder, *options):
+    """Returns the output, and the values in kubernetes.yaml."""
+    output = run(PROGRAMS / "holdfast", "new-cluster", "--kubernetes", "--dir", folder, *options)
+    return output, dict(re.findall(r'  (\S+): "(.*)"', (folder / "kubernetes.yaml").read_text()))
+
+
+def prepare(folder, manifests, values, programs=PROGRAMS):
+    """Runs a pod's script, and then `holdfast check` on the node.json that it writes."""
+    [node] = [one for one in manifests.split("\n---\n") if "\nkind: StatefulSet" in one]
+    environment = values | dict(re.findall(r'name: ([A-Z_]+)\n +value: "?(\w+)', node))
+    environment |= {"POD_NAME": "holdfast-1", "MEMORY": str(2**30)}
+    environment["CLUSTER_SECRET"] = values["cluster-secret"]
+    environment["PATH"] = f"{programs}:{os.environ['PATH']}"
+    for secret in ("cluster-secret", "webhook-secret"):
+        (folder / secret).touch(0o600)
+        (folder / secret).write_text(values[secret])
+    script = ["sh", NODES / "prepare-node.sh", NODES / "node.json", "node.json"]
+    check = ["sh", "-ec", 'sed -E "$1" node.json >local.json; "$0" check --config local.json']
+    check += [PROGRAMS / "holdfast", LOCAL]
+    return attempt(*script, *check, cwd=folder, env=environment)
+
+
+def configuration(folder, *arguments):
+    done = prepare(folder, *arguments)
+    assert done.returncode == 0, done.stdout
+    return (folder / "node.json").read_text()
+
+
+@pytest.mark.parametrize("overlay", OVERLAYS)
+def test_one_file_sets_the_image_and_the_number_of_edges(overlay, tmp_path):
+    edits = r"s|registry.example|mine.example|; s|value: 2\}|value: 7}|; /own/!s|# - |- |"
+    text = render(overlay, tmp_path, edits)
     assert set(re.findall(r"image: (?!nginx:)(.*)", text)) == {"mine.example/holdfast:1"}
     assert text.count("minReplicas: 7") == text.count("kind: HorizontalPodAutoscaler")
+
+
+@pytest.mark.parametrize("overlay", [*OVERLAYS, "trial"])
+def test_own_needs_no_payment_program_and_gives_no_warning(overlay, tmp_path):
+    output, values = new_cluster(tmp_path / "tickets", "--payments", "own")
+    manifests = render(overlay, tmp_path, OWN)
+    assert not re.search("name: holdfast-(payments|provider)", manifests, re.IGNORECASE)
+    done = prepare(tmp_path, manifests, values)
+    assert done.returncode == 0 and "warning" not in output + done.stdout, done.stdout
+    text = (tmp_path / "node.json").read_text()
+    assert re.search(r'"payment_provider": \{\s*"kind": "own",\s*\}', text)
+    digest = hashlib.sha256((tmp_path / "tickets/seller-key").read_bytes().strip()).hexdigest()
+    assert f'"{digest}", "role": "seller"' in text and '"calls": "orders"' in text
+
+
+@pytest.mark.parametrize("overlay", ["production", "trial"])
+def test_own_keeps_a_payment_program_only_for_its_former_work(overlay, tmp_path):
+    _, values = new_cluster(tmp_path / "tickets", "--payments", "own")
+    text = configuration(tmp_path, render(overlay, tmp_path), values)
+    assert re.search(r'"kind": "own",\s*"url": "http://holdfast-payments', text)
+
+
+@pytest.mark.parametrize(
+    ("payments", "overlay", "edits"),
+    [("stripe", "trial", ""), ("simulated", "production", ""), ("stripe", "production", OWN)],
+)
+def test_node_does_not_start_with_a_provider_that_was_not_chosen(
+    payments, overlay, edits, tmp_path
+):
+    _, values = new_cluster(tmp_path / "tickets", "--payments", payments)
+    done = prepare(tmp_path, render(overlay, tmp_path, edits), values)
+    assert done.returncode == 1 and f"kubernetes.yaml is {payments}, but" in done.stdout
+
+
+@pytest.mark.parametrize(("overlay", "kind"), [("production", "stripe"), ("trial", "simulated")])
+def test_overlay_decides_if_the_file_names_no_provider(overlay, kind, tmp_path):
+    output, values = new_cluster(tmp_path / "tickets")
+    assert "Production uses Stripe. In the trial, payments are simulated" in output
+    # Now it is a file of version 0.3.
+    del values["SELLER_KEY_SHA256"]
+    assert f'"kind": "{kind}"' in configuration(tmp_path, render(overlay, tmp_path), values)
+
+
+def test_pod_of_version_0_3_gets_no_limit_that_it_would_refuse(tmp_path):
+    (tmp_path / "old").mkdir()
+    (tmp_path / "old/holdfast").touch(0o700)
+    (tmp_path / "old/holdfast").write_text("#!/bin/sh\necho holdfast 0.3.0\n")
+    _, values = new_cluster(tmp_path / "tickets", "--payments", "stripe")
+    text = configuration(tmp_path, render("production", tmp_path), values, tmp_path / "old")
+    assert '"calls": "back_office"' in text and '"calls": "orders"' not in text
+
+
+def test_second_group_has_the_keys_and_the_provider_of_the_first(tmp_path):
+    _, first = new_cluster(tmp_path / "first", "--payments", "own")
+    _, second = new_cluster(tmp_path / "second", "--beside", tmp_path / "first/kubernetes.yaml")
+    differing = {name for name, _ in first.items() ^ second.items()}
+    assert differing == {"CLUSTER_ID", "cluster-secret", "webhook-secret"}
+    assert second["PAYMENT_PROVIDER"] == "own"
 
 
 def test_every_block_of_commands_in_the_manual_has_a_test():

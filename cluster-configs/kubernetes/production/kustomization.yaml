@@ -1,4 +1,5 @@
-# Three nodes on machines of their own, cards by Stripe, TLS. See Kubernetes.md in the manual.
+# Three nodes on machines of their own, TLS, and cards by Stripe unless the settings have `own`. See
+# Kubernetes.md in the manual.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: holdfast

@@ -10,6 +10,8 @@ components:
   - ../backup
   # - ../mail
   # - ../webhooks
+  # Removes the payment programs, if your shop takes the money itself.
+  # - ../own
 patches:
   # The number of edges.
   - target: {kind: HorizontalPodAutoscaler}

@@ -7,6 +7,8 @@ resources:
   - ../base/edge
   - ../base/network
   - provider.yaml
+# Removes the simulated provider, if your shop takes the money itself.
+# components: [../own]
 images:
   - name: holdfast
     newTag: trial

@@ -39,6 +39,18 @@ def buy(event=None, group=None):
     return shop.buy(hold["hold_id"], key=key, payment_token="tok_visa")
 
 
+def check_out(seller_key):
+    """Tries a card, then takes the money as a shop does. Returns how each attempt ended."""
+    hold = shop.hold(new_event(1), key="hold", user_id="ada", pick={"quantity": 1})["hold_id"]
+    try:
+        by_card = shop.buy(hold, key="card", payment_token="tok_visa")["status"]
+    except holdfast.Problem as problem:
+        by_card = problem.code
+    seller = holdfast.Client([URL], seller_key, timeout=300)
+    payment = seller.buy(hold, key="own", paying={})["payment_id"]
+    return [by_card, seller.report_payment(payment, "succeeded")["status"]]
+
+
 def knock():
     """Keeps the edges busy with TLS handshakes for ten seconds."""
     end = time.monotonic() + 10

@@ -67,6 +67,7 @@ spec:
             # Of the cluster's first day. It stays as it is when members are added.
             - name: FIRST_MEMBERS
               value: "3"
+            # The provider of the payment program that these manifests run.
             - name: PAYMENTS
               value: stripe
             # In bytes.

@@ -36,7 +36,21 @@ watched=${HAS_BACKUP:+'"backup",'}${HAS_MAIL:+'"mail",'}${HAS_WEBHOOKS:+'"webhoo
 # Versions before 0.3 don't start with this setting.
 holdfast version | grep -q '^holdfast 0\.[0-2]\.' ||
     PROGRAM_SETTINGS=$PROGRAM_SETTINGS${watched:+" \"watch\": [$watched],"}
+# Versions before 0.4 wrote no seller's key.
+SELLER_KEY=${SELLER_KEY_SHA256:+$(printf '{ "name": "seller", "sha256": "%s", "role": "seller" },' \
+    "$SELLER_KEY_SHA256")}
+
+# The manifests decide which payment program runs, and `new-cluster --payments` who takes the money.
+# Only `own` may have another provider's program, which then finishes that provider's work.
+[ -z "${NO_PAYMENT_PROGRAM:-}" ] || PAYMENTS=own
+program_kind=$PAYMENTS PAYMENTS=${PAYMENT_PROVIDER:-$PAYMENTS}
+if [ "$PAYMENTS" != own ] && [ "$PAYMENTS" != "$program_kind" ]; then
+    echo "error: PAYMENT_PROVIDER in kubernetes.yaml is $PAYMENTS, but the manifests are for" \
+        "$program_kind; correct one of them, and apply it" >&2
+    exit 1
+fi
 export NODE_ID GROUP_SETTINGS MEMBERS ENDED_HOLDS_BYTES_MAX PROGRAM_KEYS PROGRAM_SETTINGS
+export SELLER_KEY PAYMENTS
 
 awk '
     {
@@ -50,6 +64,10 @@ awk '
         }
         print
     }' "$template" >"$config"
+[ "$program_kind" != own ] ||
+    sed -i '/"payment_provider"/,/}/ { /^ *"url"/d; /^ *"webhook_secret_file"/d; }' "$config"
+# Versions before 0.4 don't start with this limit.
+! holdfast version | grep -q '^holdfast 0\.[0-3]\.' || sed -i '/"calls": "orders"/d' "$config"
 
 # The restore Job runs its own command with this configuration.
 shift 2
