@@ -5,9 +5,7 @@ extension NewCluster {
             \(directory) has the new cluster's files and the only copy of its keys, so keep it safe.
 
             """
-        guard !nodes.isEmpty else {
-            return head + "Next:\n  kubectl apply -f \(directory)/kubernetes.yaml\n"
-        }
+        guard !nodes.isEmpty else { return head + kubernetesSteps(in: directory) }
         if let shop { return head + shop.nextSteps(in: directory, payments: payments) }
         let steps = head + startingSteps(in: directory) + (site?.nextSteps(in: directory) ?? "")
         guard payments != .own else {

@@ -64,6 +64,8 @@ struct NewCluster {
 
     private(set) var nodes: [Node]
     let payments: Payments
+    /// Whether the cluster is for Kubernetes, and `--payments` is missing.
+    var leavesPaymentsToOverlay = false
     let edges: [String]
     /// The shop's public address, for Stripe.
     var returnURL: String?
@@ -123,8 +125,9 @@ struct NewCluster {
 
     var keyFiles: [File] {
         guard model == nil else { return [] }
-        var files = [("admin-key", keys.admin), ("shop-key", keys.shop)]
-        if !nodes.isEmpty { files.append(("seller-key", keys.seller)) }
+        var files = [
+            ("admin-key", keys.admin), ("shop-key", keys.shop), ("seller-key", keys.seller),
+        ]
         if let webhooks { files.append(("hook-secret", webhooks.secret)) }
         return files.map { File(path: $0, text: $1 + "\n") }
     }

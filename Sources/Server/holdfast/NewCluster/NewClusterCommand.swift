@@ -10,7 +10,7 @@ enum NewClusterCommand {
     private static let help = """
         USAGE: holdfast new-cluster --node HOST[:PORT] [--node HOST[:PORT] …] [OPTIONS]
                holdfast new-cluster --shop DOMAIN --payments WORD [OPTIONS]
-               holdfast new-cluster --kubernetes [--beside FILE] [--dir DIR]
+               holdfast new-cluster --kubernetes [--payments WORD | --beside FILE] [--dir DIR]
 
         Generates the cluster's id, secrets and keys, and writes a folder for each node and one
         for the backup program. You copy each to /etc on its machine. Then the command prints the
@@ -34,7 +34,8 @@ enum NewClusterCommand {
           --dir DIR          folder to create, holdfast-cluster by default. It must not exist
           --payments WORD    who takes the money: own (your shop or box office), stripe, razorpay
                              or simulated. With simulated, every card works and no money moves. It
-                             is the default without --shop and --domain
+                             is the default without --shop and --domain. With --kubernetes, the
+                             overlay has the default
           --publishable-key KEY  for Stripe: pk_live_…, with which the pages show Stripe's form
           --return-url URL   for Stripe: your shop's public address, to which banks send buyers back
           --domain DOMAIN    the cluster's public name. DIR/edge gets an nginx site for it, which
@@ -86,7 +87,9 @@ enum NewClusterCommand {
             FileSystem.restrictNewFiles()
             try writeFiles(groups.files, to: directory)
             writeToStandardOutput(groups.nextSteps(in: directory))
-            if groups.groups[0].isSimulated {
+            if groups.groups[0].leavesPaymentsToOverlay {
+                writeToStandardError("warning: \(NewCluster.overlayWarning).\n")
+            } else if groups.groups[0].isSimulated {
                 writeToStandardError(
                     "warning: \(PaymentProviderKind.simulationWarning). To sell, use --payments "
                         + "own, stripe or razorpay.\n")
@@ -172,6 +175,8 @@ extension NewCluster {
         self.shop = shop
         self.site = site
         self.model = model
+        leavesPaymentsToOverlay =
+            nodes.isEmpty && model == nil && arguments.value("--payments") == nil
         try readCheckoutOptions(arguments)
     }
 

@@ -60,7 +60,10 @@ struct RunningGroup {
             $0.hasPrefix("  ") && $0.prefix { $0 != ":" }.hasSuffix("_KEY_SHA256")
         }
         guard !digests.isEmpty else { throw CommandFailure("\(path) has no digests of keys") }
-        sharedSettings = digests.joined(separator: "\n")
+        let provider = text.split(separator: "\n").filter {
+            $0.hasPrefix("  \(NewCluster.providerKey):")
+        }
+        sharedSettings = (digests + provider).joined(separator: "\n")
     }
 
     private static func contents(_ path: String) throws(CommandFailure) -> [UInt8] {
