@@ -145,7 +145,10 @@ export class Watch {
       .filter(({ at }) => reading.at - at < readingsKeptMs);
     const isPaid = this.#rose("holdfast_payment_attempts_total", ["succeeded"]);
     const isTried = this.#rose("holdfast_commits_total", ["pending", "unavailable", "unknown"]);
-    if (isPaid || !isTried) this.#paidAt = reading.at;
+    // Money that a shop takes itself is no payment attempt. `HoldfastNobodyPays` has the same rule.
+    const isSoldOtherwise = this.#rose("holdfast_commits_total", ["paying", "confirmed"])
+      && !this.#rose("holdfast_commits_total", ["pending"]);
+    if (isPaid || isSoldOtherwise || !isTried) this.#paidAt = reading.at;
     this.paidInVainMs = reading.at - this.#paidAt;
   }
 

@@ -13,7 +13,7 @@ from two_groups import TwoGroups
 from wire import Server
 
 CLIENTS, HERE = ROOT / "Sources/Clients", Path(__file__).parent
-RELEASE = "6a18edf2"
+RELEASE = "772d7437"
 
 
 @pytest.fixture(scope="module")
