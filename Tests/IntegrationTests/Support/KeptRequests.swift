@@ -59,19 +59,31 @@ private struct GeneratedNames {
     /// correspond to the same one in all answers.
     mutating func renamed(_ old: JSONValue, like new: JSONValue?) -> JSONValue {
         switch old {
-        case .object(let members):
+        case .object(var members):
+            // The provider may or may not have made a refund by the time of the next request.
+            if [old, new].contains(where: Self.awaitsProvider) {
+                members.removeAll { ["refund_owed", "open_refunds"].contains($0.key) }
+            }
             return .object(members.map { .init($0.key, renamed($0.value, like: new?[$0.key])) })
         case .array(let elements):
             return .array(elements.enumerated().map { renamed($1, like: new?[$0]) })
         case .string(let text):
             guard let own = new?.text else { return old }
             if Self.isClockTime(text), Self.isClockTime(own) { return .string(own) }
+            // An order's number is a part of its id.
+            if [text, own].allSatisfy({ $0.wholeMatch(of: /[0-9A-Z]{4}-[0-9A-Z]{4}/) != nil }) {
+                return .string(own)
+            }
             if names[text] == nil, let form = Self.form(text), form == Self.form(own) {
                 names[text] = own
             }
             return .string(replaced(in: text))
         case .integer, .number, .boolean, .null: return old
         }
+    }
+
+    private static func awaitsProvider(_ order: JSONValue?) -> Bool {
+        order?["open_refunds"]?[0]?["waits_for"]?.text == "provider"
     }
 
     /// All times in the requests are in the year 2999.

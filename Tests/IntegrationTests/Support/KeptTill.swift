@@ -5,7 +5,7 @@ import Testing
 enum KeptTill {
     static let level = 11
 
-    /// A type for sellers only, a moved show, two reservations, and a refund that is still owed.
+    /// A type for sellers only, a moved show, two reservations, and a refund that is paid out.
     /// - Parameter key: distinguishes it from other sales in the cluster.
     static func play(in cluster: TestCluster, key: String) throws -> [KeptRelease.Exchange] {
         let types =
@@ -23,9 +23,11 @@ enum KeptTill {
         let payment = try #require(reserved[0]["payment_id"]?.text)
         try sale.expect(.post, "/payments/\(payment)", #""status":"succeeded","method":"cash""#)
         let orders = try reserved.map { "/orders/\(try #require($0["order_id"]?.text))" }
-        try cluster.persist(
+        let refunded = try cluster.persist(
             .post(orders[0] + "/refunds", #"{"amount":500}"#).asAdmin.with("Idempotency-Key", "r")
-        ).expect(200)
+        )
+        let refund = try #require(refunded["open_refunds"]?[0]?["refund_id"]?.text)
+        try sale.expect(.post, "/payments/\(refund)/refunded", #""reference":"R-2""#)
         return try (orders + ["/events/\(sale.event)/log"]).map {
             try KeptRelease.Exchange(method: "GET", path: $0, body: "").asked(cluster)
         }
