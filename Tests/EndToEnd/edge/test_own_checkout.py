@@ -195,6 +195,19 @@ def test_the_check_finds_a_wrong_certificate_a_wrong_secret_and_a_reported_probl
     assert failed["health"] == "Mail is stuck."
 
 
+def test_the_check_finds_a_receiver_that_accepts_anything_and_a_wrong_address_of_the_nodes(site):
+    site.receiver.status_of_forgeries = 200
+    failed = site.check()
+    site.receiver.status_of_forgeries = 400
+    assert "wrong signature" in failed["webhooks"]
+    settings = site.dir / "webhooks/holdfast-webhooks/settings"
+    text = settings.read_text()
+    settings.write_text(re.sub(r"--url [^\s\"]+", f"--url http://127.0.0.1:{free_port()}", text))
+    failed = site.check()
+    settings.write_text(text)
+    assert "--url" in failed["webhooks"]
+
+
 def test_the_check_finds_undelivered_webhooks_and_a_stopped_backup(site):
     site.receiver.rejected = {"event.created"}
     site.make_event()
@@ -244,6 +257,7 @@ def test_the_webhooks_of_two_groups_can_share_a_machine(tmp_path):
         ["--domain", "example.org"],
         ["--payments", "own", "--domain", "example.org;"],
         [*PUBLIC, "--inside", "shop.example.org"],
+        [*PUBLIC, "--inside", "0.0.0.0/0"],
         ["--inside", "10.0.0.9"],
         ["--origin", f"{ORIGIN}/"],
         ["--webhooks", "shop.example.org"],

@@ -13,6 +13,7 @@ class Receiver(http.server.ThreadingHTTPServer):
     def __init__(self, address, secret):
         super().__init__(address, Handler)
         self.secret, self.messages, self.rejected = secret, [], set()
+        self.status_of_forgeries = 400
 
     @contextlib.contextmanager
     def serving(self):
@@ -33,7 +34,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             message = holdfast.verify_webhook(self.server.secret, body, self.headers)
             status = 500 if message["type"] in self.server.rejected else 204
         except holdfast.InvalidWebhook:
-            status = 400
+            status = self.server.status_of_forgeries
         if status == 204:
             self.server.messages.append(message)
         self.send_response(status)

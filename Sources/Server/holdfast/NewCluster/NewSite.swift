@@ -25,7 +25,7 @@ struct NewSite {
         guard NewShop.isHostName(domain), domain.contains("."), !NewCluster.isAddress(domain) else {
             throw .misused("\(option) must be a domain such as tickets.example.org, not \(domain)")
         }
-        if let text = inside.first(where: { IPNetwork($0) == nil }) {
+        if let text = inside.first(where: { IPNetwork($0) == nil || $0.hasSuffix("/0") }) {
             throw .misused(
                 "--inside must be an address or a network such as 10.0.1.0/24, not \(text)")
         }

@@ -14,7 +14,7 @@ enum CheckShopCommand {
         the fix. If any check fails, the command exits with 1.
 
         You can run it during a sale, because it changes nothing in the cluster. Your receiver gets
-        one signed webhook of the type `webhooks.checked`.
+        two webhooks of the type `webhooks.checked`. The second has a wrong signature.
 
         OPTIONS
           --webhooks-settings FILE  the service's settings, /etc/holdfast-webhooks/settings by

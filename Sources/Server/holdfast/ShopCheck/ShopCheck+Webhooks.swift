@@ -20,6 +20,18 @@ extension ShopCheck {
         }
         let (receiver, cursorFile) = (try value(of: "--to"), try value(of: "--cursor-file"))
         try callReceiver(receiver, secretFile: try value(of: "--secret-file"))
+        // In a quiet cluster, a program that reaches no node also has the latest cursor.
+        let urls = zip(arguments, arguments.dropFirst()).filter { $0.0 == "--url" }.map(\.1)
+        let follower = try ClusterClient(keyFile: try value(of: "--key-file"))
+        guard
+            urls.contains(where: {
+                (try? get("\($0)/changes?limit=1", as: follower))?.status == 200
+            })
+        else {
+            throw CommandFailure(
+                "no node gives their program the changes. Correct --url and the key in \(settingsFile)."
+            )
+        }
         let before = cursor(in: cursorFile)
         return try patiently {
             guard isLocked(cursorFile + ".lock") else {
@@ -33,7 +45,7 @@ extension ShopCheck {
                 throw CommandFailure(
                     "their program doesn't deliver the changes. \(Self.seeLog(of: Self.service))")
             }
-            return "their program follows the changes, and your receiver accepts a signed message"
+            return "their program follows the changes, and your receiver verifies their signature"
         }
     }
 
@@ -45,6 +57,21 @@ extension ShopCheck {
             throw CommandFailure(
                 "\(secretFile) has no secret. Copy \(directory)/hook-secret there.")
         }
+        let status = try post(to: receiver, signedWith: secrets)
+        guard (200..<300).contains(status) else {
+            throw CommandFailure(
+                "your receiver answers \(status). It needs the secret in \(secretFile), and has to "
+                    + "answer types that it doesn't know with 2xx.")
+        }
+        guard try post(to: receiver, signedWith: [SecureRandom.bytes(count: 32)]) >= 300 else {
+            throw CommandFailure(
+                "\(receiver) accepts a wrong signature. Check that this is your receiver's address, "
+                    + "and that it verifies each message.")
+        }
+    }
+
+    /// - Returns: the answer's status.
+    private func post(to receiver: String, signedWith secrets: [[UInt8]]) throws -> Int {
         let (id, now) = ("check_" + NewCluster.random(16), SystemClock.wallNow())
         let (type, seconds) = ("webhooks.checked", now.rawValue / 1_000)
         let body = """
@@ -62,16 +89,10 @@ extension ShopCheck {
                 ("webhook-timestamp", "\(seconds)"),
                 ("webhook-signature", signatures.joined(separator: " ")),
             ], bodyBytesMax: 64 << 20)
-        let status: Int
         do {
-            status = try stranger.send(call, with: .none).status
+            return try stranger.send(call, with: .none).status
         } catch {
             throw CommandFailure("\(error). Start your receiver, or correct --to in the settings.")
-        }
-        guard (200..<300).contains(status) else {
-            throw CommandFailure(
-                "your receiver answers \(status). It needs the secret in \(secretFile), and has to "
-                    + "answer types that it doesn't know with 2xx.")
         }
     }
 

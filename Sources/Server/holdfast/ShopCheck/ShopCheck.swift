@@ -25,6 +25,9 @@ struct ShopCheck {
             throw CommandFailure("\(directory) has several groups, and only one can be checked")
         }
         let group = try RunningGroup(configuration: Self.configuration(in: directory))
+        guard !group.addresses.isEmpty else {
+            throw CommandFailure("\(Self.configuration(in: directory)) has no members")
+        }
         self.directory = directory
         nodeURLs = group.addresses.map { "http://\($0)" }
         origins = group.origins
