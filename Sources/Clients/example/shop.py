@@ -3,7 +3,7 @@
 import os
 import sqlite3
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from uuid import NAMESPACE_URL, uuid4, uuid5
 
@@ -43,6 +43,8 @@ def transaction() -> Iterator[sqlite3.Connection]:
                 key PRIMARY KEY, open_hold UNIQUE, card, id, amount);
             CREATE TABLE IF NOT EXISTS webhooks (id PRIMARY KEY);
             CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY, user_id, number, status);""")
+        with suppress(sqlite3.OperationalError):  # Only the file of an earlier version lacks it.
+            database.execute("ALTER TABLE payments ADD amount")
         yield database
 
 

@@ -117,7 +117,9 @@ def _in_turn(parts: list[Part]) -> list[tuple[int, Part]]:
     def rank(part: Part) -> str:
         if "hold" not in part:
             return part["hold_id"]
-        return " ".join([part["event_id"], *sorted(part["hold"].get("seat_ids") or [])])
+        # A pick comes after the named seats, because it could choose them.
+        seats = sorted(part["hold"].get("seat_ids") or [])
+        return " ".join([part["event_id"], "named" if seats else "picked", *seats])
 
     return sorted(enumerate(parts), key=lambda one: rank(one[1]))
 
@@ -184,7 +186,8 @@ class _Seller:
     def lock(self) -> Step:
         # Locking books a free part at once, so those come last.
         for number, part in sorted(_in_turn(self.parts), key=lambda one: one[1]["amount"] == 0):
-            expected = part.get("expected_amount", part["amount"])
+            shown = part.get("expected_amount")
+            expected = part["amount"] if shown is None else shown
             with _refusal_fails(number, even_of_key=True):
                 order = self.lock_part(number, expected)
             _require_seats(order, number)

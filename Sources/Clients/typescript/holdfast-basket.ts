@@ -122,8 +122,11 @@ function contents(basket: Basket): string {
  * Otherwise two baskets could each get one show, fail at the other, and both be undone.
  */
 function inTurn(parts: Part[]): [number, Part][] {
-  const rank = ({ event_id: event, hold, hold_id: id = "" }: Part) =>
-    (hold ? [event, ...[...hold.seat_ids ?? []].sort()].join(" ") : id);
+  const rank = ({ event_id: event, hold, hold_id: id = "" }: Part) => {
+    // A pick comes after the named seats, because it could choose them.
+    const seats = [...hold?.seat_ids ?? []].sort();
+    return hold ? [event, seats.length > 0 ? "named" : "picked", ...seats].join(" ") : id;
+  };
   const compare = (one: string, other: string) => Number(one > other) - Number(one < other);
   return [...parts.entries()].sort(([, one], [, other]) => compare(rank(one), rank(other)));
 }

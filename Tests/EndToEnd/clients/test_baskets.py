@@ -197,6 +197,17 @@ def test_one_of_two_baskets_with_the_same_seats_in_opposite_order_is_sold(shop, 
         [part["hold"] for part in one.basket["parts"]] for one in (shop, rival)]
 
 
+def test_a_pick_leaves_the_baskets_named_seats_alone_and_null_expects_no_amount(shop):
+    event = shop.events[0]
+    best = shop.site.groups[0].client(SELLER_KEY).hold(
+        event, key="best", user_id="ben", pick={"quantity": 1})
+    shop.site.ask("DELETE", f"/reservations/{best['hold_id']}")
+    shop.basket["parts"] = [
+        {"event_id": event, "hold": {"seat_ids": best["seat_ids"]}, "expected_amount": None},
+        {"event_id": event, "hold": {"pick": {"quantity": 1}}}]
+    expect(shop.sell()["result"], step="sold")
+
+
 def test_a_basket_that_was_begun_in_the_callers_order_is_finished(shop):
     """Version 0.3.0 has held the first part, and has crashed before it could save the answer."""
     shop.basket["parts"].reverse()
