@@ -57,7 +57,7 @@ private struct Belongings {
             ("followEvent", Call(.head, event + "/stream", "")),
             ("setAllotment", Call(.put, event + "/allotments/fans", #"{"code":"c"}"#)),
             ("listAllotments", .get(event + "/allotments")),
-            ("setQueue", Call(.put, event + "/queue", #"{"state":"open"}"#)),
+            ("setQueue", Call(.put, event + "/queue", #"{"state":"paused"}"#)),
             ("readQueue", .get(event + "/queue")),
             ("joinQueue", .post(event + "/queue", #"{"user_id":"v"}"#)),
             ("readTicket", .get(event + "/queue/\(ticket)")),
