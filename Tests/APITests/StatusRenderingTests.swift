@@ -50,7 +50,7 @@ private func status(
             + #""shards":8,"incarnation":"000000000000004d","#
             + #""founder":"1-000000000000000f","http_url":"http://127.0.0.1:8102","#
             + #""raft_address":"127.0.0.1:9102","feature_level":3,"removed":false,"#
-            + #""impairments":[]}"#)
+            + #""impairments":[],"payment_provider":"none"}"#)
     #expect(answer["cache-control"] == "no-store")
 }
 

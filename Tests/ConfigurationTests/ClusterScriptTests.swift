@@ -41,7 +41,7 @@ import Testing
         #expect(node.api.keys.map(\.digest) == [SHA256.digest(Array(key))])
         #expect(node.api.openSales)
         #expect(node.payments.url == "http://127.0.0.1:10100")
-        #expect(node.warnings == [PaymentProviderKind.simulationWarning])
+        #expect(node.warnings.isEmpty)
     }
     for secret in ["admin-key", "cluster-secret", "webhook-secret"] {
         let attributes = try FileManager.default.attributesOfItem(

@@ -86,7 +86,8 @@ import Testing
         for node in nodes {
             #expect(node.members.count == count)
             // Only the example for development gives tickets away.
-            #expect(node.warnings == (count == 1 ? [PaymentProviderKind.simulationWarning] : []))
+            #expect(node.payments.provider == (count == 1 ? .simulated : .own))
+            #expect(node.warnings.isEmpty)
             // Only the settings that identify a node may differ.
             var other = node
             other.file = nodes[0].file

@@ -51,6 +51,7 @@ import Testing
         #expect(configuration.elections.heartbeat == Milliseconds(50))
         #expect(configuration.api.holdTTL.defaultSeconds == 600)
         #expect(configuration.api.venueBodyBytesMax == 16 * 1_024 * 1_024)
+        #expect(configuration.warnings.isEmpty)
     }
 
     @Test func apiKeysAreRead() throws {
@@ -200,11 +201,18 @@ import Testing
              {"node_id": 2, "raft_address": "b:1", "http_url": "http://127.0.0.1:8102"}]
             """
         let configuration = try load(["members": two])
-        #expect(configuration.warnings.first == "2 members tolerate only as many failures as 1")
+        #expect(configuration.warnings == ["2 members tolerate only as many failures as 1"])
     }
 
-    @Test func theSimulatedProviderGivesAWarningEvenOnThisMachine() throws {
-        #expect(try load().warnings == [PaymentProviderKind.simulationWarning])
+    @Test(
+        arguments: [
+            ("127.0.0.1", 0), ("localhost", 0), ("[::1]", 0), ("10.0.0.7", 1), ("payments", 1),
+        ])
+    func aRemoteSimulatedProviderGivesAWarning(_ host: String, _ warnings: Int) throws {
+        let provider = sampleKeys["payment_provider"]?.replacing("127.0.0.1", with: host)
+        let configuration = try load(["payment_provider": provider])
+        #expect(configuration.payments.url == "http://\(host):10100")
+        #expect(configuration.warnings.count { $0.contains("tickets for free") } == warnings)
     }
 
     @Test func ownPaymentsNeedNoProgramAndGiveNoWarning() throws {
@@ -220,6 +228,7 @@ import Testing
 
     @Test func havingNoKeyThatCanCreateEventsGivesAWarning() throws {
         let configuration = try load(["api_keys": "[]"])
+        #expect(configuration.warnings.count == 1)
         #expect(configuration.warnings.first?.contains("organizer") == true)
     }
 }

@@ -110,9 +110,14 @@ def test_a_shop_sells_cancels_and_pays_back_more_than_an_office_may_without_a_42
 
 def test_only_reports_that_settle_nothing_are_limited_and_limits_by_user_hold(tmp_path):
     with NewCluster(tmp_path, "--payments", "own") as cluster:
-        cluster.start({r'"quota": 600, "window_seconds": 60 ': '"quota": 9, "window_seconds": 86400'})
+        cluster.start(
+            {r'"quota": 600, "window_seconds": 60 ': '"quota": 9, "window_seconds": 86400'}
+        )
         event, seller = cluster.make_event(), cluster.client("seller")
-        first, second, third = (commit(cluster, "seller", hold(cluster, event, seat), paying={})[1] for seat in (1, 2, 3))
+        first, second, third = (
+            commit(cluster, "seller", hold(cluster, event, seat), paying={})[1]
+            for seat in (1, 2, 3)
+        )
 
         def report(path, **body):
             return cluster.post("seller", f"/payments/{path}", body)[0]
@@ -148,7 +153,9 @@ def test_only_reports_that_settle_nothing_are_limited_and_limits_by_user_hold(tm
 
 def test_a_hold_that_changed_on_another_device_is_not_charged(own):
     held = hold(own, own.make_event(ticket_types=TYPES), 1, "child")
-    own.client("shop").call("PATCH", f"/reservations/{held['hold_id']}", {"tickets": {"S-A-1": "adult"}})
+    own.client("shop").call(
+        "PATCH", f"/reservations/{held['hold_id']}", {"tickets": {"S-A-1": "adult"}}
+    )
     status, problem, _ = commit(own, "seller", held, paying={}, expected_amount=400)
     assert (status, problem["code"], problem["amount"]) == (409, "amount_changed", 1000)
     assert commit(own, "seller", held, paying={}, expected_amount=1000)[0] == 202
@@ -162,7 +169,9 @@ def test_below_level_12_an_expected_amount_is_ignored_or_refused_by_name(simulat
         simulated.start({'"data_dir"': '"feature_level_max": 11, "data_dir"'})
         held = hold(simulated, simulated.make_event(), 1)
         fields = {"payment_token": "tok_visa", "expected_amount": 1}
-        status, problem, _ = commit(simulated, "shop", held, {"Prefer": "handling=strict"}, **fields)
+        status, problem, _ = commit(
+            simulated, "shop", held, {"Prefer": "handling=strict"}, **fields
+        )
         assert (status, problem["errors"][0]["field"]) == (400, "expected_amount")
         status, _, headers = commit(simulated, "shop", held, **fields)
         assert status in (200, 202)
@@ -184,7 +193,9 @@ def test_changing_between_own_and_a_provider_loses_no_open_payment_or_refund(sim
         cluster.start()
         event = cluster.make_event()
         holds = [hold(cluster, event, seat) for seat in range(1, 6)]
-        by_card = [admin.buy(one["hold_id"], key="k", payment_token="tok_visa") for one in holds[:2]]
+        by_card = [
+            admin.buy(one["hold_id"], key="k", payment_token="tok_visa") for one in holds[:2]
+        ]
     at_provider = commit(cluster, "shop", holds[2], payment_token="tok_visa")[1]
 
     change("own", program=False)

@@ -49,6 +49,7 @@ extension Incoming {
         // As an earlier version would, this ignores the field, or refuses it in strict handling.
         case .unavailable(.membersAreOlder) where notes.expectsAmount:
             var incoming = self
+            incoming.notes.expectsAmount = false
             incoming.notes.ignored.addInvalid(
                 "expected_amount",
                 .invalid("expected_amount", "works only after all nodes are upgraded"))

@@ -111,7 +111,7 @@ extension Request {
         let header = try incoming.idempotencyKey()
         let purchase = try body(PurchaseBody())
         let form = try purchase.form(of: incoming)
-        incoming.notes.expectsAmount = purchase.expectedAmount != nil
+        if purchase.expectedAmount != nil { incoming.notes.expectsAmount = true }
         let (paymentBits, orderBits) = (draw(), draw())
         func operation(_ key: String) -> WriteOperation {
             var payment = NewPayment(

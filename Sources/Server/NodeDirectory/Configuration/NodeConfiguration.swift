@@ -1,4 +1,5 @@
 package import API
+import HTTPProtocol
 package import HTTPConnections
 import Inventory
 package import NodeCore
@@ -95,7 +96,7 @@ package struct NodeConfiguration: Equatable, Sendable {
                         + "version 0.1 use all of it as the secret, and need exactly the same file")
             }
         }
-        if payments.provider == .simulated {
+        if payments.provider == .simulated, let url = payments.url, !Self.isOnThisMachine(url) {
             warnings.append(PaymentProviderKind.simulationWarning)
         }
         return warnings
@@ -104,6 +105,13 @@ package struct NodeConfiguration: Equatable, Sendable {
     /// Every secret that the node knows, with the file that holds it.
     package var secrets: [ConfiguredSecret] {
         [clusterSecret, otherClusterSecret, payments.webhookSecret].compactMap(\.self)
+    }
+
+    /// Judges by the URL alone, because a name may later resolve differently.
+    private static func isOnThisMachine(_ url: String) -> Bool {
+        guard let host = HTTPURL(url)?.host.lowercased() else { return false }
+        let address = SocketAddress(host.contains(":") ? "[\(host)]:0" : "\(host):0")
+        return host == "localhost" || address?.isLoopback == true
     }
 }
 

@@ -14,6 +14,11 @@ package struct StartCheck {
 
     package init(_ configuration: NodeConfiguration) {
         warnings = configuration.warnings
+        // A node logs this only if the provider is on another machine, so trials start quietly.
+        let simulation = PaymentProviderKind.simulationWarning
+        if configuration.payments.provider == .simulated, !warnings.contains(simulation) {
+            warnings.append(simulation)
+        }
         for file in Self.exposedSecrets(of: configuration) {
             warnings.append("\(file) is world-readable")
         }

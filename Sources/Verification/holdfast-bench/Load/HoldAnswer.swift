@@ -1,5 +1,5 @@
-/// The fields of a new hold, or of its pending order, that its payment needs. They are found without
-/// building a tree of JSON, because the load shares the processor with the nodes.
+/// The fields of a new hold, or of its pending order, that its payment needs. They are found
+/// without building a tree of JSON, because the load shares the processor with the nodes.
 struct HoldAnswer: Hashable {
     private(set) var id = ""
     private(set) var amount: Int64 = 0
