@@ -16,16 +16,16 @@ PROGRAMS = Path(__file__).parent / "released"
 
 @pytest.fixture(scope="module", params=["released", "current"])
 def copies(request, release, tmp_path_factory):
-    """A folder with a copy of each client's one file, and the programs that import it."""
+    """A folder with a copy of each client's files, and the programs that import it."""
     folder = tmp_path_factory.mktemp("copies")
     clients = (release if request.param == "released" else ROOT) / "Sources/Clients"
-    for file in [clients / "python/holdfast.py", clients / "typescript/holdfast.ts",
+    for file in [*clients.glob("python/*.py"), *clients.glob("typescript/*.ts"),
                  *PROGRAMS.glob("fake*"), *release.glob("Tests/EndToEnd/clients/driver.*")]:
         shutil.copy(file, folder / file.name.removesuffix(".txt"))
     (folder / "package.json").write_text('{"type": "module"}')
     require("node", "nodejs")
     run(require("tsc", "node-typescript"), "--strict", "--skipLibCheck", "--target", "es2022",
-        "--module", "node16", "fake-shop.ts", cwd=folder,
+        "--module", "node16", "fake-shop.ts", "holdfast-basket.ts", cwd=folder,
         env=os.environ | {"NODE_PATH": "/usr/share/nodejs"})
     return folder
 
@@ -33,7 +33,7 @@ def copies(request, release, tmp_path_factory):
 @pytest.fixture(params=["python", "typescript"])
 def driver(request, copies):
     commands = {"python": [sys.executable, copies / "driver.py"],
-                "typescript": ["node", copies / "driver.mjs", copies / "holdfast.js"]}
+                "typescript": ["node", copies / "driver.mjs", copies]}
     driver = Driver(commands[request.param], os.environ)
     yield driver
     driver.end()

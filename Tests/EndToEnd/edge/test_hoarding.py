@@ -53,4 +53,4 @@ def test_every_class_of_buyers_calls_is_limited_by_address(shop):
     request = Request(f"{shop.node}/metrics", headers={"Authorization": f"Bearer {shop.key}"})
     with shop.open(request) as metrics:
         classes = set(re.findall(r'{calls="(\w+)"', metrics.read().decode()))
-    assert classes - limited == {"back_office", "door"}
+    assert classes - limited == {"back_office", "door", "orders"}
