@@ -29,7 +29,8 @@ extension ShopCheck {
             })
         else {
             throw CommandFailure(
-                "no node gives their program the changes. Correct --url and the key in \(settingsFile)."
+                "no node gives their program the changes. Correct --url and the key in "
+                    + "\(settingsFile)."
             )
         }
         let before = cursor(in: cursorFile)
@@ -65,8 +66,8 @@ extension ShopCheck {
         }
         guard try post(to: receiver, signedWith: [SecureRandom.bytes(count: 32)]) >= 300 else {
             throw CommandFailure(
-                "\(receiver) accepts a wrong signature. Check that this is your receiver's address, "
-                    + "and that it verifies each message.")
+                "\(receiver) accepts a wrong signature. Check that this is your receiver's "
+                    + "address, and that it verifies each message.")
         }
     }
 
