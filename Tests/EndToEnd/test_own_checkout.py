@@ -110,9 +110,10 @@ def test_a_shop_sells_cancels_and_pays_back_more_than_an_office_may_without_a_42
 
 def test_only_reports_that_settle_nothing_are_limited_and_limits_by_user_hold(tmp_path):
     with NewCluster(tmp_path, "--payments", "own") as cluster:
-        cluster.start(
-            {r'"quota": 600, "window_seconds": 60 ': '"quota": 9, "window_seconds": 86400'}
-        )
+        # A new leader would begin with full quotas, so a busy machine must cause no election.
+        patience = '"election_timeout_min_ms": 4000, "election_timeout_max_ms": 5000, "data_dir"'
+        quota = {'"quota": 600, "window_seconds": 60 ': '"quota": 9, "window_seconds": 86400'}
+        cluster.start(quota | {'"data_dir"': patience})
         event, seller = cluster.make_event(), cluster.client("seller")
         first, second, third = (
             commit(cluster, "seller", hold(cluster, event, seat), paying={})[1]
