@@ -2,7 +2,7 @@ import HTTPProtocol
 
 /// Each connection holds seats and pays for them. Only the payment's last call is measured.
 final class PurchaseWorkload: Workload {
-    /// Who takes the money.
+    /// The party that takes the money.
     enum Payee {
         case provider
         /// A seller who commits with `paid`.
