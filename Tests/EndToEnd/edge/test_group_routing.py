@@ -58,7 +58,18 @@ class Sale(history.History):
         caller = EdgeCaller(port, cluster.key, group)
         super().__init__(caller, str(folder / f"history-{group}.jsonl"), seed=group, seconds=20)
         self.end = float("inf")
+        self.is_failing = False
         self.buyers = [threading.Thread(target=self.contend, args=[n]) for n in range(SESSIONS)]
+
+    def draw(self, session):
+        # Each write without an answer can double the checker's search. So buyers only read while
+        # their group fails, and the search doesn't grow with the time that the failure lasts.
+        return self.read_seats(self.events[0]) if self.is_failing else super().draw(session)
+
+    def perform(self, client, request, node):
+        outcome = super().perform(client, request, node)
+        self.is_failing = outcome in ("unknown", "unavailable")
+        return outcome
 
     def write(self, **line):
         # The edge may have repeated the call itself, so a first attempt can be a replay.
