@@ -17,7 +17,7 @@ export const simulated = {
     };
   },
 
-  /** This bank's page doesn't lead back. */
+  /** The bank's page has no address to return to, so it gets a tab of its own. */
   follow: ({ url }) => ({
     title: words.bankAsks, hint: words.bankHint,
     element: make("a.main", { href: url, target: "_blank", rel: "noopener" }, words.toBank),

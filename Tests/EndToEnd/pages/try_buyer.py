@@ -241,7 +241,7 @@ def pay_badly(browser, cluster):
         page.reload()
         with page.expect_popup() as bank:
             page.get_by_role("link", name="Approve payment").click()
-        bank.value.wait_for_load_state()
+        bank.value.get_by_role("button", name="Approve").click()
         see_ticket(page, 2)
 
 

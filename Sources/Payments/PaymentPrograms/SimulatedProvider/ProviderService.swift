@@ -138,7 +138,7 @@ package final class ProviderService {
         let path = PathSegments(request.head.path)
         if path.count == 2, path.segment(0, is: "act"), let reference = try? path.text(1) {
             try request.head.require(.get, .head, .post)
-            return try provider.act(reference)
+            return try visitBank(reference, request)
         }
         if path.count == 2, path.segment(0, is: "v1"), path.segment(1, is: "form") {
             try request.head.require(.get, .head)
@@ -176,6 +176,18 @@ package final class ProviderService {
         case .refund(let terms):
             return try provider.refund(terms, as: newID("re"), at: loop.instant)
         }
+    }
+
+    /// A browser gets a page on which the buyer decides. Any other caller approves the payment.
+    private func visitBank(
+        _ reference: String, _ request: IncomingRequest
+    ) throws(ProviderProblem) -> ProviderAnswer {
+        let wantsPage = BankPage.isWanted(by: request.head)
+        if !wantsPage || request.head.method == .post {
+            let answer = try provider.act(reference, approves: !BankPage.declines(request.body))
+            guard wantsPage else { return answer }
+        }
+        return .now(BankPage.response(for: provider.book.payment(reference: reference)?.shown))
     }
 
     private func newID(_ prefix: String) -> String {

@@ -106,10 +106,14 @@ struct SimulatedProvider<Store: Disk> {
         }
     }
 
-    /// Records that the buyer has completed the action, so the payment can be confirmed again.
-    mutating func act(_ reference: String) throws(ProviderProblem) -> ProviderAnswer {
+    /// Records the buyer's decision at their bank. An approved payment can be confirmed again.
+    mutating func act(
+        _ reference: String, approves: Bool = true
+    ) throws(ProviderProblem) -> ProviderAnswer {
         if try payment(reference).shown.status == .requiresAction {
-            persistRecord(.moved(reference: reference, .requiresConfirmation, dueAt: nil))
+            persistRecord(
+                .moved(
+                    reference: reference, approves ? .requiresConfirmation : .declined, dueAt: nil))
             events.append(.payment(try payment(reference).shown))
         }
         return .payment(try payment(reference).shown)
