@@ -85,6 +85,8 @@ extension ClusterTests {
                 let answer = try cluster.ask(.post("/cluster/kill").asAdmin, of: 1)
                 #expect(answer.status == 204)
                 #expect(try cluster.process(1).wait() == .signalled(SIGKILL))
+                let messages = try cluster.log(of: 1).map { $0["message"]?.text }
+                #expect(messages.contains("killed on request"))
             }
         }
 

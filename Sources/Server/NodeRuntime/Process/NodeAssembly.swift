@@ -65,7 +65,8 @@ struct NodeAssembly {
         let limiter = CallLimiter(configuration.callRules, metrics)
         let handler = RequestHandler(
             number: 0, loop: loop, configuration: configuration, metrics: metrics,
-            limiter: limiter, memory: mailboxes.memory, health: mailboxes.health, node: node)
+            limiter: limiter, memory: mailboxes.memory, health: mailboxes.health, logger: logger,
+            node: node)
         handler.serve(node)
         var loops: [HandOver<HTTPLoop>] = []
         do throws(SystemError) {
@@ -77,7 +78,7 @@ struct NodeAssembly {
             } else {
                 loops = try HTTPLoop.all(
                     of: configuration, mailboxes, listener: http, metrics: metrics,
-                    limiter: limiter)
+                    limiter: limiter, logger: logger)
             }
             let mesh = try PeerMesh(
                 loop: loop, configuration: peers, listener: raft, random: random, receiver: node)

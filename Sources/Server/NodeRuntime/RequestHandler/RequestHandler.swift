@@ -23,6 +23,7 @@ package final class RequestHandler {
     let limiter: CallLimiter?
     let memory: MemoryBudget
     private let health: SharedHealth
+    private let logger: Logger?
     unowned let node: any NodeInterface
     private(set) var server: HTTPServer<RequestHandler>?
     private weak var peers: (any ForwardingPeers)?
@@ -89,7 +90,7 @@ package final class RequestHandler {
         number: Int, loop: EventLoop, configuration: NodeConfiguration,
         fixed: FixedDocuments? = nil, metrics: NodeMetrics, limiter: CallLimiter?,
         memory: MemoryBudget = MemoryBudget(), health: SharedHealth = SharedHealth(),
-        node: any NodeInterface
+        logger: Logger? = nil, node: any NodeInterface
     ) {
         self.loop = loop
         decoder = RequestDecoder(configuration.api)
@@ -101,6 +102,7 @@ package final class RequestHandler {
         self.limiter = limiter
         self.memory = memory
         self.health = health
+        self.logger = logger
         self.node = node
         pending = PendingRequests(handler: number)
         forwardTimeout = max(.seconds(10), configuration.core.purchaseTimeout + .seconds(5))
@@ -195,6 +197,8 @@ package final class RequestHandler {
             respond(
                 to: PendingRequest(incoming: incoming, origin: origin, body: [], startedAt: start),
                 with: .outcome(.done))
+            // `scripts/cluster` starts a node again when it reads this line.
+            logger?.warn("killed on request")
             // In a later turn, because the answer is sent at the end of this one.
             loop.schedule(after: Milliseconds(1)) { killProcess() }
         case .backup(let query):

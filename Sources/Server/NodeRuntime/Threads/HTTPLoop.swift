@@ -21,7 +21,8 @@ final class HTTPLoop {
     /// Creates all of a node's loops. They share the listener's port and one connection limit.
     static func all(
         of configuration: NodeConfiguration, _ mailboxes: NodeMailboxes,
-        listener: consuming ListeningSocket, metrics: NodeMetrics, limiter: CallLimiter?
+        listener: consuming ListeningSocket, metrics: NodeMetrics, limiter: CallLimiter?,
+        logger: Logger? = nil
     ) throws(SystemError) -> [HandOver<HTTPLoop>] {
         let allowance = ConnectionAllowance(connectionsMax: configuration.server.connectionsMax)
         var loops: [HandOver<HTTPLoop>] = []
@@ -30,7 +31,7 @@ final class HTTPLoop {
                 HandOver(
                     try HTTPLoop(
                         loops.count + 1, configuration, mailboxes, listener: listener,
-                        allowance: allowance, metrics: metrics, limiter: limiter)))
+                        allowance: allowance, metrics: metrics, limiter: limiter, logger: logger)))
         }
         for _ in 1..<mailboxes.loops.count { try add(try listener.sibling()) }
         try add(listener)
@@ -41,7 +42,7 @@ final class HTTPLoop {
     private init(
         _ number: Int, _ configuration: NodeConfiguration, _ mailboxes: NodeMailboxes,
         listener: consuming ListeningSocket, allowance: ConnectionAllowance,
-        metrics: NodeMetrics, limiter: CallLimiter?
+        metrics: NodeMetrics, limiter: CallLimiter?, logger: Logger?
     ) throws(SystemError) {
         let mailbox = mailboxes.loops[number - 1]
         loop = try EventLoop(wakeup: mailbox.wakeup)
@@ -49,7 +50,8 @@ final class HTTPLoop {
         node = NodeLink(mailboxes)
         handler = RequestHandler(
             number: number, loop: loop, configuration: configuration, metrics: metrics,
-            limiter: limiter, memory: mailboxes.memory, health: mailboxes.health, node: node)
+            limiter: limiter, memory: mailboxes.memory, health: mailboxes.health, logger: logger,
+            node: node)
         handler.serve(
             try HTTPServer(
                 loop: loop, listener: listener, limits: configuration.server,
