@@ -465,66 +465,74 @@ static const unsigned char page_114[] = {
 };
 
 static const unsigned char page_115[] = {
-#embed "../operator/day.js"
+#embed "../operator/crowd.js"
 };
 
 static const unsigned char page_116[] = {
-#embed "../operator/drill.js"
+#embed "../operator/day.js"
 };
 
 static const unsigned char page_117[] = {
-#embed "../operator/event.js"
+#embed "../operator/drill.js"
 };
 
 static const unsigned char page_118[] = {
-#embed "../operator/group.js"
+#embed "../operator/event.js"
 };
 
 static const unsigned char page_119[] = {
-#embed "../operator/history.js"
+#embed "../operator/group.js"
 };
 
 static const unsigned char page_120[] = {
-#embed "../operator/index.html"
+#embed "../operator/hall.js"
 };
 
 static const unsigned char page_121[] = {
-#embed "../operator/live.js"
+#embed "../operator/history.js"
 };
 
 static const unsigned char page_122[] = {
-#embed "../operator/members.js"
+#embed "../operator/index.html"
 };
 
 static const unsigned char page_123[] = {
-#embed "../operator/metrics.js"
+#embed "../operator/live.js"
 };
 
 static const unsigned char page_124[] = {
-#embed "../operator/minutes.js"
+#embed "../operator/members.js"
 };
 
 static const unsigned char page_125[] = {
-#embed "../operator/nodes.js"
+#embed "../operator/metrics.js"
 };
 
 static const unsigned char page_126[] = {
-#embed "../operator/overview.js"
+#embed "../operator/minutes.js"
 };
 
 static const unsigned char page_127[] = {
-#embed "../operator/queue.js"
+#embed "../operator/nodes.js"
 };
 
 static const unsigned char page_128[] = {
-#embed "../operator/rates.js"
+#embed "../operator/overview.js"
 };
 
 static const unsigned char page_129[] = {
-#embed "../operator/runbook.js"
+#embed "../operator/queue.js"
 };
 
 static const unsigned char page_130[] = {
+#embed "../operator/rates.js"
+};
+
+static const unsigned char page_131[] = {
+#embed "../operator/runbook.js"
+};
+
+static const unsigned char page_132[] = {
 #embed "../../Documentation/Operations/Runbook/Backups.md"
 ,
 #embed "../../Documentation/Operations/Runbook/Cluster.md"
@@ -548,279 +556,287 @@ static const unsigned char page_130[] = {
 #embed "../../Documentation/Operations/Runbook/Upgrade.md"
 };
 
-static const unsigned char page_131[] = {
+static const unsigned char page_133[] = {
 #embed "../operator/session.js"
 };
 
-static const unsigned char page_132[] = {
+static const unsigned char page_134[] = {
 #embed "../operator/strings.de.js"
 };
 
-static const unsigned char page_133[] = {
+static const unsigned char page_135[] = {
 #embed "../operator/strings.en.js"
 };
 
-static const unsigned char page_134[] = {
+static const unsigned char page_136[] = {
 #embed "../operator/style.css"
 };
 
-static const unsigned char page_135[] = {
-#embed "../operator/verdict.js"
-};
-
-static const unsigned char page_136[] = {
-#embed "../operator/watch.js"
-};
-
 static const unsigned char page_137[] = {
-#embed "../operator/words.js"
+#embed "../operator/tally.js"
 };
 
 static const unsigned char page_138[] = {
-#embed "../organizer/admissions.js"
+#embed "../operator/trial.js"
 };
 
 static const unsigned char page_139[] = {
-#embed "../organizer/allotments.js"
+#embed "../operator/verdict.js"
 };
 
 static const unsigned char page_140[] = {
-#embed "../organizer/amounts.js"
+#embed "../operator/watch.js"
 };
 
 static const unsigned char page_141[] = {
-#embed "../organizer/app.js"
+#embed "../operator/words.js"
 };
 
 static const unsigned char page_142[] = {
-#embed "../organizer/basket.js"
+#embed "../organizer/admissions.js"
 };
 
 static const unsigned char page_143[] = {
-#embed "../organizer/booking.js"
+#embed "../organizer/allotments.js"
 };
 
 static const unsigned char page_144[] = {
-#embed "../organizer/cancel.js"
+#embed "../organizer/amounts.js"
 };
 
 static const unsigned char page_145[] = {
-#embed "../organizer/cashiers.js"
+#embed "../organizer/app.js"
 };
 
 static const unsigned char page_146[] = {
-#embed "../organizer/change.js"
+#embed "../organizer/basket.js"
 };
 
 static const unsigned char page_147[] = {
-#embed "../organizer/checkout.js"
+#embed "../organizer/booking.js"
 };
 
 static const unsigned char page_148[] = {
-#embed "../organizer/contacts.js"
+#embed "../organizer/cancel.js"
 };
 
 static const unsigned char page_149[] = {
-#embed "../organizer/controls.js"
+#embed "../organizer/cashiers.js"
 };
 
 static const unsigned char page_150[] = {
-#embed "../organizer/corrections.js"
+#embed "../organizer/change.js"
 };
 
 static const unsigned char page_151[] = {
-#embed "../organizer/counter.js"
+#embed "../organizer/checkout.js"
 };
 
 static const unsigned char page_152[] = {
-#embed "../organizer/details.js"
+#embed "../organizer/contacts.js"
 };
 
 static const unsigned char page_153[] = {
-#embed "../organizer/doubts.js"
+#embed "../organizer/controls.js"
 };
 
 static const unsigned char page_154[] = {
-#embed "../organizer/downloads.js"
+#embed "../organizer/corrections.js"
 };
 
 static const unsigned char page_155[] = {
-#embed "../organizer/fields.js"
+#embed "../organizer/counter.js"
 };
 
 static const unsigned char page_156[] = {
-#embed "../organizer/figures.js"
+#embed "../organizer/details.js"
 };
 
 static const unsigned char page_157[] = {
-#embed "../organizer/halls.js"
+#embed "../organizer/doubts.js"
 };
 
 static const unsigned char page_158[] = {
-#embed "../organizer/holding.js"
+#embed "../organizer/downloads.js"
 };
 
 static const unsigned char page_159[] = {
-#embed "../organizer/holds.js"
+#embed "../organizer/fields.js"
 };
 
 static const unsigned char page_160[] = {
-#embed "../organizer/index.html"
+#embed "../organizer/figures.js"
 };
 
 static const unsigned char page_161[] = {
-#embed "../organizer/ledger.js"
+#embed "../organizer/halls.js"
 };
 
 static const unsigned char page_162[] = {
-#embed "../organizer/lists.js"
+#embed "../organizer/holding.js"
 };
 
 static const unsigned char page_163[] = {
-#embed "../organizer/newshow.js"
+#embed "../organizer/holds.js"
 };
 
 static const unsigned char page_164[] = {
-#embed "../organizer/order.js"
+#embed "../organizer/index.html"
 };
 
 static const unsigned char page_165[] = {
-#embed "../organizer/orders.js"
+#embed "../organizer/ledger.js"
 };
 
 static const unsigned char page_166[] = {
-#embed "../organizer/payouts.js"
+#embed "../organizer/lists.js"
 };
 
 static const unsigned char page_167[] = {
-#embed "../organizer/pictures.js"
+#embed "../organizer/newshow.js"
 };
 
 static const unsigned char page_168[] = {
-#embed "../organizer/presales.js"
+#embed "../organizer/order.js"
 };
 
 static const unsigned char page_169[] = {
-#embed "../organizer/prices.js"
+#embed "../organizer/orders.js"
 };
 
 static const unsigned char page_170[] = {
-#embed "../organizer/problems.js"
+#embed "../organizer/payouts.js"
 };
 
 static const unsigned char page_171[] = {
-#embed "../organizer/queue.js"
+#embed "../organizer/pictures.js"
 };
 
 static const unsigned char page_172[] = {
-#embed "../organizer/reservations.js"
+#embed "../organizer/presales.js"
 };
 
 static const unsigned char page_173[] = {
-#embed "../organizer/run.js"
+#embed "../organizer/prices.js"
 };
 
 static const unsigned char page_174[] = {
-#embed "../organizer/runchanges.js"
+#embed "../organizer/problems.js"
 };
 
 static const unsigned char page_175[] = {
-#embed "../organizer/runlists.js"
+#embed "../organizer/queue.js"
 };
 
 static const unsigned char page_176[] = {
-#embed "../organizer/sale.js"
+#embed "../organizer/reservations.js"
 };
 
 static const unsigned char page_177[] = {
-#embed "../organizer/sales.js"
+#embed "../organizer/run.js"
 };
 
 static const unsigned char page_178[] = {
-#embed "../organizer/saving.js"
+#embed "../organizer/runchanges.js"
 };
 
 static const unsigned char page_179[] = {
-#embed "../organizer/season.js"
+#embed "../organizer/runlists.js"
 };
 
 static const unsigned char page_180[] = {
-#embed "../organizer/seating.js"
+#embed "../organizer/sale.js"
 };
 
 static const unsigned char page_181[] = {
-#embed "../organizer/session.js"
+#embed "../organizer/sales.js"
 };
 
 static const unsigned char page_182[] = {
-#embed "../organizer/shop.js"
+#embed "../organizer/saving.js"
 };
 
 static const unsigned char page_183[] = {
-#embed "../organizer/show.js"
+#embed "../organizer/season.js"
 };
 
 static const unsigned char page_184[] = {
-#embed "../organizer/shows.js"
+#embed "../organizer/seating.js"
 };
 
 static const unsigned char page_185[] = {
-#embed "../organizer/signin.js"
+#embed "../organizer/session.js"
 };
 
 static const unsigned char page_186[] = {
-#embed "../organizer/status.js"
+#embed "../organizer/shop.js"
 };
 
 static const unsigned char page_187[] = {
-#embed "../organizer/style.css"
+#embed "../organizer/show.js"
 };
 
 static const unsigned char page_188[] = {
-#embed "../organizer/takings.js"
+#embed "../organizer/shows.js"
 };
 
 static const unsigned char page_189[] = {
-#embed "../organizer/till.js"
+#embed "../organizer/signin.js"
 };
 
 static const unsigned char page_190[] = {
-#embed "../organizer/types.js"
+#embed "../organizer/status.js"
 };
 
 static const unsigned char page_191[] = {
-#embed "../organizer/unfinished.js"
+#embed "../organizer/style.css"
 };
 
 static const unsigned char page_192[] = {
-#embed "../organizer/wishes.js"
+#embed "../organizer/takings.js"
 };
 
 static const unsigned char page_193[] = {
-#embed "../organizer/zones.js"
+#embed "../organizer/till.js"
 };
 
 static const unsigned char page_194[] = {
-#embed "../payment/form.js"
+#embed "../organizer/types.js"
 };
 
 static const unsigned char page_195[] = {
-#embed "../payment/own.js"
+#embed "../organizer/unfinished.js"
 };
 
 static const unsigned char page_196[] = {
-#embed "../payment/razorpay.js"
+#embed "../organizer/wishes.js"
 };
 
 static const unsigned char page_197[] = {
-#embed "../payment/script.js"
+#embed "../organizer/zones.js"
 };
 
 static const unsigned char page_198[] = {
-#embed "../payment/simulated.js"
+#embed "../payment/form.js"
 };
 
 static const unsigned char page_199[] = {
+#embed "../payment/own.js"
+};
+
+static const unsigned char page_200[] = {
+#embed "../payment/razorpay.js"
+};
+
+static const unsigned char page_201[] = {
+#embed "../payment/script.js"
+};
+
+static const unsigned char page_202[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_203[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -940,91 +956,95 @@ static const struct holdfast_page pages[] = {
     {"operator/ask.js", page_112, sizeof page_112},
     {"operator/audit.js", page_113, sizeof page_113},
     {"operator/charts.js", page_114, sizeof page_114},
-    {"operator/day.js", page_115, sizeof page_115},
-    {"operator/drill.js", page_116, sizeof page_116},
-    {"operator/event.js", page_117, sizeof page_117},
-    {"operator/group.js", page_118, sizeof page_118},
-    {"operator/history.js", page_119, sizeof page_119},
-    {"operator/index.html", page_120, sizeof page_120},
-    {"operator/live.js", page_121, sizeof page_121},
-    {"operator/members.js", page_122, sizeof page_122},
-    {"operator/metrics.js", page_123, sizeof page_123},
-    {"operator/minutes.js", page_124, sizeof page_124},
-    {"operator/nodes.js", page_125, sizeof page_125},
-    {"operator/overview.js", page_126, sizeof page_126},
-    {"operator/queue.js", page_127, sizeof page_127},
-    {"operator/rates.js", page_128, sizeof page_128},
-    {"operator/runbook.js", page_129, sizeof page_129},
-    {"operator/runbook.txt", page_130, sizeof page_130},
-    {"operator/session.js", page_131, sizeof page_131},
-    {"operator/strings.de.js", page_132, sizeof page_132},
-    {"operator/strings.en.js", page_133, sizeof page_133},
-    {"operator/style.css", page_134, sizeof page_134},
-    {"operator/verdict.js", page_135, sizeof page_135},
-    {"operator/watch.js", page_136, sizeof page_136},
-    {"operator/words.js", page_137, sizeof page_137},
-    {"organizer/admissions.js", page_138, sizeof page_138},
-    {"organizer/allotments.js", page_139, sizeof page_139},
-    {"organizer/amounts.js", page_140, sizeof page_140},
-    {"organizer/app.js", page_141, sizeof page_141},
-    {"organizer/basket.js", page_142, sizeof page_142},
-    {"organizer/booking.js", page_143, sizeof page_143},
-    {"organizer/cancel.js", page_144, sizeof page_144},
-    {"organizer/cashiers.js", page_145, sizeof page_145},
-    {"organizer/change.js", page_146, sizeof page_146},
-    {"organizer/checkout.js", page_147, sizeof page_147},
-    {"organizer/contacts.js", page_148, sizeof page_148},
-    {"organizer/controls.js", page_149, sizeof page_149},
-    {"organizer/corrections.js", page_150, sizeof page_150},
-    {"organizer/counter.js", page_151, sizeof page_151},
-    {"organizer/details.js", page_152, sizeof page_152},
-    {"organizer/doubts.js", page_153, sizeof page_153},
-    {"organizer/downloads.js", page_154, sizeof page_154},
-    {"organizer/fields.js", page_155, sizeof page_155},
-    {"organizer/figures.js", page_156, sizeof page_156},
-    {"organizer/halls.js", page_157, sizeof page_157},
-    {"organizer/holding.js", page_158, sizeof page_158},
-    {"organizer/holds.js", page_159, sizeof page_159},
-    {"organizer/index.html", page_160, sizeof page_160},
-    {"organizer/ledger.js", page_161, sizeof page_161},
-    {"organizer/lists.js", page_162, sizeof page_162},
-    {"organizer/newshow.js", page_163, sizeof page_163},
-    {"organizer/order.js", page_164, sizeof page_164},
-    {"organizer/orders.js", page_165, sizeof page_165},
-    {"organizer/payouts.js", page_166, sizeof page_166},
-    {"organizer/pictures.js", page_167, sizeof page_167},
-    {"organizer/presales.js", page_168, sizeof page_168},
-    {"organizer/prices.js", page_169, sizeof page_169},
-    {"organizer/problems.js", page_170, sizeof page_170},
-    {"organizer/queue.js", page_171, sizeof page_171},
-    {"organizer/reservations.js", page_172, sizeof page_172},
-    {"organizer/run.js", page_173, sizeof page_173},
-    {"organizer/runchanges.js", page_174, sizeof page_174},
-    {"organizer/runlists.js", page_175, sizeof page_175},
-    {"organizer/sale.js", page_176, sizeof page_176},
-    {"organizer/sales.js", page_177, sizeof page_177},
-    {"organizer/saving.js", page_178, sizeof page_178},
-    {"organizer/season.js", page_179, sizeof page_179},
-    {"organizer/seating.js", page_180, sizeof page_180},
-    {"organizer/session.js", page_181, sizeof page_181},
-    {"organizer/shop.js", page_182, sizeof page_182},
-    {"organizer/show.js", page_183, sizeof page_183},
-    {"organizer/shows.js", page_184, sizeof page_184},
-    {"organizer/signin.js", page_185, sizeof page_185},
-    {"organizer/status.js", page_186, sizeof page_186},
-    {"organizer/style.css", page_187, sizeof page_187},
-    {"organizer/takings.js", page_188, sizeof page_188},
-    {"organizer/till.js", page_189, sizeof page_189},
-    {"organizer/types.js", page_190, sizeof page_190},
-    {"organizer/unfinished.js", page_191, sizeof page_191},
-    {"organizer/wishes.js", page_192, sizeof page_192},
-    {"organizer/zones.js", page_193, sizeof page_193},
-    {"payment/form.js", page_194, sizeof page_194},
-    {"payment/own.js", page_195, sizeof page_195},
-    {"payment/razorpay.js", page_196, sizeof page_196},
-    {"payment/script.js", page_197, sizeof page_197},
-    {"payment/simulated.js", page_198, sizeof page_198},
-    {"payment/stripe.js", page_199, sizeof page_199},
+    {"operator/crowd.js", page_115, sizeof page_115},
+    {"operator/day.js", page_116, sizeof page_116},
+    {"operator/drill.js", page_117, sizeof page_117},
+    {"operator/event.js", page_118, sizeof page_118},
+    {"operator/group.js", page_119, sizeof page_119},
+    {"operator/hall.js", page_120, sizeof page_120},
+    {"operator/history.js", page_121, sizeof page_121},
+    {"operator/index.html", page_122, sizeof page_122},
+    {"operator/live.js", page_123, sizeof page_123},
+    {"operator/members.js", page_124, sizeof page_124},
+    {"operator/metrics.js", page_125, sizeof page_125},
+    {"operator/minutes.js", page_126, sizeof page_126},
+    {"operator/nodes.js", page_127, sizeof page_127},
+    {"operator/overview.js", page_128, sizeof page_128},
+    {"operator/queue.js", page_129, sizeof page_129},
+    {"operator/rates.js", page_130, sizeof page_130},
+    {"operator/runbook.js", page_131, sizeof page_131},
+    {"operator/runbook.txt", page_132, sizeof page_132},
+    {"operator/session.js", page_133, sizeof page_133},
+    {"operator/strings.de.js", page_134, sizeof page_134},
+    {"operator/strings.en.js", page_135, sizeof page_135},
+    {"operator/style.css", page_136, sizeof page_136},
+    {"operator/tally.js", page_137, sizeof page_137},
+    {"operator/trial.js", page_138, sizeof page_138},
+    {"operator/verdict.js", page_139, sizeof page_139},
+    {"operator/watch.js", page_140, sizeof page_140},
+    {"operator/words.js", page_141, sizeof page_141},
+    {"organizer/admissions.js", page_142, sizeof page_142},
+    {"organizer/allotments.js", page_143, sizeof page_143},
+    {"organizer/amounts.js", page_144, sizeof page_144},
+    {"organizer/app.js", page_145, sizeof page_145},
+    {"organizer/basket.js", page_146, sizeof page_146},
+    {"organizer/booking.js", page_147, sizeof page_147},
+    {"organizer/cancel.js", page_148, sizeof page_148},
+    {"organizer/cashiers.js", page_149, sizeof page_149},
+    {"organizer/change.js", page_150, sizeof page_150},
+    {"organizer/checkout.js", page_151, sizeof page_151},
+    {"organizer/contacts.js", page_152, sizeof page_152},
+    {"organizer/controls.js", page_153, sizeof page_153},
+    {"organizer/corrections.js", page_154, sizeof page_154},
+    {"organizer/counter.js", page_155, sizeof page_155},
+    {"organizer/details.js", page_156, sizeof page_156},
+    {"organizer/doubts.js", page_157, sizeof page_157},
+    {"organizer/downloads.js", page_158, sizeof page_158},
+    {"organizer/fields.js", page_159, sizeof page_159},
+    {"organizer/figures.js", page_160, sizeof page_160},
+    {"organizer/halls.js", page_161, sizeof page_161},
+    {"organizer/holding.js", page_162, sizeof page_162},
+    {"organizer/holds.js", page_163, sizeof page_163},
+    {"organizer/index.html", page_164, sizeof page_164},
+    {"organizer/ledger.js", page_165, sizeof page_165},
+    {"organizer/lists.js", page_166, sizeof page_166},
+    {"organizer/newshow.js", page_167, sizeof page_167},
+    {"organizer/order.js", page_168, sizeof page_168},
+    {"organizer/orders.js", page_169, sizeof page_169},
+    {"organizer/payouts.js", page_170, sizeof page_170},
+    {"organizer/pictures.js", page_171, sizeof page_171},
+    {"organizer/presales.js", page_172, sizeof page_172},
+    {"organizer/prices.js", page_173, sizeof page_173},
+    {"organizer/problems.js", page_174, sizeof page_174},
+    {"organizer/queue.js", page_175, sizeof page_175},
+    {"organizer/reservations.js", page_176, sizeof page_176},
+    {"organizer/run.js", page_177, sizeof page_177},
+    {"organizer/runchanges.js", page_178, sizeof page_178},
+    {"organizer/runlists.js", page_179, sizeof page_179},
+    {"organizer/sale.js", page_180, sizeof page_180},
+    {"organizer/sales.js", page_181, sizeof page_181},
+    {"organizer/saving.js", page_182, sizeof page_182},
+    {"organizer/season.js", page_183, sizeof page_183},
+    {"organizer/seating.js", page_184, sizeof page_184},
+    {"organizer/session.js", page_185, sizeof page_185},
+    {"organizer/shop.js", page_186, sizeof page_186},
+    {"organizer/show.js", page_187, sizeof page_187},
+    {"organizer/shows.js", page_188, sizeof page_188},
+    {"organizer/signin.js", page_189, sizeof page_189},
+    {"organizer/status.js", page_190, sizeof page_190},
+    {"organizer/style.css", page_191, sizeof page_191},
+    {"organizer/takings.js", page_192, sizeof page_192},
+    {"organizer/till.js", page_193, sizeof page_193},
+    {"organizer/types.js", page_194, sizeof page_194},
+    {"organizer/unfinished.js", page_195, sizeof page_195},
+    {"organizer/wishes.js", page_196, sizeof page_196},
+    {"organizer/zones.js", page_197, sizeof page_197},
+    {"payment/form.js", page_198, sizeof page_198},
+    {"payment/own.js", page_199, sizeof page_199},
+    {"payment/razorpay.js", page_200, sizeof page_200},
+    {"payment/script.js", page_201, sizeof page_201},
+    {"payment/simulated.js", page_202, sizeof page_202},
+    {"payment/stripe.js", page_203, sizeof page_203},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

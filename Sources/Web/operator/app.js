@@ -10,6 +10,7 @@ import { showOverview } from "./overview.js";
 import { forgetRoom, openQueue, showRoom } from "./queue.js";
 import { showRates } from "./rates.js";
 import { key, openSession } from "./session.js";
+import { armTrial, showTrial } from "./trial.js";
 import { Watch } from "./watch.js";
 import { fillIn } from "./words.js";
 
@@ -18,6 +19,7 @@ openQueue();
 openHistory();
 
 const watch = new Watch(key);
+armTrial(watch);
 armDrill(watch);
 
 const dayEveryMs = 15_000;
@@ -26,6 +28,7 @@ let day = { answering: "", at: 0 };
 setInterval(() => {
   showOverview(watch);
   showNodes(watch);
+  showTrial(watch);
   showDrill(watch);
   // At once when a node comes or goes, because that changes what is known.
   const answering = watch.answering.map((node) => node.id).join();

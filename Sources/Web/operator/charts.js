@@ -6,7 +6,7 @@ import { number } from "./words.js";
 
 const space = "http://www.w3.org/2000/svg";
 
-function draw(name, attributes) {
+export function draw(name, attributes) {
   const element = document.createElementNS(space, name);
   for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, value);
   return element;
@@ -15,6 +15,9 @@ function draw(name, attributes) {
 const frame = (height) => draw("svg", {
   viewBox: `0 0 100 ${height}`, preserveAspectRatio: "none", "aria-hidden": "true",
 });
+
+/** The class that has a node's colour. */
+export const markOf = (node) => `node-${node % 5}`;
 
 const across = (at, now) => 100 * (1 - (now - at) / rememberedMs);
 
@@ -66,12 +69,12 @@ export function leaders(watch, now) {
   if (spans.length > 0) bar(spans[0].from, now, "nobody");
   for (const span of spans) {
     const leadsNow = watch.leader && span === spans.at(-1);
-    bar(span.from, leadsNow ? now : span.to, `node-${span.leader % 5}`);
+    bar(span.from, leadsNow ? now : span.to, markOf(span.leader));
   }
   return svg;
 }
 
-/** A `dl` of `[word, count, mark]`: the mark is the class that has its colour. */
+/** A `dl` of `[word, count or text, mark]`: the mark is the class that has its colour. */
 export function figures(parent, items) {
   list(parent, items, ([word]) => word,
     ([word, , mark]) => make("div", {},

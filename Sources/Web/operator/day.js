@@ -1,6 +1,6 @@
 // The last day, from what the nodes remember: load, leaders, and what nobody remembers.
 
-import { bands, steps } from "./charts.js";
+import { bands, markOf, steps } from "./charts.js";
 import { byID, make, write } from "../common/dom.js";
 import { leaderships, merge, minuteMs, stretches, total } from "./minutes.js";
 import { duration, number, shortClock, words } from "./words.js";
@@ -18,15 +18,34 @@ const storyCountMax = 12;
  */
 const records = new Map();
 
+/** @typedef {{id: string, url: string, status: {cluster_id: string}}} Node */
+const placeOf = (/** @type {Node} */ node) => `holdfast-day-${node.status.cluster_id}-${node.id}`;
+
+/** @param {Watch} watch @param {Node} node */
+async function readRecords(watch, node) {
+  const text = await watch.read(`${node.url}/metrics/day`);
+  const known = records.get(node.id)
+    ?? new Map(JSON.parse(sessionStorage.getItem(placeOf(node)) ?? "[]"));
+  for (const sample of text ? JSON.parse(text).minutes : []) {
+    // Only a leader counts holds, so a restarted node's sample may know less than the old one.
+    const [at, ledMs] = [Date.parse(sample.at), sample.led_ms[node.id] ?? 0];
+    if (ledMs >= (known.get(at)?.led_ms[node.id] ?? 0)) known.set(at, sample);
+  }
+  records.set(node.id, known);
+  return known;
+}
+
+/**
+ * Keeps the records of a node that is about to be killed, even if this page is reloaded.
+ * @param {Watch} watch @param {Node} node
+ */
+export async function saveRecords(watch, node) {
+  sessionStorage.setItem(placeOf(node), JSON.stringify([...await readRecords(watch, node)]));
+}
+
 /** @param {Watch} watch */
 export async function showDay(watch) {
-  await Promise.all(watch.answering.map(async ({ id, url }) => {
-    const text = await watch.read(`${url}/metrics/day`);
-    if (!text) return;
-    const known = records.get(id) ?? new Map();
-    for (const sample of JSON.parse(text).minutes) known.set(Date.parse(sample.at), sample);
-    records.set(id, known);
-  }));
+  await Promise.all(watch.answering.map((node) => readRecords(watch, node)));
   // By the nodes' clocks, because the browser's may be wrong.
   const times = [...records.values()].flatMap((known) => [...known.keys()]);
   if (times.length === 0) return;
@@ -52,6 +71,16 @@ export async function showDay(watch) {
   ].join(" "));
 }
 
+/**
+ * The stretches about which something is unknown. The time before the first record is no gap.
+ * @param {Day} day @param {(minute: Day[0]) => boolean} isUnknown
+ */
+function gaps(day, isUnknown = (minute) => !minute) {
+  const begin = day.findIndex(Boolean);
+  return stretches(day, (minute) => (isUnknown(minute) ? "unknown" : undefined))
+    .map((gap) => ({ ...gap, from: Math.max(gap.from, begin) })).filter(({ to }) => to > begin);
+}
+
 /** @param {Day} day @param {(place: number) => string} time */
 function charts(day, time) {
   return /** @type {const} */ (["holds", "refusals", "payments", "slowestMs"]).map((name) => {
@@ -64,7 +93,7 @@ function charts(day, time) {
     const [figure, note] = name === "slowestMs"
       ? [peak > 0 ? duration(peak / 1000) : "–", words.slowestAt]
       : [!isPartial ? sum : peak > 0 ? words.atLeast(sum) : words.unknown, words.busiestAt];
-    const chart = steps(values, stretches(day, (minute) => (isUnknown(minute) ? 1 : undefined)));
+    const chart = steps(values, gaps(day, isUnknown));
     return make("div", { id: `day-${name}` },
       make("p", { className: "row" },
         make("span", {}, `${words.day[name]}: `, make("strong", {}, figure)),
@@ -77,15 +106,14 @@ function charts(day, time) {
 /** @param {Day} day */
 function leaders(day) {
   const led = leaderships(day);
-  const mark = (/** @type {string} */ node) => `node-${Number(node) % 5}`;
   const strip = bands(day.length, [
-    ...stretches(day, (minute) => (minute ? undefined : "unknown")),
-    ...led.flatMap(({ from, to, node }) => (node ? { from, to, value: mark(node) } : [])),
+    ...gaps(day),
+    ...led.flatMap(({ from, to, node }) => (node ? { from, to, value: markOf(node) } : [])),
     ...led.flatMap(({ from, to, node }) => (node ? [] : { from, to, value: "nobody" })),
   ]);
   const legend = [
     ...[...new Set(led.flatMap(({ node }) => node ?? []))].sort()
-      .map((node) => [mark(node), words.nodeNamed(node)]),
+      .map((node) => [markOf(node), words.nodeNamed(node)]),
     ["nobody", words.noLeader], ["unknown", words.noRecords],
   ].map(([name, word]) => make("span", { className: `note mark ${name}` }, word));
   return make("div", {}, make("p", { className: "row" }, words.leader, ...legend),
@@ -97,15 +125,13 @@ function leaders(day) {
  * @param {Day} day @param {(place: number) => string} time @param {Watch} watch
  */
 function story(day, time, watch) {
-  const begin = day.findIndex(Boolean);
   const isUp = (/** @type {string} */ node) => Boolean(watch.nodes.get(node)?.answers);
   return [
     ...leaderships(day).map(({ from, ms, node }) =>
       ({ from, text: node ? words.led(node) : words.leaderless(duration(ms / 1000)) })),
     ...stretches(day, (minute) => minute?.lost).map(({ from, to, value }) =>
       ({ from, text: words.lost(time(to), value, isUp(value)) })),
-    ...stretches(day, (minute) => (minute ? undefined : 1)).filter(({ from }) => from > begin)
-      .map(({ from, to }) => ({ from, text: words.forgotten(time(to)) })),
+    ...gaps(day).map(({ from, to }) => ({ from, text: words.forgotten(time(to)) })),
   ].sort((one, other) => one.from - other.from)
     .map(({ from, text }) => make("li", {}, make("time", {}, time(from)), ` ${text}`));
 }

@@ -2,7 +2,8 @@
 
 import { askOnce } from "./ask.js";
 import { byID, write } from "../common/dom.js";
-import { key, why } from "./session.js";
+import { saveRecords } from "./day.js";
+import { askForKey, key, why } from "./session.js";
 import { clock, words } from "./words.js";
 
 /** @typedef {import("./watch.js").Watch} Watch */
@@ -12,14 +13,12 @@ const button = /** @type {HTMLButtonElement} */ (byID("kill"));
 
 /**
  * The node that the question names. Only this one is killed, even if another leads by then.
- * @type {{id: string, url: string}}
+ * @type {import("./day.js").Node}
  */
 let victim;
 
 /** @param {Watch} watch */
 export function showDrill(watch) {
-  const mayBeKilled = watch.answering.some((node) => node.status.may_be_killed);
-  byID("drill")?.toggleAttribute("hidden", !mayBeKilled || watch.betterPlace !== undefined);
   button.disabled = !watch.leader;
   write(button, words.kill(watch.leader?.id));
   if (!question.open) return;
@@ -35,8 +34,9 @@ export function showDrill(watch) {
 /** @param {Watch} watch */
 export function armDrill(watch) {
   button.addEventListener("click", () => {
+    if (!key()) return askForKey();
     if (!watch.leader) return;
-    victim = { id: watch.leader.id, url: watch.leader.url };
+    victim = watch.leader;
     write(byID("kill-title"), words.killTitle(victim.id));
     write(byID("kill-yes"), words.killYes(victim.id));
     write(byID("kill-answer"), "");
@@ -47,10 +47,11 @@ export function armDrill(watch) {
   byID("kill-yes")?.addEventListener("click", async () => {
     question.close();
     const { id, url } = victim;
+    await saveRecords(watch, victim);
     // Once, not by `call`: that would ask again, and kill the node when it is back.
     const answer = await askOnce(`${url}/cluster/kill`, { method: "POST", key: key() });
     write(byID("kill-answer"), !answer ? words.killUnknown(id) : answer.status >= 400
       ? why({ status: answer.status, message: JSON.parse(answer.text).detail })
-      : `${words.killed(id, clock(Date.now()))} ${words.start}`);
+      : words.killed(id, clock(Date.now())));
   });
 }

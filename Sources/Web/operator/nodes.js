@@ -1,6 +1,6 @@
 // Each node with its role, lag, disk and clock, and who led in the last minute.
 
-import { leaders } from "./charts.js";
+import { leaders, markOf } from "./charts.js";
 import { byID, list, make, write } from "../common/dom.js";
 import { sum } from "./metrics.js";
 import { samplesOf } from "./verdict.js";
@@ -25,7 +25,7 @@ export function showNodes(watch) {
 }
 
 function row({ node_id: id }) {
-  const name = make("th", { scope: "row", className: `mark node-${id % 5}` }, words.nodeNamed(id));
+  const name = make("th", { scope: "row", className: `mark ${markOf(id)}` }, words.nodeNamed(id));
   return make("tr", {}, name, ...Array.from({ length: 4 }, () => make("td")));
 }
 

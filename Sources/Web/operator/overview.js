@@ -1,6 +1,7 @@
 // The top of the page: one look says whether all is well, and if not, what to do.
 
 import { byID, list, make, write } from "../common/dom.js";
+import { nodes } from "../common/nodes.js";
 import { showRunbook } from "./runbook.js";
 import { canWait, findings, most, paysBy, samplesOf, sellsOn } from "./verdict.js";
 import { clock, number, words } from "./words.js";
@@ -33,7 +34,9 @@ export function showOverview(watch) {
   }
   write(byID("facts"),
     words.facts(watch.leaderID, answering.length, watch.members.length, clock(at)));
-  const place = watch.betterPlace ?? (watch.isAway(watch.home) ? watch.leader?.url : undefined);
+  // If the nodes' addresses are public, the page's calls go to another node by themselves.
+  const isStranded = watch.isAway(watch.home) && nodes.length === 0;
+  const place = watch.betterPlace ?? (isStranded ? watch.leader?.url : undefined);
   byID("elsewhere").hidden = !place;
   byID("elsewhere").href = `${place}/operate${location.search}${location.hash}`;
   write(byID("elsewhere"), watch.betterPlace ? words.elsewhere : words.goOnAt(watch.leaderID));

@@ -14,6 +14,11 @@ export function why({ status, message }) {
   return status === 401 && !key() ? words.needsKey : words.refused(message);
 }
 
+export function askForKey() {
+  write(byID("key-answer"), words.keyFirst);
+  byID("key").focus();
+}
+
 function keep(value) {
   if (value) sessionStorage.setItem(place, value);
   else sessionStorage.removeItem(place);

@@ -14,6 +14,7 @@ export const words = {
     + "versuchen.",
   noAnswerYet: "Keine Antwort. Bitte gleich noch einmal versuchen.",
   needsKey: "Dafür ist ein Schlüssel nötig. Bitte oben auf der Seite eingeben.",
+  keyFirst: "Bitte hier zuerst den Schlüssel eingeben.",
   refused: (why) => `Der Cluster hat die Anfrage abgelehnt: ${why}`,
 
   looking: "Wird geladen …",
@@ -86,6 +87,21 @@ export const words = {
   goOnAt: (node) => `Die Plätze unten sind veraltet. Weiter auf der Seite von Knoten ${node}.`,
   elsewhere: "Unter der eigenen Adresse des Knotens zeigt diese Seite den ganzen Cluster.",
 
+  trial: "Ein Ausfall mitten im Verkauf",
+  trialHow: "Käufer in diesem Browser kaufen einen Saal leer. Am Ende wird jeder Platz geprüft.",
+  trialKey: "Zuerst oben den Schlüssel eingeben. scripts/cluster hat ihn in .holdfast/admin-key.",
+  startCrowd: "Ansturm starten",
+  stopCrowd: "Ansturm stoppen",
+  crowdBuys: "Käufer reservieren und bezahlen. Der führende Knoten darf jederzeit ausfallen.",
+  crowdEnds: "Warten auf die letzten Antworten und auf die Bestellungen des Clusters …",
+  crowdRight: (orders) => `Der Cluster hat genau die ${orders} Bestellungen, die er bestätigt hat.`,
+  crowdWrong: (told, kept) => "Die Bestellungen weichen von den Bestätigungen ab. "
+    + `${told} Bestellungen wurden bestätigt, und der Cluster hat ${kept}.`,
+  crowd: {
+    sold: "Verkaufte Plätze", twice: "Doppelt verkauft", lost: "Verloren", pause: "Längste Pause",
+  },
+  soldUnder: (node) => `Verkauft, als Knoten ${node} führte`,
+
   rates: "Jetzt und in der letzten Minute",
   holds: "Reservierungen je Sekunde",
   refusals: "Ablehnungen je Sekunde",
@@ -117,13 +133,13 @@ export const words = {
   killTitle: (id) => `Knoten ${id} hart beenden?`,
   killOne: "Der Verkauf stockt kurz, bis ein anderer Knoten die Führung übernimmt.",
   killFollower: "Dieser Knoten führt nicht mehr. Der Verkauf läuft weiter.",
-  killHow: "Sein Prozess endet wie bei einem Stromausfall. Bestätigte Reservierungen und "
-    + "Bestellungen bleiben erhalten, aber der Knoten vergisst seine Zahlen des letzten Tages.",
+  killHow: "Sein Prozess endet wie bei einem Absturz. Bestätigte Reservierungen und "
+    + "Bestellungen bleiben erhalten.",
   killYes: (id) => `Knoten ${id} beenden`,
   cancel: "Abbrechen",
   killUnknown: (id) => `Knoten ${id} hat nicht geantwortet. Oben steht, ob er noch läuft.`,
   killLast: "Der Verkauf wird stillstehen: Es bleiben zu wenige Knoten.",
-  start: "Um einen toten Knoten neu zu starten: scripts/cluster up.",
+  start: "Läuft der Knoten mit scripts/cluster, startet er nach einer Sekunde neu.",
   killed: (id, time) => `Knoten ${id} wurde um ${time} beendet.`,
 
   lastDay: "Der letzte Tag",

@@ -13,6 +13,7 @@ export const words = {
   wrongKey: "The cluster doesn't know this key. Copy the whole key and try again.",
   noAnswerYet: "No response. Try again in a moment.",
   needsKey: "This needs a key. Enter one at the top of the page.",
+  keyFirst: "Enter your key here first.",
   refused: (why) => `The cluster rejected the request: ${why}`,
 
   looking: "Loading …",
@@ -83,6 +84,19 @@ export const words = {
   goOnAt: (node) => `The seats below are out of date. Continue on node ${node}'s page.`,
   elsewhere: "Open this page at the node's own address to see the whole cluster.",
 
+  trial: "Kill the leader during a sale",
+  trialHow: "A crowd in this browser buys out a hall. At the end, this page checks every seat.",
+  trialKey: "First enter the key at the top. scripts/cluster keeps it in .holdfast/admin-key.",
+  startCrowd: "Start the crowd",
+  stopCrowd: "Stop the crowd",
+  crowdBuys: "Buyers are holding seats and paying for them. Kill the leader whenever you like.",
+  crowdEnds: "Waiting for the last answers, and then for the cluster's orders …",
+  crowdRight: (orders) => `The cluster has exactly the ${orders} orders that buyers were told of.`,
+  crowdWrong: (told, kept) => "The cluster's orders differ from what the buyers were told. "
+    + `Buyers were told of ${told} orders, and the cluster has ${kept}.`,
+  crowd: { sold: "Seats sold", twice: "Sold twice", lost: "Lost", pause: "Longest pause" },
+  soldUnder: (node) => `Sold while node ${node} led`,
+
   rates: "Now and in the last minute",
   holds: "holds per second",
   refusals: "refused holds per second",
@@ -115,12 +129,11 @@ export const words = {
   killOne: "Sales will pause for a moment, until another node takes over as the leader.",
   killFollower: "This node is no longer the leader. Sales will continue.",
   killLast: "Sales will stop because too few nodes will be left.",
-  killHow: "Its process ends as if the power had failed. No confirmed hold or order is lost, "
-    + "but the node forgets its figures for the last day.",
+  killHow: "Its process ends at once, as in a crash. No confirmed hold or order is lost.",
   killYes: (id) => `Kill node ${id}`,
   cancel: "Cancel",
   killUnknown: (id) => `Node ${id} didn't respond. Check above whether it is still running.`,
-  start: "To restart a dead node, run scripts/cluster up.",
+  start: "If scripts/cluster runs the node, it starts again after a second.",
   killed: (id, time) => `Node ${id} was killed at ${time}.`,
 
   lastDay: "The last day",

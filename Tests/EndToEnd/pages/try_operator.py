@@ -229,9 +229,12 @@ def kill_the_leader(browser, url, cluster):
     german = url.replace("#", "?lang=de#")
     with (visit_while_one_is_dead(browser, url) as page,
           visit_while_one_is_dead(browser, german, phone=True) as phone):
+        button = page.get_by_role("button", name=re.compile(r"Kill the leader, node \d"))
+        button.click()
+        page.get_by_text("Enter your key here first.").wait_for()
+        assert page.get_by_role("alertdialog").count() == 0
         sign_in(page, cluster.key)
         page.get_by_text("Key accepted").wait_for()
-        button = page.get_by_role("button", name=re.compile(r"Kill the leader, node \d"))
         leader = button.text_content()[-1]
         question = page.get_by_role("alertdialog", name=f"Kill node {leader}?")
         kills = []
@@ -242,9 +245,8 @@ def kill_the_leader(browser, url, cluster):
         page.keyboard.press("Enter")
         question.wait_for(state="hidden")
         assert not kills, "Enter must cancel"
-        button.click()
-        question.get_by_role("button", name=f"Kill node {leader}").click()
-        page.get_by_text(f"Node {leader} was killed").wait_for()
+        # A node that the page kills comes back by itself, which try_demo.py checks.
+        cluster.do("kill", leader)
         page.get_by_role("heading", name=f"Node {leader} isn't responding").wait_for()
         page.get_by_text("Sales continue.").wait_for()
         # The page leaves out a gap that is too short to measure.
