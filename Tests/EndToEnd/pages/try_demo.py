@@ -1,11 +1,16 @@
 """A newcomer's first minutes, on a cluster that `scripts/cluster up` has just started."""
 
+import datetime
+import shutil
+
 import pytest
 from playwright.sync_api import expect
-from try_buyer import open_event
-from try_organizer import sign_in
+from try_buyer import NO_ROOM, open_event
+from try_door import scan
+from try_organizer import press, sign_in
 from visit import visit
 
+TONIGHT = "Ghost Stories Till Dawn"
 NO_PICTURE = 404
 on_both = pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone"])
 
@@ -57,3 +62,53 @@ def test_a_picture_that_fails_to_load_leaves_no_gap(browser, demo, phone):
         left = page.locator("main").bounding_box()["x"]
         for text in ("#shop bdi", ".billing h1", ".billing .about"):
             assert page.locator(text).bounding_box()["x"] == left, text
+
+
+def nights(demo):
+    shows = demo.ask("GET", "/events?consistency=linearizable")["data"]
+    return [show for show in shows if show["name"] == TONIGHT]
+
+
+def choose_todays_show(page, demo):
+    page.goto(f"{demo.url}/door")
+    page.get_by_label("Door key").fill(demo.key)
+    press(page, "Sign in")
+    page.locator(".shows strong").first.wait_for()
+    today = page.locator(".shows button:has(.today)")
+    assert today.count() > 0, page.locator(".shows").inner_text()
+    today.first.click()
+
+
+# The first and the last minutes of the day on which the cluster was started, in UTC.
+@pytest.mark.parametrize(("time", "zone"), [
+    ("00:00", "Pacific/Pago_Pago"), ("23:59", "Pacific/Kiritimati")])
+def test_a_ticket_for_the_first_show_is_admitted_today(browser, demo, time, zone):
+    first = demo.ask("GET", "/events?consistency=linearizable")["data"][0]
+    # Midnight may have passed since the cluster was started.
+    day = min(first["starts_at"][:10], f"{datetime.datetime.now(datetime.UTC):%F}")
+    now = datetime.datetime.fromisoformat(f"{day}T{time}Z")
+    with visit(browser, "about:blank", refusals=[NO_ROOM], timezone_id=zone) as page:
+        page.clock.set_system_time(now)
+        page.goto(demo.url)
+        page.locator(".events a").first.click()
+        page.get_by_role("button", name="Reserve the best").click()
+        page.get_by_label("Email", exact=True).fill("ann@example.org")
+        page.locator("#pay").click()
+        codes = [page.locator(".ticket .code").nth(number).inner_text() for number in (0, 1)]
+        choose_todays_show(page, demo)
+        for code, hours in zip(codes, (0, 5), strict=True):
+            page.clock.set_system_time(now + datetime.timedelta(hours=hours))
+            scan(page, code, "Admit")
+            expect(page.locator("main")).not_to_contain_text("isn’t today")
+
+
+def test_up_on_a_later_day_adds_one_show_for_that_day(demo, tmp_path, monkeypatch):
+    day = f"{datetime.date.today() + datetime.timedelta(days=3)}"
+    # If `date` gets a second -d, that one counts.
+    (tmp_path / "date").write_text(f'#!/bin/sh\nexec {shutil.which("date")} -d {day} "$@"\n')
+    (tmp_path / "date").chmod(0o755)
+    monkeypatch.setitem(demo.environment, "PATH", f"{tmp_path}:{demo.environment['PATH']}")
+    before = nights(demo)
+    demo.do("up")
+    demo.do("up")
+    assert [show["starts_at"][:10] for show in nights(demo) if show not in before] == [day]

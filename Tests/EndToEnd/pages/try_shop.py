@@ -45,8 +45,9 @@ def buy(page, seat):
 def test_a_buyer_sees_the_seller_and_the_play_and_leaves_an_address(browser, theatre, phone):
     with visit(browser, theatre.url, phone, [NO_ROOM]) as page:
         expect(page.get_by_role("banner")).to_have_text("The Lantern Theatre")
-        expect(page.locator(".events h2")).to_have_text(
-            ["The Tempest", "The Importance of Being Earnest", "The Snow Queen"])
+        expect(page.locator(".events h2")).to_have_text([
+            "Ghost Stories Till Dawn", "The Tempest", "The Importance of Being Earnest",
+            "The Snow Queen"])
         expect(page.get_by_role("link", name="boxoffice@")).to_have_attribute(
             "href", "mailto:boxoffice@lantern.example")
         for picture in (page.locator("#shop img"), page.locator(".play img").first):
