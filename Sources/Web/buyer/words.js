@@ -66,7 +66,8 @@ const hourMs = 3_600_000;
 
 const day = (span) => localTime(span, locale, {
   weekday: "long", day: "numeric", month: "long", year: "numeric", hour: "numeric",
-  minute: "2-digit", timeZoneName: "long",
+  // A span that passes midnight names the zone twice.
+  minute: "2-digit", timeZoneName: span.until ? "short" : "long",
 });
 
 /** When an event begins and, if it has an end, when it ends. */

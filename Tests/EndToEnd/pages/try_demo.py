@@ -1,6 +1,7 @@
 """A newcomer's first minutes, on a cluster that `scripts/cluster up` has just started."""
 
 import datetime
+import re
 import shutil
 
 import pytest
@@ -100,6 +101,11 @@ def test_a_ticket_for_the_first_show_is_admitted_today(browser, demo, time, zone
             page.clock.set_system_time(now + datetime.timedelta(hours=hours))
             scan(page, code, "Admit")
             expect(page.locator("main")).not_to_contain_text("isn’t today")
+
+
+def test_a_show_that_runs_past_midnight_abbreviates_its_time_zone(browser, demo):
+    with open_event(browser, demo, nights(demo)[0]["event_id"], timezone_id="Asia/Tokyo") as page:
+        expect(page.locator(".billing")).to_contain_text(re.compile(r":00 (GMT|IST)"))
 
 
 def test_up_on_a_later_day_adds_one_show_for_that_day(demo, tmp_path, monkeypatch):
