@@ -3,7 +3,7 @@
 import io
 
 import pytest
-from cluster import ROOT
+from cluster import ROOT, wait_until
 from PIL import Image, ImageOps
 from try_buyer import NO_ROOM, open_event
 from try_demo import demo, nights  # noqa: F401 (`demo` is a fixture)
@@ -11,6 +11,7 @@ from try_door import DETECTOR, decode_frame, film, scanner, see
 from try_editor import editor, enter, field
 from try_organizer import follow, press, sign_in
 from try_tickets import sell
+from try_trial import REFUSALS, sold_on_the_map, start_crowd
 from visit import visit
 
 # In the venue's time zone, the pages don't name a zone.
@@ -109,3 +110,24 @@ def take_editor(browser, theatre):
         press(page, "Balcony")
         field(page, "Selected").select_option(label="Stalls · 162 seats")
         save("editor", shoot(page))
+
+
+def take_operator(browser, theatre):
+    with visit(browser, f"{theatre.url}/operate", refusals=REFUSALS, **IN_DUBLIN) as page:
+        start_crowd(page, theatre)
+        page.wait_for_timeout(30_000)
+        # Only a trial cluster has this section.
+        page.locator("#trial").evaluate("section => section.style.display = 'none'")
+        page.set_viewport_size({"width": 1280, "height": 880})
+        save("operator", shoot(page))
+
+
+def take_crowd(browser, theatre):
+    with visit(browser, f"{theatre.url}/operate", refusals=REFUSALS, **IN_DUBLIN) as page:
+        start_crowd(page, theatre)
+        wait_until(lambda: sold_on_the_map(page) > 2_000)
+        # The node stays dead until the picture is taken.
+        theatre.do("kill", "leader")
+        wait_until(lambda: sold_on_the_map(page) > 2_600)
+        page.set_viewport_size({"width": 1280, "height": 790})
+        save("crowd", shoot(page))
