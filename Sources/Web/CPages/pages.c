@@ -273,270 +273,274 @@ static const unsigned char page_66[] = {
 };
 
 static const unsigned char page_67[] = {
-#embed "../demo/earnest.svg"
+#embed "../common/trial.js"
 };
 
 static const unsigned char page_68[] = {
-#embed "../demo/ghosts.svg"
+#embed "../demo/earnest.svg"
 };
 
 static const unsigned char page_69[] = {
-#embed "../demo/logo.svg"
+#embed "../demo/ghosts.svg"
 };
 
 static const unsigned char page_70[] = {
-#embed "../demo/snow-queen.svg"
+#embed "../demo/logo.svg"
 };
 
 static const unsigned char page_71[] = {
-#embed "../demo/tempest.svg"
+#embed "../demo/snow-queen.svg"
 };
 
 static const unsigned char page_72[] = {
-#embed "../demo/terms.txt"
+#embed "../demo/tempest.svg"
 };
 
 static const unsigned char page_73[] = {
-#embed "../door/app.js"
+#embed "../demo/terms.txt"
 };
 
 static const unsigned char page_74[] = {
-#embed "../door/camera.js"
+#embed "../door/app.js"
 };
 
 static const unsigned char page_75[] = {
-#embed "../door/decoder.js"
+#embed "../door/camera.js"
 };
 
 static const unsigned char page_76[] = {
-#embed "../door/entry.js"
+#embed "../door/decoder.js"
 };
 
 static const unsigned char page_77[] = {
-#embed "../door/gate.js"
+#embed "../door/entry.js"
 };
 
 static const unsigned char page_78[] = {
-#embed "../door/guests.js"
+#embed "../door/gate.js"
 };
 
 static const unsigned char page_79[] = {
-#embed "../door/index.html"
+#embed "../door/guests.js"
 };
 
 static const unsigned char page_80[] = {
-#embed "../door/keyboard.js"
+#embed "../door/index.html"
 };
 
 static const unsigned char page_81[] = {
-#embed "../door/party.js"
+#embed "../door/keyboard.js"
 };
 
 static const unsigned char page_82[] = {
-#embed "../door/scanner.js"
+#embed "../door/party.js"
 };
 
 static const unsigned char page_83[] = {
-#embed "../door/session.js"
+#embed "../door/scanner.js"
 };
 
 static const unsigned char page_84[] = {
-#embed "../door/setup.js"
+#embed "../door/session.js"
 };
 
 static const unsigned char page_85[] = {
-#embed "../door/store.js"
+#embed "../door/setup.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "../door/style.css"
+#embed "../door/store.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "../door/sync.js"
+#embed "../door/style.css"
 };
 
 static const unsigned char page_88[] = {
-#embed "../door/verdict.js"
+#embed "../door/sync.js"
 };
 
 static const unsigned char page_89[] = {
-#embed "../door/words.js"
+#embed "../door/verdict.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "../door/worker.js"
+#embed "../door/words.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "../editor/board.js"
+#embed "../door/worker.js"
 };
 
 static const unsigned char page_92[] = {
-#embed "../editor/controls.js"
+#embed "../editor/board.js"
 };
 
 static const unsigned char page_93[] = {
-#embed "../editor/desk.js"
+#embed "../editor/controls.js"
 };
 
 static const unsigned char page_94[] = {
-#embed "../editor/dialogs.js"
+#embed "../editor/desk.js"
 };
 
 static const unsigned char page_95[] = {
-#embed "../editor/editor.js"
+#embed "../editor/dialogs.js"
 };
 
 static const unsigned char page_96[] = {
-#embed "../editor/edits.js"
+#embed "../editor/editor.js"
 };
 
 static const unsigned char page_97[] = {
-#embed "../editor/faults.js"
+#embed "../editor/edits.js"
 };
 
 static const unsigned char page_98[] = {
-#embed "../editor/geometry.js"
+#embed "../editor/faults.js"
 };
 
 static const unsigned char page_99[] = {
-#embed "../editor/hall.js"
+#embed "../editor/geometry.js"
 };
 
 static const unsigned char page_100[] = {
-#embed "../editor/handles.js"
+#embed "../editor/hall.js"
 };
 
 static const unsigned char page_101[] = {
-#embed "../editor/keys.js"
+#embed "../editor/handles.js"
 };
 
 static const unsigned char page_102[] = {
-#embed "../editor/layout.js"
+#embed "../editor/keys.js"
 };
 
 static const unsigned char page_103[] = {
-#embed "../editor/numbering.js"
+#embed "../editor/layout.js"
 };
 
 static const unsigned char page_104[] = {
-#embed "../editor/paint.js"
+#embed "../editor/numbering.js"
 };
 
 static const unsigned char page_105[] = {
-#embed "../editor/panel.js"
+#embed "../editor/paint.js"
 };
 
 static const unsigned char page_106[] = {
-#embed "../editor/parts.js"
+#embed "../editor/panel.js"
 };
 
 static const unsigned char page_107[] = {
-#embed "../editor/picking.js"
+#embed "../editor/parts.js"
 };
 
 static const unsigned char page_108[] = {
-#embed "../editor/reading.js"
+#embed "../editor/picking.js"
 };
 
 static const unsigned char page_109[] = {
-#embed "../editor/saving.js"
+#embed "../editor/reading.js"
 };
 
 static const unsigned char page_110[] = {
-#embed "../editor/style.css"
+#embed "../editor/saving.js"
 };
 
 static const unsigned char page_111[] = {
-#embed "../editor/writing.js"
+#embed "../editor/style.css"
 };
 
 static const unsigned char page_112[] = {
-#embed "../operator/app.js"
+#embed "../editor/writing.js"
 };
 
 static const unsigned char page_113[] = {
-#embed "../operator/ask.js"
+#embed "../operator/app.js"
 };
 
 static const unsigned char page_114[] = {
-#embed "../operator/audit.js"
+#embed "../operator/ask.js"
 };
 
 static const unsigned char page_115[] = {
-#embed "../operator/charts.js"
+#embed "../operator/audit.js"
 };
 
 static const unsigned char page_116[] = {
-#embed "../operator/crowd.js"
+#embed "../operator/charts.js"
 };
 
 static const unsigned char page_117[] = {
-#embed "../operator/day.js"
+#embed "../operator/crowd.js"
 };
 
 static const unsigned char page_118[] = {
-#embed "../operator/drill.js"
+#embed "../operator/day.js"
 };
 
 static const unsigned char page_119[] = {
-#embed "../operator/event.js"
+#embed "../operator/drill.js"
 };
 
 static const unsigned char page_120[] = {
-#embed "../operator/group.js"
+#embed "../operator/event.js"
 };
 
 static const unsigned char page_121[] = {
-#embed "../operator/hall.js"
+#embed "../operator/group.js"
 };
 
 static const unsigned char page_122[] = {
-#embed "../operator/history.js"
+#embed "../operator/hall.js"
 };
 
 static const unsigned char page_123[] = {
-#embed "../operator/index.html"
+#embed "../operator/history.js"
 };
 
 static const unsigned char page_124[] = {
-#embed "../operator/live.js"
+#embed "../operator/index.html"
 };
 
 static const unsigned char page_125[] = {
-#embed "../operator/members.js"
+#embed "../operator/live.js"
 };
 
 static const unsigned char page_126[] = {
-#embed "../operator/metrics.js"
+#embed "../operator/members.js"
 };
 
 static const unsigned char page_127[] = {
-#embed "../operator/minutes.js"
+#embed "../operator/metrics.js"
 };
 
 static const unsigned char page_128[] = {
-#embed "../operator/nodes.js"
+#embed "../operator/minutes.js"
 };
 
 static const unsigned char page_129[] = {
-#embed "../operator/overview.js"
+#embed "../operator/nodes.js"
 };
 
 static const unsigned char page_130[] = {
-#embed "../operator/queue.js"
+#embed "../operator/overview.js"
 };
 
 static const unsigned char page_131[] = {
-#embed "../operator/rates.js"
+#embed "../operator/queue.js"
 };
 
 static const unsigned char page_132[] = {
-#embed "../operator/runbook.js"
+#embed "../operator/rates.js"
 };
 
 static const unsigned char page_133[] = {
+#embed "../operator/runbook.js"
+};
+
+static const unsigned char page_134[] = {
 #embed "../../Documentation/Operations/Runbook/Backups.md"
 ,
 #embed "../../Documentation/Operations/Runbook/Cluster.md"
@@ -560,287 +564,287 @@ static const unsigned char page_133[] = {
 #embed "../../Documentation/Operations/Runbook/Upgrade.md"
 };
 
-static const unsigned char page_134[] = {
+static const unsigned char page_135[] = {
 #embed "../operator/session.js"
 };
 
-static const unsigned char page_135[] = {
+static const unsigned char page_136[] = {
 #embed "../operator/strings.de.js"
 };
 
-static const unsigned char page_136[] = {
+static const unsigned char page_137[] = {
 #embed "../operator/strings.en.js"
 };
 
-static const unsigned char page_137[] = {
+static const unsigned char page_138[] = {
 #embed "../operator/style.css"
 };
 
-static const unsigned char page_138[] = {
+static const unsigned char page_139[] = {
 #embed "../operator/tally.js"
 };
 
-static const unsigned char page_139[] = {
+static const unsigned char page_140[] = {
 #embed "../operator/trial.js"
 };
 
-static const unsigned char page_140[] = {
+static const unsigned char page_141[] = {
 #embed "../operator/verdict.js"
 };
 
-static const unsigned char page_141[] = {
+static const unsigned char page_142[] = {
 #embed "../operator/watch.js"
 };
 
-static const unsigned char page_142[] = {
+static const unsigned char page_143[] = {
 #embed "../operator/words.js"
 };
 
-static const unsigned char page_143[] = {
+static const unsigned char page_144[] = {
 #embed "../organizer/admissions.js"
 };
 
-static const unsigned char page_144[] = {
+static const unsigned char page_145[] = {
 #embed "../organizer/allotments.js"
 };
 
-static const unsigned char page_145[] = {
+static const unsigned char page_146[] = {
 #embed "../organizer/amounts.js"
 };
 
-static const unsigned char page_146[] = {
+static const unsigned char page_147[] = {
 #embed "../organizer/app.js"
 };
 
-static const unsigned char page_147[] = {
+static const unsigned char page_148[] = {
 #embed "../organizer/basket.js"
 };
 
-static const unsigned char page_148[] = {
+static const unsigned char page_149[] = {
 #embed "../organizer/booking.js"
 };
 
-static const unsigned char page_149[] = {
+static const unsigned char page_150[] = {
 #embed "../organizer/cancel.js"
 };
 
-static const unsigned char page_150[] = {
+static const unsigned char page_151[] = {
 #embed "../organizer/cashiers.js"
 };
 
-static const unsigned char page_151[] = {
+static const unsigned char page_152[] = {
 #embed "../organizer/change.js"
 };
 
-static const unsigned char page_152[] = {
+static const unsigned char page_153[] = {
 #embed "../organizer/checkout.js"
 };
 
-static const unsigned char page_153[] = {
+static const unsigned char page_154[] = {
 #embed "../organizer/contacts.js"
 };
 
-static const unsigned char page_154[] = {
+static const unsigned char page_155[] = {
 #embed "../organizer/controls.js"
 };
 
-static const unsigned char page_155[] = {
+static const unsigned char page_156[] = {
 #embed "../organizer/corrections.js"
 };
 
-static const unsigned char page_156[] = {
+static const unsigned char page_157[] = {
 #embed "../organizer/counter.js"
 };
 
-static const unsigned char page_157[] = {
+static const unsigned char page_158[] = {
 #embed "../organizer/details.js"
 };
 
-static const unsigned char page_158[] = {
+static const unsigned char page_159[] = {
 #embed "../organizer/doubts.js"
 };
 
-static const unsigned char page_159[] = {
+static const unsigned char page_160[] = {
 #embed "../organizer/downloads.js"
 };
 
-static const unsigned char page_160[] = {
+static const unsigned char page_161[] = {
 #embed "../organizer/fields.js"
 };
 
-static const unsigned char page_161[] = {
+static const unsigned char page_162[] = {
 #embed "../organizer/figures.js"
 };
 
-static const unsigned char page_162[] = {
+static const unsigned char page_163[] = {
 #embed "../organizer/halls.js"
 };
 
-static const unsigned char page_163[] = {
+static const unsigned char page_164[] = {
 #embed "../organizer/holding.js"
 };
 
-static const unsigned char page_164[] = {
+static const unsigned char page_165[] = {
 #embed "../organizer/holds.js"
 };
 
-static const unsigned char page_165[] = {
+static const unsigned char page_166[] = {
 #embed "../organizer/index.html"
 };
 
-static const unsigned char page_166[] = {
+static const unsigned char page_167[] = {
 #embed "../organizer/ledger.js"
 };
 
-static const unsigned char page_167[] = {
+static const unsigned char page_168[] = {
 #embed "../organizer/lists.js"
 };
 
-static const unsigned char page_168[] = {
+static const unsigned char page_169[] = {
 #embed "../organizer/newshow.js"
 };
 
-static const unsigned char page_169[] = {
+static const unsigned char page_170[] = {
 #embed "../organizer/order.js"
 };
 
-static const unsigned char page_170[] = {
+static const unsigned char page_171[] = {
 #embed "../organizer/orders.js"
 };
 
-static const unsigned char page_171[] = {
+static const unsigned char page_172[] = {
 #embed "../organizer/payouts.js"
 };
 
-static const unsigned char page_172[] = {
+static const unsigned char page_173[] = {
 #embed "../organizer/pictures.js"
 };
 
-static const unsigned char page_173[] = {
+static const unsigned char page_174[] = {
 #embed "../organizer/presales.js"
 };
 
-static const unsigned char page_174[] = {
+static const unsigned char page_175[] = {
 #embed "../organizer/prices.js"
 };
 
-static const unsigned char page_175[] = {
+static const unsigned char page_176[] = {
 #embed "../organizer/problems.js"
 };
 
-static const unsigned char page_176[] = {
+static const unsigned char page_177[] = {
 #embed "../organizer/queue.js"
 };
 
-static const unsigned char page_177[] = {
+static const unsigned char page_178[] = {
 #embed "../organizer/reservations.js"
 };
 
-static const unsigned char page_178[] = {
+static const unsigned char page_179[] = {
 #embed "../organizer/run.js"
 };
 
-static const unsigned char page_179[] = {
+static const unsigned char page_180[] = {
 #embed "../organizer/runchanges.js"
 };
 
-static const unsigned char page_180[] = {
+static const unsigned char page_181[] = {
 #embed "../organizer/runlists.js"
 };
 
-static const unsigned char page_181[] = {
+static const unsigned char page_182[] = {
 #embed "../organizer/sale.js"
 };
 
-static const unsigned char page_182[] = {
+static const unsigned char page_183[] = {
 #embed "../organizer/sales.js"
 };
 
-static const unsigned char page_183[] = {
+static const unsigned char page_184[] = {
 #embed "../organizer/saving.js"
 };
 
-static const unsigned char page_184[] = {
+static const unsigned char page_185[] = {
 #embed "../organizer/season.js"
 };
 
-static const unsigned char page_185[] = {
+static const unsigned char page_186[] = {
 #embed "../organizer/seating.js"
 };
 
-static const unsigned char page_186[] = {
+static const unsigned char page_187[] = {
 #embed "../organizer/session.js"
 };
 
-static const unsigned char page_187[] = {
+static const unsigned char page_188[] = {
 #embed "../organizer/shop.js"
 };
 
-static const unsigned char page_188[] = {
+static const unsigned char page_189[] = {
 #embed "../organizer/show.js"
 };
 
-static const unsigned char page_189[] = {
+static const unsigned char page_190[] = {
 #embed "../organizer/shows.js"
 };
 
-static const unsigned char page_190[] = {
+static const unsigned char page_191[] = {
 #embed "../organizer/signin.js"
 };
 
-static const unsigned char page_191[] = {
+static const unsigned char page_192[] = {
 #embed "../organizer/status.js"
 };
 
-static const unsigned char page_192[] = {
+static const unsigned char page_193[] = {
 #embed "../organizer/style.css"
 };
 
-static const unsigned char page_193[] = {
+static const unsigned char page_194[] = {
 #embed "../organizer/takings.js"
 };
 
-static const unsigned char page_194[] = {
+static const unsigned char page_195[] = {
 #embed "../organizer/till.js"
 };
 
-static const unsigned char page_195[] = {
+static const unsigned char page_196[] = {
 #embed "../organizer/types.js"
 };
 
-static const unsigned char page_196[] = {
+static const unsigned char page_197[] = {
 #embed "../organizer/unfinished.js"
 };
 
-static const unsigned char page_197[] = {
+static const unsigned char page_198[] = {
 #embed "../organizer/wishes.js"
 };
 
-static const unsigned char page_198[] = {
+static const unsigned char page_199[] = {
 #embed "../organizer/zones.js"
 };
 
-static const unsigned char page_199[] = {
+static const unsigned char page_200[] = {
 #embed "../payment/form.js"
 };
 
-static const unsigned char page_200[] = {
+static const unsigned char page_201[] = {
 #embed "../payment/own.js"
 };
 
-static const unsigned char page_201[] = {
+static const unsigned char page_202[] = {
 #embed "../payment/razorpay.js"
 };
 
-static const unsigned char page_202[] = {
+static const unsigned char page_203[] = {
 #embed "../payment/script.js"
 };
 
-static const unsigned char page_203[] = {
+static const unsigned char page_204[] = {
 #embed "../payment/simulated.js"
 };
 
-static const unsigned char page_204[] = {
+static const unsigned char page_205[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -912,144 +916,145 @@ static const struct holdfast_page pages[] = {
     {"common/groups.js", page_64, sizeof page_64},
     {"common/health.js", page_65, sizeof page_65},
     {"common/times.js", page_66, sizeof page_66},
-    {"demo/earnest.svg", page_67, sizeof page_67},
-    {"demo/ghosts.svg", page_68, sizeof page_68},
-    {"demo/logo.svg", page_69, sizeof page_69},
-    {"demo/snow-queen.svg", page_70, sizeof page_70},
-    {"demo/tempest.svg", page_71, sizeof page_71},
-    {"demo/terms.txt", page_72, sizeof page_72},
-    {"door/app.js", page_73, sizeof page_73},
-    {"door/camera.js", page_74, sizeof page_74},
-    {"door/decoder.js", page_75, sizeof page_75},
-    {"door/entry.js", page_76, sizeof page_76},
-    {"door/gate.js", page_77, sizeof page_77},
-    {"door/guests.js", page_78, sizeof page_78},
-    {"door/index.html", page_79, sizeof page_79},
-    {"door/keyboard.js", page_80, sizeof page_80},
-    {"door/party.js", page_81, sizeof page_81},
-    {"door/scanner.js", page_82, sizeof page_82},
-    {"door/session.js", page_83, sizeof page_83},
-    {"door/setup.js", page_84, sizeof page_84},
-    {"door/store.js", page_85, sizeof page_85},
-    {"door/style.css", page_86, sizeof page_86},
-    {"door/sync.js", page_87, sizeof page_87},
-    {"door/verdict.js", page_88, sizeof page_88},
-    {"door/words.js", page_89, sizeof page_89},
-    {"door/worker.js", page_90, sizeof page_90},
-    {"editor/board.js", page_91, sizeof page_91},
-    {"editor/controls.js", page_92, sizeof page_92},
-    {"editor/desk.js", page_93, sizeof page_93},
-    {"editor/dialogs.js", page_94, sizeof page_94},
-    {"editor/editor.js", page_95, sizeof page_95},
-    {"editor/edits.js", page_96, sizeof page_96},
-    {"editor/faults.js", page_97, sizeof page_97},
-    {"editor/geometry.js", page_98, sizeof page_98},
-    {"editor/hall.js", page_99, sizeof page_99},
-    {"editor/handles.js", page_100, sizeof page_100},
-    {"editor/keys.js", page_101, sizeof page_101},
-    {"editor/layout.js", page_102, sizeof page_102},
-    {"editor/numbering.js", page_103, sizeof page_103},
-    {"editor/paint.js", page_104, sizeof page_104},
-    {"editor/panel.js", page_105, sizeof page_105},
-    {"editor/parts.js", page_106, sizeof page_106},
-    {"editor/picking.js", page_107, sizeof page_107},
-    {"editor/reading.js", page_108, sizeof page_108},
-    {"editor/saving.js", page_109, sizeof page_109},
-    {"editor/style.css", page_110, sizeof page_110},
-    {"editor/writing.js", page_111, sizeof page_111},
-    {"operator/app.js", page_112, sizeof page_112},
-    {"operator/ask.js", page_113, sizeof page_113},
-    {"operator/audit.js", page_114, sizeof page_114},
-    {"operator/charts.js", page_115, sizeof page_115},
-    {"operator/crowd.js", page_116, sizeof page_116},
-    {"operator/day.js", page_117, sizeof page_117},
-    {"operator/drill.js", page_118, sizeof page_118},
-    {"operator/event.js", page_119, sizeof page_119},
-    {"operator/group.js", page_120, sizeof page_120},
-    {"operator/hall.js", page_121, sizeof page_121},
-    {"operator/history.js", page_122, sizeof page_122},
-    {"operator/index.html", page_123, sizeof page_123},
-    {"operator/live.js", page_124, sizeof page_124},
-    {"operator/members.js", page_125, sizeof page_125},
-    {"operator/metrics.js", page_126, sizeof page_126},
-    {"operator/minutes.js", page_127, sizeof page_127},
-    {"operator/nodes.js", page_128, sizeof page_128},
-    {"operator/overview.js", page_129, sizeof page_129},
-    {"operator/queue.js", page_130, sizeof page_130},
-    {"operator/rates.js", page_131, sizeof page_131},
-    {"operator/runbook.js", page_132, sizeof page_132},
-    {"operator/runbook.txt", page_133, sizeof page_133},
-    {"operator/session.js", page_134, sizeof page_134},
-    {"operator/strings.de.js", page_135, sizeof page_135},
-    {"operator/strings.en.js", page_136, sizeof page_136},
-    {"operator/style.css", page_137, sizeof page_137},
-    {"operator/tally.js", page_138, sizeof page_138},
-    {"operator/trial.js", page_139, sizeof page_139},
-    {"operator/verdict.js", page_140, sizeof page_140},
-    {"operator/watch.js", page_141, sizeof page_141},
-    {"operator/words.js", page_142, sizeof page_142},
-    {"organizer/admissions.js", page_143, sizeof page_143},
-    {"organizer/allotments.js", page_144, sizeof page_144},
-    {"organizer/amounts.js", page_145, sizeof page_145},
-    {"organizer/app.js", page_146, sizeof page_146},
-    {"organizer/basket.js", page_147, sizeof page_147},
-    {"organizer/booking.js", page_148, sizeof page_148},
-    {"organizer/cancel.js", page_149, sizeof page_149},
-    {"organizer/cashiers.js", page_150, sizeof page_150},
-    {"organizer/change.js", page_151, sizeof page_151},
-    {"organizer/checkout.js", page_152, sizeof page_152},
-    {"organizer/contacts.js", page_153, sizeof page_153},
-    {"organizer/controls.js", page_154, sizeof page_154},
-    {"organizer/corrections.js", page_155, sizeof page_155},
-    {"organizer/counter.js", page_156, sizeof page_156},
-    {"organizer/details.js", page_157, sizeof page_157},
-    {"organizer/doubts.js", page_158, sizeof page_158},
-    {"organizer/downloads.js", page_159, sizeof page_159},
-    {"organizer/fields.js", page_160, sizeof page_160},
-    {"organizer/figures.js", page_161, sizeof page_161},
-    {"organizer/halls.js", page_162, sizeof page_162},
-    {"organizer/holding.js", page_163, sizeof page_163},
-    {"organizer/holds.js", page_164, sizeof page_164},
-    {"organizer/index.html", page_165, sizeof page_165},
-    {"organizer/ledger.js", page_166, sizeof page_166},
-    {"organizer/lists.js", page_167, sizeof page_167},
-    {"organizer/newshow.js", page_168, sizeof page_168},
-    {"organizer/order.js", page_169, sizeof page_169},
-    {"organizer/orders.js", page_170, sizeof page_170},
-    {"organizer/payouts.js", page_171, sizeof page_171},
-    {"organizer/pictures.js", page_172, sizeof page_172},
-    {"organizer/presales.js", page_173, sizeof page_173},
-    {"organizer/prices.js", page_174, sizeof page_174},
-    {"organizer/problems.js", page_175, sizeof page_175},
-    {"organizer/queue.js", page_176, sizeof page_176},
-    {"organizer/reservations.js", page_177, sizeof page_177},
-    {"organizer/run.js", page_178, sizeof page_178},
-    {"organizer/runchanges.js", page_179, sizeof page_179},
-    {"organizer/runlists.js", page_180, sizeof page_180},
-    {"organizer/sale.js", page_181, sizeof page_181},
-    {"organizer/sales.js", page_182, sizeof page_182},
-    {"organizer/saving.js", page_183, sizeof page_183},
-    {"organizer/season.js", page_184, sizeof page_184},
-    {"organizer/seating.js", page_185, sizeof page_185},
-    {"organizer/session.js", page_186, sizeof page_186},
-    {"organizer/shop.js", page_187, sizeof page_187},
-    {"organizer/show.js", page_188, sizeof page_188},
-    {"organizer/shows.js", page_189, sizeof page_189},
-    {"organizer/signin.js", page_190, sizeof page_190},
-    {"organizer/status.js", page_191, sizeof page_191},
-    {"organizer/style.css", page_192, sizeof page_192},
-    {"organizer/takings.js", page_193, sizeof page_193},
-    {"organizer/till.js", page_194, sizeof page_194},
-    {"organizer/types.js", page_195, sizeof page_195},
-    {"organizer/unfinished.js", page_196, sizeof page_196},
-    {"organizer/wishes.js", page_197, sizeof page_197},
-    {"organizer/zones.js", page_198, sizeof page_198},
-    {"payment/form.js", page_199, sizeof page_199},
-    {"payment/own.js", page_200, sizeof page_200},
-    {"payment/razorpay.js", page_201, sizeof page_201},
-    {"payment/script.js", page_202, sizeof page_202},
-    {"payment/simulated.js", page_203, sizeof page_203},
-    {"payment/stripe.js", page_204, sizeof page_204},
+    {"common/trial.js", page_67, sizeof page_67},
+    {"demo/earnest.svg", page_68, sizeof page_68},
+    {"demo/ghosts.svg", page_69, sizeof page_69},
+    {"demo/logo.svg", page_70, sizeof page_70},
+    {"demo/snow-queen.svg", page_71, sizeof page_71},
+    {"demo/tempest.svg", page_72, sizeof page_72},
+    {"demo/terms.txt", page_73, sizeof page_73},
+    {"door/app.js", page_74, sizeof page_74},
+    {"door/camera.js", page_75, sizeof page_75},
+    {"door/decoder.js", page_76, sizeof page_76},
+    {"door/entry.js", page_77, sizeof page_77},
+    {"door/gate.js", page_78, sizeof page_78},
+    {"door/guests.js", page_79, sizeof page_79},
+    {"door/index.html", page_80, sizeof page_80},
+    {"door/keyboard.js", page_81, sizeof page_81},
+    {"door/party.js", page_82, sizeof page_82},
+    {"door/scanner.js", page_83, sizeof page_83},
+    {"door/session.js", page_84, sizeof page_84},
+    {"door/setup.js", page_85, sizeof page_85},
+    {"door/store.js", page_86, sizeof page_86},
+    {"door/style.css", page_87, sizeof page_87},
+    {"door/sync.js", page_88, sizeof page_88},
+    {"door/verdict.js", page_89, sizeof page_89},
+    {"door/words.js", page_90, sizeof page_90},
+    {"door/worker.js", page_91, sizeof page_91},
+    {"editor/board.js", page_92, sizeof page_92},
+    {"editor/controls.js", page_93, sizeof page_93},
+    {"editor/desk.js", page_94, sizeof page_94},
+    {"editor/dialogs.js", page_95, sizeof page_95},
+    {"editor/editor.js", page_96, sizeof page_96},
+    {"editor/edits.js", page_97, sizeof page_97},
+    {"editor/faults.js", page_98, sizeof page_98},
+    {"editor/geometry.js", page_99, sizeof page_99},
+    {"editor/hall.js", page_100, sizeof page_100},
+    {"editor/handles.js", page_101, sizeof page_101},
+    {"editor/keys.js", page_102, sizeof page_102},
+    {"editor/layout.js", page_103, sizeof page_103},
+    {"editor/numbering.js", page_104, sizeof page_104},
+    {"editor/paint.js", page_105, sizeof page_105},
+    {"editor/panel.js", page_106, sizeof page_106},
+    {"editor/parts.js", page_107, sizeof page_107},
+    {"editor/picking.js", page_108, sizeof page_108},
+    {"editor/reading.js", page_109, sizeof page_109},
+    {"editor/saving.js", page_110, sizeof page_110},
+    {"editor/style.css", page_111, sizeof page_111},
+    {"editor/writing.js", page_112, sizeof page_112},
+    {"operator/app.js", page_113, sizeof page_113},
+    {"operator/ask.js", page_114, sizeof page_114},
+    {"operator/audit.js", page_115, sizeof page_115},
+    {"operator/charts.js", page_116, sizeof page_116},
+    {"operator/crowd.js", page_117, sizeof page_117},
+    {"operator/day.js", page_118, sizeof page_118},
+    {"operator/drill.js", page_119, sizeof page_119},
+    {"operator/event.js", page_120, sizeof page_120},
+    {"operator/group.js", page_121, sizeof page_121},
+    {"operator/hall.js", page_122, sizeof page_122},
+    {"operator/history.js", page_123, sizeof page_123},
+    {"operator/index.html", page_124, sizeof page_124},
+    {"operator/live.js", page_125, sizeof page_125},
+    {"operator/members.js", page_126, sizeof page_126},
+    {"operator/metrics.js", page_127, sizeof page_127},
+    {"operator/minutes.js", page_128, sizeof page_128},
+    {"operator/nodes.js", page_129, sizeof page_129},
+    {"operator/overview.js", page_130, sizeof page_130},
+    {"operator/queue.js", page_131, sizeof page_131},
+    {"operator/rates.js", page_132, sizeof page_132},
+    {"operator/runbook.js", page_133, sizeof page_133},
+    {"operator/runbook.txt", page_134, sizeof page_134},
+    {"operator/session.js", page_135, sizeof page_135},
+    {"operator/strings.de.js", page_136, sizeof page_136},
+    {"operator/strings.en.js", page_137, sizeof page_137},
+    {"operator/style.css", page_138, sizeof page_138},
+    {"operator/tally.js", page_139, sizeof page_139},
+    {"operator/trial.js", page_140, sizeof page_140},
+    {"operator/verdict.js", page_141, sizeof page_141},
+    {"operator/watch.js", page_142, sizeof page_142},
+    {"operator/words.js", page_143, sizeof page_143},
+    {"organizer/admissions.js", page_144, sizeof page_144},
+    {"organizer/allotments.js", page_145, sizeof page_145},
+    {"organizer/amounts.js", page_146, sizeof page_146},
+    {"organizer/app.js", page_147, sizeof page_147},
+    {"organizer/basket.js", page_148, sizeof page_148},
+    {"organizer/booking.js", page_149, sizeof page_149},
+    {"organizer/cancel.js", page_150, sizeof page_150},
+    {"organizer/cashiers.js", page_151, sizeof page_151},
+    {"organizer/change.js", page_152, sizeof page_152},
+    {"organizer/checkout.js", page_153, sizeof page_153},
+    {"organizer/contacts.js", page_154, sizeof page_154},
+    {"organizer/controls.js", page_155, sizeof page_155},
+    {"organizer/corrections.js", page_156, sizeof page_156},
+    {"organizer/counter.js", page_157, sizeof page_157},
+    {"organizer/details.js", page_158, sizeof page_158},
+    {"organizer/doubts.js", page_159, sizeof page_159},
+    {"organizer/downloads.js", page_160, sizeof page_160},
+    {"organizer/fields.js", page_161, sizeof page_161},
+    {"organizer/figures.js", page_162, sizeof page_162},
+    {"organizer/halls.js", page_163, sizeof page_163},
+    {"organizer/holding.js", page_164, sizeof page_164},
+    {"organizer/holds.js", page_165, sizeof page_165},
+    {"organizer/index.html", page_166, sizeof page_166},
+    {"organizer/ledger.js", page_167, sizeof page_167},
+    {"organizer/lists.js", page_168, sizeof page_168},
+    {"organizer/newshow.js", page_169, sizeof page_169},
+    {"organizer/order.js", page_170, sizeof page_170},
+    {"organizer/orders.js", page_171, sizeof page_171},
+    {"organizer/payouts.js", page_172, sizeof page_172},
+    {"organizer/pictures.js", page_173, sizeof page_173},
+    {"organizer/presales.js", page_174, sizeof page_174},
+    {"organizer/prices.js", page_175, sizeof page_175},
+    {"organizer/problems.js", page_176, sizeof page_176},
+    {"organizer/queue.js", page_177, sizeof page_177},
+    {"organizer/reservations.js", page_178, sizeof page_178},
+    {"organizer/run.js", page_179, sizeof page_179},
+    {"organizer/runchanges.js", page_180, sizeof page_180},
+    {"organizer/runlists.js", page_181, sizeof page_181},
+    {"organizer/sale.js", page_182, sizeof page_182},
+    {"organizer/sales.js", page_183, sizeof page_183},
+    {"organizer/saving.js", page_184, sizeof page_184},
+    {"organizer/season.js", page_185, sizeof page_185},
+    {"organizer/seating.js", page_186, sizeof page_186},
+    {"organizer/session.js", page_187, sizeof page_187},
+    {"organizer/shop.js", page_188, sizeof page_188},
+    {"organizer/show.js", page_189, sizeof page_189},
+    {"organizer/shows.js", page_190, sizeof page_190},
+    {"organizer/signin.js", page_191, sizeof page_191},
+    {"organizer/status.js", page_192, sizeof page_192},
+    {"organizer/style.css", page_193, sizeof page_193},
+    {"organizer/takings.js", page_194, sizeof page_194},
+    {"organizer/till.js", page_195, sizeof page_195},
+    {"organizer/types.js", page_196, sizeof page_196},
+    {"organizer/unfinished.js", page_197, sizeof page_197},
+    {"organizer/wishes.js", page_198, sizeof page_198},
+    {"organizer/zones.js", page_199, sizeof page_199},
+    {"payment/form.js", page_200, sizeof page_200},
+    {"payment/own.js", page_201, sizeof page_201},
+    {"payment/razorpay.js", page_202, sizeof page_202},
+    {"payment/script.js", page_203, sizeof page_203},
+    {"payment/simulated.js", page_204, sizeof page_204},
+    {"payment/stripe.js", page_205, sizeof page_205},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -17,8 +17,6 @@ export class Crowd {
   told = [];
   /** The latest seat map. */
   letters = "A".repeat(seatCount);
-  /** The longest time in which buyers waited, and none of them got an answer. */
-  longestPauseMs = 0;
   /** No further buyer begins. */
   isEnding = false;
   /** @type {unknown} What has ended the sale early. */
@@ -28,10 +26,20 @@ export class Crowd {
   #buyerCount = 0;
   #waitingCount = 0;
   #silentSince = 0;
+  #longestPauseMs = 0;
 
   /** @param {string} key may create events */
   constructor(key) {
     this.#key = key;
+  }
+
+  /** For how long buyers have been waiting, while none of them got an answer. */
+  get pauseMs() {
+    return this.#waitingCount > 0 ? performance.now() - this.#silentSince : 0;
+  }
+
+  get longestPauseMs() {
+    return Math.max(this.#longestPauseMs, this.pauseMs);
   }
 
   /**
@@ -44,7 +52,7 @@ export class Crowd {
     const body = {
       name: "The crowd", venue_id: hall.body.venue_id, listed: false,
       starts_at: new Date(Date.now() - 2 * dayMs).toISOString(),
-      currency: "EUR", prices: { "*": isSimulated ? 4_500 : 0 },
+      currency: "EUR", prices: { "*": isSimulated ? 100 : 0 },
     };
     const event = await call("POST", "/events", { key, idempotencyKey: newKey(), body });
     this.#event = `/events/${event.body.event_id}`;
@@ -92,11 +100,7 @@ export class Crowd {
     const { body: hold } = await this.#write(`${this.#event}/reservations`,
       { client_reservation_id: newKey(), user_id: user, seat_ids: seats, ttl_seconds: 60 });
     const payment = { idempotency_key: newKey(), ...hold.amount && { payment_token: "tok_visa" } };
-    for (;;) {
-      const { status, body } = await this.#write(`/reservations/${hold.hold_id}/commit`, payment);
-      if (status === 200) return void this.told.push(body);
-      await pause(purchaseMs);
-    }
+    this.told.push((await this.#write(`/reservations/${hold.hold_id}/commit`, payment)).body);
   }
 
   /** @param {unknown} error */
@@ -113,7 +117,7 @@ export class Crowd {
     try {
       return await this.#insist("POST", path, body);
     } finally {
-      this.longestPauseMs = Math.max(this.longestPauseMs, performance.now() - this.#silentSince);
+      this.#longestPauseMs = this.longestPauseMs;
       this.#silentSince = performance.now();
       this.#waitingCount -= 1;
     }
@@ -126,7 +130,9 @@ export class Crowd {
   async #insist(method, path, body) {
     for (;;) {
       try {
-        return await call(method, path, { key: this.#key, body, patienceMs: Infinity });
+        const answer = await call(method, path, { key: this.#key, body, patienceMs: Infinity });
+        if (answer.status !== 202) return answer;
+        await pause(purchaseMs);
       } catch (error) {
         if (!(error instanceof Refusal && error.status === 429)) throw error;
         await pause(error.retryAfterMs);

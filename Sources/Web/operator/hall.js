@@ -1,12 +1,13 @@
 // The crowd's hall: its seats, and their live map.
 
+import { crowdsHallName } from "../common/trial.js";
 import { draw } from "./charts.js";
 
 const [rowCount, rowLength, blockLength] = [40, 120, 30];
 export const seatCount = rowCount * rowLength;
 
 export const venue = {
-  name: "Arena for the crowd",
+  name: crowdsHallName,
   sections: [{
     id: "ARENA", name: "Arena",
     rows: Array.from({ length: rowCount }, (_, row) =>

@@ -52,6 +52,8 @@ export const words = {
     unbalanced: "Die Abrechnung einer Veranstaltung geht nicht auf",
     mismatch: "Zahlungsdienst und Cluster haben für eine Zahlung verschiedene Beträge",
     away: "Knoten # antwortet nicht",
+    member_down: "Die anderen Knoten hören nichts von Knoten #",
+    settings_differ: "Die Einstellungen der Knoten weichen voneinander ab",
     files_damaged: "Knoten # hat eine beschädigte Datei",
     disk_full: "Knoten # geht der Plattenplatz aus",
     log_stalled: "Die Platte von Knoten # antwortet nicht",
@@ -93,6 +95,7 @@ export const words = {
   startCrowd: "Ansturm starten",
   stopCrowd: "Ansturm stoppen",
   crowdBuys: "Käufer reservieren und bezahlen. Der führende Knoten darf jederzeit ausfallen.",
+  crowdWaits: "Die Käufer warten. Der Verkauf braucht die meisten Knoten und den Zahlungsdienst.",
   crowdEnds: "Warten auf die letzten Antworten und auf die Bestellungen des Clusters …",
   crowdRight: (orders) => `Der Cluster hat genau die ${orders} Bestellungen, die er bestätigt hat.`,
   crowdWrong: (told, kept) => "Die Bestellungen weichen von den Bestätigungen ab. "
@@ -139,7 +142,7 @@ export const words = {
   cancel: "Abbrechen",
   killUnknown: (id) => `Knoten ${id} hat nicht geantwortet. Oben steht, ob er noch läuft.`,
   killLast: "Der Verkauf wird stillstehen: Es bleiben zu wenige Knoten.",
-  start: "Läuft der Knoten mit scripts/cluster, startet er nach einer Sekunde neu.",
+  start: "Läuft der Knoten mit scripts/cluster, startet er von selbst neu.",
   killed: (id, time) => `Knoten ${id} wurde um ${time} beendet.`,
 
   lastDay: "Der letzte Tag",

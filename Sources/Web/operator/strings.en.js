@@ -49,6 +49,8 @@ export const words = {
     unbalanced: "An event's money doesn't add up",
     mismatch: "The payment provider and the cluster have different amounts for a payment",
     away: "Node # isn't responding",
+    member_down: "The other nodes hear nothing from node #",
+    settings_differ: "The nodes' settings differ",
     files_damaged: "Node # has a damaged file",
     disk_full: "Node # is running out of disk space",
     log_stalled: "Node #'s disk isn't responding",
@@ -90,6 +92,7 @@ export const words = {
   startCrowd: "Start the crowd",
   stopCrowd: "Stop the crowd",
   crowdBuys: "Buyers are holding seats and paying for them. Kill the leader whenever you like.",
+  crowdWaits: "Buyers are waiting. Sales need most of the nodes, and the payment provider.",
   crowdEnds: "Waiting for the last answers, and then for the cluster's orders …",
   crowdRight: (orders) => `The cluster has exactly the ${orders} orders that buyers were told of.`,
   crowdWrong: (told, kept) => "The cluster's orders differ from what the buyers were told. "
@@ -133,7 +136,7 @@ export const words = {
   killYes: (id) => `Kill node ${id}`,
   cancel: "Cancel",
   killUnknown: (id) => `Node ${id} didn't respond. Check above whether it is still running.`,
-  start: "If scripts/cluster runs the node, it starts again after a second.",
+  start: "If scripts/cluster runs the node, it starts again by itself.",
   killed: (id, time) => `Node ${id} was killed at ${time}.`,
 
   lastDay: "The last day",

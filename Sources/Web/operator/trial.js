@@ -15,6 +15,8 @@ const button = /** @type {HTMLButtonElement} */ (byID("crowd"));
 const hall = /** @type {HTMLElement} */ (byID("hall"));
 const verdict = /** @type {HTMLElement} */ (byID("crowd-verdict"));
 
+/** Much longer than an election takes. */
+const stallMs = 2_000;
 /** @type {Record<string, string>} */
 const unsold = { A: "available", H: "held", X: "blocked" };
 
@@ -34,17 +36,20 @@ export function showTrial(watch) {
 
 /** @param {Watch} watch */
 export function armTrial(watch) {
-  button.addEventListener("click", async () => {
+  button.addEventListener("click", async ({ detail: clickCount }) => {
+    if (clickCount > 1) return;
     if (running) return void (running.isEnding = true);
     const secret = key();
     if (!secret) return askForKey();
     running = new Crowd(secret);
+    showTrial(watch);
     try {
       await play(running, watch);
     } catch (error) {
       say("minor", why(/** @type {import("../common/api.js").Refusal} */ (error)));
     }
     running = undefined;
+    showTrial(watch);
   });
 }
 
@@ -77,7 +82,8 @@ async function play(crowd, watch) {
   await crowd.open(paysBy(watch, "simulated"));
   const timer = setInterval(() => {
     show();
-    say("", crowd.isEnding ? words.crowdEnds : words.crowdBuys);
+    if (crowd.pauseMs > stallMs) say("", words.crowdWaits);
+    else say("", crowd.isEnding ? words.crowdEnds : words.crowdBuys);
   }, 250);
   const orders = await crowd.buy().then(() => crowd.orders()).finally(() => clearInterval(timer));
   const seats = tally(crowd.told, orders);
@@ -85,5 +91,6 @@ async function play(crowd, watch) {
   const counts = [crowd.told.length, orders.length].map((count) => number(count));
   if (seats.twice + seats.lost + seats.untold > 0) say("wrong", words.crowdWrong(...counts));
   else if (crowd.failure) throw crowd.failure;
+  else if (orders.length === 0) say("", words.trialHow);
   else say("well", words.crowdRight(counts[0]));
 }

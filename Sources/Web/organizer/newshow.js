@@ -1,5 +1,6 @@
 // The form for a new show with all its dates. What is typed survives a reload.
 import { fill, make } from "../common/dom.js";
+import { crowdsHallName } from "../common/trial.js";
 import {
   bound, button, card, counted, entry, explain, form, hint, question, select, title, toast,
 } from "./controls.js";
@@ -127,7 +128,8 @@ export async function showNewShow(main, [hallID, original], signal) {
   if (unfinished) return showUnfinished(main, place, unfinished);
   const halls = await readMerged("/venues", signal);
   if (halls.length === 0) return location.replace("#shows");
-  const id = hallID ?? kept(place)?.hallID ?? halls.at(-1).venue_id;
+  const newest = halls.filter(({ name }) => name !== crowdsHallName).at(-1) ?? halls[0];
+  const id = hallID ?? kept(place)?.hallID ?? newest.venue_id;
   const hall = await read(`/venues/${id}`, signal);
   const show = original && await read(`/events/${original}`, signal);
   /** @type {Run} */

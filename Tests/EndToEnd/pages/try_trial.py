@@ -1,9 +1,12 @@
 """The crowd, the kill and the bank, on a cluster that `scripts/cluster up` has just started."""
 
+import os
 import re
-from urllib.request import urlopen
+import signal
+from urllib.request import Request, urlopen
 
 import pytest
+import try_organizer
 from cluster import wait_until
 from playwright.sync_api import expect
 from try_buyer import open_event
@@ -39,7 +42,7 @@ def start_crowd(page, cluster):
     sign_in(page, cluster.key)
     page.get_by_text("Key accepted").wait_for()
     with page.expect_response(lambda got: got.url.endswith("/events") and got.ok) as created:
-        page.get_by_role("button", name="Start the crowd").click()
+        page.get_by_role("button", name="Start the crowd").dblclick()
     await_sales(page)
     return created.value.json()["event_id"]
 
@@ -86,7 +89,25 @@ def test_a_hall_sells_out_while_the_pages_own_node_is_killed_and_comes_back(brow
         assert [node for node in pids if pid_of(demo, node) != pids[node]] == [victim]
         page.reload()
         expect(page.locator("#day-holds strong")).to_have_text(re.compile(r"\d"))
+        page.goto(f"{leader}/organize#new")
+        try_organizer.sign_in(page, demo.key)
+        expect(page.locator("option:checked", has_text="Main House")).to_have_count(1)
     assert demo.ask("GET", "/events")["data"] == shows
+
+
+def test_the_pause_grows_while_nobody_can_pay(browser, demo):
+    provider = int((demo.folder / "provider/pid").read_text())
+    with visit(browser, f"{demo.url}/operate", refusals=REFUSALS) as page:
+        start_crowd(page, demo)
+        os.kill(provider, signal.SIGSTOP)
+        try:
+            page.get_by_text("Buyers are waiting.").wait_for()
+            expect(figure(page, "Longest pause")).to_have_text(re.compile(r"^([3-9]|\d\d).* s$"))
+        finally:
+            os.kill(provider, signal.SIGCONT)
+        await_sales(page)
+        page.get_by_role("button", name="Stop the crowd").click()
+        await_verdict(page, GREEN)
 
 
 def test_a_kill_before_any_sale_leaves_the_days_holds_known(browser, start_cluster):
@@ -197,6 +218,8 @@ def test_a_program_approves_a_payment_by_fetching_the_banks_address(demo):
     path = f"/reservations/{hold['hold_id']}/commit"
     body = {"payment_token": "tok_3ds", "idempotency_key": "program"}
     action = wait_until(lambda: demo.ask("POST", path, body).get("action"))
-    with urlopen(action["url"]) as answer:
-        assert answer.headers["Content-Type"] == "application/json"
+    for accept, given in (("text/html, */*", "text/html"), ("*/*", "application/json")):
+        assert demo.ask("POST", path, body)["status"] == "pending"
+        with urlopen(Request(action["url"], headers={"Accept": accept})) as answer:
+            assert answer.headers.get_content_type() == given
     wait_until(lambda: demo.ask("POST", path, body)["status"] == "confirmed")

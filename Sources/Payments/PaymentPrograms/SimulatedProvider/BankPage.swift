@@ -5,8 +5,10 @@ import PaymentProtocol
 enum BankPage {
     static func isWanted(by head: RequestHead) -> Bool {
         let accept = head.fields.values("accept")
-        return MediaType.quality(type: "text", subtype: "html", accept: accept)
-            > MediaType.quality(type: "application", subtype: "json", accept: accept)
+        // `*/*` also accepts HTML, but doesn't ask for it.
+        let ranges = accept.flatMap { $0.split(whereSeparator: ",; \t".utf8.contains) }
+        return ranges.contains { String(decoding: $0, as: UTF8.self).lowercased() == "text/html" }
+            && MediaType.quality(type: "text", subtype: "html", accept: accept) > 0
     }
 
     /// Whether a request's body comes from the page's second button.
@@ -23,12 +25,13 @@ enum BankPage {
             <!doctype html>
             <html lang="en">
             <meta name="viewport" content="width=device-width, initial-scale=1">
+            <meta name="color-scheme" content="light dark">
             <title>Test bank</title>
             <link rel="icon" href="data:,">
             <style>
             body { max-width: 26rem; margin: 15vh auto; padding: 1rem; font: 1rem/1.5 system-ui }
             button { margin-right: .5rem; padding: .7rem 1.5rem; border: 1px solid #1d4ed8;
-              border-radius: .6rem; background: none; color: #1d4ed8; font: inherit }
+              border-radius: .6rem; background: none; color: inherit; font: inherit }
             button:first-of-type { background: #1d4ed8; color: #fff }
             </style>
             <main>

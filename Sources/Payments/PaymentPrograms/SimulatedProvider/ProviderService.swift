@@ -182,11 +182,12 @@ package final class ProviderService {
     private func visitBank(
         _ reference: String, _ request: IncomingRequest
     ) throws(ProviderProblem) -> ProviderAnswer {
-        let wantsPage = BankPage.isWanted(by: request.head)
-        if !wantsPage || request.head.method == .post {
-            let answer = try provider.act(reference, approves: !BankPage.declines(request.body))
-            guard wantsPage else { return answer }
+        let approves = !BankPage.declines(request.body)
+        guard BankPage.isWanted(by: request.head) else {
+            return try provider.act(reference, approves: approves)
         }
+        // The page itself says if the payment is unknown.
+        if request.head.method == .post { _ = try? provider.act(reference, approves: approves) }
         return .now(BankPage.response(for: provider.book.payment(reference: reference)?.shown))
     }
 
