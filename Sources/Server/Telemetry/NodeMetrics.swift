@@ -155,7 +155,7 @@ package enum PurchaseOutcome: Int, MetricLabel {
 /// The calls that are limited together.
 package enum LimitedCalls: Int, MetricLabel {
     case holds, commits, reads, queue, backOffice, joins, wishes, payments, door, unpaidSeats
-    case orders
+    case orders, resends
 
     package static var name: String { "calls" }
 }

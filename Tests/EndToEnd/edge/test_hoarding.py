@@ -46,6 +46,14 @@ def test_thirty_buyers_wait_for_their_banks_without_a_refusal(shop):
     assert campus.pay(campus.hold(2)[1])[0] in (200, 202)
 
 
+def test_one_address_cannot_fill_the_log_with_requests_for_tickets(shop):
+    asker, start = Visitor([shop.url], "127.0.0.9", shop.make_event()), time.monotonic()
+    path = f"/events/{asker.event}/resend"
+    answers = [asker.call("POST", path, {"email": f"{n}@example.org"})[0] for n in range(45)]
+    assert 30 <= answers.count(202) <= 30 + (time.monotonic() - start) / 120
+    assert asker.hold(1)[0] == 201
+
+
 def test_every_class_of_buyers_calls_is_limited_by_address(shop):
     settings = (shop.folder / "shop/etc/holdfast/node.json").read_text()
     limits = map(json.loads, re.findall(r'{ *"calls".*}', settings))

@@ -25,11 +25,13 @@ package enum CallClass: String, CaseIterable, Sendable {
     /// A shop's calls for each order: cancellations, refunds, and reading the changes. Without a
     /// limit of their own, they count as `backOffice`.
     case orders
+    /// Requests for lost tickets. Each is an entry in the log, whatever address it names.
+    case resends
 
     /// The class that includes this one, or this one itself.
     var broad: CallClass {
         switch self {
-        case .joins, .wishes: .queue
+        case .joins, .wishes, .resends: .queue
         case .payments: .commits
         case .door, .orders: .backOffice
         case .holds, .commits, .reads, .queue, .backOffice, .unpaidSeats: self

@@ -56,7 +56,7 @@ package struct CallQuotas: Sendable {
     }
 
     /// Counts a call against the quotas that depend on its body: its user's, and those of joins,
-    /// wishes and payments.
+    /// wishes, resends and payments.
     /// - Parameter peer: nil if another node counts the address. Only needed if the call
     ///   `isLimitedAfterDecoding`.
     /// - Returns: why the call is refused, or nil.

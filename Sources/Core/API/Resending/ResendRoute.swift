@@ -7,7 +7,7 @@ extension RouteGroup {
     static let resending = RouteGroup(
         routes: [
             Route(
-                .resendTickets, .post, "/events/{id}/resend", for: .buyer, limit: .queue,
+                .resendTickets, .post, "/events/{id}/resend", for: .buyer, limit: .resends,
                 "Have the tickets of an email address sent again", body: .json(.resend),
                 answers: [.json(.accepted, .resending)]
             ) { request, _ throws(Problem) in

@@ -26,7 +26,7 @@ extension NodeConfiguration {
                     "by", .inconsistent("these calls need a key, so limit them by key"))
             case (.holds, _), (.commits, _), (.reads, _), (.queue, _), (.backOffice, .key),
                 (.joins, _), (.wishes, _), (.payments, _), (.door, .key), (.unpaidSeats, _),
-                (.orders, .key):
+                (.orders, .key), (.resends, _):
                 callRules.limits.append(limit)
             }
             try object.finish()

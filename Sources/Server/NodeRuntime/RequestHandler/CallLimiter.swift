@@ -147,6 +147,7 @@ extension CallClass {
         case .door: .door
         case .unpaidSeats: .unpaidSeats
         case .orders: .orders
+        case .resends: .resends
         }
     }
 }

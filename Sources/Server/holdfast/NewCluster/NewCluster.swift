@@ -257,6 +257,7 @@ struct NewCluster {
                 { "calls": "joins", "by": "address", "quota": 1000, "window_seconds": 600 },
                 { "calls": "wishes", "by": "user", "quota": 30, "window_seconds": 3600 },
                 { "calls": "wishes", "by": "address", "quota": 300, "window_seconds": 21600 },
+                { "calls": "resends", "by": "address", "quota": 30, "window_seconds": 3600 },
                 { "calls": "payments", "by": "user", "quota": 10, "window_seconds": 600 },
                 { "calls": "payments", "by": "address", "quota": 60, "window_seconds": 3600 },
                 { "calls": "door", "by": "key", "quota": 30000, "window_seconds": 60 },
