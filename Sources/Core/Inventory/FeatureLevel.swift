@@ -122,6 +122,8 @@ extension FeatureLevel {
     var outdatesCertificates: Bool { self >= .eleventh }
     /// Whether a commit without a provider is refused if its hold costs money.
     var refusesWithoutProvider: Bool { self >= .twelfth }
+    /// Whether a change of an event stores its `EndedPause`.
+    var keepsShowsAfterPauses: Bool { self >= .twelfth }
 }
 
 // Features that a leader leaves out until every member has them.

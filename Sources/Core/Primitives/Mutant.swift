@@ -142,6 +142,10 @@
     /// Wishes get offers while the sale is paused.
     case offeredWhilePaused = "offered-while-paused"
 
+    /// A leader archives and purges by its own settings, although a member keeps events for longer.
+    case ownAgesUsed = "own-ages-used"
+    /// A show is archived as soon as the pause that has kept it ends.
+    case endedPauseIgnored = "ended-pause-ignored"
     /// An order of a past event leaves memory, although it has changed since it was shelved.
     case changedOrderEvicted = "changed-order-evicted"
     /// A node takes an order for unknown that it has loaded and evicted again.

@@ -16,8 +16,8 @@ import { isAhead, when } from "./zones.js";
 /** For a show without an end. The buyer's page lists it just as long. */
 const usualLengthMs = 6 * 3_600_000;
 
-const endOfPause = "This show’s date has passed, so it may be archived for good as soon as its "
-  + "pause ends. If it is postponed, enter its new date first, under Details.";
+const endOfPause = "This show’s date has passed, so it will be archived for good some time after "
+  + "its pause ends. If it is postponed, enter its new date first, under Details.";
 
 /** @param {Show} show */
 export const isDraft = (show) => show.status === "paused" && !show.listed && !show.cancel_at;

@@ -103,6 +103,54 @@ import Testing
         try expectLife(archivedOn: 150, forgottenOn: 520)
     }
 
+    @Test(arguments: [EventStatus.onSale, .ended, .cancelled], levels)
+    mutating func showIsKeptFor30DaysAfterThePauseThatKeptIt(
+        status: EventStatus, pausedAt level: FeatureLevel
+    ) throws {
+        world.level = level
+        change(on: 49) { $0.status = .paused }
+        world.level = .current
+        change(on: 100) { $0.status = status }
+        world.pass(.seconds(1))
+        world.confirmRefunds()
+        _ = world.archive(event, after: Self.days(30))
+        try expectLife(archivedOn: 130, forgottenOn: 450)
+    }
+
+    @Test mutating func pauseThatEndsAtLevel11LeavesNoRecord() throws {
+        world.level = .eleventh
+        change(on: 49) { $0.status = .paused }
+        change(on: 100) { $0.status = .ended }
+        #expect(try stage(on: 100) == .archived)
+    }
+
+    @Test mutating func pauseThatEndsBeforeTheShowIsDueKeepsNothing() throws {
+        change(on: 49) { $0.status = .paused }
+        change(on: 79) { $0.status = .ended }
+        try expectLife(archivedOn: 80, forgottenOn: 450)
+    }
+
+    @Test mutating func showThatWaitedForAYearIsStillArchivedBeforeItIsForgotten() throws {
+        change(on: 49) { $0.status = .paused }
+        change(on: 440) { $0.status = .ended }
+        try expectLife(archivedOn: 470, forgottenOn: 500)
+    }
+
+    @Test mutating func showIsKeptAfterItsCancellationIsTakenBack() throws {
+        change(on: 70) { $0.cancelAt = Self.day(200) }
+        #expect(try stage(on: 100) == .live)
+        change(on: 100) { $0.cancelAt = .some(nil) }
+        try expectLife(archivedOn: 130, forgottenOn: 450)
+    }
+
+    @Test mutating func postponedShowIsKeptAfterItsLastOrderIsCancelled() throws {
+        change(on: 49) { $0.status = .paused }
+        world.now = Self.day(100)
+        _ = world.cancel(try #require(world.inventory.orders(ofUser: "u").first).id)
+        world.confirmRefunds()
+        try expectLife(archivedOn: 130, forgottenOn: 450)
+    }
+
     @Test mutating func olderPauseThatTheEventsLogLacksKeepsTheShow() throws {
         (world.level, world.signer) = (.tenth, nil)
         change(on: 49) { $0.status = .paused }

@@ -14,4 +14,9 @@ extension RowSample {
             },
         ]
     )
+
+    static let endedPauses = others(
+        "unreleased event", \.events, event(1, seats: 5),
+        ["after its pause": { $0.endedPause = EndedPause(at: WallTime(9), agedFrom: WallTime(7)) }]
+    )
 }

@@ -41,6 +41,7 @@ struct RowSample: Sendable {
     }
 
     static let all =
-        (first + second + third + [scheduledCancellations, shops, dateHistories, ledgers])
+        (first + second + third + [scheduledCancellations, shops, dateHistories, ledgers]
+            + [endedPauses])
         .flatMap(\.self)
 }

@@ -63,8 +63,8 @@ struct DateDoubts {
             SystemClock.wallNow() - end >= Self.archiveAge
         else { return [] }
         return [
-            "this show's date was \(end.text), so it may be archived for good as soon as its sale "
-                + "resumes. If it is postponed, set its new date first"
+            "this show's date was \(end.text), so it will be archived for good at most 30 days "
+                + "after its sale resumes. If it is postponed, set its new date first"
         ]
     }
 

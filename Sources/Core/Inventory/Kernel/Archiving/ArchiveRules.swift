@@ -7,8 +7,7 @@ extension EventShard {
     /// Whether the event is old enough for the step. Below level 11, no row has a `dateHistory`.
     func isDue(_ step: RetireEvent, _ index: EventIndex, at now: WallTime) -> Bool {
         let row = events[index].row
-        return max(
-            row.content.lastsUntil, row.createdAt, row.dateHistory?.changedAt ?? row.createdAt)
+        return row.agedFrom(row.dateHistory)
             <= WallTime(now.rawValue - Int64(step.ageMinSeconds) * 1_000)
     }
 
@@ -23,6 +22,8 @@ extension EventShard {
                 events[index].counts.held == 0 && events[index].awaitedCount == 0
                     && events[index].row.scheduledCancellation == nil
                     && openExchanges(ofEvent: index).isEmpty
+                    && events[index].row.endedPause?.keepsShow(
+                        archivedAfter: .seconds(Int64(step.ageMinSeconds)), at: now) != true
             case .archiving: true
             case .archived: false
             }

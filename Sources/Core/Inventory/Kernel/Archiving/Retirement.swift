@@ -69,21 +69,26 @@ extension Inventory {
 }
 
 extension EventShard {
-    /// How long an event that waited in vain for a new date stays archived, for its refunds.
-    private static let postponedArchiveTime = Milliseconds.seconds(30 * 86_400)
-
     /// Whether the leader holds back a step that the rules would accept. It does so at every level,
     /// because members needn't agree on what isn't proposed.
     fileprivate func isSpared(event index: EventIndex, _ ages: Retirement, at now: WallTime) -> Bool
     {
         guard stage(ofEvent: index) != .archiving else { return false }
         let (row, history) = (events[index].row, dateHistory(ofEvent: index))
-        let age = now - max(row.content.lastsUntil, row.createdAt, history.changedAt ?? .zero)
+        let agedFrom = row.agedFrom(history)
+        let awaitsDate = history.isPausedEarly && events[index].orderCount > 0
         guard let archivedAt = row.archivedAt else {
-            let awaitsDate = history.isPausedEarly && events[index].counts.booked > 0
-            return age < (awaitsDate ? ages.purgeAge : ages.archiveAge)
+            guard now - agedFrom >= ages.archiveAge else { return true }
+            guard awaitsDate, now - agedFrom < ages.purgeAge else { return false }
+            // Cancelling or exchanging the last order also ends the wait for a date.
+            let lastChange = eventLogs[row.number]?.rows.last?.at ?? .zero
+            return events[index].counts.booked > 0
+                || EndedPause(at: lastChange, agedFrom: agedFrom)
+                    .keepsShow(archivedAfter: ages.archiveAge, at: now)
         }
-        let awaitedDate = history.isPausedEarly && events[index].orderCount > 0
-        return age < ages.purgeAge || awaitedDate && now - archivedAt < Self.postponedArchiveTime
+        // Its refunds need time, however old the show is by now.
+        let hasWaited =
+            awaitsDate || row.endedPause?.hasKeptShow(archivedAfter: ages.archiveAge) == true
+        return now - agedFrom < ages.purgeAge || hasWaited && now - archivedAt < EndedPause.grace
     }
 }

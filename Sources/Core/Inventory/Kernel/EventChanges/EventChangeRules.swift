@@ -60,6 +60,9 @@ extension EventShard {
         if level.storesDateHistory {
             row.dateHistory = dateHistory(ofEvent: index).noting(row, after: before, at: now)
         }
+        if level.keepsShowsAfterPauses {
+            row.endedPause = endedPause(ofEvent: index, becoming: row, at: now)
+        }
         row.revision = row.revision.next
         row.terms?.revision = row.revision
         digest &-= events[index].contentHash

@@ -76,6 +76,7 @@ package struct EventRow: Hashable, Sendable {
     package var endedWishCount: UInt32?
     /// Nil until the event is changed at level 11 or later.
     package var dateHistory: DateHistory?
+    package var endedPause: EndedPause?
     var record: SaleRecord?
     package init(
         number: UInt32, content: CreateEvent, seatCount: UInt32, createdAt: WallTime,
@@ -108,6 +109,7 @@ extension EventRow {
         try visitor.added("description", &content.description, since: .tenth)
         try visitor.added("image_url", &content.imageURL, since: .tenth)
         try visitor.added("date_history", &dateHistory, since: .eleventh)
+        try visitor.added("ended_pause", &endedPause, since: .twelfth)
         try content.visitAddedFields(&visitor)
     }
 }
