@@ -1,0 +1,54 @@
+package import Primitives
+
+extension WriteAheadLog {
+    private static var copiedBytesMax: Int { 1 << 20 }
+
+    /// Whether a file of this log was deleted or renamed while it was open. The log then works as
+    /// before, because an open file needs no name, but the next start would lack it.
+    package mutating func lacksFiles() -> Bool {
+        (try? missingSegments())?.isEmpty == false
+    }
+
+    /// Writes such files again from their open handles. After an error, it can be called again.
+    package mutating func rewriteMissingFiles() throws(DiskError) {
+        dropSpare()
+        if (try? disk.list(directory: directory)) == nil {
+            try disk.makeDirectory(directory)
+            try disk.sync(directory: directory + "/..")
+        }
+        // The newest first, because a start would take older files alone for the whole log.
+        for place in try missingSegments().reversed() {
+            let copy = try Self.openSpare(in: directory, &disk)
+            do throws(DiskError) {
+                try rewrite(segments[place], as: copy)
+            } catch {
+                disk.close(copy)
+                try? disk.remove(path(SpareSegment.fileName))
+                throw error
+            }
+            disk.close(segments[place].file)
+            segments[place].file = copy
+            try disk.sync(directory: directory)
+        }
+    }
+
+    private mutating func missingSegments() throws(DiskError) -> [Int] {
+        var names: Set<String> = []
+        do {
+            names = Set(try disk.list(directory: directory))
+        } catch {
+            // ENOENT: the whole folder is gone.
+            guard error.errno == 2 else { throw error }
+        }
+        return segments.indices.filter { !names.contains(segments[$0].number.fileName) }
+    }
+
+    private mutating func rewrite(_ segment: Segment, as copy: FileHandle) throws(DiskError) {
+        for offset in stride(from: 0, to: try disk.size(segment.file), by: Self.copiedBytesMax) {
+            let bytes = try disk.read(segment.file, at: offset, count: Self.copiedBytesMax)
+            try disk.write(copy, at: offset, bytes)
+        }
+        try disk.sync(copy)
+        try disk.rename(path(SpareSegment.fileName), to: path(segment.number.fileName))
+    }
+}
