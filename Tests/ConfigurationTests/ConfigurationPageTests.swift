@@ -16,6 +16,13 @@ import Testing
         #expect(Set(named) == Set(try parserKeys()))
     }
 
+    @Test func thePageMarksTheSettingsThatNodesCompare() throws {
+        let marked = try Page.rows().filter(\.isShared).map {
+            $0.key.hasPrefix("hold_ttl_seconds") ? "hold_ttl_seconds" : $0.key
+        }
+        #expect(Set(marked) == Set(SharedSetting.allCases.dropFirst().map(\.rawValue)))
+    }
+
     @Test func thePageSaysWhichKeysAreRequired() throws {
         for row in try Page.rows() where row.fallback == "required" {
             let error = refusal(withoutKey(row.key))
@@ -168,6 +175,7 @@ private enum Page {
         let key: String
         let fallback: String
         let allowed: String
+        let isShared: Bool
         let range: ClosedRange<Int64>?
     }
 
@@ -185,8 +193,9 @@ private enum Page {
             }
             let bounds = cells[4].split(separator: "…").compactMap { Int64($0) }
             return Row(
-                key: cells[1].filter { !" `‡".contains($0) },
+                key: cells[1].filter { !" `‡≡".contains($0) },
                 fallback: cells[3].filter { $0 != "`" }, allowed: cells[4],
+                isShared: cells[1].contains("≡"),
                 range: bounds.count == 2 ? bounds[0]...bounds[1] : nil)
         }
     }

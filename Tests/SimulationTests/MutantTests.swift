@@ -87,6 +87,8 @@
             Regression(mutant: .partySplit, seed: 18),
             Regression(mutant: .offerAboveLimit, seed: 18),
             Regression(mutant: .offeredWhilePaused, seed: 18),
+            Regression(mutant: .ownAgesUsed, seed: 1),
+            Regression(mutant: .endedPauseIgnored, seed: 19),
             Regression(mutant: .changedOrderEvicted, seed: 2),
             Regression(mutant: .evictedOrderUnknown, seed: 2),
             Regression(mutant: .refusalNotConfirmed, seed: 268),

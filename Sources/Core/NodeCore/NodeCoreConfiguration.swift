@@ -81,6 +81,8 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     package var retirement = Retirement(
         archiveAge: .seconds(30 * 86_400), purgeAge: .seconds(400 * 86_400), stepMax: 256)
     package var past = PastLimits()
+    /// For the peers, which compare them with their own.
+    package var settingDigests: [UInt64] = []
 
     /// The feature level that this node may use. Set it lower than the program's own if a return to
     /// an earlier version must stay possible.

@@ -31,18 +31,22 @@ const known = {
   unbalanced: ["keep", "Money that does not balance"],
   mismatch: ["keep", "Another amount at the provider"],
   away: ["restart", "A dead node"],
+  member_down: ["restart", "A dead node"],
   files_damaged: ["read", "Damaged files"],
   disk_full: ["room", "A disk that fills up"],
   log_stalled: ["slow", "A disk that hangs"],
   clock_differs: ["clock", "Clocks disagree"],
   behind: ["slow", "Write-behind backlog"],
+  settings_differ: ["read", "Problems"],
   refunds_blocked: ["refund", "Refunds due"],
   show_in_past: ["date", "Problems"],
   paymentsOverdue: ["money", "Payments overdue"],
   keyNeeded: ["key"],
 };
 const order = Object.keys(known);
-const ofOneNode = ["away", "files_damaged", "disk_full", "log_stalled", "clock_differs", "behind"];
+const ofOneNode = [
+  "away", "member_down", "files_damaged", "disk_full", "log_stalled", "clock_differs", "behind",
+];
 
 /** Of findings, the worst first: whether none of them needs somebody at once. */
 export const canWait = (found) => order.indexOf(found[0]?.what) >= order.indexOf("away");
@@ -98,6 +102,7 @@ function addProblems(watch, add, listed) {
   for (const code of order.filter((one) => !listed.includes(one))) {
     const has = (node) => sum(samplesOf(node), "holdfast_problems", { code: [code] }) > 0;
     if (!watch.answering.some(has) || code === "writes_stalled" && !watch.leaderID) continue;
+    if (code === "member_down" && listed.includes("away")) continue;
     const own = problems.filter((problem) => problem.code === code);
     for (const { detail } of own.length ? own : [{}]) {
       add(code, { detail, node: /^Node (\d+)/.exec(detail)?.[1] ?? "?" });

@@ -8,6 +8,8 @@ package enum HealthCode: String, CaseIterable, Sendable {
     case paymentsFailing = "payments_failing"
     case refundsBlocked = "refunds_blocked"
     case showInPast = "show_in_past"
+    case memberDown = "member_down"
+    case settingsDiffer = "settings_differ"
 
     /// Including the impairments.
     package static let all = Impairment.allCases.map(\.code) + allCases.map(\.rawValue)

@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Raft
+import Wire
 
 extension NodeCore {
     /// Waits while there is a backlog of rows, because archiving a large event changes tens of
@@ -10,11 +11,22 @@ extension NodeCore {
         guard let time = clocks.retirementTime(at: now.monotonic), raft.hasCommittedInTerm,
             members.featureLevel.hasArchiving,
             writeBehind.backlogRows <= configuration.writeBehindRowsMax / 4,
+            let ages = agreedRetirement,
             let command = retirement.step(
-                in: &inventory, configuration.retirement, by: time, now: now.monotonic,
+                in: &inventory, ages, by: time, now: now.monotonic,
                 every: configuration.expiryInterval, isIdle: isIdle)
         else { return }
         enqueue(command, &effects)
+    }
+
+    /// Nil while a member's settings are unknown.
+    private var agreedRetirement: Retirement? {
+        let (times, areComplete) = keepingTimes
+        guard areComplete else { return nil }
+        return Retirement(
+            archiveAge: .seconds(Int64(times.liveEventSeconds)),
+            purgeAge: .seconds(Int64(times.eventSeconds)),
+            stepMax: configuration.retirement.stepMax)
     }
 }
 

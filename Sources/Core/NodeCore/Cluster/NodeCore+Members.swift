@@ -52,14 +52,19 @@ struct MembersState: Sendable {
 
 /// Each peer's last report about itself.
 struct PeerReports: Sendable {
-    private var reports: [(peer: NodeID, gossip: Gossip)] = []
+    private var reports: [(peer: NodeID, gossip: Gossip, at: MonotonicTime)] = []
 
-    fileprivate mutating func record(_ gossip: Gossip, from peer: NodeID) {
+    fileprivate mutating func record(_ gossip: Gossip, from peer: NodeID, at now: MonotonicTime) {
         if let slot = reports.firstIndex(where: { $0.peer == peer }) {
-            reports[slot].gossip = gossip
+            reports[slot] = (peer, gossip, now)
         } else {
-            reports.append((peer, gossip))
+            reports.append((peer, gossip, now))
         }
+    }
+
+    func news(of peer: NodeID) -> MemberNews {
+        let report = reports.first { $0.peer == peer }
+        return MemberNews(id: peer, heardAt: report?.at, settings: report?.gossip.settings)
     }
 
     /// Nil if the peer has sent no report yet.
@@ -123,7 +128,7 @@ extension NodeCore {
         raft.noteInstance(peer)
         if raft.membership.names(peer) {
             health.digests.claim(gossip.state, by: peer.node)
-            members.reports.record(gossip, from: peer.node)
+            members.reports.record(gossip, from: peer.node, at: now.monotonic)
             agreeOnFeatureLevel(inLog: members.levelInLog)
         }
     }
@@ -140,7 +145,8 @@ extension NodeCore {
         agreeOnFeatureLevel(inLog: members.levelInLog)
         effects.gossip = Gossip(
             state: StateDigest(index: appliedIndex, digest: inventory.digest), space: space.own,
-            featureLevel: configuration.featureLevel, memberList: memberList, memory: memory.own)
+            featureLevel: configuration.featureLevel, memberList: memberList, memory: memory.own,
+            settings: sharedSettings)
     }
 
     /// - Parameter level: the level of the log's last entry when this node began to lead. That

@@ -1,20 +1,27 @@
 import Inventory
 import Primitives
 import Raft
+import Wire
 
 // Work that a leader proposes on its own when it is due.
 extension NodeCore {
     mutating func proposeExpiries(_ effects: inout Effects) {
         guard let clock = clocks.log, raft.hasCommittedInTerm, space.ofCluster != .exhausted
         else { return }
-        var step = configuration.expiryStep
+        guard expiry.isLookDue(at: now.monotonic, every: configuration.expiryInterval) else {
+            return
+        }
+        var step = expiryStep
         if members.featureLevel.keepsFeed {
-            let age = configuration.feedAge + clocks.feedDelay(at: now.monotonic)
-            step.feedSeconds = UInt32(clamping: age.rawValue / 1_000)
+            let (times, areComplete) = keepingTimes
+            let delay = clocks.feedDelay(at: now.monotonic).rawValue / 1_000
+            // The limit on the number of changes applies meanwhile, too.
+            step.feedSeconds =
+                areComplete ? UInt32(clamping: Int64(times.changeSeconds) + delay) : .max
         }
         let due = expiry.due(
             in: &inventory, for: step, by: clock.stamp(at: now.monotonic), members.featureLevel,
-            now: now.monotonic, every: configuration.expiryInterval)
+            now: now.monotonic)
         // All these steps are in one entry, and buyers have to wait for it.
         step.limit = max(1, step.limit / UInt32(max(1, due.count)))
         for shard in due {
@@ -30,7 +37,7 @@ extension NodeCore {
         guard members.featureLevel > inventory.appliedLevel, members.featureLevel.isStored,
             raft.hasCommittedInTerm, proposals.count == 0
         else { return }
-        enqueue(.system(.expireDue(configuration.expiryStep)), &effects)
+        enqueue(.system(.expireDue(expiryStep)), &effects)
     }
 }
 
@@ -40,12 +47,15 @@ struct ExpirySchedule: Sendable {
     private var lookedAt: MonotonicTime?
     private var underWay: [ShardID] = []
 
+    func isLookDue(at now: MonotonicTime, every interval: Milliseconds) -> Bool {
+        lookedAt.map { now.milliseconds(since: $0) >= interval } ?? true
+    }
+
     /// The shards that have work due by `time` and no step in progress.
     mutating func due(
         in inventory: inout Inventory, for step: ExpireDue, by time: WallTime,
-        _ level: FeatureLevel, now: MonotonicTime, every interval: Milliseconds
+        _ level: FeatureLevel, now: MonotonicTime
     ) -> [ShardID] {
-        if let lookedAt, now.milliseconds(since: lookedAt) < interval { return [] }
         lookedAt = now
         var due: [ShardID] = []
         for shard in inventory.shards where !underWay.contains(shard) {

@@ -23,15 +23,19 @@ package struct Gossip: Hashable, Sendable {
     package var memberList: MemberList?
     /// Nil before protocol 6.
     package var memory: MemoryReport?
+    /// Nil before protocol 8.
+    package var settings: SharedSettings?
     package init(
         state: StateDigest, space: Headroom = .ample, featureLevel: FeatureLevel = .current,
-        memberList: MemberList? = nil, memory: MemoryReport? = nil
+        memberList: MemberList? = nil, memory: MemoryReport? = nil,
+        settings: SharedSettings? = nil
     ) {
         self.state = state
         self.space = space
         self.featureLevel = featureLevel
         self.memberList = memberList
         self.memory = memory
+        self.settings = settings
     }
 }
 

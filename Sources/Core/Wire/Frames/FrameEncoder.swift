@@ -30,6 +30,7 @@ package struct FrameEncoder: Sendable {
             writer.u16(gossip.featureLevel.rawValue)
             guard let list = gossip.memberList else { return }
             list.encode(into: &writer)
+            gossip.settings?.encode(into: &writer)
             guard let memory = gossip.memory else { return }
             writer.u8(memory.room.rawValue)
             writer.u64(UInt64(memory.spareBytes))

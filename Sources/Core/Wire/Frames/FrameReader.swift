@@ -152,7 +152,14 @@ extension Gossip {
             state: StateDigest(index: index, digest: digest), space: space,
             featureLevel: featureLevel, memberList: memberList)
         guard reader.remaining > 0 else { return gossip }
-        guard let room = Headroom(rawValue: try reader.u8()),
+        var next = try reader.u8()
+        if next == SharedSettings.tag {
+            guard let settings = try SharedSettings.decode(from: &reader) else { return nil }
+            gossip.settings = settings
+            guard reader.remaining > 0 else { return gossip }
+            next = try reader.u8()
+        }
+        guard let room = Headroom(rawValue: next),
             let spareBytes = Int(exactly: try reader.u64()),
             case let isAtLimit = try reader.u8(), isAtLimit <= 1
         else { return nil }

@@ -18,11 +18,13 @@ package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible
     package static let receipted: UInt8 = 6
     /// Peers also send each other health reports.
     package static let reporting: UInt8 = 7
+    /// Gossip also has the settings that all members should share.
+    package static let comparing: UInt8 = 8
 
     /// The versions that the first release speaks.
     package static let released = ProtocolVersionRange(oldest: checksummed, newest: checksummed)
     /// The versions that this program speaks.
-    package static let supported = ProtocolVersionRange(oldest: checksummed, newest: reporting)
+    package static let supported = ProtocolVersionRange(oldest: checksummed, newest: comparing)
 
     package var description: String { oldest == newest ? "\(newest)" : "\(oldest) to \(newest)" }
 

@@ -187,6 +187,7 @@ extension NodeConfiguration {
     private mutating func deriveSettings() {
         core.raft = raft
         core.group = group
+        core.settingDigests = settingDigests
         core.freeBytesMin = diskFreeBytesMin
         core.paymentProvider = payments.provider.rawValue
         api.paymentProvider = payments.provider.rawValue

@@ -7,22 +7,13 @@ import SystemIO
 import Telemetry
 import Wire
 
-/// Something that a node finds wrong at the moment.
-private struct Finding: Hashable {
-    let code: String
-    var organization: String?
-    let detail: String
-    /// Whether it also happens for a moment during a rush, an election or a restart.
-    var mayPass = false
-    /// When it began, if the log says so.
-    var since: WallTime?
-}
-
 /// What a node remembers between two checks of its health.
 struct HealthChecks {
     /// Why payments don't work, as of the last call to the payment program.
     var paymentProblem: String?
-    fileprivate var foundAt: [Finding: Instant] = [:]
+    /// What has happened to the files that the next start needs. Only a restart ends it.
+    var fileLoss: FileLoss?
+    fileprivate var findings = FindingTimes()
     fileprivate var sharedAt = MonotonicTime.zero
 
     static let formerProgramSilence =
@@ -30,8 +21,6 @@ struct HealthChecks {
         + "\"Change the provider\" in the runbook."
 
     fileprivate static let interval = Milliseconds.seconds(2)
-    /// How long a finding may take to pass.
-    fileprivate static let patience = Milliseconds.seconds(20)
 }
 
 extension Node {
@@ -40,9 +29,13 @@ extension Node {
     func checkHealth() {
         loop.schedule(after: HealthChecks.interval) { [weak self] in self?.checkHealth() }
         let now = loop.instant
+        let findings =
+            findingsOfNode()
+            + Finding.ofMembers(core.memberNews, leader: core.raft.leader, at: now.monotonic)
+            + findingsOfRefunds() + findingsOfShows()
         let own = HealthReport(
             from: .init(program: "node", name: "\(core.raft.id)"),
-            lasting(findingsOfNode() + findingsOfRefunds() + findingsOfShows()))
+            checks.findings.problems(among: findings, at: now))
         let organizations = core.inventory.sellingOrganizations
         let board = health.use { board in
             board.organizations = organizations
@@ -59,38 +52,32 @@ extension Node {
         }
     }
 
-    private func lasting(_ findings: [Finding]) -> [HealthProblem] {
-        let dated = findings.map { ($0, checks.foundAt[$0] ?? loop.instant) }
-        checks.foundAt = Dictionary(dated) { first, _ in first }
-        return dated.filter { !$0.mayPass || loop.now >= $1.monotonic + HealthChecks.patience }.map
-        {
-            HealthProblem(
-                code: $0.code, organization: $0.organization, detail: $0.detail,
-                since: $0.since ?? $1.wall)
-        }
-    }
-
     private func findingsOfNode() -> [Finding] {
         let node = "Node \(core.raft.id)"
         var findings = core.impairments.map {
             let isOfAll = [.storageFull, .memoryFull, .logClockAhead, .stateDisputed].contains($0)
+            let mayPass = [.overloaded, .logStalled, .writesStalled, .clockDiffers].contains($0)
             return Finding(
                 code: $0.code, detail: "\(isOfAll ? "" : "\(node): ")\($0.detail) \($0.advice)",
-                mayPass: [.overloaded, .logStalled, .writesStalled, .clockDiffers].contains($0))
+                patience: mayPass ? Finding.moment : .zero)
+        }
+        if let loss = checks.fileLoss {
+            findings.append(
+                Finding(code: Impairment.filesDamaged.code, detail: "\(node): \(loss.advice)"))
         }
         if core.raft.leader == nil {
             let detail =
                 "\(node) has no leader, so it can't sell. Start the nodes that have stopped, and "
                 + "check the network between them."
             findings.append(
-                Finding(code: Impairment.writesStalled.code, detail: detail, mayPass: true))
+                Finding(code: Impairment.writesStalled.code, detail: detail, patience: Finding.moment))
         }
         if let detail = checks.paymentProblem {
             let silences = [WatchedProgram.payments.silence, HealthChecks.formerProgramSilence]
             findings.append(
                 Finding(
                     code: HealthCode.paymentsFailing.rawValue, detail: detail,
-                    mayPass: silences.contains(detail)))
+                    patience: silences.contains(detail) ? Finding.moment : .zero))
         }
         return findings
     }

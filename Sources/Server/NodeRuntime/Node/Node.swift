@@ -288,6 +288,9 @@ final class Node {
             logger.error(
                 "a part of the log can't be read; members that need it get a snapshot",
                 ["reason": "\(error)"])
+        case .filesLost(let loss):
+            checks.fileLoss = loss
+            logger.error("files were deleted", ["advice": "\(loss.advice)"])
         case .storeFailed(let error):
             refuseFlushes(.ending)
             storeFailed(error)

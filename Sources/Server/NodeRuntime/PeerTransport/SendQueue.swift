@@ -61,6 +61,7 @@ struct SendQueue {
         case .gossip(var gossip):
             if !encoder.isAuthenticated { gossip.memberList = nil }
             if version < ProtocolVersionRange.receipted { gossip.memory = nil }
+            if version < ProtocolVersionRange.comparing { gossip.settings = nil }
             return appendUrgent { [encoder] in encoder.encode(gossip, sentAt: sentAt, into: &$0) }
         case .health(let report):
             // An older peer would close the connection at a frame that it doesn't know.

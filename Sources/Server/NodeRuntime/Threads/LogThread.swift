@@ -1,6 +1,5 @@
 import API
 import NodeDirectory
-import API
 import NodeCore
 import Primitives
 import Raft
@@ -18,7 +17,7 @@ enum LogTask: Sendable {
 
 /// How much disk space the log may use.
 struct LogRoom: Sendable {
-    /// Any path on the log's file system.
+    /// The node's directory.
     let path: String
     /// Above this size, the log drops what it doesn't need.
     let bytesMax: Int
@@ -47,9 +46,12 @@ struct LogThread {
     private var dispensable = LogIndex.zero
     /// The segment that was last found unreadable.
     private var unreadable: SegmentNumber?
+    private var filesCheckedAt = MonotonicTime.zero
+    private var fileLoss: FileLoss?
 
     /// How long the log must be idle before it does background work.
     private static let idleAfter = Milliseconds(20)
+    private static let fileCheckInterval = Milliseconds.seconds(1)
     /// The delay before a background write is retried.
     private static let sparePause = Milliseconds.seconds(1)
     /// The delay before an urgent write is retried.
@@ -83,7 +85,10 @@ struct LogThread {
         var timeout: Milliseconds? = Self.idleAfter
         metrics.show(log)
         while true {
-            switch inbox.wait(into: &tasks, atMost: timeout) {
+            if SystemClock.monotonicNow() >= filesCheckedAt + Self.fileCheckInterval {
+                checkFiles()
+            }
+            switch inbox.wait(into: &tasks, atMost: timeout ?? Self.fileCheckInterval) {
             case .messages:
                 timeout = Self.idleAfter
                 let rested = try writeLogTasks(tasks)
@@ -92,8 +97,9 @@ struct LogThread {
                 for case .cut(let cut) in tasks { try carryOut(cut) }
                 SystemClock.sleep(until: rested)
             case .timedOut:
-                timeout = try useIdleTime()
+                if timeout != nil { timeout = try useIdleTime() }
             case .closed:
+                checkFiles()
                 // Otherwise, damage to the last batch would look like a torn tail at the next
                 // start.
                 return try attemptBackgroundWrite { (log) throws(WALError) in
@@ -101,6 +107,19 @@ struct LogThread {
                 }
             }
         }
+    }
+
+    /// Without its identity, the whole directory may be gone on purpose, so nothing is rewritten.
+    private mutating func checkFiles() {
+        filesCheckedAt = SystemClock.monotonicNow()
+        var loss = fileLoss
+        if !FileSystem.exists("\(room.path)/\(NodeConfiguration.identityFileName)") {
+            loss = .identity
+        } else if log.lacksFiles() {
+            loss = (try? log.rewriteMissingFiles()) == nil ? .log : .rewrittenLog
+        }
+        if let loss, loss != fileLoss { _ = outbox.offer(.filesLost(loss)) }
+        fileLoss = loss
     }
 
     /// - Returns: after a large batch, the time by which the disk has rested three times as long as

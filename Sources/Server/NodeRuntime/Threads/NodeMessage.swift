@@ -15,6 +15,7 @@ enum NodeMessage: Sendable {
     case logFailed(WALError)
     /// Members that need this part of the log can't be sent it.
     case logUnreadable(WALError)
+    case filesLost(FileLoss)
     /// Writes to this file are waiting, and are being retried.
     case diskFull(for: StoredFile, reason: String, isOutOfRoom: Bool)
     case diskHasRoom(for: StoredFile)

@@ -61,6 +61,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case asAsked = "accepted data is stored as sent"
         case toldAtOnce = "cancelling an event reports the refunds due"
         case seatRemembers = "a seat's history names everybody who had it"
+        case eventsStay = "a past event stays as long as promised"
         case feedStays = "changes stay in the feed as long as promised"
         case filesAreSound = "a restart restores the same state"
         case verifiable = "`holdfast verify` accepts intact files"

@@ -12,6 +12,7 @@ package struct CommittedSale {
     package private(set) var inventory: Inventory
     private var digests: [UInt64]
     private var audit: SaleAudit
+    var archive = ArchiveCheck()
     /// Payments and refunds that were ever in the log, purged ones included.
     private var payments: Set<PaymentID> = []
     private var refunds: Set<RefundID> = []
@@ -67,6 +68,7 @@ package struct CommittedSale {
             deltas.append(delta)
         }
         return audit.take(batch.commands, deltas, inventory, by: batch.featureLevel)
+            + archive.take(batch.commands, deltas, inventory, by: batch.featureLevel)
     }
 
     /// Background work that is due by now, but isn't done.

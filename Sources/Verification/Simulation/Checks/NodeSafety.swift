@@ -13,7 +13,7 @@ package struct NodeSafety {
     /// Every entry that any node has known to be committed, starting with entry 1.
     package private(set) var committed: [Entry] = []
     /// Checks the sale's rules, using only the committed log.
-    package private(set) var sale: CommittedSale
+    package internal(set) var sale: CommittedSale
     private var leaders: [Term: NodeID] = [:]
     private var votes: [Ballot: NodeID] = [:]
     /// By index, every entry that any node has written there, with the term before it.

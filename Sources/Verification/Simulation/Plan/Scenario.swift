@@ -88,6 +88,12 @@ package struct Scenario: Sendable {
             limits.isOwnAtFirst = seed % 128 != 22
             limits.featureLevelAtFirst = seed % 128 == 118 ? .eleventh : .current
         }
+        if seed % 32 == 19 {
+            clientLoad.postponesShows = true
+            clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
+            limits.retirement = limits.retirement ?? Retirement(drawnFrom: &random)
+            limits.featureLevelAtFirst = .current
+        }
         if [18, 20, 23].contains(seed % 32) { addWishes() }
         timings.reportsDisconnections = seed % 8 == 7 || seed % 32 == 24
         if seed % 4 == 0 { restrictToCheckableRules() }
@@ -181,7 +187,7 @@ package struct NodeLimits: Hashable, Sendable {
     package var replayWindowSeconds = ExpireDue.replayWindowSecondsDefault
     package var freshnessInterval = Milliseconds(500)
     package var stalenessMax = Milliseconds.seconds(5)
-    /// If nil, no event is retired.
+    /// If nil, no event is retired. Node 2 has half these ages, as if its operator had slipped.
     package var retirement: Retirement?
     /// The nodes' feature level until they restart, after which they have the current version.
     package var featureLevelAtFirst = FeatureLevel.current
@@ -236,7 +242,13 @@ package struct NodeLimits: Hashable, Sendable {
             replayWindowSeconds: replayWindowSeconds + UInt32(node.raft.id.rawValue) - 1)
         node.freshnessInterval = freshnessInterval
         node.stalenessMax = stalenessMax
-        if let retirement { node.retirement = retirement }
+        if let retirement {
+            node.retirement = retirement
+            if node.raft.id == NodeID(2) {
+                node.retirement.archiveAge = Milliseconds(retirement.archiveAge.rawValue / 2)
+                node.retirement.purgeAge = Milliseconds(retirement.purgeAge.rawValue / 2)
+            }
+        }
         // Each node evicts in its own way, with random numbers that leave the others unaffected.
         var random = PRNG(seed: seed &* 8 &+ UInt64(node.raft.id.rawValue))
         node.past.stepMax = [1, 3, 512].pick(&random)
@@ -267,6 +279,8 @@ package struct ClientLoad: Hashable, Sendable {
     package var hasCrowds = false
     /// Whether organizers change events while they are sold.
     package var changesEvents = false
+    /// Whether sold shows are paused beyond their dates.
+    package var postponesShows = false
     /// Whether seats are picked, allotted and exchanged.
     package var hasBoxOffice = false
     /// Whether sellers with issued keys exchange between events, keep fees and erase buyers.

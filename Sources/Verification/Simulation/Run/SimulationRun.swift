@@ -57,6 +57,7 @@ package struct SimulationRun {
             log: scenario.log, files: files
         ) { scenario.limits.configure(&$0, seed: scenario.seed) }
         cluster.timings = scenario.timings
+        cluster.safety.sale.archive.ages = scenario.limits.retirement
         cluster.changesProvider = scenario.limits.isOwnAtFirst
         // In blocks of seeds, so that the seeds which catch planted bugs share one kind.
         cluster.provider.confirmsAtOnce = scenario.seed / 1_024 % 2 == 1
@@ -382,6 +383,7 @@ package struct SimulationRun {
                 let isCancelled = content?.status == .cancelled
                 let mayAwaitDate =
                     content?.status == .paused && inventory.counts(of: sale.event)?.booked != 0
+                    || cluster.safety.sale.archive.mayStay(sale.event)
                 return isRetiring && !mayAwaitDate || content?.cancelAt != nil
                     || inventory.counts(of: sale.event).map { $0.held > 0 } ?? false
                     || isCancelled && inventory.money(of: sale.event)?.sold ?? 0 > 0

@@ -48,6 +48,7 @@ extension ClientLoad {
         let all: [(isThere: Bool, person: any Participant)] = [
             (hasCrowds, Crowd(PRNG(seed: mix64(seed)))),
             (changesEvents, Organizer(PRNG(seed: mix64(~seed)))),
+            (postponesShows, Postponer(PRNG(seed: mix64(seed ^ 0x9057)))),
             (hasBoxOffice, BoxOffice(PRNG(seed: mix64(seed ^ 0x5EA75)), usher)),
             (hasAgency, Agency(PRNG(seed: mix64(seed ^ 0xA6E7C1)))),
             (hasCouple, Couple(PRNG(seed: mix64(seed ^ 0xC0091E)))),

@@ -1,0 +1,93 @@
+package import NodeCore
+package import Primitives
+import Wire
+
+/// The settings that should be the same on all nodes. Nodes send each other a digest of each, in
+/// this order, so only append to it.
+package enum SharedSetting: String, CaseIterable, Sendable {
+    /// Isn't compared itself. It shows which nodes' digests of secrets can be compared.
+    case clusterSecret = "cluster_secret"
+    case archiveAfterDays = "archive_after_days"
+    case historyDays = "history_days"
+    case changesDays = "changes_days"
+    case replayWindowSeconds = "replay_window_seconds"
+    case endedHoldsBytesMax = "ended_holds_bytes_max"
+    case apiKeys = "api_keys"
+    case buyerTokens = "buyer_tokens"
+    case limits
+    case openSales = "open_sales"
+    case holdTTLSeconds = "hold_ttl_seconds"
+    case seatsPerHoldMax = "seats_per_hold_max"
+    case sellerSeatsPerHoldMax = "seller_seats_per_hold_max"
+    case paymentProviderKind = "payment_provider.kind"
+    case paymentDeadlineSeconds = "payment_deadline_seconds"
+    case paymentActionSeconds = "payment_action_seconds"
+    case sellerPaymentSeconds = "seller_payment_seconds"
+
+    /// Whether its digest is an HMAC under the cluster's secret.
+    package var isSecret: Bool { [.clusterSecret, .apiKeys, .buyerTokens].contains(self) }
+
+    fileprivate var decidesDeletion: Bool {
+        [.archiveAfterDays, .historyDays, .changesDays, .replayWindowSeconds].contains(self)
+    }
+}
+
+extension Finding {
+    /// Longer than a machine takes to restart.
+    private static let restartMax = Milliseconds.seconds(180)
+    /// Longer than an operator takes to change a setting on one node after the other.
+    private static let rollingChangeMax = Milliseconds.seconds(3_600)
+    /// Members gossip four times a second.
+    private static let silenceMin = Milliseconds.seconds(2)
+
+    /// Silent members, and settings that differ. All nodes use the same words, so that the list of
+    /// problems has each once.
+    package static func ofMembers(_ members: [MemberNews], leader: NodeID?, at now: MonotonicTime)
+        -> [Finding]
+    {
+        func isHeard(_ member: MemberNews, within span: Milliseconds) -> Bool {
+            member.heardAt.map { now < $0 + span } ?? false
+        }
+        let leaderWaits = members.first { $0.id == leader }?.settings?.lacksTimes == true
+        let present = members.filter { isHeard($0, within: restartMax) }
+        return members.filter { !isHeard($0, within: silenceMin) }
+            .map { silence(of: $0.id, leaderWaits: leaderWaits) }
+            + SharedSetting.allCases.enumerated().dropFirst().compactMap {
+                difference(in: $1, at: $0, among: present)
+            }
+    }
+
+    private static func silence(of node: NodeID, leaderWaits: Bool) -> Finding {
+        let wait =
+            " Past events and old changes wait to be archived or deleted, because the leader "
+            + "doesn't know every member's settings."
+        return Finding(
+            code: HealthCode.memberDown.rawValue,
+            detail: "Node \(node) is silent, so the cluster tolerates one failure less. Start it, "
+                + "or replace it: see \"A dead node\" in the runbook.\(leaderWaits ? wait : "")",
+            subject: "\(node)", patience: restartMax - silenceMin)
+    }
+
+    private static func difference(
+        in setting: SharedSetting, at place: Int, among members: [MemberNews]
+    ) -> Finding? {
+        let known = members.compactMap { member in
+            member.settings.flatMap { $0.digests.count > place ? (member.id, $0.digests) : nil }
+        }
+        // While the cluster's secret is being changed, equal secrets have different digests.
+        guard !setting.isSecret || Set(known.map { $1[0] }).count == 1 else { return nil }
+        let groups = Dictionary(grouping: known) { $1[place] }.values
+            .map { $0.map(\.0).sorted() }.sorted { $0[0] < $1[0] }
+        guard groups.count > 1 else { return nil }
+        let places = groups.map { nodes in
+            "on node\(nodes.count > 1 ? "s" : "") \(nodes.map { "\($0)" }.joined(separator: ", "))"
+        }
+        return Finding(
+            code: HealthCode.settingsDiffer.rawValue,
+            detail: "`\(setting.rawValue)` has one value "
+                + places.joined(separator: ", and another ") + ". "
+                + (setting.decidesDeletion ? "The longest one counts. " : "")
+                + "Use the same on all nodes, and restart those that you change.",
+            patience: setting.decidesDeletion ? restartMax : rollingChangeMax)
+    }
+}

@@ -1,0 +1,66 @@
+import Inventory
+package import Primitives
+import Raft
+package import Wire
+
+/// What a node has last heard from a member, or knows about itself.
+package struct MemberNews: Hashable, Sendable {
+    package let id: NodeID
+    /// Nil if the member has been silent since this node's start.
+    package let heardAt: MonotonicTime?
+    /// Nil also if the member runs an earlier version.
+    package let settings: SharedSettings?
+
+    package init(id: NodeID, heardAt: MonotonicTime?, settings: SharedSettings?) {
+        (self.id, self.heardAt, self.settings) = (id, heardAt, settings)
+    }
+}
+
+// Deleting can't be undone, and any member may become the leader. So a leader deletes only what
+// every member's settings would delete. Members of earlier versions count as agreeing.
+extension NodeCore {
+    /// Empty until the cluster is bootstrapped.
+    package var memberNews: [MemberNews] {
+        guard raft.membership.isBootstrapped else { return [] }
+        return raft.membership.members.map { member in
+            member.id == raft.id
+                ? MemberNews(id: member.id, heardAt: now.monotonic, settings: sharedSettings)
+                : members.reports.news(of: member.id)
+        }
+    }
+
+    var sharedSettings: SharedSettings {
+        SharedSettings(
+            times: ownTimes, lacksTimes: !keepingTimes.areComplete,
+            digests: configuration.settingDigests)
+    }
+
+    /// The longest times of the members that this node has heard from, and whether those are all.
+    var keepingTimes: (longest: KeepingTimes, areComplete: Bool) {
+        var (longest, areComplete) = (ownTimes, true)
+        if Mutant.ownAgesUsed.isPlanted { return (longest, true) }
+        for member in raft.membership.members where member.id != raft.id {
+            let news = members.reports.news(of: member.id)
+            if let times = news.settings?.times { longest = longest.joined(with: times) }
+            if news.heardAt == nil { areComplete = false }
+        }
+        return (longest, areComplete)
+    }
+
+    private var ownTimes: KeepingTimes {
+        func seconds(_ span: Milliseconds) -> UInt32 { UInt32(clamping: span.rawValue / 1_000) }
+        return KeepingTimes(
+            liveEventSeconds: seconds(configuration.retirement.archiveAge),
+            eventSeconds: seconds(configuration.retirement.purgeAge),
+            changeSeconds: seconds(configuration.feedAge),
+            endedHoldSeconds: configuration.expiryStep.replayWindowSeconds)
+    }
+
+    /// The step of expiry that this node proposes. Holds end and are forgotten without waiting for
+    /// a silent member, because they would fill the memory.
+    var expiryStep: ExpireDue {
+        var step = configuration.expiryStep
+        step.replayWindowSeconds = keepingTimes.longest.endedHoldSeconds
+        return step
+    }
+}

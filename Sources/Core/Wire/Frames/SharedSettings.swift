@@ -1,0 +1,67 @@
+import Primitives
+
+/// How long a node's settings keep things, in seconds.
+package struct KeepingTimes: Hashable, Sendable {
+    package var liveEventSeconds: UInt32
+    package var eventSeconds: UInt32
+    package var changeSeconds: UInt32
+    package var endedHoldSeconds: UInt32
+
+    package init(
+        liveEventSeconds: UInt32, eventSeconds: UInt32, changeSeconds: UInt32,
+        endedHoldSeconds: UInt32
+    ) {
+        (self.liveEventSeconds, self.eventSeconds) = (liveEventSeconds, eventSeconds)
+        (self.changeSeconds, self.endedHoldSeconds) = (changeSeconds, endedHoldSeconds)
+    }
+
+    /// The longer one of each time.
+    package func joined(with other: KeepingTimes) -> KeepingTimes {
+        KeepingTimes(
+            liveEventSeconds: max(liveEventSeconds, other.liveEventSeconds),
+            eventSeconds: max(eventSeconds, other.eventSeconds),
+            changeSeconds: max(changeSeconds, other.changeSeconds),
+            endedHoldSeconds: max(endedHoldSeconds, other.endedHoldSeconds))
+    }
+}
+
+/// A node's values of the settings that all members should share. Part of the gossip from
+/// protocol 8.
+package struct SharedSettings: Hashable, Sendable {
+    package var times: KeepingTimes
+    /// Whether the node has yet to learn a member's `times`.
+    package var lacksTimes: Bool
+    /// One for each setting, in an order to which later versions only append.
+    package var digests: [UInt64]
+
+    /// Comes first, and is no `Headroom`. So a gossip's report of memory can follow or be absent.
+    static let tag = UInt8.max
+
+    package init(times: KeepingTimes, lacksTimes: Bool, digests: [UInt64]) {
+        (self.times, self.lacksTimes, self.digests) = (times, lacksTimes, digests)
+    }
+
+    func encode(into writer: inout ByteWriter) {
+        writer.u8(Self.tag)
+        writer.u32(times.liveEventSeconds)
+        writer.u32(times.eventSeconds)
+        writer.u32(times.changeSeconds)
+        writer.u32(times.endedHoldSeconds)
+        writer.u8(lacksTimes ? 1 : 0)
+        writer.u8(UInt8(digests.count))
+        for digest in digests { writer.u64(digest) }
+    }
+
+    /// Reads what follows the tag. Nil if a field has a value that no sender writes.
+    static func decode(from reader: inout ByteReader) throws(ByteReaderError) -> SharedSettings? {
+        let times = try KeepingTimes(
+            liveEventSeconds: reader.u32(), eventSeconds: reader.u32(),
+            changeSeconds: reader.u32(), endedHoldSeconds: reader.u32())
+        let lacksTimes = try reader.u8()
+        var digests: [UInt64] = []
+        for _ in 0..<(try reader.u8()) { digests.append(try reader.u64()) }
+        guard lacksTimes <= 1 else { return nil }
+        return SharedSettings(
+            times: times, lacksTimes: lacksTimes == 1, digests: digests)
+    }
+}

@@ -1,0 +1,55 @@
+import API
+import Inventory
+import NodeCore
+import Primitives
+
+extension NodeConfiguration {
+    /// A digest of each `SharedSetting`. It depends on the value and not on its spelling, and must
+    /// stay the same in later versions.
+    var settingDigests: [UInt64] {
+        SharedSetting.allCases.map { setting in
+            let text = Array("\(setting.rawValue)=\(value(of: setting))".utf8)
+            let key = setting.isSecret ? clusterSecret.bytes : []
+            return HMACSHA256.authenticate(text, key: key).prefix(8).reduce(0) {
+                $0 << 8 | UInt64($1)
+            }
+        }
+    }
+
+    private func value(of setting: SharedSetting) -> String {
+        func list(_ items: [String]) -> String { Set(items).sorted().joined(separator: "\n") }
+        let ttl = api.holdTTL
+        return switch setting {
+        case .clusterSecret: ""
+        case .archiveAfterDays: "\(core.retirement.archiveAge.rawValue)"
+        case .historyDays: "\(core.retirement.purgeAge.rawValue)"
+        case .changesDays: "\(core.feedAge.rawValue)"
+        case .replayWindowSeconds: "\(core.expiryStep.replayWindowSeconds)"
+        case .endedHoldsBytesMax: "\(core.endedHoldBytesMax)"
+        case .apiKeys:
+            list(api.keys.map { "\($0.name)\t\($0.role.rawValue)\t\(Hex.encode($0.digest.bytes))" })
+        case .buyerTokens: list(tokenValues)
+        case .limits:
+            list(
+                callRules.limits.map {
+                    "\($0.calls.rawValue) \($0.caller.rawValue) \($0.quota) \($0.windowSeconds)"
+                })
+        case .openSales: "\(api.openSales)"
+        case .holdTTLSeconds: "\(ttl.minSeconds) \(ttl.defaultSeconds) \(ttl.maxSeconds)"
+        case .seatsPerHoldMax: "\(api.seatsPerRequestMax)"
+        case .sellerSeatsPerHoldMax: "\(api.sellerSeatsPerRequestMax ?? api.seatsPerRequestMax)"
+        case .paymentProviderKind: payments.provider.rawValue
+        case .paymentDeadlineSeconds: "\(core.paymentDeadline.rawValue)"
+        case .paymentActionSeconds: "\(core.paymentActionTimeout.rawValue)"
+        case .sellerPaymentSeconds: "\(core.sellerPaymentTimeout.rawValue)"
+        }
+    }
+
+    /// A file with white space around its secret has further readings after the secret itself.
+    private var tokenValues: [String] {
+        Dictionary(grouping: api.tokenSecrets) {
+            "\($0.id)\t\($0.organization ?? "")\t\($0.audience ?? "")"
+        }
+        .map { terms, readings in "\(terms)\t\(Hex.encode(readings[0].secret))" }
+    }
+}

@@ -1,0 +1,20 @@
+/// Files that were deleted under a running node, and that its next start needs.
+enum FileLoss: Sendable {
+    /// The node has written the log's files again.
+    case rewrittenLog
+    case log
+    case identity
+
+    var advice: String {
+        let danger =
+            "so this node can't start again. Don't restart it before you have read \"Deleted "
+            + "files\" in the runbook."
+        return switch self {
+        case .rewrittenLog:
+            "Files of its Raft log were deleted, and it has written them again. Nothing is lost. "
+                + "Stop whatever deletes files in its `data_dir`, and then restart the node."
+        case .log: "Files of its Raft log were deleted and can't be written again, \(danger)"
+        case .identity: "The file `identity` in its `data_dir` was deleted, \(danger)"
+        }
+    }
+}

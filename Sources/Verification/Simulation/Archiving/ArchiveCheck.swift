@@ -1,0 +1,76 @@
+import Inventory
+import NodeCore
+import Primitives
+import Raft
+import SaleChecks
+
+/// Checks that no event is archived or purged on the word of one node, or of one step.
+struct ArchiveCheck {
+    /// The longest ages of any node. Nil if the run doesn't know them.
+    var ages: Retirement?
+    private var rows: [EventID: EventRow] = [:]
+    /// The shows that a pause or a scheduled cancellation keeps, and that have buyers.
+    private var waiting: Set<EventID> = []
+    /// When a pause ended that had kept its show.
+    private var pauseEnds: [EventID: WallTime] = [:]
+
+    private static let grace = Milliseconds.seconds(30 * 86_400)
+
+    /// Whether the event may still be live at the end of a run.
+    func mayStay(_ event: EventID) -> Bool {
+        rows[event]?.endedPause != nil || rows[event]?.dateHistory?.isPausedEarly == true
+    }
+
+    /// Judges an entry that has just been applied.
+    mutating func take(
+        _ commands: [Command], _ deltas: [ShardDelta], _ inventory: Inventory,
+        by level: FeatureLevel
+    ) -> [Violation] {
+        guard let ages else { return [] }
+        // The one node with shorter ages may be the last member.
+        var flaws = inventory.membership?.members.count ?? 0 > 1 ? haste(of: commands, ages) : []
+        for row in deltas.flatMap(\.changes.events) {
+            let (id, now) = (row.content.event, inventory.clock)
+            if let before = rows.updateValue(row, forKey: id), level >= .twelfth,
+                waiting.contains(id), !row.isWaiting, before.isOverdue(ages, at: now),
+                row.dateHistory?.changedAt == before.dateHistory?.changedAt
+            {
+                pauseEnds[id] = now
+            }
+            if let archivedAt = row.archivedAt, let end = pauseEnds.removeValue(forKey: id),
+                archivedAt < end + Self.grace
+            {
+                flaws.append("\(id.text) is archived \(archivedAt - end) after its pause")
+            }
+            if row.isWaiting, inventory.counts(of: id)?.booked ?? 0 > 0 {
+                waiting.insert(id)
+            } else {
+                waiting.remove(id)
+            }
+        }
+        return flaws.map { Violation(.eventsStay, $0) }
+    }
+
+    private func haste(of commands: [Command], _ ages: Retirement) -> [String] {
+        commands.compactMap { command in
+            var found: (step: RetireEvent, age: Milliseconds)?
+            if case .shard(_, .archiveEvent(let step)) = command { found = (step, ages.archiveAge) }
+            if case .shard(_, .purgeEvent(let step)) = command { found = (step, ages.purgeAge) }
+            guard let (step, age) = found, .seconds(Int64(step.ageMinSeconds)) < age else {
+                return nil
+            }
+            return "\(step.event.text) is retired after \(step.ageMinSeconds) s, not \(age)"
+        }
+    }
+}
+
+extension EventRow {
+    fileprivate var isWaiting: Bool {
+        scheduledCancellation != nil || dateHistory?.isPausedEarly == true
+    }
+
+    fileprivate func isOverdue(_ ages: Retirement, at now: WallTime) -> Bool {
+        let times = [content.startsAt, content.endsAt, createdAt, dateHistory?.changedAt]
+        return times.allSatisfy { now - ($0 ?? createdAt) >= ages.archiveAge }
+    }
+}

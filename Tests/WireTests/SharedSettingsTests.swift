@@ -1,0 +1,30 @@
+import Inventory
+import Primitives
+import Testing
+
+@testable import Wire
+
+private let settings = SharedSettings(
+    times: KeepingTimes(
+        liveEventSeconds: 1, eventSeconds: 2, changeSeconds: 3, endedHoldSeconds: 4),
+    lacksTimes: true, digests: [5])
+
+/// Later versions must read these bytes.
+@Test func sharedSettingsOfProtocolEightAreUnchanged() {
+    var writer = ByteWriter()
+    settings.encode(into: &writer)
+    #expect(Hex.encode(writer.bytes) == "ff0100000002000000030000000400000001010500000000000000")
+}
+
+@Test(arguments: [nil, MemoryReport(room: .scarce, spareBytes: 7)])
+func gossipHasItsSettingsWithOrWithoutMemory(memory: MemoryReport?) throws {
+    let gossip = Gossip(
+        state: StateDigest(index: .zero, digest: 1),
+        memberList: MemberList(sentAt: .zero, index: .zero, members: []), memory: memory,
+        settings: settings)
+    let seed = FrameSeed(cluster: ClusterID(1), group: .first)
+    var (bytes, reader) = ([UInt8](), FrameReader(seed: seed))
+    FrameEncoder(seed: seed).encode(gossip, sentAt: .zero, into: &bytes)
+    reader.feed(bytes)
+    #expect(try reader.next()?.content == .complete(.gossip(gossip)))
+}
