@@ -25,14 +25,14 @@ extension Node {
             logger.enter(term)
             metrics.raft.leaderChanges.add()
             logger.info("leads")
-            for handler in handlers { handler.leads(core.raft.id) }
+            announce(leader: core.raft.id)
         case .lostLeadership(let term):
             logger.info("no longer leads", ["lost_term": .integer(Int64(term.rawValue))])
         case .follows(let leader, let term):
             logger.enter(term)
             metrics.raft.leaderChanges.add()
             logger.info("follows", ["leader": "\(leader)"])
-            for handler in handlers { handler.leads(leader) }
+            announce(leader: leader)
         case .leaderUnknown(let term):
             logger.enter(term)
             logger.warn("no leader")

@@ -13,6 +13,25 @@ extension Node: ForwardingPeers {
     }
 }
 
+extension Node {
+    /// Twice the interval of gossip.
+    private static let formerLeaderSilenceMax = Milliseconds(500)
+
+    /// Tells the request handlers who leads. A former leader that is alive still answers the
+    /// requests that were forwarded to it. A silent one's requests are given up, because its links
+    /// take seconds to time out, and callers could ask the new leader meanwhile.
+    func announce(leader: NodeID) {
+        for handler in handlers { handler.leads(leader) }
+        let announcedAt = loop.now
+        loop.schedule(after: Self.formerLeaderSilenceMax) { [weak self] in
+            guard let self else { return }
+            for (peer, arrival) in gossipArrivals where peer != leader && arrival < announcedAt {
+                for handler in handlers { handler.lost(peer) }
+            }
+        }
+    }
+}
+
 extension Node: PeerReceiver {
     func isMember(_ instance: NodeInstance) -> Bool {
         membership.isBootstrapped && membership.names(instance)
@@ -23,6 +42,7 @@ extension Node: PeerReceiver {
         case .raft(let message):
             handle(.message(message, from: peer, clock: clock))
         case .gossip(let gossip):
+            gossipArrivals[peer.node] = loop.now
             handle(.gossip(gossip, from: peer, clock: clock))
         case .health(let report):
             guard isMember(peer) else { return }

@@ -53,6 +53,8 @@ final class Node {
     var phase = Phase.running
     /// Throttles log lines about refused connections.
     var refusalLogThrottle = LogThrottle(intervalMax: .seconds(3_600))
+    /// When each peer's gossip last arrived.
+    var gossipArrivals: [NodeID: MonotonicTime] = [:]
 
     let inbox: Mailbox<NodeMessage>
     private let requests: Mailbox<NodeRequest>
