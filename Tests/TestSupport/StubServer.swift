@@ -26,6 +26,10 @@ package final class StubServer: HTTPService {
     package private(set) var usedConnections: Set<ConnectionID> = []
     /// Decides the answer to each request.
     package var answer: (IncomingRequest) -> Answer
+    /// How many probes have arrived. They depend on the clock, so they aren't among `requests`.
+    package private(set) var probeCount = 0
+    /// The answer to each probe.
+    package var probeAnswer = Answer.json(.notFound, "")
     private var server: HTTPServer<StubServer>?
     private var silent: [ResponsePlace] = []
 
@@ -47,6 +51,10 @@ package final class StubServer: HTTPService {
     }
 
     package func respond(to request: IncomingRequest, at place: ResponsePlace) {
+        guard request.head.fields.text("user-agent") != "holdfast-probe" else {
+            probeCount += 1
+            return respond(probeAnswer, at: place)
+        }
         requests.append(request)
         usedConnections.insert(place.connection)
         respond(answer(request), at: place)

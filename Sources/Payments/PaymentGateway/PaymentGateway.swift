@@ -97,6 +97,8 @@ package final class PaymentGateway {
         }
     }
 
+    package func watchNodeList() { notices.watchNodeList(logger: logger) }
+
     package var address: SocketAddress? { server?.address }
     /// Whether all connections have closed. Use it after `stop`.
     package var hasNoConnections: Bool { server?.connectionCount == 0 }
@@ -248,11 +250,7 @@ package final class PaymentGateway {
 
     /// Nodes ask for the form all the time, so its answer also tells them how the account is.
     private func withProblem(_ response: HTTPResponse) -> HTTPResponse {
-        let problem = reviewer?.problem ?? runner.failures.problem(at: loop.now)
-        guard let problem, let value = HTTPHeaderValue(problem) else { return response }
-        var response = response
-        response.headers.add("Holdfast-Problem", value)
-        return response
+        notices.reporting(reviewer?.problem ?? runner.failures.problem(at: loop.now), in: response)
     }
 }
 

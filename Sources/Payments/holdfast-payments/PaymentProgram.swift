@@ -128,6 +128,7 @@ enum PaymentProgram {
                     "version": .string(ProgramBuild.version),
                     "commit": .string(ProgramBuild.commit),
                 ])
+            process.service.watchNodeList()
             for warning in arguments.warnings {
                 logger.warn("check the options", ["reason": .string(warning)])
             }

@@ -31,6 +31,9 @@ package final class ClusterClient {
         package var bodyBytesMax: Int
         /// Error statuses that the caller handles itself.
         package var returned: Set<Int>
+        /// Whether the caller can do without this node's answer, even if it knows no other node.
+        var isDispensable = false
+        var isIdempotent: Bool { method == .get || repetition == .always }
 
         package init(
             method: HTTPMethod, url: String, body: [UInt8] = [],
@@ -51,8 +54,14 @@ package final class ClusterClient {
         case none
     }
 
-    private let loop: EventLoop
-    private let authorization: HTTPHeaderValue?
+    /// The addresses at which the caller can make the same calls. The first one is in use. A call
+    /// fails early if its node is silent or has no leader, and another of these is left to ask.
+    package var nodes: [String] = []
+    /// When each silent node was given up, by its origin.
+    var silences: [String: MonotonicTime] = [:]
+
+    let loop: EventLoop
+    let authorization: HTTPHeaderValue?
     /// The role that the key needs, for error messages.
     private let keyHolder: String
     /// The longest wait for a quota that has been reported to the user.
@@ -67,6 +76,8 @@ package final class ClusterClient {
     private static let redirectsMax = 5
     /// How long to wait for a leader, or for another change to finish.
     private static let leaderTimeout = Milliseconds.seconds(30)
+    /// Longer than an election. A node that has no leader after that may be cut off or removed.
+    private static let electionTimeMax = Milliseconds(1_500)
 
     /// - Parameter keyHolder: such as "an organizer".
     package init(keyFile: String?, of keyHolder: String = "an operator") throws(CommandFailure) {
@@ -110,21 +121,23 @@ package final class ClusterClient {
 
     /// Waits while the loop keeps serving the connections.
     package func wait(_ span: Milliseconds) {
-        let end = loop.now + span
+        let end = loop.exactNow + span
         while loop.now < end { loop.turn(waitingAtMost: Milliseconds(20)) }
     }
 
     /// The status of a node that the user has named.
     package func status(of url: String) throws(CommandFailure) -> ClusterStatus {
-        try status(of: url, with: .key)
+        try status(of: url, with: .key, isDispensable: false)
     }
 
     /// A node's status. Leave out the key if the address is from another node's answer, because an
     /// operator can set such addresses and could capture an administrator's key.
     private func status(
-        of url: String, with credentials: Credentials
+        of url: String, with credentials: Credentials, isDispensable: Bool = true
     ) throws(CommandFailure) -> ClusterStatus {
-        let answer = try send(Call(method: .get, url: "\(url)/cluster/status"), with: credentials)
+        var call = Call(method: .get, url: "\(url)/cluster/status")
+        call.isDispensable = isDispensable
+        let answer = try send(call, with: credentials)
         guard let status = ClusterStatus(answer.bytes) else {
             // A node that is shutting down because of its state reports the reason.
             throw CommandFailure(
@@ -174,16 +187,23 @@ package final class ClusterClient {
     /// answer. Retries while there is no leader or another change is in progress.
     package func answer(to call: Call) throws(CommandFailure) -> Answer {
         var (target, redirects) = (call.url, 0)
-        var end = loop.now + Self.leaderTimeout
+        var end = loop.exactNow + Self.leaderTimeout
         var isTold = false
         while true {
             let answer: Answer
-            switch try exchange(call, at: target) {
+            var attempt = call
+            // Other nodes may still name a leader that has just died. If they go on naming a silent
+            // leader, it is only slow.
+            attempt.isDispensable =
+                target != call.url && silence(of: target) ?? .zero < Self.electionTimeMax
+            switch try exchange(attempt, at: target) {
             case .answer(let received): answer = received
             case .silence(let failure, let wasSent):
-                // Other nodes may still name a leader that has just died.
-                guard target != call.url || wasSent && call.repetition == .always, loop.now < end
-                else { throw failure }
+                let triesAgain =
+                    target == call.url
+                    ? wasSent && call.repetition == .always && !hasAlternative(to: target)
+                    : !wasSent || call.isIdempotent
+                guard triesAgain, loop.now < end else { throw failure }
                 (target, redirects) = (call.url, 0)
                 wait(Milliseconds(300))
                 continue
@@ -210,9 +230,12 @@ package final class ClusterClient {
                 (target, redirects) = (call.url, 0)
                 if !isTold {
                     try requireMember(at: call.url)
-                    let seconds = Self.leaderTimeout.rawValue / 1_000
-                    writeToStandardError(
-                        "\(answer.detail) Retrying for up to \(seconds) s.\n")
+                    if hasAlternative(to: call.url) {
+                        end = loop.now + Self.electionTimeMax
+                    } else {
+                        let seconds = Self.leaderTimeout.rawValue / 1_000
+                        writeToStandardError("\(answer.detail) Retrying for up to \(seconds) s.\n")
+                    }
                     isTold = true
                 }
                 wait(Milliseconds(300))
@@ -236,8 +259,8 @@ package final class ClusterClient {
         guard let node = HTTPURL(url)?.origin,
             let status = try? status(of: node), status.members.isEmpty || status.isRemoved
         else { return }
-        throw CommandFailure(
-            "\(node) is not a member of the cluster. Pass a member with --url. Nothing was done.")
+        let advice = hasAlternative(to: url) ? "" : ". Pass a member with --url. Nothing was done."
+        throw .ofNode("\(node) is not a member of the cluster\(advice)")
     }
 
     /// Whether the refusal is temporary: there is no leader yet, or another change is in progress.
@@ -249,10 +272,17 @@ package final class ClusterClient {
 
     private func refusal(_ answer: Answer, of call: Call) -> CommandFailure {
         let needsKey = answer.status == 401 || answer.status == 403
+        // A node that was removed doesn't get the keys that the members get.
+        if needsKey, hasAlternative(to: call.url), let node = HTTPURL(call.url)?.origin,
+            isUnready(node)
+        {
+            return .ofNode("\(node) has no leader, and refuses the key")
+        }
         var failure = CommandFailure(
             answer.explanation(of: call)
                 + (needsKey ? " Pass the file with \(keyHolder)'s key with --key-file." : ""))
         failure.problem = answer.document?["code"]?.text
+        failure.isOfNode = answer.status >= 500
         return failure
     }
 
@@ -275,11 +305,14 @@ package final class ClusterClient {
     private func exchange(
         _ call: Call, at url: String, with credentials: Credentials = .key
     ) throws(CommandFailure) -> Outcome {
+        if mayGiveUp(call, at: url), silence(of: url) != nil {
+            return outcome(.failure(.notSent(reason: "it is silent")), of: url)
+        }
         let (client, request) = try prepare(call, at: url, with: credentials)
         var result: Result<ClientResponse, HTTPClientError>?
         client.send(request, timeout: Self.answerTimeout) { result = $0 }
         while true {
-            if let result { return outcome(result, of: url) }
+            if let result { return outcome(result, of: url, from: client) }
             loop.turn(waitingAtMost: Milliseconds(20))
         }
     }
@@ -314,7 +347,7 @@ package final class ClusterClient {
         var result: Result<ClientResponse, HTTPClientError>?
         client.send(request, timeout: silence, into: stream) { result = $0 }
         while demand == .more {
-            switch result.map({ outcome($0, of: url) }) {
+            switch result.map({ outcome($0, of: url, from: client) }) {
             case nil: break
             case .silence(let failure, _)?: throw failure
             case .answer(let answer)?:
@@ -350,11 +383,19 @@ package final class ClusterClient {
             call.method, url.target, host: url.authority, headers: headers, body: call.body)
         // Timeouts count from the loop's last turn, which may be long ago.
         loop.turn(waitingAtMost: .zero)
+        let client = client(for: call, at: url)
+        client.silenceWatch =
+            mayGiveUp(call, at: text)
+            ? client.silenceWatch ?? SilenceWatch(loop: loop, server: ServerURL(url)) : nil
+        return (client, request)
+    }
+
+    private func client(for call: Call, at url: HTTPURL) -> HTTPClient {
         // A kept connection may turn out to be closed, and then the request must be sent again.
-        let isIdempotent = call.method == .get || call.repetition == .always
-        if isIdempotent, let kept, kept.origin == url.origin, kept.bodyBytesMax == call.bodyBytesMax
+        if call.isIdempotent, let kept, kept.origin == url.origin,
+            kept.bodyBytesMax == call.bodyBytesMax
         {
-            return (kept.client, request)
+            return kept.client
         }
         let client = HTTPClient(
             loop: loop, server: ServerURL(url), connectionsMax: 1, waitingMax: 1,
@@ -364,22 +405,26 @@ package final class ClusterClient {
             client.resendsOnStaleConnection = true
             hasUsedTLS = true
         }
-        return (client, request)
+        return client
     }
 
     private func outcome(
-        _ result: Result<ClientResponse, HTTPClientError>, of url: String
+        _ result: Result<ClientResponse, HTTPClientError>, of url: String,
+        from client: HTTPClient? = nil
     ) -> Outcome {
+        let origin = HTTPURL(url)?.origin ?? url
         switch result {
         case .success(let response):
+            silences[origin] = nil
             return .answer(
                 Answer(
                     status: Int(response.status), bytes: response.body,
                     fields: response.head.fields))
         case .failure(let error):
+            if client?.silenceWatch?.isSilent == true { silences[origin] = loop.now }
             let node = HTTPURL(url).map { "\($0.host):\($0.port)" } ?? url
             return .silence(
-                CommandFailure("\(node) doesn't answer: \(error.reason)"), wasSent: error.wasSent)
+                .ofNode("\(node) doesn't answer: \(error.reason)"), wasSent: error.wasSent)
         }
     }
 }

@@ -5,10 +5,18 @@ package struct CommandFailure: Error, CustomStringConvertible {
     package var isMisuse = false
     /// The `code` in the problem document of a node's refusal.
     package var problem: String?
+    /// Whether the node was unable to answer, so that another node may do better.
+    package var isOfNode = false
 
     package init(_ reason: String) { self.reason = reason }
 
     package var description: String { reason }
+
+    package static func ofNode(_ reason: String) -> CommandFailure {
+        var failure = CommandFailure(reason)
+        failure.isOfNode = true
+        return failure
+    }
 
     package static func misused(_ reason: String) -> CommandFailure {
         var failure = CommandFailure(reason)

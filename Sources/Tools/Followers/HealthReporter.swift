@@ -1,5 +1,6 @@
 import API
 import CommandSupport
+import HTTPConnections
 import HTTPProtocol
 import Primitives
 import Synchronization
@@ -15,7 +16,8 @@ final class HealthReporter: Sendable {
 
     private let program: WatchedProgram
     private let name: String
-    private let urls: [String]
+    private let nodes: [String]
+    private let group: UInt8?
     private let keyFile: String?
     /// Nil until the follower has done some of its work, and after its end.
     private let latest = Mutex<(state: State, at: MonotonicTime)?>(nil)
@@ -31,8 +33,7 @@ final class HealthReporter: Sendable {
     ) {
         self.program = program
         name = Hex.encode(SHA256.first128(Array(identity.utf8)))
-        urls = nodes.map { "\($0)/health/reports\(group.map { "?group=\($0)" } ?? "")" }
-        self.keyFile = keyFile
+        (self.nodes, self.group, self.keyFile) = (nodes, group, keyFile)
     }
 
     /// Call this in each turn of the work.
@@ -51,40 +52,58 @@ final class HealthReporter: Sendable {
             try work()
         } catch {
             latest.withLock { $0 = nil }
-            var urls = urls
-            send(.failing("`holdfast \(program.rawValue)` has stopped: \(error)"), to: &urls)
+            if let client = makeClient() {
+                send(.failing("`holdfast \(program.rawValue)` has stopped: \(error)"), with: client)
+            }
             throw error
         }
     }
 
+    private func makeClient() -> ClusterClient? {
+        let client = try? ClusterClient(keyFile: keyFile)
+        client?.nodes = nodes
+        return client
+    }
+
     private func keepReporting() {
-        var urls = urls
+        guard let client = makeClient() else { return }
+        let option = program == .backup ? "its URLs" : "`--url`"
+        let list = client.watchNodeList(
+            of: "holdfast \(program.rawValue)",
+            in: "\(option) in /etc/holdfast-\(program.rawValue)/settings", group: group
+        ) { report($0, as: .warning) }
         var sent: (state: State?, at: MonotonicTime) = (nil, .zero)
         while true {
-            SystemClock.sleep(until: SystemClock.monotonicNow() + Milliseconds(500))
+            client.wait(Milliseconds(500))
             let now = SystemClock.monotonicNow()
             guard case (var state, let notedAt)? = latest.withLock({ $0 }) else { continue }
+            if state == .well, let problem = list?.problem { state = .failing(problem) }
             if state == .well, now > notedAt + Self.turnMax {
                 state = .failing("`holdfast \(program.rawValue)` makes no progress. See its log.")
             }
             guard state != sent.state || now >= sent.at + Self.interval else { continue }
-            send(state, to: &urls)
+            send(state, with: client)
             sent = (state, now)
         }
     }
 
-    /// One node is enough, because it tells the others. Older ones answer 404.
-    private func send(_ state: State, to urls: inout [String]) {
+    /// One node is enough if it is in touch with the others, because it tells them. Older ones
+    /// answer 404.
+    private func send(_ state: State, with client: ClusterClient) {
         let body = jsonBody {
             $0.field("program", program.rawValue)
             $0.field("name", name)
             if case .failing(let problem) = state { $0.field("problem", problem) }
         }
-        let client = try? ClusterClient(keyFile: keyFile)
-        for url in urls {
-            let call = ClusterClient.Call(method: .post, url: url, body: body)
-            if (try? client?.send(call, with: .key))?.status == 204 { return }
-            urls.append(urls.removeFirst())
+        let query = group.map { "?group=\($0)" } ?? ""
+        for _ in nodes {
+            let node = client.nodes[0]
+            let call = ClusterClient.Call(
+                method: .post, url: "\(node)/health/reports\(query)", body: body,
+                repetition: .always)
+            let isTaken = (try? client.send(call, with: .key))?.status == 204
+            if isTaken, nodes.count == 1 || !client.isUnready(node, query: query) { return }
+            client.turnToNextNode()
         }
     }
 }

@@ -6,26 +6,27 @@ import Primitives
 /// The API calls that an organizer's commands make. Each is idempotent, so it may be retried.
 struct OrganizerClient {
     private let client: ClusterClient
-    private let url: String
+    private var url: String { client.nodes[0] }
 
     /// The answer for a venue includes all of its seats.
     private static let answerBytesMax = 256 * 1_024 * 1_024
 
-    init(_ arguments: ParsedArguments) throws(CommandFailure) {
+    /// - Parameter spares: the nodes that take over if the one in `--url` fails.
+    init(_ arguments: ParsedArguments, spares: [String] = []) throws(CommandFailure) {
         client = try ClusterClient(keyFile: arguments.keyFile, of: "an organizer")
-        url = arguments.url
+        client.nodes = [arguments.url] + spares
     }
 
     /// - Parameter path: starts with a slash, and includes the query.
     func read(_ path: String) throws(CommandFailure) -> ClusterClient.Answer {
-        try client.answer(to: call(.get, path))
+        try client.answerOfAnyNode(to: call(.get, path))
     }
 
     /// Nil if there is no such thing, or if it has gone with its archived event.
     func readIfKnown(_ path: String) throws(CommandFailure) -> JSONValue? {
         var call = call(.get, path)
         call.returned = [404, 410]
-        let answer = try client.answer(to: call)
+        let answer = try client.answerOfAnyNode(to: call)
         return answer.status == 200 ? answer.document : nil
     }
 
@@ -39,7 +40,7 @@ struct OrganizerClient {
         // again.
         let digest = Hex.encode(SHA256.digest(body).bytes.prefix(16).map(\.self))
         call.headers.append(("Idempotency-Key", key ?? "shell-\(digest)"))
-        let answer = try client.answer(to: call)
+        let answer = try client.answerOfAnyNode(to: call)
         if answer.fields.text("idempotent-replayed") != nil {
             writeToStandardError(
                 "This already exists, so nothing was created. To create another, use --key WORD.\n")
@@ -50,7 +51,7 @@ struct OrganizerClient {
     func sendWrite(
         _ method: HTTPMethod, _ path: String, _ body: [UInt8] = []
     ) throws(CommandFailure) -> ClusterClient.Answer {
-        try client.answer(to: call(method, path, body))
+        try client.answerOfAnyNode(to: call(method, path, body))
     }
 
     /// Writes only if the resource hasn't changed since it was read. Returns nil if it has.
@@ -61,7 +62,7 @@ struct OrganizerClient {
         var call = call(method, path, body)
         if let tag = read.fields.text("etag") { call.headers.append(("If-Match", tag)) }
         call.returned = [412]
-        let answer = try client.answer(to: call)
+        let answer = try client.answerOfAnyNode(to: call)
         return answer.status == 412 ? nil : answer
     }
 
@@ -70,7 +71,7 @@ struct OrganizerClient {
         var call = call(.put, path, body)
         call.headers.append(("If-None-Match", "*"))
         call.returned = [412]
-        return try client.answer(to: call).status != 412
+        return try client.answerOfAnyNode(to: call).status != 412
     }
 
     /// All elements of a paginated list.
@@ -139,7 +140,7 @@ struct OrganizerClient {
         _ method: HTTPMethod, _ path: String, _ body: [UInt8] = []
     ) -> ClusterClient.Call {
         ClusterClient.Call(
-            method: method, url: url + path, body: body,
+            method: method, url: path, body: body,
             headers: body.isEmpty ? [] : [("Content-Type", "application/json")],
             repetition: .always, bodyBytesMax: Self.answerBytesMax)
     }

@@ -73,6 +73,65 @@ struct PaymentNotifierTests {
         #expect(nodes.map(\.requests.count) == [1, 5, 0])
     }
 
+    private func silence(_ node: StubServer) {
+        (node.answer, node.probeAnswer) = ({ _ in .silence }, .silence)
+    }
+
+    /// - Returns: the time that has passed on the loop's clock.
+    @discardableResult
+    private func passTime(until isDone: () -> Bool) throws -> Milliseconds {
+        let start = loop.now
+        for _ in 0..<2_000 where !isDone() {
+            clock.advance(by: Milliseconds(10))
+            loop.turn(waitingAtMost: .zero)
+        }
+        try #require(isDone())
+        return loop.now.milliseconds(since: start)
+    }
+
+    @Test func aSilentNodeDelaysWebhooksByLessThanTwoSecondsAndOnlyOnce() throws {
+        let sender = try sender()
+        sender.announce(event())
+        try loop.turn { sender.outstanding == 0 }
+        silence(nodes[0])
+        // One goes on the kept connection, and the others on new ones.
+        for number in 2...4 { sender.announce(event(number)) }
+        #expect(try passTime { sender.outstanding == 0 } < .seconds(2))
+        #expect(nodes.map(\.requests.count) == [4, 3, 0])
+        // The clock is stopped, so a round that includes the silent node would never end.
+        var refusals = 2
+        for node in nodes[1...] {
+            node.answer = { _ in
+                refusals -= 1
+                return .json(refusals < 0 ? .ok : .serviceUnavailable, "")
+            }
+        }
+        sender.announce(event(5))
+        try loop.turn { sender.outstanding == 0 }
+        #expect(nodes.map(\.requests.count) == [4, 5, 1])
+    }
+
+    @Test func aSlowNodeThatAnswersProbesIsWaitedFor() throws {
+        nodes[0].answer = { _ in .silence }
+        let sender = try sender()
+        sender.announce(event())
+        try passTime { nodes[0].probeCount == 10 }
+        nodes[0].release(.json(.ok, ""))
+        try loop.turn { sender.outstanding == 0 }
+        #expect(nodes.map(\.requests.count) == [1, 0, 0])
+    }
+
+    @Test func theLastNodeThatIsLeftIsWaitedForEvenIfItIsSilent() throws {
+        nodes.forEach(silence)
+        let sender = try sender()
+        sender.announce(event())
+        let end = loop.now + .seconds(8)
+        try passTime { loop.now >= end }
+        nodes[2].release(.json(.ok, ""))
+        try loop.turn { sender.outstanding == 0 }
+        #expect(nodes.map(\.requests.count) == [1, 1, 1])
+    }
+
     @Test func aWebhookIsRetriedUntilANodeAcceptsIt() throws {
         var refusals = 0
         for node in nodes {

@@ -40,6 +40,7 @@ package enum ProviderCommand {
                         webhookSecret: secret, webhookURLs: arguments.webhookURLs))
             }
             greet(process.service, logger)
+            if arguments.namesNodes { process.service.webhooks.watchNodeList(logger: logger) }
             return process.run()
         } catch {
             logger.error("could not start", ["reason": .string("\(error)")])
@@ -81,6 +82,8 @@ package struct ProviderArguments {
     let directory: String
     let webhookSecretFile: String
     let webhookURLs: [ServerURL]
+    /// Whether the URLs are from `--node`. `--webhook-url` may name any receiver.
+    private(set) var namesNodes = false
 
     package init(_ words: ParsedArguments) throws(UsageError) {
         listen = try words.addresses("--listen")
@@ -99,5 +102,6 @@ package struct ProviderArguments {
         directory = try words.needed("--dir")
         webhookSecretFile = try words.needed("--node-secret-file")
         webhookURLs = try words.webhookURLs("--node", path: "/payments/webhooks/simulated")
+        namesNodes = true
     }
 }

@@ -1,8 +1,9 @@
 package import HTTPConnections
-import HTTPProtocol
+package import HTTPProtocol
 package import PaymentProtocol
 package import Primitives
 package import SystemIO
+package import Telemetry
 
 /// Notifies Holdfast's nodes of payments and refunds. An event goes to one node after another until
 /// one accepts it. After a round without success, the pause before the next round doubles.
@@ -19,7 +20,8 @@ package final class PaymentNotifier {
     private let loop: EventLoop
     private let secret: SavedSecret
     private let sender: WebhookSender
-    private let nodeCount: Int
+    private let nodes: [ServerURL]
+    private var list: NodeListWatch?
     private let eventPrefix: String
     private let limits: WebhookLimits
     private var lastEvent: UInt64 = 0
@@ -37,17 +39,36 @@ package final class PaymentNotifier {
         self.secret = secret
         self.eventPrefix = eventPrefix
         self.limits = limits
-        nodeCount = urls.count
+        nodes = urls
         sender = WebhookSender(
             loop: loop, receivers: urls, timeout: limits.timeout,
             connectionsMax: limits.connectionsMax, waitingMax: limits.outstandingMax)
+        sender.avoidSilentNodes()
+    }
+
+    /// Begins to watch whether the list of nodes is running out.
+    package func watchNodeList(logger: Logger) {
+        list = NodeListWatch(
+            loop: loop, nodes: nodes, program: "holdfast-payments",
+            setting: "`--node` in /etc/holdfast-payments/settings"
+        ) { logger.warn("the list of nodes is running out", ["reason": .string($0)]) }
+    }
+
+    /// Adds the header that nodes show in `/health`, after the words "Payments fail:".
+    /// - Parameter problem: the program's own, which is more urgent than a short list of nodes.
+    package func reporting(_ problem: String? = nil, in response: HTTPResponse) -> HTTPResponse {
+        let problem = problem ?? list?.problem.map { "their notices are at risk. \($0)" }
+        guard let problem, let value = HTTPHeaderValue(problem) else { return response }
+        var response = response
+        response.headers.add("Holdfast-Problem", value)
+        return response
     }
 
     /// - Parameter completion: called once, perhaps before this returns.
     package func announce(
         _ event: PaymentEvent, completion: @escaping (End) -> Void = { _ in }
     ) {
-        guard nodeCount > 0 else { return completion(.dropped) }
+        guard !nodes.isEmpty else { return completion(.dropped) }
         guard outstanding < limits.outstandingMax else {
             dropped += 1
             return completion(.dropped)
@@ -59,7 +80,7 @@ package final class PaymentNotifier {
             WebhookSignature(body, secret: secret, at: loop.instant.wall).headers
         } judge: { [unowned self] result, failures in
             let isTaken = (try? result.get())?.isSuccess == true
-            let (rounds, tried) = (failures + 1).quotientAndRemainder(dividingBy: nodeCount)
+            let (rounds, tried) = (failures + 1).quotientAndRemainder(dividingBy: nodes.count)
             if !isTaken, tried > 0 { return .zero }
             if !isTaken, rounds < limits.roundsMax { return limits.pause(afterRounds: rounds) }
             outstanding -= 1

@@ -28,7 +28,7 @@ package final class ProviderService {
     private let loop: EventLoop
     private let lock: DirectoryLock
     private(set) var provider: SimulatedProvider<PosixDisk>
-    private let webhooks: PaymentNotifier
+    let webhooks: PaymentNotifier
     private var server: HTTPServer<ProviderService>?
     private var random = SecureRandom()
     private var answers: [(ResponsePlace, ProviderAnswer)] = []
@@ -144,7 +144,7 @@ package final class ProviderService {
             try request.head.require(.get, .head)
             let provider = JSONValue.Member("provider", .string("simulated"))
             let form = PaymentForm(members: [provider], sources: [])
-            return .now(.json { form.writeForm(to: &$0) })
+            return .now(webhooks.reporting(in: .json { form.writeForm(to: &$0) }))
         }
         let isHealth = path.segment(0, is: "healthz")
         guard path.count == 1, isHealth || path.segment(0, is: "charges") else {

@@ -22,6 +22,8 @@ package final class HTTPClient {
     package var trustsStatusLine = false
     /// A connection that was idle for longer isn't used again.
     package var idleMax: Milliseconds?
+    /// Fails all requests early if the server falls silent. Set this only for idempotent requests.
+    package var silenceWatch: SilenceWatch?
     private let limits: HTTPLimits
     private let connectionsMax: Int
     private let waitingMax: Int
@@ -289,6 +291,8 @@ package final class HTTPClient {
     }
 
     private func flush(_ connection: ClientConnection) {
+        // There is room again, so the server is taking a large request.
+        silenceWatch?.noteLife()
         do {
             _ = try connection.output.flush(to: connection.socket)
             setInterest(connection)
@@ -320,6 +324,7 @@ package final class HTTPClient {
             read(connection)
             lose(connection, reason: "the server closed the connection")
         case .bytes(let count):
+            silenceWatch?.noteLife()
             connection.firstBytes += receiveBuffer.prefix(
                 min(count, ClientConnection.statusBytes - connection.firstBytes.count))
             connection.parser.feed(receiveBuffer.span.extracting(0..<count))
@@ -411,7 +416,23 @@ package final class HTTPClient {
         }
     }
 
+    /// Closes everything before the first completion, which may send again.
+    private func abandonAll(reason: String) {
+        var sent: [RoundTrip] = []
+        idle = []
+        for connection in connections {
+            if case .exchanging(let trip) = connection.phase { sent.append(trip) }
+            close(connection)
+        }
+        let unsent = waiting.removeAll()
+        for trip in sent { trip.fail(.unanswered(reason: reason)) }
+        for trip in unsent { trip.fail(.notSent(reason: reason)) }
+    }
+
     private func sweep() {
+        if silenceWatch?.givesUp(isWaiting: requestsUnderWay > 0) == true {
+            abandonAll(reason: "it is silent")
+        }
         for connection in connections {
             switch connection.phase {
             case .connecting(let deadline) where deadline <= loop.now:

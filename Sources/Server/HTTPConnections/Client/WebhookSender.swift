@@ -45,6 +45,22 @@ package final class WebhookSender {
         }
     }
 
+    /// For receivers that are nodes: gives up a silent one early, and avoids it for a while.
+    package func avoidSilentNodes() {
+        guard receivers.count > 1 else { return }
+        for (place, (url, client)) in receivers.enumerated() {
+            client.silenceWatch = SilenceWatch(loop: loop, server: url) { [weak self] in
+                self?.receiver(after: place) ?? place != place
+            }
+        }
+    }
+
+    /// The next receiver that isn't silent. It is the same one if all others are.
+    private func receiver(after place: Int) -> Int {
+        (1..<receivers.count).lazy.map { (place + $0) % self.receivers.count }
+            .first { receivers[$0].client.silenceWatch?.isSilent != true } ?? place
+    }
+
     /// There must be at least one receiver.
     package func deliver(_ message: Message) { attempt(message, at: preferred, after: 0) }
 
@@ -68,7 +84,7 @@ package final class WebhookSender {
         _ message: Message, _ result: Result<ClientResponse, HTTPClientError>, at place: Int,
         after failures: Int
     ) {
-        let next = (place + 1) % receivers.count
+        let next = receiver(after: place)
         if case .success(let response) = result, response.isSuccess {
             preferred = place
         } else if preferred == place {

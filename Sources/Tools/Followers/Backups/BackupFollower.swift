@@ -129,7 +129,7 @@ struct BackupFollower: ~Copyable {
         // A node may be silent for long while it copies its files, but it then still sends its log.
         if let download, nodes.isLost(download.url) { self.download = nil }
         guard download == nil, SystemClock.monotonicNow() >= mayDownloadAt,
-            let reason = snapshotReason
+            let reason = snapshotReason, !nodes.shouldPassOver(url)
         else { return }
         report("taking a snapshot from \(url): \(reason)")
         let result = Mailbox<Download>(capacity: 1, wakeup: try Wakeup())
@@ -137,14 +137,19 @@ struct BackupFollower: ~Copyable {
         downloadBeganAt = SystemClock.monotonicNow()
         let (file, keyFile, rate) = (folder.snapshotDraft(downloadCount), keyFile, bytesPerSecond)
         let cluster = folder.source?.cluster
+        // A second attempt is patient, in case it is the copying that makes a node silent.
+        let spares = failedDownloads == 0 ? nodes.answering : []
         let thread = try Thread.start(name: "holdfast-snap") {
             do throws(CommandFailure) {
                 let download = try BackupDownload(
                     from: url, to: file, mayReplace: true, bytesPerSecond: rate)
-                let manifest = try download.run(ClusterClient(keyFile: keyFile))
+                let client = try ClusterClient(keyFile: keyFile)
+                client.nodes = spares
+                let manifest = try download.run(client)
                 // Without a leader, a node also sends entries that may never be committed.
                 guard download.committed == nil, manifest.cluster == cluster else {
-                    throw CommandFailure("no leader of the folder's cluster has confirmed it")
+                    throw CommandFailure.ofNode(
+                        "no leader of the folder's cluster has confirmed it")
                 }
                 _ = result.offer(.success(manifest))
             } catch {
@@ -170,7 +175,8 @@ struct BackupFollower: ~Copyable {
             // Each attempt makes a node copy all its files, so long attempts are repeated rarely.
             let now = SystemClock.monotonicNow()
             let effort = min(now.milliseconds(since: downloadBeganAt).rawValue / 250, 256)
-            let seconds = max(Int64(1) << min(failedDownloads, 5), effort)
+            let hasSpare = failure.isOfNode && failedDownloads == 0 && nodes.count > 1
+            let seconds = hasSpare ? 0 : max(Int64(1) << min(failedDownloads, 5), effort)
             report("the snapshot failed: \(failure.reason); retrying in \(seconds) s", as: .error)
             mayDownloadAt = now + .seconds(seconds)
             failedDownloads += 1

@@ -37,6 +37,9 @@ final class LogNodes {
 
     var count: Int { nodes.count }
 
+    /// The nodes whose last request has succeeded.
+    var answering: [String] { nodes.filter { $0.failure == nil }.map(\.url) }
+
     /// Set if one of the addresses leads to another log, which is then not backed up.
     var problem: String? { nodes.filter(\.isForeign).compactMap(\.failure).min() }
 
@@ -57,6 +60,12 @@ final class LogNodes {
         }
     }
 
+    /// Whether a snapshot should rather come from another node, because this one has no leader to
+    /// confirm it.
+    func shouldPassOver(_ url: String) -> Bool {
+        count > 1 && nodes.contains { $0.url == url && $0.client.isUnready(url) }
+    }
+
     /// Asks the next node. Throws only if asking again can't help.
     /// - Parameter source: the log that the page must belong to, if that is known yet.
     /// - Returns: nil if the node has failed.
@@ -66,6 +75,7 @@ final class LogNodes {
         let start = SystemClock.monotonicNow()
         var node = nodes.remove(at: nodes.firstIndex { $0.restsUntil <= start } ?? 0)
         defer { nodes.append(node) }
+        node.client.nodes = answering
         var elapsed: Int64 { SystemClock.monotonicNow().milliseconds(since: start).rawValue }
         do throws(CommandFailure) {
             let page = try fetch(query, from: node)

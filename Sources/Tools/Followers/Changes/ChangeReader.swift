@@ -13,7 +13,7 @@ final class ChangeReader {
     private let client: ClusterClient
     private let keyFile: String
     /// The first node is the one in use.
-    private(set) var nodes: [String]
+    var nodes: [String] { client.nodes }
     /// Nil for the group that answers by default.
     let group: UInt8?
 
@@ -23,12 +23,13 @@ final class ChangeReader {
 
     init(_ arguments: ParsedArguments) throws {
         keyFile = try arguments.needed("--key-file")
-        nodes = arguments.values("--url").map(\.withoutTrailingSlashes)
+        var nodes = arguments.values("--url").map(\.withoutTrailingSlashes)
         if nodes.isEmpty { nodes = [arguments.url] }
         if let node = nodes.first(where: { HTTPURL($0) == nil }) {
             throw UsageError("--url: \(node) is not a node's URL such as http://host:port")
         }
         client = try ClusterClient(keyFile: keyFile, of: "a seller")
+        client.nodes = nodes
         group = try arguments.integer("--group")
     }
 
@@ -103,9 +104,12 @@ final class ChangeReader {
                 if error.isAboutKey { throw error }
                 reason = error.reason
             }
-            nodes.append(nodes.removeFirst())
-            let span = WebhookReply.pause(after: failures / nodes.count)
-            report("\(reason); trying \(nodes[0]) in \(span.rawValue / 1_000) s", as: .warning)
+            client.turnToNextNode()
+            // It pauses only after each node has had its turn.
+            let (rounds, tried) = (failures + 1).quotientAndRemainder(dividingBy: nodes.count)
+            let span = tried > 0 ? .zero : WebhookReply.pause(after: rounds - 1)
+            let time = tried > 0 ? "" : " in \(span.rawValue / 1_000) s"
+            report("\(reason); trying \(nodes[0])\(time)", as: .warning)
             pause(span)
             failures += 1
         }

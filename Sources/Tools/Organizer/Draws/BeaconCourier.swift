@@ -28,7 +28,8 @@ struct BeaconCourier {
     private var lastComplaint = ""
 
     init(_ arguments: ParsedArguments) throws(CommandFailure) {
-        cluster = try OrganizerClient(arguments)
+        let spares = arguments.values("--url").dropLast().map(\.withoutTrailingSlashes)
+        cluster = try OrganizerClient(arguments, spares: spares)
         drand = try ClusterClient(keyFile: nil)
         let named = arguments.values("--drand").map(\.withoutTrailingSlashes)
         relays = named.isEmpty ? Drand.relays : named

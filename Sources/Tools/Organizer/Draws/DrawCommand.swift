@@ -8,7 +8,7 @@ import SystemIO
 package enum DrawCommand {
     private static let help = """
         USAGE: holdfast draw check URL EVENT [--value HEX] [--saved FILE]... [--ticket TICKET]
-               holdfast draw beacon [EVENT] [--drand URL]... [--url URL] [--key-file FILE]
+               holdfast draw beacon [EVENT] [--drand URL]... [--url URL]... [--key-file FILE]
 
         check reads the public data of a draw, recomputes the order, and shows what it is based
         on. URL is the address of the shop, or of any node. You need no key.
@@ -26,6 +26,8 @@ package enum DrawCommand {
           --key-file FILE   file with a buyer's key, if reading a ticket requires one
           --drand URL       a relay to ask instead of drand's five public ones. Several relays
                             are tried in turn
+          --url URL         for beacon: any node's address, http://127.0.0.1:8101 by default. If you
+                            repeat this option, another node takes over when one fails
 
         EXIT CODES OF check
           0    the order follows from the secret, the list and the beacon's real value

@@ -1,0 +1,74 @@
+import HTTPProtocol
+package import Primitives
+package import SystemIO
+
+/// Tells a silent node from a slow one, for an `HTTPClient` whose requests may go to another node.
+///
+/// A machine that loses power closes no connection, and a timeout can't be short, because a long
+/// poll or a backup takes long on a healthy node too. So when an answer is late, the watch asks for
+/// `/healthz` on a second connection. The node is silent if nothing arrives on either of them.
+package final class SilenceWatch {
+    private let loop: EventLoop
+    private let server: ServerURL
+    private let mayGiveUp: () -> Bool
+    private var prober: HTTPClient?
+    /// Time is counted in the client's sweeps, so that a stall of this process isn't blamed on the
+    /// node.
+    private var quietSweeps = 0
+    private var gaveUpAt: MonotonicTime?
+
+    /// For how long a silent node is avoided.
+    package static let memory = Milliseconds.seconds(10)
+    /// 0.4 s
+    private static let probeIntervalSweeps = 8
+    /// 1.4 s, which leaves time to ask another node within two seconds.
+    private static let quietSweepsMax = 28
+
+    /// - Parameter mayGiveUp: whether there is another node to ask.
+    package init(loop: EventLoop, server: ServerURL, mayGiveUp: @escaping () -> Bool = { true }) {
+        (self.loop, self.server, self.mayGiveUp) = (loop, server, mayGiveUp)
+    }
+
+    /// Whether the node was given up recently, and hasn't been heard since.
+    package var isSilent: Bool { gaveUpAt.map { loop.now < $0 + Self.memory } ?? false }
+
+    func noteLife() { (quietSweeps, gaveUpAt) = (0, nil) }
+
+    /// Call this in each sweep.
+    /// - Returns: whether to give up the requests that are under way.
+    func givesUp(isWaiting: Bool) -> Bool {
+        quietSweeps = isWaiting ? quietSweeps + 1 : 0
+        if quietSweeps >= Self.quietSweepsMax, mayGiveUp() {
+            (quietSweeps, gaveUpAt, prober) = (0, loop.now, nil)
+            return true
+        }
+        if isWaiting, quietSweeps.isMultiple(of: Self.probeIntervalSweeps) { probe() }
+        return false
+    }
+
+    /// Any status counts, because an edge answers 404.
+    private func probe() {
+        guard let request = server.probe("/healthz") else { return }
+        // A probe that is still under way may have lost a packet, so it gets company.
+        let client =
+            prober
+            ?? HTTPClient(
+                loop: loop, server: server, connectionsMax: 2, waitingMax: 2,
+                limits: .foreign(bodyBytesMax: 64 * 1_024))
+        prober = client
+        client.send(request, timeout: .seconds(2)) { [weak self] result in
+            if case .success = result { self?.noteLife() }
+        }
+    }
+}
+
+extension ServerURL {
+    /// A request that asks the server about itself. Its user agent sets it apart in logs.
+    func probe(_ path: String, authorization: HTTPHeaderValue? = nil) -> HTTPRequest? {
+        var headers = HeaderBlock()
+        headers.add("User-Agent", fixed: "holdfast-probe")
+        headers.add("Accept", fixed: "*/*")
+        if let authorization { headers.add("Authorization", authorization) }
+        return RequestTarget(path).map { HTTPRequest(.get, $0, host: host, headers: headers) }
+    }
+}
