@@ -276,7 +276,7 @@ extension ClusterTests {
                 #expect(refused.errors.contains("\(followers[0]) can't be reached"))
                 let unknown = try helper.command("remove", "9", at: leader)
                 #expect(unknown.errors.hasSuffix("holdfast cluster: Node 9 is not a member.\n"))
-                let absent = try helper.command("add", helper.url, at: leader)
+                let absent = try helper.command("add", helper.url, "--wait", "0", at: leader)
                 #expect(
                     absent.errors.contains("Start the new node first with `holdfast init --join`"))
                 #expect(try helper.command("add", at: leader).exitCode == 2)

@@ -10,6 +10,16 @@ extension DataDirectory {
     /// it again.
     package var foundingRecordPath: String { "\(configuration.file).began" }
 
+    /// The text of that file.
+    package var foundingRecord: String {
+        """
+        The cluster \(configuration.clusterID.hex) has begun.
+        This file tells `holdfast init` not to found the cluster again, even if data_dir is
+        empty.
+
+        """
+    }
+
     /// Whether this machine has a record that the cluster with this id has begun.
     var hasClusterBegun: Bool {
         guard FileSystem.exists(foundingRecordPath) else { return false }
@@ -24,12 +34,7 @@ extension DataDirectory {
         guard !hasClusterBegun else { return }
         var disk = PosixDisk()
         let name = foundingRecordPath.split(separator: "/").last.map(String.init) ?? ""
-        let text = """
-            The cluster \(configuration.clusterID.hex) has begun.
-            This file tells `holdfast init` not to found the cluster again, even if data_dir is
-            empty.
-
-            """
+        let text = foundingRecord
         do throws(DiskError) {
             try disk.writeFile(name, in: Self.parent(of: foundingRecordPath), Array(text.utf8))
         } catch {

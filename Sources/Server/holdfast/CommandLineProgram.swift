@@ -11,7 +11,8 @@ import Telemetry
 enum CommandLineProgram {
     static var commands: [Subcommand] {
         [
-            NewClusterCommand.command, InitCommand.command, CheckCommand.command,
+            NewClusterCommand.command, NewNodeCommand.command, InitCommand.command,
+            CheckCommand.command,
             CheckShopCommand.command, ServeCommand.command, BackupCommand.command,
             RestoreCommand.command,
             ClusterCommand.command, VenueCommand.command, EventCommand.command,

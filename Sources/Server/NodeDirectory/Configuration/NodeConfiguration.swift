@@ -76,7 +76,8 @@ package struct NodeConfiguration: Equatable, Sendable {
     /// Settings that work but are probably unintended. They are logged at start-up.
     package var warnings: [String] {
         var warnings: [String] = []
-        if members.count.isMultiple(of: 2) {
+        // Once the cluster has begun, its log has the members, and this list may be outdated.
+        if members.count.isMultiple(of: 2), !DataDirectory(of: self).hasClusterBegun {
             warnings.append(
                 "\(members.count) members tolerate only as many failures as \(members.count - 1)"
             )

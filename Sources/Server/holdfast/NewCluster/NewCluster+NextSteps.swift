@@ -60,10 +60,9 @@ extension NewCluster {
     }
 
     private func steps(_ directory: String) -> String {
-        // Copies single files, because `scp -r` would overwrite the mode of existing folders.
         let copies = nodes.flatMap { node in
             (["holdfast"] + (hasPaymentProgram(node) ? ["holdfast-payments"] : [])).map {
-                "  scp \(directory)/node-\(node.id)/\($0)/* root@\(node.host):/etc/\($0)/\n"
+                node.copyCommand(of: $0, from: "\(directory)/node-\(node.id)")
             }
         }
         var text = """
@@ -102,5 +101,12 @@ extension NewCluster {
               ssh root@BACKUP_HOST systemctl enable --now holdfast-backup\(serviceSuffix)
 
             """
+    }
+}
+
+extension NewCluster.Node {
+    /// Copies single files, because `scp -r` would overwrite the mode of existing folders.
+    func copyCommand(of service: String, from folder: String) -> String {
+        "  scp \(folder)/\(service)/* root@\(host):/etc/\(service)/\n"
     }
 }

@@ -34,6 +34,7 @@ struct NewCluster {
         var address: String { "\(host):\(port)" }
         var url: String { "http://\(address)" }
         var raftPort: Int { port + 1_000 }
+        var raftAddress: String { "\(host):\(raftPort)" }
 
         /// A machine may resolve its own name to a loopback address, as Debian does.
         var listeningHost: String { NewCluster.isAddress(host) ? host : "0.0.0.0" }
@@ -188,16 +189,7 @@ struct NewCluster {
     var isSimulated: Bool { hasProvider && payments == .simulated }
 
     private func configuration(of node: Node) -> String {
-        let members = nodes.map { member in
-            """
-                    {
-                        "node_id": \(member.id),
-                        "raft_address": "\(member.host):\(member.raftPort)",
-                        "http_url": "\(member.url)",
-                    },
-
-            """
-        }.joined()
+        let dataDirectory = isLocal ? "data" : "/var/lib/holdfast"
         // An edge may run beside any node. Proxies must be given as addresses, not names.
         let others = edges + (model?.trustedProxies ?? [])
         let proxies = ["127.0.0.1"] + nodes.map(\.host).filter(Self.isAddress) + others
@@ -206,21 +198,13 @@ struct NewCluster {
             if !list.contains(address) { list.append(address) }
         }
         return """
-            // Node \(node.id), written by `holdfast new-cluster`. For all other settings, see
-            // /usr/share/holdfast/Sources/Documentation/Reference/Settings.md.
+            \(node.heading(by: "new-cluster"))
             {
                 "cluster_id": "\(id)",
-            \(groupSettings)    "node_id": \(node.id),
-                "data_dir": "\(isLocal ? "data" : "/var/lib/holdfast")",
-
-                // Where this node listens, and where clients reach it.
-                "http_listen": "\(node.listeningHost):\(node.port)",
-                "raft_listen": "\(node.listeningHost):\(node.raftPort)",
-                "http_url": "\(node.url)",
-
+            \(groupSettings)\(node.ownSettings(dataDirectory: dataDirectory))
                 // The first members; the same in every file.
                 "members": [
-            \(members)    ],
+            \(nodes.map(\.entry).joined())    ],
                 "cluster_secret_file": "cluster-secret",
 
                 // Nodes forward writes to the leader, so clients needn't reach every node.

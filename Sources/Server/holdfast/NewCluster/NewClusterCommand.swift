@@ -18,7 +18,8 @@ enum NewClusterCommand {
 
         HOST is the address or name at which the other nodes reach this one. Each node also uses
         PORT + 1000, for the other nodes. Three nodes survive the loss of one, five the loss of
-        two. Earlier versions can't read these files.
+        two. Earlier versions can't read these files. For a further node of a running cluster, use
+        `holdfast new-node`.
 
         With --shop, it writes everything for a public shop on one machine: a node that sells to
         anybody, payments, mail, the backup, and an nginx site with the pages. `holdfast-install`
@@ -80,13 +81,13 @@ enum NewClusterCommand {
             help: help, syntax
         ) { arguments in
             let groups = try NewGroups(arguments)
-            let directory = arguments.value("--dir")?.withoutTrailingSlashes ?? "holdfast-cluster"
-            try makeFolder(directory)
-            try writeFiles(groups.keyFiles, to: directory)
+            let folder = try NewFolder(
+                arguments.value("--dir")?.withoutTrailingSlashes ?? NewFolder.defaultPath)
+            try folder.write(groups.keyFiles)
             // A node's group reads them once they are in /etc. Until then the folder hides them.
             FileSystem.restrictNewFiles()
-            try writeFiles(groups.files, to: directory)
-            writeToStandardOutput(groups.nextSteps(in: directory))
+            try folder.write(groups.files)
+            writeToStandardOutput(groups.nextSteps(in: folder.path))
             if groups.groups[0].leavesPaymentsToOverlay {
                 writeToStandardError("warning: \(NewCluster.overlayWarning).\n")
             } else if groups.groups[0].isSimulated {
@@ -95,30 +96,6 @@ enum NewClusterCommand {
                         + "own, stripe or razorpay.\n")
             }
             return ExitCode.success
-        }
-    }
-
-    /// Creates a new folder that only its owner can read. An existing one may hold the only copy of
-    /// some keys.
-    private static func makeFolder(_ directory: String) throws {
-        guard !FileSystem.exists(directory) else {
-            throw CommandFailure(
-                "\(directory) already exists, and its keys are never overwritten; choose another "
-                    + "folder with --dir, or delete this one if nothing needs it")
-        }
-        FileSystem.hideNewFiles()
-        var disk = PosixDisk()
-        try disk.makeDirectory(directory)
-    }
-
-    private static func writeFiles(_ files: [NewCluster.File], to directory: String) throws {
-        var disk = PosixDisk()
-        for file in files {
-            let parts = "\(directory)/\(file.path)".split(
-                separator: "/", omittingEmptySubsequences: false)
-            let folder = parts.dropLast().joined(separator: "/")
-            try disk.makeDirectory(folder)
-            try disk.writeFile(String(parts.last ?? ""), in: folder, Array(file.text.utf8))
         }
     }
 }

@@ -49,7 +49,7 @@ struct RunningGroup {
             if setting.key == "watch", !watchesWebhooks {
                 value = .array(file.list("watch").filter { $0.text != "webhooks" })
             }
-            sharedSettings += "    \"\(setting.key)\": \(Self.lines(of: value)),\n"
+            sharedSettings += value.setting(setting.key)
         }
     }
 
@@ -69,17 +69,5 @@ struct RunningGroup {
     private static func contents(_ path: String) throws(CommandFailure) -> [UInt8] {
         guard let bytes = try? readFile(path) else { throw CommandFailure("\(path) can't be read") }
         return bytes
-    }
-
-    /// Gives each element of a list its own line.
-    private static func lines(of value: JSONValue) -> String {
-        guard case .array(let elements) = value else { return text(of: value) }
-        return "[\n" + elements.map { "        \(text(of: $0)),\n" }.joined() + "    ]"
-    }
-
-    private static func text(of value: JSONValue) -> String {
-        var bytes: [UInt8] = []
-        value.appendJSON(to: &bytes)
-        return String(decoding: bytes, as: UTF8.self)
     }
 }

@@ -20,10 +20,13 @@ enum ClusterCommand {
           --url URL          any member's address, http://127.0.0.1:8101 by default
           --key-file FILE    file with an operator's or administrator's key; `status` needs none
           --json             `status`: print the API's response
+          --wait SECONDS     how long to wait for a node that is starting, and for a new node that
+                             makes no progress. The default is 30, and 10 for `status`
 
-        Before you add a node, run `holdfast init --join` and `holdfast serve` on it. A change is
-        rejected if the remaining members could not form a majority. If you interrupt this command,
-        a change that has begun continues.
+        To add a node, write its files with `holdfast new-node`, and start it. If it can't join, the
+        command says why and leaves the members as they were. A change is also rejected if the
+        remaining members could not form a majority. If you interrupt this command, a change that
+        has begun continues, and you can repeat the command.
 
         """
 
@@ -33,25 +36,28 @@ enum ClusterCommand {
             verbs: [
                 .init(
                     "status",
-                    CommandSyntax(repeatable: ["--url", "--key-file"], flags: ["--json"]), status),
-                .init("add", ["URL"]) { try changes($0).add($0.words[0], replacing: nil) },
-                .init("remove", ["ID"]) { try changes($0).remove($0.words[0]) },
-                .init("replace", ["ID", "URL"]) {
-                    try changes($0).add($0.words[1], replacing: $0.words[0])
-                },
-                .init("transfer", ["[ID]"]) { try changes($0).transfer(to: $0.words.first) },
+                    CommandSyntax(
+                        options: ["--wait"], repeatable: ["--url", "--key-file"],
+                        flags: ["--json"]), status),
+                change("add", ["URL"]) { try $0.add($1[0], replacing: nil) },
+                change("remove", ["ID"]) { try $0.remove($1[0]) },
+                change("replace", ["ID", "URL"]) { try $0.add($1[1], replacing: $1[0]) },
+                change("transfer", ["[ID]"]) { try $0.transfer(to: $1.first) },
             ])
     }
 
-    private static func changes(_ arguments: ParsedArguments) throws(CommandFailure)
-        -> MemberChanges
-    {
-        MemberChanges(try ClusterClient(keyFile: arguments.keyFile), arguments.url)
+    private static func change(
+        _ name: String, _ words: [String], _ run: @escaping (MemberChanges, [String]) throws -> Void
+    ) -> Subcommand.Verb {
+        Subcommand.Verb(name, words, options: ["--wait"]) { arguments in
+            let patience = try Patience(arguments, seconds: 30)
+            try run(MemberChanges(patience, arguments.url), arguments.words)
+        }
     }
 
     private static func status(_ arguments: ParsedArguments) throws -> Int32 {
-        let client = try ClusterClient(keyFile: arguments.keyFile)
-        let status = try client.clusterStatus(at: arguments.url)
+        let patience = try Patience(arguments, seconds: 10)
+        let (client, status) = (patience.client, try patience.clusterStatus(at: arguments.url))
         switch arguments.form {
         case .json: writeToStandardOutput(json: status.bytes)
         case .text:

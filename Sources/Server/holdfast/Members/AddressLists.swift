@@ -1,0 +1,35 @@
+import CommandSupport
+
+/// Tells the operator which lists of the nodes' addresses are outdated after a change of members.
+/// Programs don't learn addresses from the cluster, because an operator's key could then send other
+/// keys anywhere.
+struct AddressLists {
+    let members: [ClusterStatus.Member]
+
+    var text: String {
+        let urls = members.map(\.url)
+        let addresses = urls.map { $0.split(separator: "/").last ?? "" }.joined(separator: " ")
+        let commas = urls.joined(separator: ",")
+        func options(_ name: String) -> String {
+            urls.map { "\(name) \($0)" }.joined(separator: " ")
+        }
+        let lists = [
+            ("the edge, nginx", "/etc/nginx/sites-available/holdfast", addresses),
+            ("the edge, HAProxy", "/etc/haproxy/haproxy.cfg", addresses),
+            ("each payment program", "/etc/holdfast-payments/settings", options("--node")),
+            ("the backup and its copy off site", "/etc/holdfast-backup/settings", commas),
+            ("mail", "/etc/holdfast-mail/settings", options("--url")),
+            ("webhooks", "/etc/holdfast-webhooks/settings", options("--url")),
+            ("Prometheus", "/etc/prometheus/prometheus.yml", addresses),
+            ("your shop's clients", "their own settings, unless they use the edge", commas),
+        ]
+        return """
+            Change these lists of the nodes' addresses, and restart the programs that read them:
+            \(lists.map { "  \($0), in \($1)\n      \($2)\n" }.joined())\
+            With groups, nginx has its list in holdfast-groups.conf, HAProxy in haproxy-groups.cfg,
+            and the backup and webhooks of group N in settings@N. For commands, see "Update the
+            lists of addresses" in Sources/Documentation/Operations/Runbook/Maintenance.md.
+
+            """
+    }
+}

@@ -1,0 +1,133 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// Follows a learner until it votes, prints its progress, and finds out why it makes none.
+struct CatchUp {
+    /// What a node's metrics say about its connections to other nodes.
+    private struct Traffic {
+        let connected: Int64
+        let refused: Int64
+        let receivedBytes: Int64
+
+        init?(of url: String, _ client: ClusterClient) {
+            let call = ClusterClient.Call(
+                method: .get, url: "\(url)/metrics", bodyBytesMax: 16 << 20)
+            guard let answer = try? client.send(call, with: .key) else { return nil }
+            let lines = answer.bytes.split(separator: UInt8(ascii: "\n"))
+            func value(_ metric: String) -> Int64? {
+                let name = Array("holdfast_\(metric) ".utf8)
+                return lines.first { $0.starts(with: name) }
+                    .flatMap { UInt64(String(decoding: $0.dropFirst(name.count), as: UTF8.self)) }
+                    .flatMap { Int64(exactly: $0) }
+            }
+            guard let connected = value("peers_connected"),
+                let refused = value("peer_connections_refused_total"),
+                let receivedBytes = value("peer_received_bytes_total")
+            else { return nil }
+            (self.connected, self.refused, self.receivedBytes) = (connected, refused, receivedBytes)
+        }
+    }
+
+    private let node: Newcomer
+    private let patience: Patience
+    /// From before the node was added.
+    private let initial: Traffic?
+    private var latest: Traffic?
+    /// The smallest number of entries that the node has lacked.
+    private var lackedMin = Int64.max
+
+    /// Fewer bytes between two polls are only heartbeats.
+    private static let transferBytesMin: Int64 = 16_384
+    /// A connected node gets this many times `--wait`, because the leader may be writing a snapshot
+    /// for it.
+    private static let connectedFactor: Int64 = 4
+
+    /// Call this before you add the node.
+    init(of node: Newcomer, _ patience: Patience) {
+        (self.node, self.patience) = (node, patience)
+        initial = Traffic(of: node.url, patience.client)
+        latest = initial
+    }
+
+    /// - Parameter look: returns the cluster's status.
+    /// - Returns: the status in which the node votes and the replaced member is gone.
+    mutating func awaitVote(
+        replacing replaced: String?, look: () -> ClusterStatus?
+    ) throws(CommandFailure) -> ClusterStatus {
+        var progressAt = SystemClock.monotonicNow()
+        while true {
+            let cluster = look()
+            let member = cluster?.member(node.id)
+            let own = try? patience.client.status(of: node.url)
+            if let cluster, let member {
+                let isGone = replaced.map { cluster.member($0) == nil } ?? true
+                // A node can have an entry in its log, and still exit when it applies the entry.
+                if member.votes, isGone, own?.leader != nil { return cluster }
+                // Only the leader knows the match index, and its status may need a key.
+                if reportProgress(member.match ?? own?.commit ?? 0, of: cluster.commit) {
+                    progressAt = SystemClock.monotonicNow()
+                }
+            }
+            let seconds = patience.seconds * (own != nil && isConnected ? Self.connectedFactor : 1)
+            guard SystemClock.monotonicNow() <= progressAt + .seconds(seconds) else {
+                throw CommandFailure("node \(node.id) \(obstacle(after: seconds))")
+            }
+            patience.client.wait(Milliseconds(500))
+        }
+    }
+
+    /// True also if the metrics don't tell.
+    private var isConnected: Bool {
+        guard let initial, let latest else { return true }
+        return latest.connected > 0 && latest.receivedBytes != initial.receivedBytes
+    }
+
+    /// - Returns: whether the node has come closer. Keeping its distance isn't enough.
+    private mutating func reportProgress(_ match: Int64, of commit: Int64) -> Bool {
+        let earlier = latest
+        latest = Traffic(of: node.url, patience.client)
+        let lacked = max(commit, 0) - max(min(match, commit), 0)
+        if lacked < lackedMin {
+            lackedMin = lacked
+            writeToStandardOutput("node \(node.id) has \(match) of \(commit) entries\n")
+            return true
+        }
+        // The match index stays the same while a snapshot arrives.
+        guard match == 0, let earlier, let latest, latest.connected > 0,
+            latest.receivedBytes - earlier.receivedBytes >= Self.transferBytesMin
+        else { return false }
+        writeToStandardOutput("node \(node.id) has received \(latest.receivedBytes) bytes\n")
+        return true
+    }
+
+    /// Completes the sentence "node 4 …".
+    private func obstacle(after seconds: Int64) -> String {
+        let own: ClusterStatus
+        do throws(CommandFailure) {
+            own = try patience.client.status(of: node.url)
+        } catch {
+            return "has stopped while it was catching up (\(error.reason)); its log says why"
+        }
+        if let initial, let traffic = Traffic(of: node.url, patience.client) {
+            let address = node.status.introduction?.raftAddress ?? "its raft_address"
+            let hasHeard = traffic.receivedBytes != initial.receivedBytes
+            if !hasHeard, traffic.refused > initial.refused {
+                return "refuses the members' connections. Its cluster secret is probably "
+                    + "different from theirs; compare the files that cluster_secret_file names"
+            }
+            guard hasHeard else {
+                return "can't be reached by the members at \(address); check that address, its "
+                    + "raft_listen and the firewall"
+            }
+            guard traffic.connected > 0 else {
+                return "can't reach the members, although they reach it; check the firewall, and "
+                    + "put their present addresses into its `members`"
+            }
+        }
+        return "has made no progress for \(seconds) s; see its log, or allow more time with "
+            + "--wait. It votes only once it has caught up and enough members' clocks agree"
+            + own.impairments.map { " (\($0.code))" }.joined()
+    }
+}

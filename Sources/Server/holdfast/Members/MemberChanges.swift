@@ -1,0 +1,169 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// Changes the cluster's members, and waits until each change is complete.
+struct MemberChanges {
+    private let patience: Patience
+    /// The URL of any member.
+    private let url: String
+
+    private var client: ClusterClient { patience.client }
+
+    init(_ patience: Patience, _ url: String) {
+        self.patience = patience
+        self.url = url
+    }
+
+    func add(_ newURL: String, replacing replaced: String?) throws(CommandFailure) {
+        let node = try Newcomer(at: newURL.withoutTrailingSlashes, patience)
+        let asked = try patience.status(of: url)
+        try node.check(against: asked, at: url, client)
+        let cluster = look(orAt: node) ?? asked
+        if let replaced {
+            try checkID(of: node, in: cluster, replacing: replaced)
+            if let status = try finishedReplacement(of: replaced, by: node, in: cluster) {
+                return sayAdded(node.id, replacing: replaced, to: status)
+            }
+        }
+        var catchUp = CatchUp(of: node, patience)
+        try introduce(node, to: cluster, replacing: replaced)
+        do throws(CommandFailure) {
+            let status = try catchUp.awaitVote(replacing: replaced) { look(orAt: node) }
+            sayAdded(node.id, replacing: replaced, to: status)
+        } catch {
+            // A member that has lost its data is a learner too, and must stay a member.
+            let isNew = cluster.member(node.id) == nil || replaced != nil
+            throw CommandFailure("\(error.reason). \(withdraw(node, isNew: isNew))")
+        }
+    }
+
+    /// The cluster's status. The member at `url` may be the one that is replaced, and then it knows
+    /// no leader any more.
+    private func look(orAt node: Newcomer) -> ClusterStatus? {
+        let status = try? client.clusterStatus(at: url)
+        guard status?.leader == nil, let other = try? client.clusterStatus(at: node.url),
+            other.leader != nil
+        else { return status }
+        return other
+    }
+
+    private func checkID(
+        of node: Newcomer, in cluster: ClusterStatus, replacing replaced: String
+    ) throws(CommandFailure) {
+        guard node.id != replaced else {
+            throw CommandFailure(
+                "the node at \(node.url) is node \(node.id) itself, so there is nothing to "
+                    + "replace. Give the new node another id")
+        }
+        if let member = cluster.member(node.id), member.url != node.status.introduction?.url {
+            throw CommandFailure(
+                "the id \(node.id) belongs to the member at \(member.url); give the new node "
+                    + "another id")
+        }
+    }
+
+    /// The cluster's status if an earlier call has already made the replacement. Throws if the node
+    /// votes alongside the one that it should replace, because that call's last step takes only a
+    /// moment.
+    private func finishedReplacement(
+        of replaced: String, by node: Newcomer, in cluster: ClusterStatus
+    ) throws(CommandFailure) -> ClusterStatus? {
+        guard cluster.member(node.id)?.votes == true else { return nil }
+        for _ in 0..<5 {
+            if let status = look(orAt: node), status.member(replaced) == nil { return status }
+            client.wait(.seconds(1))
+        }
+        throw CommandFailure(
+            "node \(node.id) already votes; run only `holdfast cluster remove \(replaced)`")
+    }
+
+    /// Makes the node a learner, or updates its addresses if it is a member.
+    private func introduce(
+        _ node: Newcomer, to cluster: ClusterStatus, replacing replaced: String?
+    ) throws(CommandFailure) {
+        guard let introduction = node.status.introduction else {
+            throw CommandFailure("the node at \(node.url) runs an older version; upgrade it first")
+        }
+        let body = jsonBody { object in
+            object.field("node_id", node.id)
+            object.field("incarnation", introduction.incarnation)
+            object.field("http_url", introduction.url)
+            object.field("raft_address", introduction.raftAddress)
+            object.field("replaces", replaced)
+        }
+        // Ask a leader that has moved directly, because the others redirect to its old address.
+        let leads = node.status.role == "leader" && cluster.member(node.id) != nil
+        let target = "\(leads ? node.url : url)/cluster/members"
+        _ = try client.answer(
+            to: .init(method: .post, url: target, body: body, repetition: .always))
+    }
+
+    /// Removes a new learner, so that it can't take a member's place later, when nobody watches.
+    /// - Returns: a sentence about the members.
+    private func withdraw(_ node: Newcomer, isNew: Bool) -> String {
+        let advice = "To give up, run `holdfast cluster remove \(node.id)`"
+        guard let cluster = look(orAt: node) else { return advice }
+        guard cluster.member(node.id)?.votes != true else {
+            return "It is a voter, so repair it or replace it"
+        }
+        guard isNew else { return "It stays a learner. \(advice)" }
+        do throws(CommandFailure) {
+            _ = try client.answer(
+                to: .init(
+                    method: .delete, url: "\(url)/cluster/members/\(node.id)", repetition: .always,
+                    returned: [404]))
+            return "The members are as before, and you can repeat this command"
+        } catch {
+            return "It may still be a learner (\(error.reason)). \(advice)"
+        }
+    }
+
+    private func sayAdded(_ id: String, replacing replaced: String?, to cluster: ClusterStatus) {
+        writeToStandardOutput(AddressLists(members: cluster.members).text)
+        say("node \(id) now votes")
+        if let replaced { say("node \(replaced) was removed; stop its process") }
+    }
+
+    func remove(_ id: String) throws(CommandFailure) {
+        _ = try patience.status(of: url)
+        let members = try client.clusterStatus(at: url).members
+        let wasMember = members.contains { $0.id == id }
+        do throws(CommandFailure) {
+            let call = ClusterClient.Call(
+                method: .delete, url: "\(url)/cluster/members/\(id)", returned: [404])
+            let answer = try client.answer(to: call)
+            // The node was already removed, or its id was mistyped.
+            if answer.status == 404, !wasMember {
+                return writeToStandardError("holdfast cluster: \(answer.detail)\n")
+            }
+        } catch {
+            // A leader that has since died may have begun the removal.
+            guard wasMember, let status = try? client.clusterStatus(at: url),
+                status.leader != nil, status.member(id) == nil
+            else { throw error }
+        }
+        writeToStandardOutput(AddressLists(members: members.filter { $0.id != id }).text)
+        say("node \(id) was removed; stop its process")
+    }
+
+    func transfer(to id: String?) throws(CommandFailure) {
+        let before = try patience.status(of: url)
+        if let id, id == before.leader { return say("node \(id) is already the leader") }
+        var body: [UInt8] = []
+        body.appendJSONObject { $0.field("to", id) }
+        try client.change(.post, "\(url)/cluster/transfer", body)
+        for _ in 0..<50 {
+            if let leader = try? client.status(of: url).leader, leader != before.leader {
+                return say("node \(leader) is now the leader")
+            }
+            client.wait(Milliseconds(100))
+        }
+        throw CommandFailure(
+            "node \(before.leader ?? "?") is still the leader because the other node didn't take "
+                + "over in time; see `holdfast cluster status` for healthy nodes")
+    }
+
+    private func say(_ text: String) { writeToStandardOutput(text + "\n") }
+}

@@ -1,0 +1,98 @@
+import CommandSupport
+import HTTPProtocol
+
+/// A running node that an operator wants to add.
+struct Newcomer {
+    /// As the operator typed it.
+    let url: String
+    let status: ClusterStatus
+
+    var id: String { status.node }
+
+    init(at url: String, _ patience: Patience) throws(CommandFailure) {
+        self.url = url
+        do throws(CommandFailure) {
+            var status = try patience.status(of: url)
+            // Until its first tick, a node reports level 1 instead of its own.
+            patience.wait(for: "\(url) to start") {
+                guard status.members.isEmpty, status.featureLevel == 1 else { return true }
+                status = (try? patience.client.status(of: url)) ?? status
+                return false
+            }
+            self.status = status
+        } catch  where !error.isMisuse {
+            throw CommandFailure(
+                "\(error.reason). Start the new node first with `holdfast init --join` and "
+                    + "`holdfast serve`, or its service. If it has exited, its log says why")
+        }
+    }
+
+    /// Throws if the node could never join.
+    /// - Parameter memberURL: the address of a member, as the operator typed it.
+    func check(
+        against cluster: ClusterStatus, at memberURL: String, _ client: ClusterClient
+    ) throws(CommandFailure) {
+        if let own = Self.group(at: url, client), let group = Self.group(at: memberURL, client),
+            own != group
+        {
+            throw CommandFailure(
+                "the node at \(url) belongs to group \(own), not \(group); pass a member of its "
+                    + "group with --url, or correct its `group` and initialise it again")
+        }
+        guard status.cluster == cluster.cluster else {
+            throw CommandFailure(
+                "the node at \(url) belongs to cluster \(status.cluster), not "
+                    + "\(cluster.cluster); correct its cluster_id and initialise it again")
+        }
+        guard status.shards == cluster.shards else {
+            throw CommandFailure(
+                "`shards` is \(status.shards ?? 0) at \(url), but \(cluster.shards ?? 0) in the "
+                    + "cluster; correct the new node's and initialise it again")
+        }
+        try checkHistory(against: cluster)
+        try checkLevel(against: cluster)
+    }
+
+    private static func group(at url: String, _ client: ClusterClient) -> Int64? {
+        (try? client.send(.init(method: .get, url: "\(url)/groups"), with: .none))?
+            .document?["group"]?.integer
+    }
+
+    /// Throws if the node has bootstrapped its own cluster, or is about to. It has a different log
+    /// under the same cluster id, so it would never accept this cluster's entries.
+    private func checkHistory(against cluster: ClusterStatus) throws(CommandFailure) {
+        let isElsewhere =
+            status.bootstrapNode != nil && cluster.bootstrapNode != nil
+            && status.bootstrapNode != cluster.bootstrapNode
+        guard isElsewhere || status.awaitsBootstrap && cluster.member(id) == nil else { return }
+        let state = isElsewhere ? "is in a cluster of its own" : "is about to found a cluster"
+        throw CommandFailure(
+            "the node at \(url) \(state) because it was initialised without --join. "
+                + "If it is the new node, stop it, move its `identity`, `wal` and `shards` to "
+                + "another folder, and run `holdfast init --join` on it")
+    }
+
+    /// Such a node would exit at the first entry that it can't read, and by then it may have taken
+    /// another member's vote.
+    private func checkLevel(against cluster: ClusterStatus) throws(CommandFailure) {
+        guard let needed = cluster.featureLevel else { return }
+        let commands = status.document?["program"]?["commands"]?.integer
+        // A node that knows no members reports the highest level that it accepts.
+        let accepted = status.members.isEmpty ? status.featureLevel : nil
+        guard let level = accepted ?? commands, level < needed else { return }
+        let fault =
+            if let commands, commands >= needed {
+                "has feature_level_max \(level), but the cluster is at feature level \(needed); "
+                    + "raise or remove that setting, and restart the node"
+            } else {
+                "is too old: it supports feature level \(commands ?? level), but the cluster is "
+                    + "at \(needed); upgrade it to the members' version"
+            }
+        throw CommandFailure("the node at \(url) \(fault)")
+    }
+}
+
+extension ClusterStatus {
+    fileprivate var document: JSONValue? { try? JSONValue(parsing: bytes) }
+    fileprivate var featureLevel: Int64? { document?["feature_level"]?.integer }
+}

@@ -1,0 +1,55 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// Waits for nodes that are just starting, because `systemctl` returns before a node listens.
+struct Patience {
+    let client: ClusterClient
+    /// `--wait`.
+    let seconds: Int64
+
+    init(_ arguments: ParsedArguments, seconds: Int64) throws {
+        client = try ClusterClient(keyFile: arguments.keyFile)
+        self.seconds = try arguments.integer("--wait", in: 0...86_400) ?? seconds
+    }
+
+    /// Waits until the node answers.
+    func status(of url: String) throws(CommandFailure) -> ClusterStatus {
+        let call = ClusterClient.Call(method: .get, url: "\(url)/cluster/status")
+        var failure: CommandFailure?
+        wait(for: "\(url) to answer") {
+            do throws(CommandFailure) {
+                let answer = try client.send(call, with: .key)
+                failure = answer.status == 503 ? CommandFailure("\(url): \(answer.detail)") : nil
+            } catch {
+                failure = error
+            }
+            return failure?.isMisuse ?? true
+        }
+        if let failure { throw failure }
+        return try client.status(of: url)
+    }
+
+    /// Waits until the node answers and knows a leader. Returns the node's own status if it doesn't
+    /// get to know one.
+    func clusterStatus(at url: String) throws(CommandFailure) -> ClusterStatus {
+        var status = try status(of: url)
+        wait(for: "a leader") {
+            status = (try? client.clusterStatus(at: url)) ?? status
+            return status.leader != nil || status.isRemoved
+        }
+        return status
+    }
+
+    /// Returns when the condition holds, or when the time is up.
+    func wait(for subject: String, until isDone: () -> Bool) {
+        let end = SystemClock.monotonicNow() + .seconds(seconds)
+        var isTold = false
+        while !isDone(), SystemClock.monotonicNow() < end {
+            if !isTold { writeToStandardError("waiting up to \(seconds) s for \(subject)\n") }
+            isTold = true
+            client.wait(Milliseconds(200))
+        }
+    }
+}

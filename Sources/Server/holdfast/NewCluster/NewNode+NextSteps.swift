@@ -1,0 +1,56 @@
+import API
+import NodeDirectory
+
+/// What to type next.
+extension NewNode {
+    func nextSteps(in folder: String) -> String {
+        """
+        \(folder) has the new node's files, with the cluster's secrets, so keep it safe.
+        \(isLocal ? localSteps(folder) : steps(folder))\
+        Then add the node, or use `replace ID` instead of `add` to remove member ID as well:
+          holdfast cluster add \(node.url) --url \(model.httpURL) --key-file admin-key
+
+        """
+    }
+
+    var warnings: [String] {
+        var warnings: [String] = []
+        if !isLocal, Self.isLoopback(model.httpURL) {
+            warnings.append(
+                "node \(model.nodeID) is at \(model.httpURL), which another machine can't reach. "
+                    + "First move it to an address of its network, then write this folder again")
+        }
+        if let url = model.payments.url, !isLocal, Self.isLoopback(url), !hasPaymentProgram {
+            warnings.append(
+                "the new node looks for the payment program at \(url), on its own machine. It "
+                    + "can't take payments until one answers there")
+        }
+        return warnings
+    }
+
+    private func localSteps(_ folder: String) -> String {
+        """
+        To start it on the machine of node \(model.nodeID):
+          holdfast init --join --config \(folder)/holdfast/node.json
+          holdfast serve --config \(folder)/holdfast/node.json 2> \(folder).log &
+
+        """
+    }
+
+    private func steps(_ folder: String) -> String {
+        let services = ["holdfast"] + (hasPaymentProgram ? ["holdfast-payments"] : [])
+        let copies = services.map { node.copyCommand(of: $0, from: folder) }.joined()
+        let lacksKey = hasPaymentProgram && !files.contains { $0.path == "holdfast-payments/key" }
+        let keys = """
+            Copy `key` and `provider-secret` from a member's /etc/holdfast-payments to the same \
+            place.
+
+            """
+        return """
+            Once the package is installed on its machine:
+            \(copies)\(lacksKey ? keys : "")\
+              ssh root@\(node.host) systemctl enable --now \(services.joined(separator: " "))
+
+            """
+    }
+}

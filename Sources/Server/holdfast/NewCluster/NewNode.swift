@@ -1,0 +1,153 @@
+import API
+import CommandSupport
+import HTTPProtocol
+import NodeDirectory
+import Primitives
+import Raft
+import SystemIO
+
+/// The files of a further member of a running cluster, modelled on those of another member.
+struct NewNode {
+    let node: NewCluster.Node
+    let model: NodeConfiguration
+    /// The paths start at the node's folder.
+    private(set) var files: [(path: String, bytes: [UInt8])] = []
+
+    private static let ownSettings: Set = [
+        "cluster_id", "node_id", "data_dir", "http_listen", "raft_listen", "http_url", "members",
+    ]
+    private static let configurationPath = "holdfast/node.json"
+
+    init(_ node: NewCluster.Node, like path: String) throws {
+        self.node = node
+        model = try NodeConfiguration(file: path)
+        try checkIsFree()
+        let bytes = try readFile(path)
+        let original =
+            try (try? JSONValue(parsing: bytes, dialect: .configuration))
+            ?? JSONValue(parsing: normalizedJSON(bytes) ?? bytes, dialect: .configuration)
+        let text = configuration(with: copyingSecrets(of: original))
+        let record = DataDirectory(of: model).foundingRecord
+        files.append((Self.configurationPath, Array(text.utf8)))
+        // With this record, no `holdfast init` founds a cluster.
+        files.append((Self.configurationPath + ".began", Array(record.utf8)))
+        if needsPaymentProgram { try copyPaymentProgram() }
+    }
+
+    private func checkIsFree() throws(CommandFailure) {
+        let own = [node.address, node.raftAddress].map { "http://\($0)" }.map(Self.endpoint)
+        for member in model.members {
+            guard member.id.rawValue != node.id else {
+                throw CommandFailure(
+                    "the id \(node.id) is taken in \(model.file); choose one that was never used")
+            }
+            let taken = [member.httpURL, "http://\(member.raftAddress)"].map(Self.endpoint)
+            if let endpoint = taken.first(where: own.contains) {
+                throw CommandFailure(
+                    "\(endpoint) is taken by node \(member.id) in \(model.file); choose another "
+                        + "address or port")
+            }
+        }
+    }
+
+    // MARK: where it runs
+
+    private static func host(_ url: String) -> String {
+        let host = HTTPURL(url)?.host.lowercased() ?? ""
+        return host == "localhost" ? "127.0.0.1" : host
+    }
+
+    private static func endpoint(_ url: String) -> String {
+        "\(host(url)):\(HTTPURL(url)?.port ?? 0)"
+    }
+
+    static func isLoopback(_ url: String) -> Bool {
+        let host = host(url)
+        return SocketAddress(host.contains(":") ? "[\(host)]:0" : "\(host):0")?.isLoopback == true
+    }
+
+    /// Whether it shares the model's machine. If so, its data is beside its configuration.
+    var isLocal: Bool {
+        Self.isLoopback(node.url) || Self.host(node.url) == Self.host(model.httpURL)
+    }
+
+    /// Whether each machine has its own payment program.
+    var needsPaymentProgram: Bool {
+        !isLocal && model.payments.provider != .simulated
+            && model.payments.url.map(Self.isLoopback) == true
+    }
+
+    var hasPaymentProgram: Bool { files.contains { $0.path == "holdfast-payments/settings" } }
+
+    // MARK: files
+
+    private var modelFolder: String {
+        model.file.lastIndex(of: "/").map { String(model.file[..<$0]) } ?? "."
+    }
+
+    private func configuration(with original: JSONValue) -> String {
+        guard case .object(let settings) = original else {
+            invariantFailure("INV-73: a checked configuration is not an object")
+        }
+        let others = model.members.suffix(VoterSets.votersMax - 1).map {
+            NewCluster.Node.entry(
+                id: Int($0.id.rawValue), raftAddress: $0.raftAddress, url: $0.httpURL)
+        }
+        let shared = settings.filter { !Self.ownSettings.contains($0.key) }
+        let absolute = original["data_dir"]?.text.flatMap { $0.hasPrefix("/") ? $0 : nil }
+        return """
+            \(node.heading(by: "new-node"))
+            {
+                "cluster_id": "\(model.clusterID.hex)",
+            \(node.ownSettings(dataDirectory: isLocal ? "data" : absolute ?? "/var/lib/holdfast"))
+                // Where this node looks for the cluster until it has been added.
+                "members": [
+            \(others.joined())\(node.entry)    ],
+
+                // The same as on node \(model.nodeID).
+            \(shared.map { $0.value.setting($0.key) }.joined())}
+
+            """
+    }
+
+    /// Copies the file of each setting whose key ends in `_file`.
+    /// - Returns: the settings, with the names of the copies.
+    private mutating func copyingSecrets(of value: JSONValue, key: String = "") -> JSONValue {
+        switch value {
+        case .object(let members):
+            return .object(members.map { .init($0.key, copyingSecrets(of: $0.value, key: $0.key)) })
+        case .array(let elements): return .array(elements.map { copyingSecrets(of: $0) })
+        case .string(let path) where key.hasSuffix("_file"):
+            // The model has been checked, so a file that is missing is one that no node reads.
+            let source = path.hasPrefix("/") ? path : "\(modelFolder)/\(path)"
+            return (try? readFile(source)).map { .string(addSecret($0, from: path)) } ?? value
+        case .string, .integer, .number, .boolean, .null: return value
+        }
+    }
+
+    /// - Returns: the copy's name, which no other file has.
+    private mutating func addSecret(_ bytes: [UInt8], from path: String) -> String {
+        // `scp holdfast/*` would leave out a hidden file.
+        var name = String(path.split(separator: "/").last?.drop { $0 == "." } ?? "")
+        // `writeFile` uses names that end in `.new` for its drafts.
+        if name.isEmpty || name.hasPrefix("node.json") { name = "secret" }
+        if name.hasSuffix(".new") { name += "-secret" }
+        while let other = files.first(where: { $0.path == "holdfast/\(name)" }) {
+            if other.bytes == bytes { return name }
+            name += "-2"
+        }
+        files.append(("holdfast/\(name)", bytes))
+        return name
+    }
+
+    /// The program's folder is beside the node's, both in `/etc` and in `new-cluster`'s folder.
+    private mutating func copyPaymentProgram() throws {
+        let folder = "\(modelFolder)/../holdfast-payments"
+        guard FileSystem.isFile("\(folder)/settings") else { return }
+        var disk = PosixDisk(for: .reading)
+        for name in try disk.list(directory: folder).sorted()
+        where FileSystem.isFile("\(folder)/\(name)") {
+            files.append(("holdfast-payments/\(name)", try readFile("\(folder)/\(name)")))
+        }
+    }
+}
