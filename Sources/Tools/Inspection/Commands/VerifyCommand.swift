@@ -17,7 +17,8 @@ package enum VerifyCommand {
 
         For a backup FILE, or a folder of `holdfast backup --follow`, it compares every byte with
         its checksum. For a folder, it prints the span of time that can be restored, and the age of
-        the newest entry.
+        the newest entry. If that program has only just started, the command waits for its first
+        snapshot.
 
         Exits with 0 if a node can start with this data, and with 1 if something is wrong.
 
@@ -35,6 +36,7 @@ package enum VerifyCommand {
             if FileSystem.isFile(directory) {
                 return try verify(backup: directory, arguments.form)
             }
+            FirstSnapshot(folder: directory).wait()
             if BackupFolder.isAt(directory) {
                 return try verify(try BackupFolder(directory), arguments.form)
             }

@@ -1,0 +1,59 @@
+import Primitives
+import SystemIO
+
+/// Waits for a backup program that has only just started, and has nothing to check yet.
+struct FirstSnapshot {
+    let folder: String
+
+    /// How long the program may take to start and lock the folder.
+    private static let startTimeout = Milliseconds.seconds(5)
+    /// How long the running program may receive nothing.
+    private static let silenceTimeout = Milliseconds.seconds(60)
+
+    /// Returns at once if the folder has anything but drafts.
+    func wait() {
+        var progressAt = SystemClock.monotonicNow()
+        var told: Int?
+        while let bytes = draftBytes {
+            let (now, isRunning) = (SystemClock.monotonicNow(), isProgramRunning)
+            if isRunning, bytes != told {
+                writeToStandardError("waiting for the first snapshot: \(bytes) bytes so far\n")
+                (told, progressAt) = (bytes, now)
+            }
+            guard now < progressAt + (isRunning ? Self.silenceTimeout : Self.startTimeout) else {
+                return writeToStandardError(
+                    "\(folder) has no snapshot. If it is for `holdfast backup --follow`, that "
+                        + "program's log says why\n")
+            }
+            SystemClock.sleep(until: now + Milliseconds(500))
+        }
+    }
+
+    /// How much of the snapshot has arrived. Nil if there is no reason to wait.
+    private var draftBytes: Int? {
+        guard FileSystem.exists(folder) else { return 0 }
+        var disk = PosixDisk(for: .reading)
+        guard let names = try? disk.list(directory: folder),
+            names.allSatisfy({ ["lock", "lost+found"].contains($0) || Self.isDraft($0) })
+        else { return nil }
+        // The log's drafts grow even if no snapshot ever arrives.
+        return names.filter { $0.hasPrefix("00000000000000000000.") }.reduce(0) { sum, name in
+            guard let file = try? disk.open("\(folder)/\(name)", mode: .existing) else {
+                return sum
+            }
+            defer { disk.close(file) }
+            return sum + ((try? disk.size(file)) ?? 0)
+        }
+    }
+
+    private static func isDraft(_ name: String) -> Bool {
+        name.hasSuffix(".part") || name.hasSuffix(".new")
+    }
+
+    /// Only reads the holder's process id, because testing the lock could make the program fail to
+    /// get it.
+    private var isProgramRunning: Bool {
+        let text = String(decoding: (try? readFile("\(folder)/lock")) ?? [], as: UTF8.self)
+        return Int(text.dropLast()).map { FileSystem.exists("/proc/\($0)") } ?? false
+    }
+}
