@@ -1,19 +1,14 @@
 """A backup folder through wrong clocks, rolled-back disks and interrupted copies."""
 
-import contextlib
 import itertools
 import json
 import os
-import random
 import re
 import shutil
-import signal
-import subprocess
-import time
 from pathlib import Path
 
 import pytest
-from cluster import ROOT, Cluster, wait_until
+from cluster import Cluster, wait_until
 from commands import PROGRAMS, attempt, require, run, running
 from holdfast import Problem
 from problems import await_problems
@@ -26,13 +21,9 @@ from test_restore import (
     metric,
     restore,
     restore_cluster,
-    selling,
     spans,
     state,
 )
-
-MANUAL = (ROOT / "Sources/Documentation/Operations/Runbook/Backups.md").read_text()
-CARRY_OFF, BRING_BACK = re.findall(r"```sh\n((?:ls|rclone) .*?)```", MANUAL, re.DOTALL)
 
 
 @pytest.fixture
@@ -257,81 +248,3 @@ def test_a_restore_of_80_000_orders_needs_no_more_memory_than_their_node(shop, f
         peak = int(run(require("time", "time"), "-f", "%M", *words, *options).split()[-1])
         print(f"the node has {node >> 10} MiB, and the restore needs {peak >> 10} MiB")
         assert peak <= node
-
-
-def make_remote(tmp_path):
-    """Returns the options for commands that use `offsite:`."""
-    rclone = require("rclone", "rclone")
-    settings = {"cwd": tmp_path, "env": os.environ | {"RCLONE_CONFIG": str(tmp_path / "conf")}}
-    remote = [f"remote={tmp_path}/remote", "password=secret"]
-    run(rclone, "config", "create", "offsite", "crypt", *remote, **settings)
-    return settings
-
-
-def test_a_failed_copy_exits_with_an_error(folder, tmp_path):
-    settings = make_remote(tmp_path)
-    run("rclone", "mkdir", "offsite:removed", **settings)
-    carry_off = CARRY_OFF.replace("/var/lib/holdfast-backup", str(folder))
-    assert attempt("sh", "-c", carry_off, **settings).returncode != 0
-
-
-def test_a_copy_replaces_cut_and_rewritten_files_but_no_whole_ones(folder, tmp_path):
-    settings = make_remote(tmp_path)
-    without_hashes = f":chunker,hash_type=none,remote={tmp_path}/remote:"
-    settings["env"]["RCLONE_CONFIG_OFFSITE_REMOTE"] = without_hashes
-    folder.mkdir()
-    # rclone sets a file's time last, so a killed upload leaves a later time than the original's.
-    copies = {"whole.tar": ("new", 0), "cut.log": ("n", 0)}
-    copies |= {"rewritten.log": ("old", 2), "put-back.log": ("old", 0)}
-    for name, (text, days_ago) in copies.items():
-        file = folder / name
-        file.write_text(text)
-        os.utime(file, (0, time.time() - days_ago * 86_400))
-        run("rclone", "copy", file, "offsite:now", **settings)
-        file.write_text("new")
-        os.utime(file, (0, time.time() - 86_400))
-    run("sh", "-ec", CARRY_OFF.replace("/var/lib/holdfast-backup", str(folder)), **settings)
-    assert run("rclone", "cat", "offsite:now", **settings) == "new" * 4
-    replaced = run("rclone", "lsf", "offsite:removed", **settings).split()
-    assert sorted(replaced) == ["cut.log", "put-back.log", "rewritten.log"]
-
-
-@pytest.mark.slow
-@pytest.mark.timeout(3600)
-def test_a_copy_that_is_killed_50_times_never_restores_less_than_before(shop, folder, tmp_path):
-    settings = make_remote(tmp_path)
-    folder = tmp_path / "live"
-    carry_off = CARRY_OFF.replace("/var/lib/holdfast-backup", str(folder))
-
-    def copy_reach():
-        shutil.rmtree(tmp_path / "backup", ignore_errors=True)
-        attempt("sh", "-c", BRING_BACK.replace("holdfast", str(HOLDFAST)), **settings)
-        return restored_index(shop, tmp_path / "backup")
-
-    add_file(shop, folder)
-    attempt("sh", "-c", carry_off, **settings)
-    reaches, kills = [copy_reach()], 0
-    while kills < 50:
-        # Each start of the program closes a file, so that several uploads are under way at once.
-        with following(shop, folder), selling(shop):
-            slowly = f"export RCLONE_BWLIMIT={random.choice([20, 100, 400])}k; {carry_off}"
-            time.sleep(random.random())
-            with (
-                running("sh", "-c", slowly, **settings) as copy,
-                contextlib.suppress(subprocess.TimeoutExpired),
-            ):
-                copy.wait(2 * random.random())
-            kills += copy.returncode == -signal.SIGKILL
-        reaches.append(copy_reach())
-    print(reaches)
-    assert reaches == sorted(reaches) and len(set(reaches)) > 3
-    with following(shop, folder):
-        buy(shop)
-        goal = state(shop)[0]
-        wait_until(lambda: attempt("sh", "-c", carry_off, **settings) and copy_reach() >= goal)
-
-    # After a restore, the folder may have no snapshot for a while.
-    shutil.rmtree(folder)
-    folder.mkdir()
-    attempt("sh", "-c", carry_off, **settings)
-    assert copy_reach() >= goal

@@ -6,7 +6,7 @@ import re
 import pytest
 from calls import refused
 from cluster import Cluster, wait_until
-from commands import PROGRAMS, attempt, run, running
+from commands import PROGRAMS, attempt, require, run, running
 from paid_shop import open_shop
 from ports import free_port
 from problems import await_problems, health
@@ -28,6 +28,8 @@ def test_every_node_shows_a_report_to_the_keys_that_may_see_it(cluster):
     for key in (globe, seller):
         with refused("forbidden"):
             report(key, program="backup")
+        with refused("forbidden"):
+            report(key, program="offsite")
     report(globe, problem="Do this.")
     report(rose)
     for key in (globe, issue(cluster, "monitoring"), issue(cluster, "organizer")):
@@ -42,15 +44,24 @@ def test_every_node_shows_a_report_to_the_keys_that_may_see_it(cluster):
 
 def test_silent_and_failing_programs_are_listed_until_they_work(tmp_path):
     with Cluster(tmp_path / "cluster") as shop:
-        shop.reconfigure('"data_dir"', '"watch": ["backup", "mail"], "data_dir"')
+        shop.reconfigure('"data_dir"', '"watch": ["backup", "mail", "offsite"], "data_dir"')
         (tmp_path / "secret").write_text(f"whsec_{'A' * 44}\n")
         access = ["--url", shop.nodes[0], "--key-file", shop.folder / "admin-key"]
         hooks = ["webhooks", "--to", f"http://127.0.0.1:{free_port()}", "--secret-file", "secret"]
         mail = ["mail", "--from", "a@example.org", "--shop-url", "https://shop.example"]
         mail += ["--sendmail", "true", "--cursor-file", "mail"]
+        require("rclone", "rclone")
+        offsite = ["offsite", shop.nodes[0], "--follow", "b", "--to", tmp_path / "remote"]
+        offsite += ["--state", "offsite", "--every", 2]
         with running(HOLDFAST, *hooks, *access, "--cursor-file", "hooks", cwd=tmp_path):
-            await_problems(shop, "backup_stale", "mail_failing", "webhooks_failing")
-            with following(shop, tmp_path / "b"), running(HOLDFAST, *mail, *access, cwd=tmp_path):
+            await_problems(
+                shop, "backup_stale", "mail_failing", "offsite_stale", "webhooks_failing"
+            )
+            with (
+                following(shop, tmp_path / "b"),
+                running(HOLDFAST, *mail, *access, cwd=tmp_path),
+                running(HOLDFAST, *offsite, "--key-file", access[-1], cwd=tmp_path),
+            ):
                 await_problems(shop, "webhooks_failing")
         for number in ("2", "3"):
             shop.do("kill", number)

@@ -14,11 +14,12 @@ COPY scripts/parts/package/programs scripts/parts/package/
 ARG COMMIT=unknown
 RUN HOLDFAST_COMMIT=$COMMIT scripts/parts/package/programs /programs holdfast holdfast-payments
 
-# msmtp sends mail, qrencode draws its tickets, and socat carries restored data to the nodes' pods.
+# msmtp sends mail, qrencode draws its tickets, rclone copies the backup off site, and socat carries
+# restored data to the nodes' pods.
 FROM debian:bookworm-slim
 RUN apt-get update \
     && apt-get install -y --no-install-recommends \
-        ca-certificates libcurl4 libsqlite3-0 libstdc++6 msmtp qrencode socat \
+        ca-certificates libcurl4 libsqlite3-0 libstdc++6 msmtp qrencode rclone socat \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --uid 10001 --no-create-home --shell /usr/sbin/nologin holdfast \
     && install -d -m 700 -o holdfast -g holdfast /var/lib/holdfast

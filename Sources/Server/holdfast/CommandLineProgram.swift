@@ -14,6 +14,7 @@ enum CommandLineProgram {
             NewClusterCommand.command, NewNodeCommand.command, InitCommand.command,
             CheckCommand.command,
             CheckShopCommand.command, ServeCommand.command, BackupCommand.command,
+            OffsiteCommand.command,
             RestoreCommand.command,
             ClusterCommand.command, VenueCommand.command, EventCommand.command,
             OrderCommand.command,

@@ -63,6 +63,7 @@ export const words = {
     mail_failing: "Käufer bekommen keine E-Mails",
     webhooks_failing: "Der Shop bekommt keine Webhooks",
     backup_stale: "Die Sicherung ist nicht aktuell",
+    offsite_stale: "Die externe Kopie der Sicherung ist nicht aktuell",
     refunds_blocked: "Erstattungen können nicht ausgezahlt werden",
     show_in_past: "Eine verkaufte Vorstellung wurde in die Vergangenheit verlegt",
     paymentsOverdue: "Überfällige Zahlungen: #",

@@ -60,6 +60,7 @@ export const words = {
     mail_failing: "Buyers get no mail",
     webhooks_failing: "The shop gets no webhooks",
     backup_stale: "The backup isn't up to date",
+    offsite_stale: "The copy off site isn't up to date",
     refunds_blocked: "Refunds can't be paid",
     show_in_past: "A sold show was moved into the past",
     paymentsOverdue: "Overdue payments: #",

@@ -28,6 +28,7 @@ const known = {
   mail_failing: ["program", "Problems"],
   webhooks_failing: ["program", "Problems"],
   backup_stale: ["program", "Backups"],
+  offsite_stale: ["program", "Carry it off site"],
   unbalanced: ["keep", "Money that does not balance"],
   mismatch: ["keep", "Another amount at the provider"],
   away: ["restart", "A dead node"],

@@ -125,6 +125,15 @@ def test_second_group_has_the_keys_and_the_provider_of_the_first(tmp_path):
     assert second["PAYMENT_PROVIDER"] == "own"
 
 
+def test_offsite_joins_the_backups_pod_and_is_watched(tmp_path):
+    _, values = new_cluster(tmp_path / "tickets", "--payments", "stripe")
+    manifests = render("production", tmp_path, r"s|# (.*\.\./offsite)|\1|")
+    [pod] = [one for one in manifests.split("\n---\n") if "name: offsite" in one]
+    assert "\n  name: holdfast-backup\n" in pod
+    assert pod.count("--follow=/var/lib/holdfast/$(CLUSTER_ID)") == 2
+    assert '"watch": ["backup","offsite",]' in configuration(tmp_path, manifests, values)
+
+
 def test_every_block_of_commands_in_the_manual_has_a_test():
     source = (HERE / "test_manual_on_kubernetes.py").read_text() + (HERE / "desk.py").read_text()
     named = re.findall(r"""\blines\(("[^"]+")\)""", source)

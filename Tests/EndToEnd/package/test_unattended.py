@@ -1,6 +1,7 @@
 """A shop's bad week under systemd, with the manual's own lines."""
 
 import re
+import shutil
 
 import pytest
 from cluster import ROOT, wait_until
@@ -25,12 +26,13 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
 
 RUNBOOK = ROOT / "Sources/Documentation/Operations/Runbook"
 CARRY_OFF, BRING_BACK = re.findall(
-    r"(?s)sh\n((?:ls|rclone) .*?)```", (RUNBOOK / "Backups.md").read_text()
+    r"(?s)sh\n((?:sudo install|rclone) .*?)```", (RUNBOOK / "Backups.md").read_text()
 )
 RESTORE_NODE = re.findall(r"(?s)```sh\n(.*?)```", (RUNBOOK / "Restore.md").read_text())[0]
 RESTORE, UNDO_MISTAKE = (block.strip() for block in BLOCKS[1:3])
-REMOTE = "rclone config create offsite crypt remote=/root/offsite password=secret"
-CARRY_OFF += re.search(r"`(tar .*?)`", GUIDE)[1]
+REMOTE_FOLDER = "var/lib/holdfast-offsite/remote"
+REMOTE = f"rclone config create offsite crypt remote=/{REMOTE_FOLDER} password=secret"
+CARRY_OFF = CARRY_OFF.replace("sudo ", "") + re.search(r"`(tar .*?)`", GUIDE)[1]
 
 
 class Shop:
@@ -142,10 +144,16 @@ def test_a_shop_says_what_breaks_and_survives_its_machine(debian, tmp_path):  # 
         shop.sell()
         shop.await_problems("mail_failing")
         wait_until(lambda: not list(old.glob("var/lib/holdfast-backup/*.part")), "a closed file")
-        shop.machine.run(f"{REMOTE}; rclone mkdir offsite:now; rclone mkdir offsite:removed")
+        # The remote is in the only folder that the service may write.
+        shop.machine.run(f"{REMOTE}; mkdir -p /{REMOTE_FOLDER}")
+        shop.machine.run("chown -R holdfast-backup: /var/lib/holdfast-offsite")
         shop.machine.run(CARRY_OFF)
+        copied = "rclone check /var/lib/holdfast-backup offsite:now --include '*.{log,tar}'"
+        wait_until(lambda: shop.machine.attempt(copied).returncode == 0, "the copy off site")
+        shop.await_problems("mail_failing")
 
-    run("cp", "-a", old / "root/shop", old / "root/offsite", new / "root")
+    run("cp", "-a", old / "root/shop", new / "root")
+    shutil.copytree(old / REMOTE_FOLDER, new / REMOTE_FOLDER)
     with switched_on(new) as shop.machine:
         secrets = f"sk_live_1\nwhsec_1\n{MAIL_PASSWORD}\n"
         assert "add --restore" in shop.machine.attempt(f"{INSTALL} {OWN_CERTIFICATE}").stdout

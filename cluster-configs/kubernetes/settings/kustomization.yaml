@@ -8,6 +8,7 @@ images:
   - {name: holdfast-green, newName: *image, newTag: *version}
 components:
   - ../backup
+  # - ../offsite
   # - ../mail
   # - ../webhooks
   # Removes the payment programs, if your shop takes the money itself.

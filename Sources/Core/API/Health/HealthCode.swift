@@ -3,6 +3,7 @@ package import NodeCore
 /// The codes of `GET /health`, besides the impairments.
 package enum HealthCode: String, CaseIterable, Sendable {
     case backupStale = "backup_stale"
+    case offsiteStale = "offsite_stale"
     case mailFailing = "mail_failing"
     case webhooksFailing = "webhooks_failing"
     case paymentsFailing = "payments_failing"
@@ -17,13 +18,14 @@ package enum HealthCode: String, CaseIterable, Sendable {
 
 /// A program beside the nodes. The raw values are the words of the setting `watch`.
 package enum WatchedProgram: String, CaseIterable, Sendable {
-    case backup, mail, webhooks
+    case backup, mail, webhooks, offsite
     /// The nodes call this one, so they notice its silence without the setting.
     case payments
 
     package var code: HealthCode {
         switch self {
         case .backup: .backupStale
+        case .offsite: .offsiteStale
         case .mail: .mailFailing
         case .webhooks: .webhooksFailing
         case .payments: .paymentsFailing
@@ -35,6 +37,7 @@ package enum WatchedProgram: String, CaseIterable, Sendable {
         let advice = "Start it, or see `journalctl -u holdfast-\(rawValue)`."
         return switch self {
         case .backup: "The backup program hasn't confirmed that it has the latest sales. \(advice)"
+        case .offsite: "No sales are copied off site, because that program is silent. \(advice)"
         case .mail: "Buyers get no mail, because the mail program is silent. \(advice)"
         case .payments: "Nobody can pay, because the payment program doesn't answer. \(advice)"
         case .webhooks: "The shop gets no webhooks, because their program is silent. \(advice)"

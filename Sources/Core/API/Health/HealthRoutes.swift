@@ -12,7 +12,7 @@ extension RouteGroup {
             ) { _, _ in .health(nil) },
             Route(
                 .reportHealth, .post, "/health/reports", for: .sellerOrOperator,
-                "Say how the mail, webhook or backup program is", [.anyNode],
+                "Say how the mail, webhook, backup or off-site program is", [.anyNode],
                 body: .json(.healthReport), answers: [.empty]
             ) { request, _ throws(Problem) in
                 let body = try request.body(ReportBody())
@@ -29,8 +29,9 @@ private struct ReportBody: RequestBody {
     private static let problemBytesMax = 600
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        let programs = [WatchedProgram.backup, .mail, .webhooks].map { ($0.rawValue, $0) }
-        fields.required("program", &program, .choice(programs, "must be backup, mail or webhooks"))
+        let programs = [WatchedProgram.backup, .mail, .webhooks, .offsite].map { ($0.rawValue, $0) }
+        let rule = "must be backup, mail, webhooks or offsite"
+        fields.required("program", &program, .choice(programs, rule))
         fields.required("name", &name, .id)
         fields.nullable("problem", &problem, .word)
     }
@@ -38,7 +39,7 @@ private struct ReportBody: RequestBody {
     func report(by incoming: Incoming, at now: WallTime) throws(Problem) -> HealthReport {
         let organization = incoming.organization
         let isOperator = incoming.role?.permits(.operator) == true && organization == nil
-        guard program == .backup ? isOperator : incoming.isBySeller else {
+        guard program == .backup || program == .offsite ? isOperator : incoming.isBySeller else {
             throw Problem(.forbidden, "The API key's role doesn't permit this program's report.")
         }
         let detail = String(

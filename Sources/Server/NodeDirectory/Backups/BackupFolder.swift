@@ -52,6 +52,19 @@ package struct BackupFolder: Sendable {
         return "\(digits(manifest.position.index))-\(Hex.encode(tag)).tar"
     }
 
+    /// Nil if the name has no tag.
+    package static func source(of manifest: SnapshotManifest, named name: String) -> LogSource? {
+        tag(in: name).map {
+            let history = HistoryID($0 ^ UInt32(truncatingIfNeeded: manifest.digest))
+            return LogSource(cluster: manifest.cluster, history: history)
+        }
+    }
+
+    private static func tag(in name: String) -> UInt32? {
+        name.hasSuffix(".tar")
+            ? UInt32(name.dropFirst(indexDigits + 1).dropLast(4), radix: 16) : nil
+    }
+
     private static func digits(_ index: LogIndex) -> String {
         let text = "\(index.rawValue)"
         return String(repeating: "0", count: indexDigits - text.count) + text
@@ -110,8 +123,7 @@ package struct BackupFolder: Sendable {
             logs.append((file, LogIndex(number)))
             return LogFile(head)?.source
         }
-        guard rest.hasSuffix(".tar"), let tag = UInt32(rest.dropFirst().dropLast(4), radix: 16)
-        else { return nil }
+        guard Self.tag(in: name) != nil else { return nil }
         let manifest: SnapshotManifest
         do throws(BackupError) {
             manifest = try BackupFile(file).manifest
@@ -120,9 +132,9 @@ package struct BackupFolder: Sendable {
             return nil
         }
         snapshots.append(Snapshot(path: file, manifest: manifest))
-        let history = HistoryID(tag ^ UInt32(truncatingIfNeeded: manifest.digest))
-        let found = LogSource(cluster: manifest.cluster, history: history)
-        guard name == Self.name(of: manifest, from: found) else { throw .notABackup(file: file) }
+        guard let found = Self.source(of: manifest, named: name),
+            name == Self.name(of: manifest, from: found)
+        else { throw .notABackup(file: file) }
         return found
     }
 

@@ -172,7 +172,8 @@ extension NodeConfiguration {
         try root.read("sends_mail", into: &api.sendsMail)
         api.watched = try root.texts("watch").map { word throws(ConfigurationError) in
             guard let program = WatchedProgram(rawValue: word) else {
-                throw root.error("watch", .badForm(expected: "a list of backup, mail or webhooks"))
+                throw root.error(
+                    "watch", .badForm(expected: "a list of backup, mail, webhooks or offsite"))
             }
             return program
         }

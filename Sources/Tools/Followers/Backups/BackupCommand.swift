@@ -67,15 +67,22 @@ package enum BackupCommand {
         return text.withoutTrailingSlashes
     }
 
+    static func nodes(in arguments: ParsedArguments) throws -> [String] {
+        try arguments.words[0].split(separator: ",", omittingEmptySubsequences: false)
+            .map { try url($0.filter { !$0.isWhitespace }) }
+    }
+
+    static func keepDays(in arguments: ParsedArguments) throws -> Int {
+        try arguments.integer("--keep-days", in: 0...36_500) ?? 30
+    }
+
     private static func follow(
         into folder: String, _ arguments: ParsedArguments, _ rate: Int?
     ) throws {
         guard !arguments.hasAny(["--to"]), !arguments.has("--replace") else {
             throw CommandFailure.misused("--follow can't be combined with --to or --replace")
         }
-        let urls = try arguments.words[0].split(separator: ",", omittingEmptySubsequences: false)
-            .map { try url($0.filter { !$0.isWhitespace }) }
-        let days = try arguments.integer("--keep-days", in: 0...36_500) ?? 30
+        let (urls, days) = (try nodes(in: arguments), try keepDays(in: arguments))
         try Tunnel.requireLibrary(for: urls)
         for stop in [SIGTERM, SIGINT] {
             signal(stop) { _ in BackupCommand.isStopped.store(true, ordering: .relaxed) }

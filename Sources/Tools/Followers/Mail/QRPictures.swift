@@ -36,7 +36,7 @@ struct QRPictures {
     private mutating func draw(_ code: String, with program: String) throws(MailFailure) -> [UInt8]
     {
         // Other users of the machine could read the code if it were an argument.
-        let run = try ChildProcess(
+        let run = try ChildProcess.forMail(
             program, Self.options, input: Array(code.utf8), keeping: .output, timeout: Self.timeout)
         guard case .exited(let status, let bytes) = run.end(within: Self.timeout + Self.timeout)
         else {

@@ -15,11 +15,23 @@ struct Sendmail {
     }
 
     func begin(_ message: [UInt8], timeout: Milliseconds) throws(MailFailure) -> ChildProcess {
-        try ChildProcess(program, ["-t", "-i"], input: message, keeping: .errors, timeout: timeout)
+        try .forMail(program, ["-t", "-i"], input: message, keeping: .errors, timeout: timeout)
     }
 }
 
 extension ChildProcess {
+    /// If a program can't be started, every message would fail.
+    static func forMail(
+        _ program: String, _ arguments: [String], input: [UInt8], keeping stream: Stream,
+        timeout: Milliseconds
+    ) throws(MailFailure) -> ChildProcess {
+        do {
+            return try .init(program, arguments, input: input, keeping: stream, timeout: timeout)
+        } catch {
+            throw MailFailure(cause: .account, reason: error.reason)
+        }
+    }
+
     /// For a run of `sendmail`. Nil if it is still running after `span`.
     func result(within span: Milliseconds) -> Result<Void, MailFailure>? {
         switch end(within: span) {

@@ -33,6 +33,8 @@ for program in backup:operator mail:seller webhooks:seller; do
 done
 PROGRAM_SETTINGS=${HAS_MAIL:+' "sends_mail": true,'}
 watched=${HAS_BACKUP:+'"backup",'}${HAS_MAIL:+'"mail",'}${HAS_WEBHOOKS:+'"webhooks",'}
+# Versions before 0.4 don't start with this word.
+holdfast version | grep -q '^holdfast 0\.[0-3]\.' || watched=$watched${HAS_OFFSITE:+'"offsite",'}
 # Versions before 0.3 don't start with this setting.
 holdfast version | grep -q '^holdfast 0\.[0-2]\.' ||
     PROGRAM_SETTINGS=$PROGRAM_SETTINGS${watched:+" \"watch\": [$watched],"}

@@ -1,4 +1,5 @@
 import CLinux
+import CommandSupport
 import Glibc
 import Primitives
 import SystemIO
@@ -20,6 +21,7 @@ final class ChildProcess {
     private var pid: pid_t = 0
     private let kept: UnsafeMutablePointer<FILE>
     private let timeout: Milliseconds
+    private let hasOwnGroup: Bool
 
     static let keptBytesMax = 4_096
 
@@ -30,17 +32,18 @@ final class ChildProcess {
         return paths.first { FileSystem.isFile($0) && access($0, X_OK) == 0 }
     }
 
+    /// - Parameter hasOwnGroup: false if a signal to this process's group should reach it too.
     init(
         _ program: String, _ arguments: [String], input bytes: [UInt8], keeping stream: Stream,
-        timeout: Milliseconds
-    ) throws(MailFailure) {
+        timeout: Milliseconds, hasOwnGroup: Bool = true
+    ) throws(CommandFailure) {
         // Unlike a pipe, a file can't block this process if the program doesn't read.
         guard let input = tmpfile() else { throw Self.failure("a temporary file", errno) }
         defer { fclose(input) }
         guard fwrite(bytes, 1, bytes.count, input) == bytes.count, fflush(input) == 0,
             lseek(fileno(input), 0, SEEK_SET) == 0, let kept = tmpfile()
         else { throw Self.failure("a temporary file", errno) }
-        (self.kept, self.timeout) = (kept, timeout)
+        (self.kept, self.timeout, self.hasOwnGroup) = (kept, timeout, hasOwnGroup)
         let code = start([program] + arguments, reading: fileno(input), keeping: stream)
         guard code == 0 else { throw Self.failure(program, code) }
     }
@@ -48,26 +51,29 @@ final class ChildProcess {
     deinit { fclose(kept) }
 
     /// Nil if the program is still running after `span`.
-    func end(within span: Milliseconds) -> End? {
+    func end(within span: Milliseconds, keeping bytesMax: Int = keptBytesMax) -> End? {
         let end = SystemClock.monotonicNow() + span
         var status: Int32 = 0
         while waitpid(pid, &status, WNOHANG) == 0 {
-            if SystemClock.monotonicNow() > beganAt + timeout { kill(-pid, SIGKILL) }
+            if SystemClock.monotonicNow() > beganAt + timeout {
+                kill(hasOwnGroup ? -pid : pid, SIGKILL)
+            }
             if SystemClock.monotonicNow() > end { return nil }
             usleep(1_000)
         }
         // wait(2): the low seven bits are the signal, the next byte the exit code.
         guard status & 0x7f == 0 else { return .killed }
-        var bytes = [UInt8](repeating: 0, count: Self.keptBytesMax)
+        let size = max(0, lseek(fileno(kept), 0, SEEK_END))
+        var bytes = [UInt8](repeating: 0, count: min(size, bytesMax))
         let count = max(0, pread(fileno(kept), &bytes, bytes.count, 0))
         return .exited(status >> 8, Array(bytes[..<count]))
     }
 
-    private static func failure(_ subject: String, _ code: Int32) -> MailFailure {
-        MailFailure(cause: .account, reason: "\(subject): \(String(cString: strerror(code)))")
+    private static func failure(_ subject: String, _ code: Int32) -> CommandFailure {
+        CommandFailure("\(subject): \(String(cString: strerror(code)))")
     }
 
-    /// The program gets a process group of its own, and none of this process's blocked signals.
+    /// The program gets none of this process's blocked signals.
     private func start(_ command: [String], reading input: Int32, keeping stream: Stream) -> Int32 {
         var (actions, attributes) = (posix_spawn_file_actions_t(), posix_spawnattr_t())
         posix_spawn_file_actions_init(&actions)
@@ -81,9 +87,9 @@ final class ChildProcess {
         sigfillset(&all)
         posix_spawnattr_setsigmask(&attributes, &none)
         posix_spawnattr_setsigdefault(&attributes, &all)
+        let group = hasOwnGroup ? POSIX_SPAWN_SETPGROUP : 0
         posix_spawnattr_setflags(
-            &attributes,
-            Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP))
+            &attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | group))
         let words = command.map { (word: String) in strdup(word) }
         defer { for word in words { free(word) } }
         return posix_spawn(&pid, command[0], &actions, &attributes, words + [nil], environ)

@@ -1,0 +1,103 @@
+import API
+package import CommandSupport
+import Glibc
+import Primitives
+import SystemIO
+
+/// `holdfast offsite`. It takes the arguments of `holdfast backup --follow`, so that both services
+/// can read one file of settings.
+package enum OffsiteCommand {
+    private static let help = """
+        USAGE: holdfast offsite URL,URL,… --follow DIR --to REMOTE --state DIR [OPTIONS]
+
+        Keeps a copy of a backup folder in REMOTE's folder `now`, with rclone. Files that leave the
+        backup folder early, as after a restore, go to `removed`. The command runs until you stop
+        it, and tells the nodes at the URLs how the copy is, for `GET /health`. You can kill it at
+        any time.
+
+        OPTIONS
+          --follow DIR       the folder of `holdfast backup --follow`, which is only read
+          --to REMOTE        a remote of rclone, such as `offsite:`. Use the type `crypt`
+          --state DIR        where the command keeps its lock, and remembers what it has sent
+          --keep-days DAYS   the age at which files in `removed` are deleted, 30 by default
+          --key-file FILE    file with an operator's or administrator's key
+          --every SECONDS    the pause between two runs, 60 by default
+          --once             do one run without telling the nodes, and exit with 1 if it fails
+          --rate BYTES       has no effect here. To limit uploads, set RCLONE_BWLIMIT
+
+        """
+
+    private static let pauseAfterFailureSeconds: Int64 = 10
+
+    package static var command: Subcommand {
+        Subcommand(
+            "offsite", "keep a copy of a backup folder off site", help: help,
+            CommandSyntax(
+                words: ["URL"], options: ["--follow", "--to", "--state", "--keep-days", "--every"],
+                repeatable: ["--key-file", "--rate"], flags: ["--once"])
+        ) { arguments in
+            let urls = try BackupCommand.nodes(in: arguments)
+            let (folder, remote) = (try arguments.needed("--follow"), try arguments.needed("--to"))
+            guard remote.contains(":") || remote.hasPrefix("/") else {
+                throw CommandFailure.misused("--to needs a remote with its colon, as in offsite:")
+            }
+            let (state, days) = (
+                try arguments.needed("--state"), try BackupCommand.keepDays(in: arguments)
+            )
+            let seconds: Int64 = try arguments.integer("--every", in: 1...300) ?? 60
+            try lock(state)
+            let copier = try OffsiteCopier(
+                // rclone would take a relative path with a colon for a remote.
+                from: folder.hasPrefix("/") ? folder : "./\(folder)", to: remote,
+                stateFolder: state, keepDays: days)
+            if arguments.has("--once") {
+                try copier.run { _ in }
+            } else {
+                try Tunnel.requireLibrary(for: urls)
+                exitOnStopSignals()
+                let health = HealthReporter(.offsite, state, to: urls, keyFile: arguments.keyFile)
+                try health.accompany { keepCopying(copier, every: seconds, telling: health) }
+            }
+            return ExitCode.success
+        }
+    }
+
+    /// Unlike `DirectoryLock`, this one is inherited by rclone, which may outlive this process.
+    private static func lock(_ folder: String) throws {
+        FileSystem.hideNewFiles()
+        var disk = PosixDisk()
+        try disk.makeDirectory(folder)
+        let file = open("\(folder)/lock", O_RDWR | O_CREAT, 0o600)
+        guard file < 0 || flock(file, LOCK_EX | LOCK_NB) != 0 else { return }
+        let cause = errno == EWOULDBLOCK ? "another run has it" : String(cString: strerror(errno))
+        throw CommandFailure("can't lock \(folder): \(cause)")
+    }
+
+    private static func keepCopying(
+        _ copier: OffsiteCopier, every seconds: Int64, telling health: HealthReporter
+    ) {
+        var verdict = OffsiteVerdict(startedAt: SystemClock.monotonicNow())
+        func tell() {
+            let now = Instant(monotonic: SystemClock.monotonicNow(), wall: SystemClock.wallNow())
+            verdict.tell(at: now, health.note)
+        }
+        while true {
+            var pause = seconds
+            do {
+                try copier.run {
+                    verdict.completeAt = $0
+                    tell()
+                }
+                verdict.runEnded(failure: nil)
+            } catch {
+                report("\(error)", as: .error)
+                verdict.runEnded(failure: "\(error)")
+                if !verdict.isFailing { pause = min(seconds, pauseAfterFailureSeconds) }
+            }
+            for _ in 0..<pause {
+                tell()
+                SystemClock.sleep(until: SystemClock.monotonicNow() + .seconds(1))
+            }
+        }
+    }
+}

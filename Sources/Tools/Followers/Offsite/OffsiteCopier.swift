@@ -1,0 +1,156 @@
+import CommandSupport
+import Primitives
+import SystemIO
+
+/// Carries out the planner's steps, and remembers each one after it is done. A step can be
+/// repeated, so the program may be killed at any moment.
+final class OffsiteCopier {
+    private let folder: OriginalFolder
+    private let stateFolder: String
+    private var remote: Remote
+    private var memory: OffsiteMemory
+    private var retention: Retention
+    /// The files that this run couldn't read back.
+    private var missed: Set<String> = []
+
+    private static let memoryName = "sent"
+
+    init(from path: String, to name: String, stateFolder: String, keepDays: Int) throws {
+        folder = OriginalFolder(path: path)
+        self.stateFolder = stateFolder
+        remote = try Remote(name, logFile: "\(stateFolder)/rclone.log")
+        let stored = (try? readFile("\(stateFolder)/\(Self.memoryName)")) ?? []
+        memory = OffsiteMemory(stored, of: name) ?? OffsiteMemory(remote: name)
+        retention = Retention(days: keepDays)
+    }
+
+    /// Brings the copy up to date.
+    /// - Parameter progress: often gets the time up to which the copy is complete.
+    func run(progress: @escaping (WallTime) -> Void) throws {
+        var planner = OffsitePlanner()
+        missed = []
+        while true {
+            let originals = try folder.scan()
+            let now = Instant(monotonic: SystemClock.monotonicNow(), wall: SystemClock.wallNow())
+            let snapshots = originals.files.filter { Originals.isSnapshot($0.name) }.map(\.time)
+            let horizon = retention.horizon(snapshots: snapshots.sorted(), at: now)
+            let step = planner.nextStep(from: originals, &memory, horizon: horizon, at: now.wall)
+            remote.whileWaiting = { [time = memory.completeAt] in progress(time) }
+            remote.whileWaiting()
+            if let step { try perform(step, originals) }
+            try save()
+            if step == nil { return }
+        }
+    }
+
+    private func save() throws {
+        var disk = PosixDisk()
+        try disk.makeDirectory(stateFolder)
+        try disk.writeFile(Self.memoryName, in: stateFolder, memory.encoded)
+    }
+
+    private func perform(_ step: OffsitePlanner.Step, _ originals: Originals) throws {
+        switch step {
+        case .list:
+            let (sizes, known) = (try remote.sizes(in: .now), memory.removed)
+            memory.removed = Dictionary(
+                uniqueKeysWithValues: try remote.sizes(in: .removed).keys.map {
+                    ($0, known[$0, default: nil])
+                })
+            memory.learn(sizes, beside: originals)
+            memory.listedAt = SystemClock.wallNow()
+        case .probe(let names):
+            let sizes = try remote.sizes(of: names, in: .now)
+            for name in names where sizes[name] != memory.current[name]?.bytes { doubt(name) }
+        case .send(let files, let isOrdered):
+            let checksums = try files.map { try folder.checksum(of: $0.name) }
+            try remote.send(files.map(\.name), from: folder.path, isOrdered: isOrdered)
+            // rclone passes over a file that has just disappeared.
+            for (file, checksum) in zip(files, checksums) where folder.file(file.name) == file {
+                memory.current[file.name] = originals.copy(of: file, checksum: checksum)
+            }
+        case .compare(let files): try compare(files, originals, trustsChecksums: true)
+        case .check(let files): try compare(files, originals, trustsChecksums: false)
+        case .date(let names, let place):
+            let times = try remote.times(of: names, in: place)
+            for name in names {
+                switch (place, times[name]) {
+                case (.now, nil): memory.current[name] = nil
+                case (.now, let time?): memory.current[name]?.time = time
+                case (.removed, let time): memory.removed[name] = time.map { .some($0) }
+                }
+            }
+        case .setAside(let names): try setAside(names)
+        case .delete(let names, let place):
+            report("deleting \(names.count) old files from \(place.rawValue)")
+            memory.erasedAt = .zero
+            try save()
+            try remote.delete(names, in: place)
+            for name in names {
+                if place == .now { memory.current[name] = nil } else { memory.removed[name] = nil }
+            }
+        case .erase:
+            do {
+                try remote.eraseHiddenVersions()
+            } catch {
+                throw CommandFailure("the remote may keep deleted files as old versions: \(error)")
+            }
+            memory.erasedAt = SystemClock.wallNow()
+        }
+    }
+
+    /// If the remote has lost one file, it may have lost others, so it is listed again.
+    private func doubt(_ name: String) {
+        report("the remote's \(name) is missing, or differs from the folder's", as: .warning)
+        memory.listedAt = .zero
+    }
+
+    /// Sets wrong copies aside, so that the planner sends their originals.
+    private func compare(_ files: [Originals.File], _ originals: Originals, trustsChecksums: Bool)
+        throws
+    {
+        let pairs = try files.map { (file: $0, checksum: try folder.checksum(of: $0.name)) }
+        let unsure = pairs.filter {
+            !trustsChecksums || memory.current[$0.file.name]?.checksum != $0.checksum
+        }.map(\.file.name)
+        let verdicts = unsure.isEmpty ? [:] : try remote.compare(unsure, with: folder.path)
+        var wrong: [String] = []
+        for (file, checksum) in pairs {
+            guard var copy = memory.current[file.name] else { continue }
+            switch verdicts[file.name] ?? .same {
+            case .same: memory.current[file.name] = originals.copy(of: file, checksum: checksum)
+            case .missing:
+                guard missed.insert(file.name).inserted else {
+                    throw CommandFailure("the remote lists \(file.name), but doesn't return it")
+                }
+                doubt(file.name)
+            case .different:
+                let mayBeBetter = copy.mayBeBetter(than: file, checksum, of: originals.history)
+                if !mayBeBetter || folder.isWhole(file.name) {
+                    if !trustsChecksums { doubt(file.name) }
+                    wrong.append(file.name)
+                    continue
+                }
+                report("\(file.name) is damaged in the folder, so its copy stays", as: .warning)
+                (copy.time, copy.originalBytes) = (file.time, file.bytes)
+                copy.history = originals.history
+                memory.current[file.name] = copy
+            }
+        }
+        try setAside(wrong)
+    }
+
+    private func setAside(_ names: [String]) throws {
+        let histories = Dictionary(grouping: names) {
+            memory.current[$0]?.history ?? OffsiteMemory.Copy.unknownHistory
+        }
+        for (history, names) in histories.sorted(by: { $0.key < $1.key }) {
+            report("moving \(names.count) files to removed/\(history)")
+            try remote.setAside(names, under: history)
+            for name in names {
+                let time = memory.current.removeValue(forKey: name)?.time
+                memory.removed["\(history)/\(name)"] = .some(time)
+            }
+        }
+    }
+}

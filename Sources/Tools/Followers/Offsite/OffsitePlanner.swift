@@ -1,0 +1,190 @@
+import Primitives
+
+/// The closed files of a backup folder that has a snapshot.
+struct Originals {
+    struct File: Equatable {
+        let name: String
+        let bytes: Int
+        let time: WallTime
+    }
+
+    /// Sorted by name, which is the order of the log.
+    let files: [File]
+    /// The newest one that can be opened.
+    let snapshot: File
+    let history: String
+
+    static func isSnapshot(_ name: String) -> Bool { name.hasSuffix(".tar") }
+
+    /// The log that a restore needs after `snapshot`. Its first file may begin before that.
+    var tail: [File] {
+        let logs = files.filter { !Self.isSnapshot($0.name) }
+        return Array(logs[(logs.lastIndex { $0.name < snapshot.name } ?? 0)...])
+    }
+
+    /// What to remember about a file that the remote has.
+    func copy(of file: File, checksum: String?) -> OffsiteMemory.Copy {
+        .init(
+            bytes: file.bytes, time: file.time, originalBytes: file.bytes, history: history,
+            checksum: checksum)
+    }
+}
+
+/// Decides the steps of one run. After each step, and in the middle of one, the remote restores at
+/// least what it did before. Steps are small, so that new files needn't wait for old ones.
+struct OffsitePlanner {
+    enum Step {
+        /// Lists the whole remote.
+        case list
+        /// Asks whether the remote still has these files, which shows a remote that was changed.
+        case probe([String])
+        case send([Originals.File], isOrdered: Bool)
+        /// Finds out whether the remote's files of the same names are copies of these.
+        case compare([Originals.File])
+        /// Reads copies back.
+        case check([Originals.File])
+        /// Asks for the times of files that this program hasn't sent.
+        case date([String], in: Remote.Folder)
+        /// Moves files from `now` to `removed`.
+        case setAside([String])
+        case delete([String], in: Remote.Folder)
+        /// Deletes the versions that the remote has only hidden.
+        case erase
+    }
+
+    private(set) var hasListed = false
+    private var hasProbed = false
+    private var hasChecked = false
+
+    private static let stepFilesMax = 500
+    private static let checkedFilesMax = 2
+    /// Downloads cost money. Of larger files, only the newest snapshot is read back, once a day.
+    private static let checkedBytesMax = 4 << 20
+
+    /// Nil at the end of the run.
+    /// - Parameter horizon: files from before this time needn't be kept.
+    mutating func nextStep(
+        from folder: Originals, _ memory: inout OffsiteMemory, horizon: WallTime, at now: WallTime
+    ) -> Step? {
+        func isDue(_ last: WallTime) -> Bool { last > now || now - last >= Retention.day }
+        if memory.history != folder.history || memory.listedAt == .zero
+            || !hasListed && isDue(memory.listedAt)
+        {
+            (hasListed, hasProbed) = (true, true)
+            return .list
+        }
+        let unsent = folder.files.filter { !memory.has($0, of: folder.history) }
+        if !hasProbed {
+            hasProbed = true
+            let newest = [folder.snapshot.name, memory.current.keys.max()].compactMap(\.self)
+            let names = Set(newest).filter { memory.current[$0] != nil }.sorted()
+            if !names.isEmpty { return .probe(names) }
+        }
+        memory.completeAt = min(now, unsent.map(\.time).min() ?? now)
+        if !unsent.isEmpty { return Self.sending(unsent, from: folder, memory) }
+        let isErasing = isDue(memory.erasedAt)
+        if let step = Self.removal(from: folder, memory, before: horizon, isErasing: isErasing) {
+            return step
+        }
+        if !hasChecked {
+            hasChecked = true
+            let small = folder.files.filter { $0.bytes <= Self.checkedBytesMax }
+            let next = small.firstIndex { $0.name > memory.lastChecked } ?? 0
+            var files = Array((small[next...] + small[..<next]).prefix(Self.checkedFilesMax))
+            memory.lastChecked = files.last?.name ?? memory.lastChecked
+            if hasListed, !files.contains(folder.snapshot) { files.append(folder.snapshot) }
+            if !files.isEmpty { return .check(files) }
+        }
+        return isErasing ? .erase : nil
+    }
+
+    /// The newest snapshot goes first, and then its log in order, so that the copy has no gap at
+    /// its end. Older snapshots go last, when their log is there.
+    private static func sending(
+        _ unsent: [Originals.File], from folder: Originals, _ memory: OffsiteMemory
+    ) -> Step {
+        let groups = [
+            unsent.filter { $0 == folder.snapshot },
+            folder.tail.filter { !memory.has($0, of: folder.history) },
+            unsent.filter { !Originals.isSnapshot($0.name) }, Array(unsent.suffix(1)),
+        ]
+        let place = groups.firstIndex { !$0.isEmpty } ?? 0
+        let files = Array(groups[place].prefix(stepFilesMax))
+        let taken = files.filter { memory.current[$0.name] != nil }
+        return taken.isEmpty ? .send(files, isOrdered: place < 2) : .compare(taken)
+    }
+
+    /// A file that has left the folder stays in `now` until a later snapshot, or another history,
+    /// replaces it. So a folder that has lost its newest files takes nothing from the copy.
+    private static func removal(
+        from folder: Originals, _ memory: OffsiteMemory, before horizon: WallTime, isErasing: Bool
+    ) -> Step? {
+        func batch(_ names: some Sequence<String>) -> [String]? {
+            // A log without its snapshot is ignored, but a snapshot without its log has a gap.
+            let sorted = names.sorted()
+            let snapshots = sorted.filter(Originals.isSnapshot)
+            let first = (snapshots.isEmpty ? sorted : snapshots).prefix(stepFilesMax)
+            return first.isEmpty ? nil : Array(first)
+        }
+        let present = Set(folder.files.map(\.name))
+        let gone = memory.current.filter { !present.contains($0.key) }
+        if let names = batch(gone.filter { $0.value.time == nil }.keys) {
+            return .date(names, in: .now)
+        }
+        let replaced = gone.filter { _, copy in
+            copy.time ?? .zero <= folder.snapshot.time
+                || ![folder.history, OffsiteMemory.Copy.unknownHistory].contains(copy.history)
+        }
+        if let names = batch(replaced.keys) {
+            let old = names.filter { replaced[$0]?.time ?? .zero < horizon }
+            return old.isEmpty ? .setAside(names) : .delete(old, in: .now)
+        }
+        if let paths = batch(memory.removed.filter { $0.value == nil }.keys) {
+            return .date(paths, in: .removed)
+        }
+        // Erasing lists the remote, so these wait for it, although one may expire every minute.
+        guard isErasing else { return nil }
+        return batch(memory.removed.filter { $0.value ?? .zero < horizon }.keys)
+            .map { .delete($0, in: .removed) }
+    }
+}
+
+extension OffsiteMemory {
+    fileprivate func has(_ file: Originals.File, of history: String) -> Bool {
+        guard let copy = current[file.name] else { return false }
+        return copy.history == history && copy.time == file.time && copy.originalBytes == file.bytes
+    }
+
+    /// Takes in a list of `now`. A file with the name and size of an original counts as its copy,
+    /// unless it may be from another history. Only a snapshot's name tells histories apart.
+    mutating func learn(_ sizes: [String: Int], beside folder: Originals) {
+        let originals = Dictionary(uniqueKeysWithValues: folder.files.map { ($0.name, $0) })
+        let snapshots = sizes.keys.filter(Originals.isSnapshot)
+        let sharedCount = snapshots.count { originals[$0] != nil }
+        let doubted =
+            sharedCount == 0 ? folder.files : sharedCount < snapshots.count ? folder.tail : []
+        let doubtedNames = Set(doubted.map(\.name))
+        let known = current
+        current = [:]
+        for (name, bytes) in sizes where name.prefix(20).utf8.allSatisfy({ 0x30...0x39 ~= $0 }) {
+            if let copy = known[name] {
+                current[name] = copy.bytes == bytes ? copy : Copy(bytes: bytes)
+            } else if let file = originals[name], file.bytes == bytes, !doubtedNames.contains(name)
+            {
+                current[name] = folder.copy(of: file, checksum: nil)
+            } else {
+                current[name] = Copy(bytes: bytes)
+            }
+        }
+        history = folder.history
+    }
+}
+
+extension OffsiteMemory.Copy {
+    /// For a copy that differs from its original: whether the original may be the damaged one.
+    func mayBeBetter(than file: Originals.File, _ checksum: String, of history: String) -> Bool {
+        self.history == history
+            ? self.checksum != checksum && bytes >= file.bytes
+            : self.history == Self.unknownHistory && bytes > file.bytes
+    }
+}

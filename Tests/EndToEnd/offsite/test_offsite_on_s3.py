@@ -1,0 +1,155 @@
+"""`holdfast offsite` against SeaweedFS. Two variables make the long test smaller."""
+
+import contextlib
+import json
+import os
+import random
+import re
+import shutil
+import signal
+import socket
+import socketserver
+import subprocess
+import threading
+import time
+
+import pytest
+from cluster import wait_until
+from commands import attempt, run, running
+from offsite_site import BRING_BACK, Site, contents
+from ports import free_port
+from test_backup_folder import add_file, restored_index, shop  # noqa: F401
+from test_restore import spans
+
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(7200)]
+
+FILES = int(os.environ.get("HOLDFAST_OFFSITE_FILES", "40000"))
+KILLS = int(os.environ.get("HOLDFAST_OFFSITE_KILLS", "50"))
+
+
+@pytest.fixture(scope="module")
+def weed(tmp_path_factory):
+    if path := shutil.which("weed"):
+        return path
+    if not shutil.which("micromamba"):
+        pytest.skip("micromamba is needed to install SeaweedFS")
+    folder = tmp_path_factory.mktemp("seaweedfs")
+    install = ["micromamba", "create", "-yq", "-r", folder / "cache", "-c", "conda-forge"]
+    run(*install, "-p", folder / "tools", "seaweedfs")
+    return folder / "tools/bin/weed"
+
+
+@pytest.fixture
+def site(weed, shop, tmp_path):  # noqa: F811
+    port, data = free_port(), tmp_path / "s3"
+    data.mkdir()
+    user = {"name": "test", "credentials": [{"accessKey": "a", "secretKey": "s"}]}
+    (data / "s3.json").write_text(json.dumps({"identities": [user | {"actions": ["Admin"]}]}))
+    words = ["-ip=127.0.0.1", "-dir=.", "-master.telemetry=false", "-master.volumeSizeLimitMB=500"]
+    words += ["-s3", "-s3.config=s3.json", f"-s3.port={port}", "-s3.port.iceberg=0"]
+    words += [f"-{part}.port={free_port()}" for part in ("master", "volume", "filer")]
+    words += [f"-{part}.port.grpc={free_port()}" for part in ("master", "volume", "filer", "s3")]
+    with (data / "log").open("w") as log, running(weed, "server", *words, cwd=data, stderr=log):
+        account = ["access_key_id=a", "secret_access_key=s", f"endpoint=http://127.0.0.1:{port}"]
+        site = Site(tmp_path, ["s3", "provider=SeaweedFS", *account])
+        site.shop, site.port = shop, port
+        add_file(shop, site.folder)
+        write = ["rclone", "copyto", data / "s3.json", "storage:bucket/first"]
+        wait_until(lambda: attempt(*write, **site.settings).returncode == 0, "the S3 server")
+        yield site
+
+
+def count_requests(site, action):
+    """Sends the action's requests through a relay. Returns their number."""
+    methods = []
+
+    class Relay(socketserver.BaseRequestHandler):
+        def handle(self):
+            with socket.create_connection(("127.0.0.1", site.port)) as server:
+                threading.Thread(target=carry, args=(server, self.request), daemon=True).start()
+                carry(self.request, server)
+
+    def carry(source, target):
+        with contextlib.suppress(OSError):
+            while data := source.recv(1 << 16):
+                methods.extend(re.findall(rb"([A-Z]+) /\S* HTTP/1.1\r\n", data))
+                target.sendall(data)
+            target.shutdown(socket.SHUT_RDWR)
+
+    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay) as relay:
+        threading.Thread(target=relay.serve_forever, daemon=True).start()
+        setting, began = "RCLONE_CONFIG_STORAGE_ENDPOINT", time.monotonic()
+        site.environment[setting] = f"http://127.0.0.1:{relay.server_address[1]}"
+        try:
+            action()
+        finally:
+            del site.environment[setting]
+            relay.shutdown()
+    kinds = {method.decode(): methods.count(method) for method in sorted(set(methods))}
+    print(f"{len(methods)} requests in {time.monotonic() - began:.1f} s: {kinds}")
+    return len(methods)
+
+
+def reach(site):
+    """Fetches and verifies the copy without its fillers. Returns its last index."""
+    shutil.rmtree(site.path / "backup", ignore_errors=True)
+    without_fillers = site.environment | {"RCLONE_EXCLUDE": "0" * 20 + "-*.log"}
+    run("sh", "-ec", BRING_BACK, cwd=site.path, env=without_fillers)
+    return spans(site.path / "backup")[-1]["last_index"]
+
+
+def test_a_large_copy_is_continued_cheaply_and_survives_kills(site):
+    site.add_fillers(range(FILES))
+    # The recipe's own `sync`, only with more uploads at a time.
+    site.rclone("sync", site.folder, "offsite:now", "--transfers=16", "--s3-no-head")
+    if FILES <= 1_000:
+        assert count_requests(site, site.copy_by_recipe) > FILES
+    assert count_requests(site, site.copy) < 60 + FILES / 500
+    assert count_requests(site, site.copy) < 20
+    goal = add_file(site.shop, site.folder)
+    began = time.monotonic()
+    assert count_requests(site, site.copy) < 30
+    seconds = time.monotonic() - began
+
+    reaches, kills, fillers = [reach(site)], 0, FILES
+    while kills < KILLS:
+        if reaches[-1] == goal:
+            goal = add_file(site.shop, site.folder)
+        # Some runs have old files to set aside, and some have lost their memory.
+        if random.random() < 0.3 and fillers:
+            fillers -= 1
+            site.add_fillers([fillers])[0].unlink()
+        if random.random() < 0.1:
+            shutil.rmtree(site.state, ignore_errors=True)
+        with (
+            running(*site.command("--once"), **site.settings) as copy,
+            contextlib.suppress(subprocess.TimeoutExpired),
+        ):
+            copy.wait(random.uniform(0, 1.3 * seconds))
+        assert copy.returncode in (0, -signal.SIGKILL)
+        kills += copy.returncode != 0
+        reaches.append(reach(site))
+    print(reaches)
+    assert reaches == sorted(reaches) and len(set(reaches)) > KILLS // 20
+    site.copy()
+    assert reach(site) == restored_index(site.shop, site.path / "backup") == goal
+    names = {name for name in site.rclone("lsf", "offsite:now").split() if name != "lock"}
+    assert names == set(contents(site.folder))
+
+
+def test_no_version_of_an_expired_file_stays_in_a_versioned_bucket(site):
+    def count_versions():
+        listing = ["lsf", "-R", "--files-only", "--s3-versions", "storage:bucket/holdfast"]
+        return len(site.rclone(*listing).splitlines())
+
+    site.rclone("backend", "versioning", "storage:bucket", "Enabled")
+    [expired] = site.add_fillers([1], days_old=32)
+    site.copy()
+    site.rclone("copy", "--ignore-times", expired, "offsite:now")
+    expired.unlink()
+    site.copy_by_recipe()
+    kept = len(contents(site.folder)) + len(["lock"])
+    assert count_versions() > kept
+    shutil.rmtree(site.state)
+    site.copy()
+    assert count_versions() == kept and site.is_complete()
