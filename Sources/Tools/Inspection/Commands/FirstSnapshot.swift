@@ -20,10 +20,9 @@ struct FirstSnapshot {
                 writeToStandardError("waiting for the first snapshot: \(bytes) bytes so far\n")
                 (told, progressAt) = (bytes, now)
             }
-            guard now < progressAt + (isRunning ? Self.silenceTimeout : Self.startTimeout) else {
-                return writeToStandardError(
-                    "\(folder) has no snapshot. If it is for `holdfast backup --follow`, that "
-                        + "program's log says why\n")
+            if now >= progressAt + (isRunning ? Self.silenceTimeout : Self.startTimeout) {
+                guard isRunning else { return }
+                return writeToStandardError("no snapshot arrives; see the backup program's log\n")
             }
             SystemClock.sleep(until: now + Milliseconds(500))
         }
