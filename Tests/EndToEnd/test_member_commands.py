@@ -6,6 +6,7 @@ import os
 import re
 import subprocess
 
+import holdfast
 import pytest
 from cluster import PATIENCE_SECONDS, ROOT, wait_until
 from commands import PROGRAMS, attempt, run, running
@@ -264,3 +265,21 @@ def test_a_node_that_cannot_be_reached_or_exits_is_refused(pair):
 
     wait_until(is_exit_reported, "the reason")
     assert pair.members() == {"1": "leader"}
+
+
+@pytest.mark.slow
+def test_a_slow_snapshot_counts_as_progress(pair):
+    """The transfer takes 40 s, which is twice as long as the command waits for progress."""
+    change(pair.first, log_retention_seconds=0, log_segment_bytes=65_536)
+    change(pair.second, snapshot_bytes_per_second_max=65_536)
+    pair.start_both()
+    admin = holdfast.Client([pair.url], pair.options[3].read_text().strip())
+    first_segment = min(pair.first.parent.glob("data/wal/0*"))
+    for number in range(20):
+        seats = [{"id": os.urandom(8).hex()} for _ in range(1_000)]
+        section = {"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": seats}]}
+        admin.call("POST", "/venues", {"name": "Arena", "sections": [section]}, key=f"{number}")
+        admin.call("POST", "/cluster/flush")
+    wait_until(lambda: not first_segment.exists(), "a shorter log")
+    output = run(HOLDFAST, "cluster", "add", pair.new_url, *pair.options, "--wait", 5)
+    assert "node 2 has received" in output and output.endswith("node 2 now votes\n"), output

@@ -37,9 +37,13 @@ struct CatchUp {
     private var latest: Traffic?
     /// The smallest number of entries that the node has lacked.
     private var lackedMin = Int64.max
+    /// A node restarts to install a snapshot, and doesn't answer in the meantime.
+    private var installationTime = Milliseconds.zero
 
     /// Fewer bytes between two polls are only heartbeats.
     private static let transferBytesMin: Int64 = 16_384
+    /// A slow disk.
+    private static let installedBytesPerSecond: Int64 = 10 << 20
     /// A connected node gets this many times `--wait`, because the leader may be writing a snapshot
     /// for it.
     private static let connectedFactor: Int64 = 4
@@ -57,6 +61,8 @@ struct CatchUp {
         replacing replaced: String?, look: () -> ClusterStatus?
     ) throws(CommandFailure) -> ClusterStatus {
         var progressAt = SystemClock.monotonicNow()
+        var answeredAt = progressAt
+        var wasConnected = false
         while true {
             let cluster = look()
             let member = cluster?.member(node.id)
@@ -70,8 +76,13 @@ struct CatchUp {
                     progressAt = SystemClock.monotonicNow()
                 }
             }
-            let seconds = patience.seconds * (own != nil && isConnected ? Self.connectedFactor : 1)
-            guard SystemClock.monotonicNow() <= progressAt + .seconds(seconds) else {
+            let now = SystemClock.monotonicNow()
+            if own != nil { (answeredAt, wasConnected) = (now, wasConnected || isConnected) }
+            let seconds = patience.seconds * (wasConnected ? Self.connectedFactor : 1)
+            let deadline =
+                own == nil
+                ? answeredAt + .seconds(patience.seconds) : progressAt + .seconds(seconds)
+            guard now <= deadline + installationTime else {
                 throw CommandFailure("node \(node.id) \(obstacle(after: seconds))")
             }
             patience.client.wait(Milliseconds(500))
@@ -87,7 +98,7 @@ struct CatchUp {
     /// - Returns: whether the node has come closer. Keeping its distance isn't enough.
     private mutating func reportProgress(_ match: Int64, of commit: Int64) -> Bool {
         let earlier = latest
-        latest = Traffic(of: node.url, patience.client)
+        latest = Traffic(of: node.url, patience.client) ?? earlier
         let lacked = max(commit, 0) - max(min(match, commit), 0)
         if lacked < lackedMin {
             lackedMin = lacked
@@ -98,6 +109,7 @@ struct CatchUp {
         guard match == 0, let earlier, let latest, latest.connected > 0,
             latest.receivedBytes - earlier.receivedBytes >= Self.transferBytesMin
         else { return false }
+        installationTime = .seconds(latest.receivedBytes / Self.installedBytesPerSecond)
         writeToStandardOutput("node \(node.id) has received \(latest.receivedBytes) bytes\n")
         return true
     }
