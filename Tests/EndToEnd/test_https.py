@@ -103,7 +103,8 @@ def test_the_payment_program_calls_its_provider_over_tls(tmp_path):
     with (Server(serve, make_certificate(tmp_path)) as stripe,
           (tmp_path / "payments.log").open("w") as log,
           running(*trusting(tmp_path / "certificate.pem"), PROGRAMS / "holdfast-payments", "stripe",
-                  "--listen", f"127.0.0.1:{free_port()}", "--node", stripe.url,
+                  "--listen", f"127.0.0.1:{free_port()}",
+                  "--node", f"http://127.0.0.1:{free_port()}",
                   "--provider-url", stripe.url, *words, stderr=log)):
         wait_until(lambda: requests, "a call to the provider")
     assert requests[0].headers["authorization"] == "Bearer sk_test_https"
