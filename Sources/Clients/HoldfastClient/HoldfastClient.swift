@@ -18,6 +18,8 @@ public struct HoldfastClient: Sendable {
     let isStrict: Bool
     let time: ClientClock
     let transport: Transport
+    /// Nil if no node is ever probed.
+    let silence: Silence?
 
     /// Logs which fields the cluster has ignored. By default, it writes to standard error.
     public var onWarning: @Sendable (String) -> Void = {
@@ -37,18 +39,19 @@ public struct HoldfastClient: Sendable {
     ) {
         self.init(
             nodes: [node] + others, key: key, timeLimit: timeLimit, strict: strict,
-            transport: WebRoundTrip.send)
+            silence: .shared, transport: WebRoundTrip.send)
     }
 
     init(
         nodes: [URL], key: String?, timeLimit: Duration, strict: Bool = false,
-        time: ClientClock = .system, transport: @escaping Transport
+        time: ClientClock = .system, silence: Silence? = nil, transport: @escaping Transport
     ) {
         self.nodes = nodes
         self.key = key
         self.timeLimit = timeLimit
         isStrict = strict
         self.time = time
+        self.silence = silence
         self.transport = transport
     }
 }

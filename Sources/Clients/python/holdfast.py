@@ -15,6 +15,8 @@ import http.client
 import itertools
 import json
 import logging
+import math
+import queue
 import re
 import socket
 import threading
@@ -26,6 +28,9 @@ from urllib.parse import parse_qsl, quote, urlsplit
 
 ANSWER_SECONDS_MAX = 10.0
 PAUSE_SECONDS_MIN, PAUSE_SECONDS_MAX = 0.1, 2.0
+# When an answer is late, how long a probe may go unanswered, and how often a node is probed.
+LATE_SECONDS, SILENT_SECONDS, PROBE_EVERY_SECONDS = 0.25, 0.5, 1.0
+PROBE_SECONDS_MAX = 2.0
 GROUPS_FRESH_SECONDS = 5.0
 WEBHOOK_AGE_SECONDS_MAX = 300
 
@@ -437,6 +442,7 @@ class Client:
             raise ValueError("api_key must be visible ASCII characters, without a line break")
         self._api_key, self._timeout, self._clock = api_key, timeout, clock or Clock()
         self._first, self._strict = self._nodes[0], strict
+        self._silence = _Silence() if clock else _SHARED_SILENCE
 
     # Before a hold
 
@@ -707,16 +713,30 @@ class Client:
             headers.setdefault("prefer", "handling=strict")
         if self._api_key:
             headers["authorization"] = f"Bearer {self._api_key}"
-        clock, node, pause = self._clock, self._first, PAUSE_SECONDS_MIN
-        turn = self._nodes.index(node)
+        clock, pause = self._clock, PAUSE_SECONDS_MIN
+        may_leave = _is_read_or_keyed(method, headers, body)
         not_before: dict[str, float] = {}
+        left_early: set[str] = set()
+
+        def is_avoided(node: str) -> bool:
+            # A call that gets nowhere at the other nodes tries the silent ones too.
+            return self._silence.covers(node) and pause < PAUSE_SECONDS_MAX
+
+        node = min([self._first, *self._nodes], key=is_avoided)
+        turn = self._nodes.index(node)
         may_be_done, refusal, reason = False, None, "none"
         while (left := end - clock.now()) > 0:
             seconds = min(left, ANSWER_SECONDS_MAX + wait_seconds)
-            answer = self._send(node, method, path, content, headers, seconds)
+            # A call leaves each node only once, so it also ends if a node is merely far away.
+            others = [] if node in left_early else [one for one in self._nodes if one != node]
+            attempt = _Attempt(node, method, path, content, headers)
+            answer = self._await(attempt, seconds, others, may_leave)
             leader, rest, is_only_this_node = "", pause, False
             if isinstance(answer, _Failure):
                 may_be_done, reason = may_be_done or answer.was_sent, f"{node}: {answer.reason}"
+                if answer.reason == _SILENT:
+                    left_early.add(node)
+                    is_only_this_node = True
             elif answer.status == 307:
                 leader = self._redirect(node, answer.headers.get("location", ""))
                 reason = f"{node}: 307 to {leader or 'an address that is not among the nodes'}"
@@ -728,7 +748,8 @@ class Client:
                 is_only_this_node = answer.status == 503 and answer.code != "overloaded"
             elif answer.status >= 500 and answer.status not in (501, 505):
                 may_be_done, reason = True, f"{node}: {answer.status} {answer.code}"
-                rest = max(pause, answer.retry_after)
+                # The node may have lost its leader. That is no reason to spare the others.
+                not_before[node] = clock.now() + answer.retry_after
             else:
                 self._first = node if node in self._nodes else self._first
                 _log_warning(method, path, answer)
@@ -741,8 +762,9 @@ class Client:
             # The leader, or else the node that can be asked soonest. Equals take turns.
             turn = self._nodes.index(node) if node in self._nodes else turn
             in_turn = self._nodes[turn + 1:] + self._nodes[:turn + 1]
-            self._first = min(in_turn, key=lambda other: max(now, not_before.get(other, now)))
-            node = leader or self._first
+            self._first = min(in_turn, key=lambda other: (
+                is_avoided(other), max(now, not_before.get(other, now))))
+            node = leader if leader and not is_avoided(leader) else self._first
             start = not_before.get(node, now)
             if start >= end:
                 break
@@ -759,36 +781,143 @@ class Client:
         is_downgrade = node.startswith("https:") and target.startswith("http:")
         return target if target in self._nodes or not (self._api_key or is_downgrade) else ""
 
-    def _send(self, node: str, method: str, path: str, content: bytes | None,
-              headers: dict[str, str], seconds: float) -> "Answer | _Failure":
-        """Sends a request once. Unlike urllib, http.client follows no redirects or proxies."""
-        scheme, host = node.split("://")
-        kind = http.client.HTTPSConnection if scheme == "https" else http.client.HTTPConnection
-        end, was_sent = self._clock.now() + seconds, False
-        try:
-            with contextlib.ExitStack() as stack:
-                connection = stack.enter_context(contextlib.closing(kind(host, timeout=seconds)))
-                connection.connect()
-                # A socket's timeout starts again with every byte, so it can't limit an answer.
-                link = connection.sock
-                link.settimeout(None)
-                stack.callback(self._clock.alarm(end - self._clock.now(), lambda: _cut(link)))
-                was_sent = True
-                connection.request(method, path, content, {
-                    name: value.encode() for name, value in headers.items()})
-                response = stack.enter_context(connection.getresponse())
+    def _await(self, attempt: "_Attempt", seconds: float, others: list[str],
+               may_leave: bool) -> "Answer | _Failure":
+        """Makes the attempt. It ends early if its node is silent while one of `others` isn't."""
+        def watch() -> None:
+            # The answer may be late because the leader is silent. That is good to know for a retry.
+            for other in others:
+                self._silence.check(other, [one for one in self._nodes if one != other])
+            while not attempt.is_over.is_set():
+                self._silence.check(attempt.node, others)
+                if self._silence.covers(attempt.node):
+                    attempt.give_up(_SILENT, unless_sent=not may_leave)
+                attempt.is_over.wait(PAUSE_SECONDS_MIN / 2)
+
+        with contextlib.ExitStack() as stack:
+            stack.callback(attempt.give_up, "the call has ended")
+            if others:
+                stack.callback(self._clock.alarm(LATE_SECONDS, lambda: _spawn(watch)))
+            # A socket's timeout starts again with every byte, so it can't limit an answer.
+            stack.callback(self._clock.alarm(seconds, lambda: attempt.give_up("no answer in time")))
+            return attempt.make(seconds)
+
+
+class _Attempt:
+    """Sends a request once. Unlike urllib, http.client follows no redirects or proxies."""
+
+    def __init__(self, node: str, method: str, path: str, content: bytes | None,
+                 headers: dict[str, str]) -> None:
+        self.node, self.is_over = node, threading.Event()
+        self._method, self._path, self._content, self._headers = method, path, content, headers
+        self._outcomes: queue.SimpleQueue[Answer | _Failure | Exception] = queue.SimpleQueue()
+        self._lock = threading.Lock()
+        # Set just before the request is sent.
+        self._link: socket.socket | None = None
+
+    def make(self, connect_seconds: float) -> "Answer | _Failure":
+        def work() -> None:
+            try:
+                self._outcomes.put(self._exchange(connect_seconds))
+            except (OSError, http.client.HTTPException, json.JSONDecodeError,
+                    UnicodeDecodeError) as error:
+                self.give_up(repr(error))
+            except Exception as mistake:
+                self._outcomes.put(mistake)
+
+        # On another thread, because nothing portable interrupts a socket that is connecting.
+        _spawn(work)
+        outcome = self._outcomes.get()
+        if isinstance(outcome, Exception):
+            raise outcome
+        return outcome
+
+    def give_up(self, reason: str, *, unless_sent: bool = False) -> None:
+        with self._lock:
+            if unless_sent and self._link:
+                return
+            self.is_over.set()
+            self._outcomes.put(_Failure(reason, was_sent=self._link is not None))
+            if self._link:
+                # Not `link.shutdown`, which would take TLS away under the thread that uses it.
+                with contextlib.suppress(OSError):
+                    socket.socket.shutdown(self._link, socket.SHUT_RDWR)
+
+    def _exchange(self, connect_seconds: float) -> "Answer | _Failure":
+        with contextlib.closing(_connection(self.node, connect_seconds)) as connection:
+            connection.connect()
+            connection.sock.settimeout(None)
+            with self._lock:
+                if self.is_over.is_set():
+                    return _Failure("connected too late", was_sent=False)
+                self._link = connection.sock
+            connection.request(self._method, self._path, self._content, {
+                name: value.encode() for name, value in self._headers.items()})
+            with connection.getresponse() as response:
                 has_length, received = response.length is not None, response.read()
-            fields = {name.lower(): value for name, value in response.getheaders()}
-            # http.client takes the end of the connection for the end of the headers.
-            if not (has_length or received or response.chunked):
-                return _Failure("the answer is incomplete", was_sent)
-            is_due = response.status in (200, 201, 202) and headers["accept"] == "application/json"
-            is_json = method != "HEAD" and (is_due or "json" in fields.get("content-type", ""))
-            document = json.loads(received) if is_json and (received or is_due) else None
-            return Answer(response.status, fields, received, document)
-        except (OSError, http.client.HTTPException, json.JSONDecodeError,
-                UnicodeDecodeError) as error:
-            return _Failure(repr(error), was_sent)
+        fields = {name.lower(): value for name, value in response.getheaders()}
+        # http.client takes the end of the connection for the end of the headers.
+        if not (has_length or received or response.chunked):
+            return _Failure("the answer is incomplete", was_sent=True)
+        is_due = (response.status in (200, 201, 202)
+                  and self._headers["accept"] == "application/json")
+        is_json = self._method != "HEAD" and (is_due or "json" in fields.get("content-type", ""))
+        document = json.loads(received) if is_json and (received or is_due) else None
+        return Answer(response.status, fields, received, document)
+
+
+class _Silence:
+    """Tells a silent node from a slow one, which still answers a probe. No caller waits for one."""
+
+    def __init__(self) -> None:
+        self._silent: set[str] = set()
+        self._checked_at: dict[str, float] = {}
+        self._heard_at: dict[str, float] = {}
+
+    def covers(self, node: str) -> bool:
+        """Whether the node is silent. If so, this also begins to find out whether it is back."""
+        if node in self._silent:
+            self.check(node, [])
+        return node in self._silent
+
+    def check(self, node: str, others: list[str]) -> None:
+        """The node is silent if a later probe of another node overtakes its own.
+
+        So a slow network, or a pause of this process, silences nobody.
+        """
+        began = time.monotonic()
+        if began < self._checked_at.get(node, -math.inf) + PROBE_EVERY_SECONDS:
+            return
+        self._checked_at[node] = began
+
+        def is_unheard() -> bool:
+            return self._heard_at.get(node, -math.inf) < began
+
+        def compare(other: str) -> None:
+            time.sleep(SILENT_SECONDS)
+            if is_unheard() and self._probe(other) and is_unheard():
+                self._silent.add(node)
+
+        _spawn(self._probe, node)
+        for other in others:
+            _spawn(compare, other)
+
+    def _probe(self, node: str) -> bool:
+        """Any status will do, because an edge hides this path."""
+        try:
+            with contextlib.closing(_connection(node, PROBE_SECONDS_MAX)) as connection:
+                connection.request("GET", "/healthz")
+                connection.getresponse().close()
+        except (OSError, http.client.HTTPException):
+            return False
+        self._heard_at[node] = time.monotonic()
+        self._silent.discard(node)
+        return True
+
+
+# A program may make a client for each buyer, and each shouldn't have to find out again.
+_SHARED_SILENCE = _Silence()
+_SILENT = "the node is silent"
 
 
 def sign_token(secret: str, *, kid: str, user_id: str, seconds: int = 3600,
@@ -891,10 +1020,21 @@ class _Failure:
     was_sent: bool
 
 
-def _cut(link: socket.socket) -> None:
-    # Not `link.shutdown`, which would take TLS away under the thread that uses the socket.
-    with contextlib.suppress(OSError):
-        socket.socket.shutdown(link, socket.SHUT_RDWR)
+def _is_read_or_keyed(method: str, headers: dict[str, str], body: object) -> bool:
+    """Whether another node may be asked while this request may still be under way."""
+    fields = body if isinstance(body, Mapping) else {}
+    return method in ("GET", "HEAD") or "idempotency-key" in headers or any(
+        fields.get(name) for name in ("client_reservation_id", "idempotency_key", "scan_id"))
+
+
+def _connection(node: str, seconds: float) -> http.client.HTTPConnection:
+    scheme, host = node.split("://")
+    kind = http.client.HTTPSConnection if scheme == "https" else http.client.HTTPConnection
+    return kind(host, timeout=seconds)
+
+
+def _spawn(work: Callable[..., object], *arguments: object) -> None:
+    threading.Thread(target=work, args=arguments, daemon=True).start()
 
 
 def _origin(address: str) -> str:

@@ -10,6 +10,9 @@
 const answerSecondsMax = 10;
 const pauseSecondsMin = 0.1;
 const pauseSecondsMax = 2;
+// When an answer is late, how long a probe may go unanswered, and how often a node is probed.
+const [lateSeconds, silentSeconds, probeEverySeconds] = [0.25, 0.5, 1];
+const probeSecondsMax = 2;
 const groupsFreshSeconds = 5;
 const webhookAgeSecondsMax = 300;
 
@@ -411,6 +414,57 @@ const systemClock: Clock = {
   },
 };
 
+/** Tells a silent node from a slow one, which still answers a probe. No caller waits for one. */
+class Silence {
+  readonly #silent = new Set<string>();
+  readonly #checkedAt = new Map<string, number>();
+  readonly #heardAt = new Map<string, number>();
+
+  /** Whether the node is silent. If so, this also begins to find out whether it is back. */
+  covers(node: string): boolean {
+    if (this.#silent.has(node)) this.check(node, []);
+    return this.#silent.has(node);
+  }
+
+  /**
+   * The node is silent if a later probe of another node overtakes its own. So a slow network, or a
+   * pause of this process, silences nobody.
+   */
+  check(node: string, others: string[]): void {
+    const began = systemClock.now();
+    if (began < (this.#checkedAt.get(node) ?? -Infinity) + probeEverySeconds) return;
+    this.#checkedAt.set(node, began);
+    const isUnheard = () => (this.#heardAt.get(node) ?? -Infinity) < began;
+    void this.#probe(node);
+    for (const other of others) {
+      systemClock.alarm(silentSeconds, async () => {
+        if (isUnheard() && await this.#probe(other) && isUnheard()) this.#silent.add(node);
+      });
+    }
+  }
+
+  /** Any status will do, because an edge hides this path. */
+  async #probe(node: string): Promise<boolean> {
+    const control = new AbortController();
+    const cancelAlarm = systemClock.alarm(probeSecondsMax, () => control.abort());
+    try {
+      const { signal } = control;
+      await (await fetch(`${node}/healthz`, { redirect: "manual", signal })).arrayBuffer();
+    } catch {
+      return false;
+    } finally {
+      cancelAlarm();
+    }
+    this.#heardAt.set(node, systemClock.now());
+    this.#silent.delete(node);
+    return true;
+  }
+}
+
+// A program may make a client for each buyer, and each shouldn't have to find out again.
+const sharedSilence = new Silence();
+const silentReason = "the node is silent";
+
 export interface Options {
   /** An API key, or a buyer's token. */
   apiKey?: string | undefined;
@@ -440,6 +494,7 @@ export class Client {
   readonly #strict: boolean;
   readonly #clock: Clock;
   readonly #onWarning: (message: string) => unknown;
+  readonly #silence: Silence;
   #first: string;
 
   constructor(
@@ -458,6 +513,7 @@ export class Client {
     this.#timeout = timeout;
     this.#strict = strict;
     this.#clock = clock;
+    this.#silence = clock === systemClock ? sharedSilence : new Silence();
     this.#onWarning = onWarning ?? ((message) => console.warn(message));
   }
 
@@ -765,15 +821,26 @@ export class Client {
     const request = this.#request(method, options);
     const [clock, nodes] = [this.#clock, this.#nodes];
     const notBefore = new Map<string, number>();
-    let [node, turn, pause] = [this.#first, 0, pauseSecondsMin];
+    const leftEarly = new Set<string>();
+    const mayLeave = isReadOrKeyed(request, options.body);
+    let [turn, pause] = [0, pauseSecondsMin];
+    // A call that gets nowhere at the other nodes tries the silent ones too.
+    const isAvoided = (one: string) => this.#silence.covers(one) && pause < pauseSecondsMax;
+    const preferred = (all: string[]) =>
+      (all.every(isAvoided) ? all : all.filter((one) => !isAvoided(one)));
+    let [node = this.#first] = preferred([this.#first, ...nodes]);
     let [mayBeDone, reason] = [false, "none"];
     let refusal: Answer | undefined;
     while (clock.now() < end) {
       const seconds = Math.min(end - clock.now(), answerSecondsMax + waitSeconds);
-      const answer = await this.#send(node + path, request, seconds);
+      // A call leaves each node only once, so it also ends if a node is merely far away.
+      const others = leftEarly.has(node) ? [] : nodes;
+      const answer = await this.#send(node, path, request, { seconds, others, mayLeave });
       let [leader, rest, isOnlyThisNode] = ["", pause, false];
       if ("wasSent" in answer) {
         [mayBeDone, reason] = [mayBeDone || answer.wasSent, `${node}: ${answer.reason}`];
+        isOnlyThisNode = answer.reason === silentReason;
+        if (isOnlyThisNode) leftEarly.add(node);
       } else {
         const [status, code] = [answer.status, codeOf(answer)];
         [rest, reason] = [Math.max(pause, retryAfter(answer)), `${node}: ${status} ${code}`];
@@ -786,6 +853,9 @@ export class Client {
           isOnlyThisNode = status === 503 && code !== "overloaded";
         } else if (status >= 500 && status !== 501 && status !== 505) {
           mayBeDone = true; // Also after a proxy's 503, which promises nothing.
+          // The node may have lost its leader. That is no reason to spare the others.
+          notBefore.set(node, clock.now() + rest);
+          rest = pause;
         } else {
           if (nodes.includes(node)) this.#first = node;
           // A logger that fails must not hide what the cluster has done.
@@ -801,13 +871,13 @@ export class Client {
       }
       // The leader, or else the node that can be asked soonest. Equals take turns.
       if (nodes.includes(node)) turn = nodes.indexOf(node);
-      this.#first = [...nodes.slice(turn + 1), ...nodes.slice(0, turn + 1)]
+      this.#first = preferred([...nodes.slice(turn + 1), ...nodes.slice(0, turn + 1)])
         .reduce((best, other) => (startAt(other) < startAt(best) ? other : best));
-      node = leader || this.#first;
+      node = leader && !isAvoided(leader) ? leader : this.#first;
       if (startAt(node) >= end) break;
       if (startAt(node) > now) {
-        await clock.sleep(startAt(node) - now);
         pause = Math.min(2 * pause, pauseSecondsMax);
+        await clock.sleep(startAt(node) - now);
       }
     }
     if (!mayBeDone) throw new Unavailable(reason, refusal);
@@ -836,13 +906,38 @@ export class Client {
     return this.#nodes.includes(target) || !(this.#apiKey || isDowngrade) ? target : "";
   }
 
-  /** Sends a request once. */
+  /** Calls `onSilence` whenever it finds the node silent. Returns a function that ends this. */
+  #watch(node: string, nodes: string[], onSilence: () => void): () => void {
+    const others = nodes.filter((other) => other !== node);
+    if (others.length === 0) return () => undefined;
+    let cancel: () => void;
+    const look = () => {
+      cancel = systemClock.alarm(pauseSecondsMin / 2, look);
+      this.#silence.check(node, others);
+      if (this.#silence.covers(node)) onSilence();
+    };
+    cancel = this.#clock.alarm(lateSeconds, () => {
+      // The answer may be late because the leader is silent. That is good to know for a retry.
+      for (const other of others) this.#silence.check(other, nodes.filter((one) => one !== other));
+      look();
+    });
+    return () => cancel();
+  }
+
+  /** Sends a request once. It may end early if its node is silent while one of `others` isn't. */
   async #send(
-    url: string, init: RequestInit, seconds: number,
+    node: string, path: string, init: RequestInit,
+    { seconds, others, mayLeave }: { seconds: number; others: string[]; mayLeave: boolean },
   ): Promise<Answer | { reason: string; wasSent: boolean }> {
+    const url = node + path;
     // Outside of `try`, because a request that can't be made is the caller's mistake.
     const request = new Request(url, init);
     const control = new AbortController();
+    let isSilent = false;
+    const endWatch = this.#watch(node, others, () => {
+      isSilent = mayLeave;
+      if (mayLeave) control.abort();
+    });
     const cancelAlarm = this.#clock.alarm(seconds, () => control.abort());
     try {
       const response = await fetch(url, { ...init, signal: control.signal });
@@ -856,14 +951,23 @@ export class Client {
       const json: unknown = isJson ? JSON.parse(new TextDecoder().decode(content)) : undefined;
       return { status, headers, content, json };
     } catch (error) {
+      if (isSilent) return { reason: silentReason, wasSent: true };
       // Node.js tells if there never was a connection. Otherwise, the request may have arrived.
       const code = (error as { cause?: { code?: string } }).cause?.code ?? "";
       const neverConnected = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"];
       return { reason: code || String(error), wasSent: !neverConnected.includes(code) };
     } finally {
+      endWatch();
       cancelAlarm();
     }
   }
+}
+
+/** Whether another node may be asked while this request may still be under way. */
+function isReadOrKeyed({ method = "", headers }: RequestInit, body: unknown): boolean {
+  const fields = (body ?? {}) as Fields;
+  return ["GET", "HEAD"].includes(method) || new Headers(headers).has("idempotency-key")
+    || ["client_reservation_id", "idempotency_key", "scan_id"].some((name) => fields[name]);
 }
 
 /** A buyer's token. `secret` is the text of the file that `buyer_tokens` names for `kid`. */

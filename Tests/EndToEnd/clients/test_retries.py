@@ -134,6 +134,12 @@ def test_another_node_is_asked_at_once_after_503(stage):
     expect(stage.play(long, DROP, DROP, HELD, nodes="AB"), asked="ABBB", waits=[0.1, 0.2])
 
 
+def test_retry_after_of_a_504_binds_only_its_node(stage):
+    unknown = problem(504, "outcome_unknown", Retry_After=1)
+    expect(stage.play(unknown, HELD), result=HOLD, asked="AB", waits=[0.1])
+    expect(stage.play(unknown, HELD, nodes="A"), result=HOLD, asked="AA", waits=[1])
+
+
 def test_retry_after_is_obeyed(stage):
     for status, code in [(429, "rate_limited"), (409, "idempotency_in_progress"),
                          (503, "overloaded")]:

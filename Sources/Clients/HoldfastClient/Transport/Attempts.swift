@@ -13,6 +13,8 @@ struct Attempts {
         case unavailable(retryAfter: Duration?)
         /// 504, or no answer: the request may have taken effect.
         case unknown
+        /// The same, and the attempt was ended because its node is silent.
+        case silent
     }
 
     struct Step: Hashable {
@@ -27,16 +29,22 @@ struct Attempts {
     private static let pauseMax = Duration.seconds(2)
 
     private let nodes: [URL]
-    private var place = 0
+    private let isSilent: (URL) -> Bool
+    private var place: Int
     private var pause = pauseMin
     private var redirects = 0
     /// The number of nodes that have answered 503 since the last pause.
     private var unavailable = 0
 
-    init(nodes: [URL]) { self.nodes = nodes }
-
     /// The node to try first.
-    var first: URL { nodes[0] }
+    let first: URL
+
+    init(nodes: [URL], isSilent: @escaping (URL) -> Bool = { _ in false }) {
+        self.nodes = nodes
+        self.isSilent = isSilent
+        place = nodes.firstIndex { !isSilent($0) } ?? 0
+        first = nodes[place]
+    }
 
     /// The next step after this outcome, or nil if the request is finished.
     mutating func next(after outcome: Outcome) -> Step? {
@@ -44,8 +52,8 @@ struct Attempts {
         case .answered: return nil
         case .redirected(let node):
             redirects += 1
-            guard redirects > Self.redirectsMax else { return Step(node: node, pause: .zero) }
-            return later()
+            if redirects > Self.redirectsMax || isAvoided(node) { return later() }
+            return Step(node: node, pause: .zero)
         case .unavailable(let retryAfter):
             unavailable += 1
             guard unavailable >= nodes.count else { return Step(node: another(), pause: .zero) }
@@ -53,8 +61,12 @@ struct Attempts {
             step.pause = max(step.pause, retryAfter ?? .zero)
             return step
         case .unknown: return later()
+        case .silent: return Step(node: another(), pause: .zero)
         }
     }
+
+    /// A call that gets nowhere at the other nodes tries the silent ones too.
+    private func isAvoided(_ node: URL) -> Bool { isSilent(node) && pause < Self.pauseMax }
 
     /// Tries another node after a pause, which grows each time.
     private mutating func later() -> Step {
@@ -64,7 +76,8 @@ struct Attempts {
     }
 
     private mutating func another() -> URL {
-        place = (place + 1) % nodes.count
+        let inTurn = (1...nodes.count).map { (place + $0) % nodes.count }
+        place = inTurn.first { !isAvoided(nodes[$0]) } ?? inTurn[0]
         return nodes[place]
     }
 }

@@ -40,6 +40,15 @@ struct Call {
     /// For logs, which must not have the ids of holds and orders, because those are secrets.
     var route: String { "\(method) " + path.map { $0.contains("_") ? "/{id}" : "/\($0)" }.joined() }
 
+    /// Whether another node may be asked while this request may still be under way.
+    var isReadOrKeyed: Bool {
+        if ["GET", "HEAD"].contains(method) || idempotencyKey != nil { return true }
+        let fields = body.flatMap { try? JSONSerialization.jsonObject(with: $0) as? [String: Any] }
+        return ["client_reservation_id", "idempotency_key", "scan_id"].contains {
+            fields?[$0] is String
+        }
+    }
+
     private var target: String {
         let free = CharacterSet.alphanumerics.intersection(CharacterSet(charactersIn: "\0"..."~"))
             .union(CharacterSet(charactersIn: "-._~"))
@@ -52,9 +61,7 @@ struct Call {
     }
 
     func request(to node: URL, key: String?, isStrict: Bool) throws -> URLRequest {
-        let base = node.absoluteString
-        let origin = base.hasSuffix("/") ? String(base.dropLast()) : base
-        guard let url = URL(string: origin + target) else { throw URLError(.badURL) }
+        guard let url = URL(string: node.base + target) else { throw URLError(.badURL) }
         // A node gives up on a forwarded request after 10 s.
         var request = URLRequest(url: url, timeoutInterval: 10)
         request.httpMethod = method
@@ -74,6 +81,13 @@ struct Call {
     }
 }
 
+extension URL {
+    /// A node's address without a final slash.
+    var base: String {
+        absoluteString.hasSuffix("/") ? String(absoluteString.dropLast()) : absoluteString
+    }
+}
+
 let timeFormat = Date.ISO8601FormatStyle(includingFractionalSeconds: true)
 
 func decoded<Document: Decodable>(_ json: Data) throws -> Document {
@@ -90,18 +104,21 @@ extension HoldfastClient {
     /// The body of the cluster's final answer.
     func answer(to call: Call) async throws -> Data {
         let end = time.now() + timeLimit
-        var attempts = Attempts(nodes: nodes)
+        var attempts = Attempts(nodes: nodes) { silence?.covers($0) ?? false }
         var node = attempts.first
         var mayHaveTakenEffect = false
+        // A call leaves each node only once, so it also ends if a node is merely far away.
+        var leftEarly: Set<String> = []
         while true {
-            let answer = try await transport(
-                try call.request(to: node, key: key, isStrict: isStrict))
-            var outcome = answer?.outcome ?? .unknown
+            let others = leftEarly.contains(node.base) ? [] : nodes.filter { $0.base != node.base }
+            let (answer, wasLeft) = try await attempt(call, at: node, against: others)
+            if wasLeft { leftEarly.insert(node.base) }
+            var outcome = answer?.outcome ?? (wasLeft ? .silent : .unknown)
             // "Not now" says nothing about an earlier attempt, so it can't be the final answer.
             if mayHaveTakenEffect, let answer, answer.asksToWait {
                 outcome = .unavailable(retryAfter: answer.retryAfter)
             }
-            if outcome == .unknown { mayHaveTakenEffect = true }
+            if outcome == .unknown || outcome == .silent { mayHaveTakenEffect = true }
             guard let step = attempts.next(after: outcome) else {
                 guard let answer else { throw NoAnswer() }
                 if let warning = answer.warning { onWarning("Holdfast: \(call.route): \(warning)") }
@@ -114,5 +131,22 @@ extension HoldfastClient {
             try await time.wait(step.pause)
             node = step.node
         }
+    }
+
+    /// Sends the request once. It may end early if its node is silent while one of `others` isn't.
+    private func attempt(_ call: Call, at node: URL, against others: [URL]) async throws
+        -> (answer: WebAnswer?, wasLeft: Bool)
+    {
+        try Task.checkCancellation()
+        let request = try call.request(to: node, key: key, isStrict: isStrict)
+        // A task of its own, so that a caller who cancels still learns what became of the request.
+        let trip = Task { try await transport(request) }
+        let watch = Task {
+            guard let silence, !others.isEmpty else { return }
+            try await silence.watch(node, against: others)
+            if call.isReadOrKeyed { trip.cancel() }
+        }
+        defer { watch.cancel() }
+        return (try await trip.value, trip.isCancelled)
     }
 }

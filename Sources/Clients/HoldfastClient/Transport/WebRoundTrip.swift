@@ -74,25 +74,26 @@ extension Problem {
 /// One request over its own connection. Foundation hangs if a server closes a reused connection
 /// instead of answering (Swift 6.3), as a killed node does.
 final class WebRoundTrip: NSObject, URLSessionDataDelegate {
-    private let state: Mutex<(body: Data, waiter: CheckedContinuation<WebAnswer?, Never>?)>
+    private let body = Mutex(Data())
+    private let answers: AsyncStream<WebAnswer>.Continuation
 
-    private init(_ waiter: CheckedContinuation<WebAnswer?, Never>) {
-        state = Mutex((Data(), waiter))
-    }
+    private init(_ answers: AsyncStream<WebAnswer>.Continuation) { self.answers = answers }
 
-    /// Sends the request, without following redirects.
+    /// Sends the request, without following redirects. Returns nil once its task is cancelled.
     static func send(_ request: URLRequest) async throws -> WebAnswer? {
-        try Task.checkCancellation()
-        return await withCheckedContinuation { waiter in
-            let session = URLSession(
-                configuration: .ephemeral, delegate: WebRoundTrip(waiter), delegateQueue: nil)
-            session.dataTask(with: request).resume()
-            session.finishTasksAndInvalidate()
-        }
+        let (answers, continuation) = AsyncStream.makeStream(of: WebAnswer.self)
+        let session = URLSession(
+            configuration: .ephemeral, delegate: WebRoundTrip(continuation), delegateQueue: nil)
+        let task = session.dataTask(with: request)
+        task.resume()
+        session.finishTasksAndInvalidate()
+        for await answer in answers { return answer }
+        if Task.isCancelled { task.cancel() }
+        return nil
     }
 
     func urlSession(_: URLSession, dataTask _: URLSessionDataTask, didReceive data: Data) {
-        state.withLock { $0.body.append(data) }
+        body.withLock { $0.append(data) }
     }
 
     /// Foundation would drop the key when it follows a redirect.
@@ -104,11 +105,9 @@ final class WebRoundTrip: NSObject, URLSessionDataDelegate {
     }
 
     func urlSession(_: URLSession, task: URLSessionTask, didCompleteWithError error: (any Error)?) {
-        let (body, waiter) = state.withLock { state in
-            defer { state.waiter = nil }
-            return state
+        if error == nil, let head = task.response as? HTTPURLResponse {
+            answers.yield(WebAnswer(head, body.withLock { $0 }))
         }
-        let head = error == nil ? task.response as? HTTPURLResponse : nil
-        waiter?.resume(returning: head.map { WebAnswer($0, body) })
+        answers.finish()
     }
 }

@@ -1,0 +1,87 @@
+import Foundation
+import Synchronization
+
+#if canImport(FoundationNetworking)
+    import FoundationNetworking
+#endif
+
+/// Tells a silent node from a slow one, which still answers a probe. No caller waits for one.
+final class Silence: Sendable {
+    private struct Record {
+        var isSilent = false
+        var checkedAt: ContinuousClock.Instant?
+        var answerCount = 0
+    }
+
+    /// A program may make a client for each buyer, and each shouldn't have to find out again.
+    static let shared = Silence(transport: WebRoundTrip.send)
+
+    /// An answer is late after this time.
+    private static let lateness = Duration.milliseconds(250)
+    /// How long a probe may go unanswered.
+    private static let patience = Duration.milliseconds(500)
+    private static let probeInterval = Duration.seconds(1)
+    private static let probeSecondsMax = 2.0
+    private static let lookInterval = Duration.milliseconds(50)
+
+    private let transport: Transport
+    private let records = Mutex([String: Record]())
+
+    init(transport: @escaping Transport) { self.transport = transport }
+
+    /// Whether the node is silent. If so, this also begins to find out whether it is back.
+    func covers(_ node: URL) -> Bool {
+        guard withRecord(of: node, { $0.isSilent }) else { return false }
+        check(node, against: [])
+        return true
+    }
+
+    /// Runs beside an attempt, and returns once its node is silent while another node isn't.
+    func watch(_ node: URL, against others: [URL]) async throws {
+        try await Task.sleep(for: Self.lateness)
+        // The answer may be late because the leader is silent. That is good to know for a retry.
+        for other in others { check(other, against: [node] + others.filter { $0 != other }) }
+        while true {
+            check(node, against: others)
+            if covers(node) { return }
+            try await Task.sleep(for: Self.lookInterval)
+        }
+    }
+
+    /// The node is silent if a later probe of another node overtakes its own. So a slow network, or
+    /// a pause of this process, silences nobody.
+    private func check(_ node: URL, against others: [URL]) {
+        let answerCount: Int? = withRecord(of: node) { record in
+            if let last = record.checkedAt, .now < last + Self.probeInterval { return nil }
+            record.checkedAt = .now
+            return record.answerCount
+        }
+        guard let answerCount else { return }
+        Task { await probe(node) }
+        for other in others {
+            Task {
+                try? await Task.sleep(for: Self.patience)
+                guard withRecord(of: node, { $0.answerCount == answerCount }), await probe(other)
+                else { return }
+                withRecord(of: node) { if $0.answerCount == answerCount { $0.isSilent = true } }
+            }
+        }
+    }
+
+    /// Any status will do, because an edge hides this path.
+    private func probe(_ node: URL) async -> Bool {
+        guard let url = URL(string: node.base + "/healthz") else { return false }
+        let request = URLRequest(url: url, timeoutInterval: Self.probeSecondsMax)
+        guard (try? await transport(request)) != nil else { return false }
+        withRecord(of: node) { record in
+            record.answerCount += 1
+            record.isSilent = false
+        }
+        return true
+    }
+
+    private func withRecord<Value: Sendable>(of node: URL, _ work: (inout Record) -> Value) -> Value
+    {
+        records.withLock { work(&$0[node.base, default: Record()]) }
+    }
+}
