@@ -31,17 +31,65 @@ let place = 0;
  */
 export const everyCall = { key: "" };
 
-/** `fetch` at a node that answers, as far as one knows. */
-export async function fetchAnywhere(path, options) {
+/** An answer is late after this time, and a probe of its node may take as long. */
+const lateMs = 750;
+
+/** Whether the node answers at all. The page may not read the answer, and needn't. */
+function probe(at) {
+  const late = new AbortController();
+  setTimeout(() => late.abort(), 4 * lateMs);
+  return fetch(`${places[at]}/healthz`, { mode: "no-cors", cache: "no-store", signal: late.signal })
+    .then(() => true, () => false);
+}
+
+/**
+ * Tells a silent node from a slow one, for as long as `isWaiting()`. A node is silent if a later
+ * probe of another node overtakes its own. The page then moves there, and calls `onSilence`.
+ */
+async function watch(asked, isWaiting, onSilence) {
+  await pause(lateMs);
+  while (isWaiting()) {
+    let isHeard = false;
+    probe(asked).then((hasAnswered) => { isHeard = hasAnswered; });
+    await pause(lateMs);
+    for (const other of places.keys()) {
+      if (other === asked || isHeard || !isWaiting()) continue;
+      probe(other).then((hasAnswered) => {
+        if (!hasAnswered || isHeard) return;
+        if (place === asked) place = other;
+        onSilence();
+      });
+    }
+  }
+}
+
+/**
+ * `fetch` at a node that answers, as far as one knows. A read, or a write that `hasKey`, fails if
+ * its node is silent.
+ */
+export async function fetchAnywhere(path, options, hasKey = false) {
   const asked = place;
   const isRead = ["GET", "HEAD"].includes(options.method ?? "GET");
   const key = isRead && everyCall.openReads?.test(path) ? "" : everyCall.key;
   const headers = { ...(key && { Authorization: `Bearer ${key}` }), ...options.headers };
+  const response = fetch(places[asked] + path, { ...options, headers });
+  let isWaiting = true;
   try {
-    return await fetch(places[asked] + path, { ...options, headers });
+    return await new Promise((resolve, reject) => {
+      response.then(resolve, reject);
+      if (places.length === 1) return;
+      watch(asked, () => isWaiting, () => {
+        if (!isWaiting || !(isRead || hasKey)) return;
+        reject(new NoAnswer(path));
+        // If the node comes back, nobody reads its answer, which may be an endless stream.
+        response.then(({ body }) => body?.cancel()).catch(() => {});
+      });
+    });
   } catch (error) {
     if (!options.signal?.aborted && place === asked) place = (asked + 1) % places.length;
     throw error;
+  } finally {
+    isWaiting = false;
   }
 }
 
@@ -68,6 +116,8 @@ export async function call(method, path, {
   }
   if (key) sent["Authorization"] = `Bearer ${key}`;
   if (idempotencyKey) sent["Idempotency-Key"] = idempotencyKey;
+  const hasKey = "Idempotency-Key" in sent
+    || ["client_reservation_id", "idempotency_key", "scan_id"].some((name) => body?.[name]);
   const until = performance.now() + patienceMs;
   for (let round = 0; ; round += 1) {
     const { response, sentAt } = takeFirstCall(path) ?? {
@@ -75,7 +125,7 @@ export async function call(method, path, {
       response: fetchAnywhere(path, {
         method, headers: sent, body: body === undefined ? undefined : JSON.stringify(body), signal,
         cache: "no-cache",
-      }),
+      }, hasKey),
     };
     let failure = new NoAnswer(path);
     try {
