@@ -52,7 +52,7 @@ def client(request, nodes, tmp_path):
     if request.param == "nginx":
         groups = (tmp_path / "new/edge/holdfast-groups.conf").read_text()
         # A node that was blamed stays out for the rest of the test.
-        groups = groups.replace("fail_timeout=2s", "fail_timeout=1h")
+        groups = groups.replace("fail_timeout=10s", "fail_timeout=1h")
         edge = nginx(tmp_path, groups, f"127.0.0.1:{ports[0]}")
     else:
         groups = (tmp_path / "new/edge/haproxy-groups.cfg").read_text()

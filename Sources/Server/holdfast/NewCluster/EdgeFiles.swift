@@ -37,7 +37,7 @@ struct EdgeFiles {
 
     static func upstream(_ name: String, ofGroup nodes: [String]) -> String {
         upstream(
-            name, nodes.map { "\($0) fail_timeout=2s" } + nodes.map { "\($0) backup max_fails=0" })
+            name, nodes.map { "\($0) fail_timeout=10s" } + nodes.map { "\($0) backup max_fails=0" })
     }
 
     private static func upstream(_ name: String, _ servers: [String]) -> String {
@@ -46,6 +46,7 @@ struct EdgeFiles {
         upstream \(name) {
             zone \(name == "holdfast" ? "holdfast_nodes" : name) \(64 + 2 * servers.count)k;
         \(servers.map { "    server \($0);\n" }.joined())    keepalive 512;
+            keepalive_timeout 500ms;
         }
 
         """
@@ -56,14 +57,15 @@ struct EdgeFiles {
         for (group, addresses) in groups.enumerated() {
             let nodes = Array(zip(1..., addresses))
             text += "\nbackend nodes-\(group) from nodes\n"
-            for (id, address) in nodes { text += "    server node-\(id) \(address)\n" }
+            for (id, address) in nodes { text += "    server node-\(id) \(address) tcp-ut 1s\n" }
             for (id, address) in nodes {
-                text += "    server any-\(id) \(address) backup no-check\n"
+                text += "    server any-\(id) \(address) backup no-check tcp-ut 1s\n"
             }
             for kind in ["slow", "orders", "streams"] {
                 text += "\nbackend \(kind)-\(group) from \(kind)\n"
                 for (id, address) in nodes {
-                    text += "    server node-\(id) \(address) track nodes-\(group)/node-\(id)\n"
+                    text += "    server node-\(id) \(address) track nodes-\(group)/node-\(id)"
+                    text += kind == "slow" ? " tcp-ut 2s\n" : "\n"
                 }
             }
         }
