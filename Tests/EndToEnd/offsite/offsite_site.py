@@ -32,7 +32,10 @@ class Site:
 
     def __init__(self, path, storage=None):
         self.path, self.folder, self.state = path, path / "live", path / "state"
-        self.environment = os.environ | {"RCLONE_CONFIG": str(path / "rclone.conf")}
+        # The machine's own accounts and settings have nothing to do with a test's server.
+        own = ("AWS_", "RCLONE_")
+        self.environment = {key: os.environ[key] for key in os.environ if not key.startswith(own)}
+        self.environment["RCLONE_CONFIG"] = str(path / "rclone.conf")
         self.environment["PATH"] = f"{PROGRAMS}:{os.environ['PATH']}"
         self.settings = {"cwd": path, "env": self.environment}
         require("rclone", "rclone")

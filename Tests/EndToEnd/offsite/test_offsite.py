@@ -108,7 +108,7 @@ def test_no_version_of_an_expired_file_stays_on_b2(site, bucket):
     assert "may keep deleted files" in site.attempt().stdout
     assert site.rclone("lsf", "-R", "--files-only", "offsite:removed").count(".log") == 1
     bucket.forbidden = set()
-    site.copy("--keep-days", 10)
+    assert "DEBUG" not in site.copy("--keep-days", 10)
     names = [version["fileName"].partition("/")[0] for version in bucket.versions]
     # The recipe has also copied the folder's lock.
     assert (names.count("holdfast"), names.count("others")) == (len(contents(site.folder)) + 1, 2)

@@ -47,6 +47,7 @@ def site(weed, shop, tmp_path):  # noqa: F811
     (data / "s3.json").write_text(json.dumps({"identities": [user | {"actions": ["Admin"]}]}))
     words = ["-ip=127.0.0.1", "-dir=.", "-master.telemetry=false", "-master.volumeSizeLimitMB=500"]
     words += ["-s3", "-s3.config=s3.json", f"-s3.port={port}", "-s3.port.iceberg=0"]
+    words += ["-volume.max=32"]
     words += [f"-{part}.port={free_port()}" for part in ("master", "volume", "filer")]
     words += [f"-{part}.port.grpc={free_port()}" for part in ("master", "volume", "filer", "s3")]
     with (data / "log").open("w") as log, running(weed, "server", *words, cwd=data, stderr=log):
@@ -59,8 +60,10 @@ def site(weed, shop, tmp_path):  # noqa: F811
         yield site
 
 
-def count_requests(site, action):
-    """Sends the action's requests through a relay. Returns their number."""
+@contextlib.contextmanager
+def relayed(site):
+    """Yields the methods of the requests. In a versioned bucket, SeaweedFS 4.18 answers HEAD for a
+    folder as for an empty file, which stops rclone. The relay makes that S3's 404."""
     methods = []
 
     class Relay(socketserver.BaseRequestHandler):
@@ -73,18 +76,26 @@ def count_requests(site, action):
         with contextlib.suppress(OSError):
             while data := source.recv(1 << 16):
                 methods.extend(re.findall(rb"([A-Z]+) /\S* HTTP/1.1\r\n", data))
+                if b"Content-Length: 0\r" in data and b"application/octet-stream" in data:
+                    data = data.replace(b"HTTP/1.1 200 OK", b"HTTP/1.1 404 Not Found")
                 target.sendall(data)
             target.shutdown(socket.SHUT_RDWR)
 
     with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay) as relay:
         threading.Thread(target=relay.serve_forever, daemon=True).start()
-        setting, began = "RCLONE_CONFIG_STORAGE_ENDPOINT", time.monotonic()
+        setting = "RCLONE_CONFIG_STORAGE_ENDPOINT"
         site.environment[setting] = f"http://127.0.0.1:{relay.server_address[1]}"
         try:
-            action()
+            yield methods
         finally:
             del site.environment[setting]
             relay.shutdown()
+
+
+def count_requests(site, action):
+    began = time.monotonic()
+    with relayed(site) as methods:
+        action()
     kinds = {method.decode(): methods.count(method) for method in sorted(set(methods))}
     print(f"{len(methods)} requests in {time.monotonic() - began:.1f} s: {kinds}")
     return len(methods)
@@ -144,12 +155,13 @@ def test_no_version_of_an_expired_file_stays_in_a_versioned_bucket(site):
 
     site.rclone("backend", "versioning", "storage:bucket", "Enabled")
     [expired] = site.add_fillers([1], days_old=32)
-    site.copy()
-    site.rclone("copy", "--ignore-times", expired, "offsite:now")
-    expired.unlink()
-    site.copy_by_recipe()
-    kept = len(contents(site.folder)) + len(["lock"])
-    assert count_versions() > kept
-    shutil.rmtree(site.state)
-    site.copy()
-    assert count_versions() == kept and site.is_complete()
+    with relayed(site):
+        site.copy()
+        site.rclone("copy", "--ignore-times", expired, "offsite:now")
+        expired.unlink()
+        site.copy_by_recipe()
+        kept = len(contents(site.folder)) + len(["lock"])
+        assert count_versions() > kept
+        shutil.rmtree(site.state)
+        site.copy()
+        assert count_versions() == kept and site.is_complete()

@@ -124,8 +124,12 @@ struct Remote {
     /// Only rclone's log names it, whether a file, the environment or the name defines the remote.
     private func storage(of folder: Folder) throws -> String {
         let marker = "Creating backend with remote \""
-        let log = try require(["backend", "features", path(folder), "--log-level=DEBUG"]).log
-        guard let line = log.last(where: { $0.contains(marker) }),
+        // At this level, rclone prints secrets from the environment before it opens its log.
+        let outcome = try run(["lsf", path(folder), "--log-level=DEBUG"], ["-"], keeping: .errors)
+        guard [0, Self.noFolder].contains(outcome.code) else {
+            throw CommandFailure("rclone exited with \(outcome.code) at \(path(folder))")
+        }
+        guard let line = outcome.log.last(where: { $0.contains(marker) }),
             let start = line.firstRange(of: marker)?.upperBound
         else { throw CommandFailure("rclone doesn't say which storage is behind \(root)") }
         return String(line[start...].dropLast()).replacing("\\\"", with: "\"")
@@ -149,7 +153,9 @@ struct Remote {
         return outcome
     }
 
-    private func run(_ words: [String], _ names: [String]? = nil) throws -> Outcome {
+    private func run(
+        _ words: [String], _ names: [String]? = nil, keeping stream: ChildProcess.Stream = .output
+    ) throws -> Outcome {
         func lines(_ bytes: [UInt8]) -> [String] {
             bytes.split(separator: 0x0A).map { String(decoding: $0, as: UTF8.self) }
         }
@@ -160,7 +166,7 @@ struct Remote {
         defer { unlink(logFile) }
         let child = try ChildProcess(
             program, words + options + selection + ["--log-file=\(logFile)"],
-            input: Array((names ?? []).joined(separator: "\n").utf8), keeping: .output,
+            input: Array((names ?? []).joined(separator: "\n").utf8), keeping: stream,
             timeout: Self.timeout, hasOwnGroup: false)
         while true {
             switch child.end(within: .seconds(1), keeping: Self.outputBytesMax) {
