@@ -103,6 +103,13 @@ def test_new_node_refuses_what_is_taken_and_overwrites_nothing(tmp_path):
     assert "10.0.0.8" not in (tmp_path / "new/node-9/holdfast/node.json").read_text()
 
 
+def test_a_machine_that_is_set_up_again_keeps_its_address(tmp_path):
+    assert new_node(new_cluster(tmp_path, *TWO), tmp_path / "new", "10.0.0.2").returncode == 0
+    config = tmp_path / "new/node-9/holdfast/node.json"
+    assert [member["node_id"] for member in read(config)["members"]] == [1, 9]
+    run(HOLDFAST, "check", "--config", config)
+
+
 def test_a_new_node_never_founds_a_cluster(tmp_path):
     assert new_node(new_cluster(tmp_path, *TWO), tmp_path, "127.0.0.1").returncode == 0
     init = [HOLDFAST, "init", "--config", tmp_path / "node-9/holdfast/node.json"]

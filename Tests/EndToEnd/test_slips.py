@@ -58,8 +58,10 @@ def test_a_lone_node_names_its_deleted_log_and_loses_nothing(tmp_path, pattern):
         shop.do("up")
         assert {shop.ask("GET", f"/orders/{order}")["status"] for order in orders} == {"confirmed"}
         await_problems(shop)
-        (data / "identity").unlink()
-        assert "identity" in await_problems(shop, "files_damaged")[0]["detail"]
+        (data / "identity").rename(tmp_path / "identity")
+        assert "can't start again" in await_problems(shop, "files_damaged")[0]["detail"]
+        (tmp_path / "identity").rename(data / "identity")
+        wait_until(lambda: "Nothing is lost" in str(health(shop.nodes[0], shop.key)))
 
 
 @pytest.mark.slow

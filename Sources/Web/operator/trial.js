@@ -36,20 +36,17 @@ export function showTrial(watch) {
 
 /** @param {Watch} watch */
 export function armTrial(watch) {
-  button.addEventListener("click", async ({ detail: clickCount }) => {
+  button.addEventListener("click", ({ detail: clickCount }) => {
     if (clickCount > 1) return;
     if (running) return void (running.isEnding = true);
     const secret = key();
     if (!secret) return askForKey();
     running = new Crowd(secret);
     showTrial(watch);
-    try {
-      await play(running, watch);
-    } catch (error) {
-      say("minor", why(/** @type {import("../common/api.js").Refusal} */ (error)));
-    }
-    running = undefined;
-    showTrial(watch);
+    play(running, watch).catch((error) => say("minor", why(error))).finally(() => {
+      running = undefined;
+      showTrial(watch);
+    });
   });
 }
 
@@ -64,8 +61,8 @@ async function play(crowd, watch) {
   /** @type {Map<number, string>} For each sold seat, the node that led when it was sold. */
   const sellers = new Map();
   let leader = watch.home;
-  /** @param {Partial<ReturnType<typeof tally>>} [seats] */
-  const show = ({ sold = crowd.letters.split("B").length - 1, twice, lost } = {}) => {
+  /** @param {Partial<ReturnType<typeof tally>>} seats */
+  const show = ({ sold = crowd.letters.split("B").length - 1, twice, lost }) => {
     leader = watch.leaderID ?? leader;
     hall.replaceChildren(drawHall([...crowd.letters].map((letter, seat) => {
       if (letter === "B" && !sellers.has(seat)) sellers.set(seat, leader);
@@ -81,7 +78,7 @@ async function play(crowd, watch) {
   say("", words.crowdBuys);
   await crowd.open(paysBy(watch, "simulated"));
   const timer = setInterval(() => {
-    show();
+    show({});
     if (crowd.pauseMs > stallMs) say("", words.crowdWaits);
     else say("", crowd.isEnding ? words.crowdEnds : words.crowdBuys);
   }, 250);

@@ -51,9 +51,9 @@ import Wire
         setting: SharedSetting, seconds: Int
     ) throws {
         try change(setting, on: 1)
-        #expect(details(after: seconds) == [])
+        #expect(details(after: 60) == [])
         try change(setting, on: 3)
-        #expect(details(after: seconds) == [])
+        #expect(details(after: seconds - 60) == [])
         let start =
             "settings_differ: `\(setting.rawValue)` has one value on nodes 1, 3, and another on "
         #expect(details(after: 1).map { $0.hasPrefix(start + "node 2.") } == [true])

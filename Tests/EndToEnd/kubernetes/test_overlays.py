@@ -115,6 +115,7 @@ def test_pod_of_version_0_3_gets_no_limit_that_it_would_refuse(tmp_path):
     _, values = new_cluster(tmp_path / "tickets", "--payments", "stripe")
     text = configuration(tmp_path, render("production", tmp_path), values, tmp_path / "old")
     assert '"calls": "back_office"' in text and '"calls": "orders"' not in text
+    assert '"calls": "resends"' not in text
 
 
 def test_second_group_has_the_keys_and_the_provider_of_the_first(tmp_path):

@@ -4,6 +4,7 @@ import os
 import shutil
 import signal
 import subprocess
+import time
 
 import pytest
 from b2_stand_in import b2_bucket
@@ -92,6 +93,19 @@ def test_a_name_that_recurs_after_a_restore_is_sent_again(site, has_memory):
         shutil.rmtree(site.state)
     site.copy()
     assert site.is_complete()
+    [history] = site.rclone("lsf", "offsite:removed").split()
+    assert contents(site.fetch(f"removed/{history}")) == before
+
+
+def test_a_new_folder_deletes_nothing_of_an_old_copy(site):
+    for file in site.folder.glob("0*"):
+        os.utime(file, (time.time() - 40 * 86_400,) * 2)
+    site.copy()
+    before = contents(site.folder)
+    restore_cluster(site.shop, site.folder, "--open")
+    shutil.rmtree(site.folder)
+    add_file(site.shop, site.folder)
+    site.copy()
     [history] = site.rclone("lsf", "offsite:removed").split()
     assert contents(site.fetch(f"removed/{history}")) == before
 

@@ -40,8 +40,6 @@ struct RowSample: Sendable {
         }
     }
 
-    static let all =
-        (first + second + third + [scheduledCancellations, shops, dateHistories, ledgers]
-            + [endedPauses])
-        .flatMap(\.self)
+    static let all = (first + second + third + later).flatMap(\.self)
+    private static let later = [scheduledCancellations, shops, dateHistories, ledgers, endedPauses]
 }

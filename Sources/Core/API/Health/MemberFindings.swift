@@ -88,6 +88,7 @@ extension Finding {
                 + places.joined(separator: ", and another ") + ". "
                 + (setting.decidesDeletion ? "The longest one counts. " : "")
                 + "Use the same on all nodes, and restart those that you change.",
+            subject: setting.rawValue,
             patience: setting.decidesDeletion ? restartMax : rollingChangeMax)
     }
 }

@@ -1,7 +1,7 @@
 /// Files that were deleted under a running node, and that its next start needs.
 enum FileLoss: Sendable {
-    /// The node has written the log's files again.
-    case rewrittenLog
+    /// The node has written the log's files again, or somebody has put the files back.
+    case repaired
     case log
     case identity
 
@@ -10,9 +10,9 @@ enum FileLoss: Sendable {
             "so this node can't start again. Don't restart it before you have read \"Deleted "
             + "files\" in the runbook."
         return switch self {
-        case .rewrittenLog:
-            "Files of its Raft log were deleted, and it has written them again. Nothing is lost. "
-                + "Stop whatever deletes files in its `data_dir`, and then restart the node."
+        case .repaired:
+            "Its Raft log or its identity was deleted, and is there again. Nothing is lost. Stop "
+                + "whatever deletes files in its `data_dir`, and then restart the node."
         case .log: "Files of its Raft log were deleted and can't be written again, \(danger)"
         case .identity: "The file `identity` in its `data_dir` was deleted, \(danger)"
         }

@@ -70,7 +70,8 @@ extension Node {
                 "\(node) has no leader, so it can't sell. Start the nodes that have stopped, and "
                 + "check the network between them."
             findings.append(
-                Finding(code: Impairment.writesStalled.code, detail: detail, patience: Finding.moment))
+                Finding(
+                    code: Impairment.writesStalled.code, detail: detail, patience: Finding.moment))
         }
         if let detail = checks.paymentProblem {
             let silences = [WatchedProgram.payments.silence, HealthChecks.formerProgramSilence]

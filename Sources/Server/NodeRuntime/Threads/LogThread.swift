@@ -112,11 +112,11 @@ struct LogThread {
     /// Without its identity, the whole directory may be gone on purpose, so nothing is rewritten.
     private mutating func checkFiles() {
         filesCheckedAt = SystemClock.monotonicNow()
-        var loss = fileLoss
+        var loss: FileLoss? = fileLoss == nil ? nil : .repaired
         if !FileSystem.exists("\(room.path)/\(NodeConfiguration.identityFileName)") {
             loss = .identity
         } else if log.lacksFiles() {
-            loss = (try? log.rewriteMissingFiles()) == nil ? .log : .rewrittenLog
+            loss = (try? log.rewriteMissingFiles()) == nil ? .log : .repaired
         }
         if let loss, loss != fileLoss { _ = outbox.offer(.filesLost(loss)) }
         fileLoss = loss

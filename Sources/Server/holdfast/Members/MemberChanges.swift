@@ -35,7 +35,8 @@ struct MemberChanges {
         } catch {
             // A member that has lost its data is a learner too, and must stay a member.
             let isNew = cluster.member(node.id) == nil || replaced != nil
-            throw CommandFailure("\(error.reason). \(withdraw(node, isNew: isNew))")
+            let members = withdraw(node, isNew: isNew, replacing: replaced)
+            throw CommandFailure("\(error.reason). \(members)")
         }
     }
 
@@ -102,7 +103,7 @@ struct MemberChanges {
 
     /// Removes a new learner, so that it can't take a member's place later, when nobody watches.
     /// - Returns: a sentence about the members.
-    private func withdraw(_ node: Newcomer, isNew: Bool) -> String {
+    private func withdraw(_ node: Newcomer, isNew: Bool, replacing replaced: String?) -> String {
         let advice = "To give up, run `holdfast cluster remove \(node.id)`"
         guard let cluster = look(orAt: node) else { return advice }
         guard cluster.member(node.id)?.votes != true else {
@@ -114,6 +115,10 @@ struct MemberChanges {
                 to: .init(
                     method: .delete, url: "\(url)/cluster/members/\(node.id)", repetition: .always,
                     returned: [404]))
+            // The learner may have caught up while its removal waited.
+            if let replaced, let after = look(orAt: node), after.member(replaced) == nil {
+                return "Node \(replaced) is no member any more, so add a node with `cluster add`"
+            }
             return "The members are as before, and you can repeat this command"
         } catch {
             return "It may still be a learner (\(error.reason)). \(advice)"

@@ -42,12 +42,18 @@ struct NewNode {
                     "the id \(node.id) is taken in \(model.file); choose one that was never used")
             }
             let taken = [member.httpURL, "http://\(member.raftAddress)"].map(Self.endpoint)
-            if let endpoint = taken.first(where: own.contains) {
+            if !isSucceeded(member), let endpoint = taken.first(where: own.contains) {
                 throw CommandFailure(
                     "\(endpoint) is taken by node \(member.id) in \(model.file); choose another "
                         + "address or port")
             }
         }
+    }
+
+    /// Whether the new node has this member's address. A dead machine may have been set up again,
+    /// and the model's list doesn't show who has left since.
+    private func isSucceeded(_ member: MemberAddress) -> Bool {
+        member.id != model.nodeID && Self.endpoint(member.httpURL) == Self.endpoint(node.url)
     }
 
     // MARK: where it runs
@@ -89,10 +95,11 @@ struct NewNode {
         guard case .object(let settings) = original else {
             invariantFailure("INV-73: a checked configuration is not an object")
         }
-        let others = model.members.suffix(VoterSets.votersMax - 1).map {
-            NewCluster.Node.entry(
-                id: Int($0.id.rawValue), raftAddress: $0.raftAddress, url: $0.httpURL)
-        }
+        let others = model.members.filter { !isSucceeded($0) }
+            .suffix(VoterSets.votersMax - 1).map {
+                NewCluster.Node.entry(
+                    id: Int($0.id.rawValue), raftAddress: $0.raftAddress, url: $0.httpURL)
+            }
         let shared = settings.filter { !Self.ownSettings.contains($0.key) }
         let absolute = original["data_dir"]?.text.flatMap { $0.hasPrefix("/") ? $0 : nil }
         return """

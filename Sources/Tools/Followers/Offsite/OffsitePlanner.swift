@@ -56,6 +56,7 @@ struct OffsitePlanner {
     private var hasProbed = false
     private var hasChecked = false
 
+    private static let restoreTimeMax = Milliseconds.seconds(7 * 86_400)
     private static let stepFilesMax = 500
     private static let checkedFilesMax = 2
     /// Downloads cost money. Of larger files, only the newest snapshot is read back, once a day.
@@ -83,7 +84,8 @@ struct OffsitePlanner {
         memory.completeAt = min(now, unsent.map(\.time).min() ?? now)
         if !unsent.isEmpty { return Self.sending(unsent, from: folder, memory) }
         let isErasing = isDue(memory.erasedAt)
-        if let step = Self.removal(from: folder, memory, before: horizon, isErasing: isErasing) {
+        let expiry = Self.mayBeNeeded(memory, beside: folder, horizon, at: now) ? .zero : horizon
+        if let step = Self.removal(from: folder, memory, before: expiry, isErasing: isErasing) {
             return step
         }
         if !hasChecked {
@@ -112,6 +114,18 @@ struct OffsitePlanner {
         let files = Array(groups[place].prefix(stepFilesMax))
         let taken = files.filter { memory.current[$0.name] != nil }
         return taken.isEmpty ? .send(files, isOrdered: place < 2) : .compare(taken)
+    }
+
+    /// Whether the remote has a snapshot from before the folder began, and the folder is new. That
+    /// may be the only copy of a lost cluster, which nobody has restored yet.
+    private static func mayBeNeeded(
+        _ memory: OffsiteMemory, beside folder: Originals, _ horizon: WallTime, at now: WallTime
+    ) -> Bool {
+        let own = folder.files.filter { Originals.isSnapshot($0.name) }
+        return own.allSatisfy { $0.time > horizon && now - $0.time < restoreTimeMax }
+            && (Array(memory.current.keys) + memory.removed.keys).contains { name in
+                Originals.isSnapshot(name) && !own.contains { $0.name == name }
+            }
     }
 
     /// A file that has left the folder stays in `now` until a later snapshot, or another history,
@@ -185,6 +199,6 @@ extension OffsiteMemory.Copy {
     func mayBeBetter(than file: Originals.File, _ checksum: String, of history: String) -> Bool {
         self.history == history
             ? self.checksum != checksum && bytes >= file.bytes
-            : self.history == Self.unknownHistory && bytes > file.bytes
+            : self.history == Self.unknownHistory && bytes >= file.bytes
     }
 }

@@ -68,8 +68,9 @@ awk '
     }' "$template" >"$config"
 [ "$program_kind" != own ] ||
     sed -i '/"payment_provider"/,/}/ { /^ *"url"/d; /^ *"webhook_secret_file"/d; }' "$config"
-# Versions before 0.4 don't start with this limit.
-! holdfast version | grep -q '^holdfast 0\.[0-3]\.' || sed -i '/"calls": "orders"/d' "$config"
+# Versions before 0.4 don't start with these limits.
+! holdfast version | grep -q '^holdfast 0\.[0-3]\.' ||
+    sed -i '/"calls": "orders"/d; /"calls": "resends"/d' "$config"
 
 # The restore Job runs its own command with this configuration.
 shift 2
