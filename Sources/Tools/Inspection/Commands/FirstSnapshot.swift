@@ -4,6 +4,8 @@ import SystemIO
 /// Waits for a backup program that has only just started, and has nothing to check yet.
 struct FirstSnapshot {
     let folder: String
+    /// Programs that read JSON may have joined the two outputs.
+    let isQuiet: Bool
 
     /// How long the program may take to start and lock the folder.
     private static let startTimeout = Milliseconds.seconds(5)
@@ -17,16 +19,18 @@ struct FirstSnapshot {
         while let bytes = draftBytes {
             let (now, isRunning) = (SystemClock.monotonicNow(), isProgramRunning)
             if isRunning, bytes != told {
-                writeToStandardError("waiting for the first snapshot: \(bytes) bytes so far\n")
+                say("waiting for the first snapshot: \(bytes) bytes so far\n")
                 (told, progressAt) = (bytes, now)
             }
             if now >= progressAt + (isRunning ? Self.silenceTimeout : Self.startTimeout) {
                 guard isRunning else { return }
-                return writeToStandardError("no snapshot arrives; see the backup program's log\n")
+                return say("no snapshot arrives; see the backup program's log\n")
             }
             SystemClock.sleep(until: now + Milliseconds(500))
         }
     }
+
+    private func say(_ text: String) { if !isQuiet { writeToStandardError(text) } }
 
     /// How much of the snapshot has arrived. Nil if there is no reason to wait.
     private var draftBytes: Int? {

@@ -36,7 +36,7 @@ package enum VerifyCommand {
             if FileSystem.isFile(directory) {
                 return try verify(backup: directory, arguments.form)
             }
-            FirstSnapshot(folder: directory).wait()
+            FirstSnapshot(folder: directory, isQuiet: arguments.has("--json")).wait()
             if BackupFolder.isAt(directory) {
                 return try verify(try BackupFolder(directory), arguments.form)
             }
