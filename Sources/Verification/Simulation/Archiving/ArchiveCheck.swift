@@ -13,6 +13,10 @@ struct ArchiveCheck {
     private var waiting: Set<EventID> = []
     /// When a pause ended that had kept its show.
     private var pauseEnds: [EventID: WallTime] = [:]
+    /// The node with shorter ages may be the only member. One step that it has chosen then can
+    /// follow the entry that adds another member.
+    private var mayBeLoneStep = false
+    private var isAlone = false
 
     private static let grace = Milliseconds.seconds(30 * 86_400)
 
@@ -21,14 +25,19 @@ struct ArchiveCheck {
         rows[event]?.endedPause != nil || rows[event]?.dateHistory?.isPausedEarly == true
     }
 
+    mutating func noteMembers(of inventory: Inventory) {
+        isAlone = inventory.membership?.members.count == 1
+        if isAlone { mayBeLoneStep = true }
+    }
+
     /// Judges an entry that has just been applied.
     mutating func take(
         _ commands: [Command], _ deltas: [ShardDelta], _ inventory: Inventory,
         by level: FeatureLevel
     ) -> [Violation] {
         guard let ages else { return [] }
-        // The one node with shorter ages may be the last member.
-        var flaws = inventory.membership?.members.count ?? 0 > 1 ? haste(of: commands, ages) : []
+        var flaws = haste(of: commands, ages)
+        if !flaws.isEmpty, mayBeLoneStep { (flaws, mayBeLoneStep) = ([], isAlone) }
         for row in deltas.flatMap(\.changes.events) {
             let (id, now) = (row.content.event, inventory.clock)
             if let before = rows.updateValue(row, forKey: id), level >= .twelfth,

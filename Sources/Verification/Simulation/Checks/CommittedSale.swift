@@ -46,6 +46,7 @@ package struct CommittedSale {
             return []
         case .configuration:
             inventory.applyMembers(entry.data, at: entry.index)
+            archive.noteMembers(of: inventory)
             return []
         case .commands: break
         }

@@ -49,9 +49,7 @@ package struct Scenario: Sendable {
             timings.logBytesMax = [0, 4_000, 40_000].pick(&random)
             limits.logRetention = Milliseconds([0, 1_000, 600_000].pick(&random))
         }
-        if random.next(below: 3) == 0 {
-            limits.freeBytesMin = [2_000, 8_000, 40_000].pick(&random)
-        }
+        if random.next(below: 3) == 0 { limits.freeBytesMin = [2_000, 8_000, 40_000].pick(&random) }
         if random.next(below: 2) == 0 { limits.retirement = Retirement(drawnFrom: &random) }
         if random.next(below: 3) == 0 { log.preallocatedBytes = [500, 20_000].pick(&random) }
         if nodes > 2, !plan.losesDisks, random.next(below: 3) == 0 {
@@ -88,15 +86,17 @@ package struct Scenario: Sendable {
             limits.isOwnAtFirst = seed % 128 != 22
             limits.featureLevelAtFirst = seed % 128 == 118 ? .eleventh : .current
         }
-        if seed % 32 == 19 {
-            clientLoad.postponesShows = true
-            clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
-            limits.retirement = limits.retirement ?? Retirement(drawnFrom: &random)
-            limits.featureLevelAtFirst = .current
-        }
+        if seed % 32 == 19 { addPostponements(&random) }
         if [18, 20, 23].contains(seed % 32) { addWishes() }
         timings.reportsDisconnections = seed % 8 == 7 || seed % 32 == 24
         if seed % 4 == 0 { restrictToCheckableRules() }
+    }
+
+    private mutating func addPostponements(_ random: inout PRNG) {
+        clientLoad.postponesShows = true
+        clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
+        limits.retirement = limits.retirement ?? Retirement(drawnFrom: &random)
+        limits.featureLevelAtFirst = .current
     }
 
     /// Uses small steps, so that a ballot needs many of them.
