@@ -66,7 +66,8 @@ def pid_of(cluster, node):
     return (cluster.folder / f"node-{node}/pid").read_text()
 
 
-def test_a_hall_sells_out_while_the_pages_own_node_is_killed_and_comes_back(browser, demo):
+@pytest.mark.parametrize("sells_out", [False, pytest.param(True, marks=pytest.mark.slow)])
+def test_the_sale_goes_on_while_the_pages_node_is_killed_and_comes_back(browser, demo, sells_out):
     leader = demo.ask("GET", "/cluster/status")["leader_url"]
     shows = demo.ask("GET", "/events")["data"]
     pids = {str(node): pid_of(demo, node) for node in demo.numbers}
@@ -76,13 +77,16 @@ def test_a_hall_sells_out_while_the_pages_own_node_is_killed_and_comes_back(brow
         event = start_crowd(page, demo)
         victim = kill_the_leader(page)
         await_sales(page)
+        if not sells_out:
+            page.get_by_role("button", name="Stop the crowd").click()
         await_verdict(page, GREEN)
-        names = ("Seats sold", "Sold twice", "Lost")
-        assert [figure(page, name).inner_text() for name in names] == ["4,800", "0", "0"]
-        expect(figure(page, "Longest pause")).to_have_text(re.compile(r"^[1-9][\d.]* m?s$"))
         seats = demo.ask("GET", f"/events/{event}/seatmap?consistency=linearizable")
-        assert seats["availability"]["counts"]["booked"] == 4_800
-        assert sold_on_the_map(page) == 4_800
+        sold = seats["availability"]["counts"]["booked"]
+        assert (sold == 4_800) == sells_out
+        names = ("Seats sold", "Sold twice", "Lost")
+        assert [figure(page, name).inner_text() for name in names] == [f"{sold:,}", "0", "0"]
+        expect(figure(page, "Longest pause")).to_have_text(re.compile(r"^[1-9][\d.]* m?s$"))
+        wait_until(lambda: sold_on_the_map(page) == sold, "the map to show every sold seat")
         check_accessibility(page, "the crowd's verdict")
 
         demo.await_ready(int(victim))
