@@ -295,10 +295,10 @@ struct HandshakeTests {
     @Test func versionsWithoutOverlapAreRejected() {
         let outcome = run { number, bytes in
             var bytes = bytes
-            if number == 0 { bytes.replaceSubrange(8..<10, with: [8, 9]) }
+            if number == 0 { bytes.replaceSubrange(8..<10, with: [98, 99]) }
             return bytes
         }
-        let offered = ProtocolVersionRange(oldest: 8, newest: 9)
+        let offered = ProtocolVersionRange(oldest: 98, newest: 99)
         #expect(outcome.acceptor?.error == .unsupportedVersions(offered))
         #expect(outcome.initiator?.error == .rejected(.version))
     }
