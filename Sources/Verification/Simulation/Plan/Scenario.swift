@@ -49,7 +49,7 @@ package struct Scenario: Sendable {
             timings.logBytesMax = [0, 4_000, 40_000].pick(&random)
             limits.logRetention = Milliseconds([0, 1_000, 600_000].pick(&random))
         }
-        if random.next(below: 3) == 0 { limits.freeBytesMin = [2_000, 8_000, 40_000].pick(&random) }
+        if random.next(below: 3) == 0 { limits.freeBytesMin = [2000, 8000, 40_000].pick(&random) }
         if random.next(below: 2) == 0 { limits.retirement = Retirement(drawnFrom: &random) }
         if random.next(below: 3) == 0 { log.preallocatedBytes = [500, 20_000].pick(&random) }
         if nodes > 2, !plan.losesDisks, random.next(below: 3) == 0 {
