@@ -1,11 +1,13 @@
 """A cluster forgives its operator: a setting on one node, a deleted file, a forgotten node."""
 
+import contextlib
 import itertools
 import shutil
 import time
 
 import pytest
 from cluster import Cluster, wait_until
+from holdfast import Problem
 from problems import await_problems, health
 from test_restore import HALL, buy
 
@@ -30,7 +32,9 @@ def test_one_nodes_short_history_deletes_nothing_while_it_leads(tmp_path):
         configure(shop, 2, '"archive_after_days": 0, "history_days": 0')
 
         def leads():
-            shop.ask("POST", "/cluster/transfer", {"to": "2"})
+            # The call is refused if node 2 leads already.
+            with contextlib.suppress(Problem):
+                shop.ask("POST", "/cluster/transfer", {"to": "2"})
             return shop.ask("GET", "/cluster/status", at=shop.nodes[1])["role"] == "leader"
 
         wait_until(leads, "node 2 to lead")

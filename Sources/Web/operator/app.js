@@ -51,4 +51,7 @@ async function lookForEvents() {
 lookForEvents();
 setInterval(lookForEvents, 30_000);
 // Closed sales show their events to those with a key.
-openSession(lookForEvents);
+openSession(() => {
+  lookForEvents();
+  showTrial(watch);
+});
