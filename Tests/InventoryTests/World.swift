@@ -382,6 +382,7 @@ extension Refusal {
         case .pricesInvalid(let fault): "prices \(fault)"
         case .amountMismatch(let amount, let currency): "costs \(amount) \(currency)"
         case .noProvider: "no provider"
+        case .refundPaid: "paid out already"
         case .amountChanged(let amount, let currency): "now costs \(amount) \(currency)"
         case .feature(let refusal): refusal.tag
         case .saleClosed(let status): "closed \(status)"

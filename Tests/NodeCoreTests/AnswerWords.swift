@@ -99,6 +99,7 @@ extension Refusal {
         case .pricesInvalid: "prices invalid"
         case .amountMismatch: "amount mismatch"
         case .noProvider: "no provider"
+        case .refundPaid: "refund paid"
         case .amountChanged(let amount, _): "amount changed to \(amount)"
         case .feature(let refusal): refusal.word
         case .eventInvalid(let fault): "event \(fault)"

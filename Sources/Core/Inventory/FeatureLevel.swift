@@ -124,6 +124,18 @@ extension FeatureLevel {
     var refusesWithoutProvider: Bool { self >= .twelfth }
     /// Whether a change of an event stores its `EndedPause`.
     var keepsShowsAfterPauses: Bool { self >= .twelfth }
+    /// Whether sellers can change a reservation, the feed reports it, and nobody can pay for it
+    /// once its show is cancelled.
+    package var managesReservations: Bool { self >= .twelfth }
+    /// Whether an order remembers the former holders that its refunds belong to, and learns that
+    /// another event's refund for it has bounced.
+    package var keepsCreditors: Bool { self >= .twelfth }
+    /// Whether somebody else's report of the same payout is refused.
+    var refusesSecondPayouts: Bool { self >= .twelfth }
+    /// Whether a lost dispute can still be won.
+    var reversesDisputes: Bool { self >= .twelfth }
+    /// Whether an exchange gets the corrections that its old order has had since the hold.
+    var followsCorrections: Bool { self >= .twelfth }
 }
 
 // Features that a leader leaves out until every member has them.
@@ -149,4 +161,5 @@ extension FeatureLevel {
     package var hasScheduledCancellations: Bool { self >= .tenth }
     package var hasDescriptions: Bool { self >= .tenth }
     package var hasExpectedAmounts: Bool { self >= .twelfth }
+    package var hasPayoutMethods: Bool { self >= .twelfth }
 }

@@ -19,7 +19,7 @@ package enum FeatureRead: Sendable {
     /// Starting at a place among the event's orders.
     case certificate(CertificateID, of: EventID, from: Int)
     indirect case ledger(LedgerPage)
-    case openRefunds(after: OpenRefundPage.Position?, limit: Int)
+    case openRefunds(OpenRefundQuery)
 }
 
 /// Answers that only features' reads have.
@@ -57,9 +57,8 @@ extension NodeCore {
         case .wishes(let event, let operation): read(operation, at: event)
         case .certificate(let id, let event, let place): read(id, of: event, from: place)
         case .ledger(let page): fill(page, in: organization)
-        case .openRefunds(let last, let limit):
-            .feature(
-                .openRefunds(inventory.openRefunds(after: last, limit: limit, in: organization)))
+        case .openRefunds(let query):
+            .feature(.openRefunds(inventory.openRefunds(query, in: organization)))
         }
     }
 

@@ -123,6 +123,30 @@
     case ledgerRewritten = "ledger-rewritten"
     /// The ledger misses a refund that comes back.
     case bounceNotPosted = "bounce-not-posted"
+    /// A reservation's payment keeps its amount when the seats change.
+    case reservationKeepsAmount = "reservation-keeps-amount"
+    /// A till is paid for a reservation that costs something else by now.
+    case reportedAmountIgnored = "reported-amount-ignored"
+    /// A till is paid for a reservation of a cancelled show.
+    case cancelledReservationPaid = "cancelled-reservation-paid"
+    /// The feed misses the end of a reservation.
+    case releaseNotTold = "release-not-told"
+    /// A refund goes to the next holder of its order.
+    case debtHandedOver = "debt-handed-over"
+    /// A second report of a payout is accepted.
+    case paidOutTwice = "paid-out-twice"
+    /// A seller pays out a refund of another seller's card payment.
+    case anyRefundPaidOut = "any-refund-paid-out"
+    /// A seller exchanges any order for tickets that only sellers may give.
+    case sellersTypeUnguarded = "sellers-type-unguarded"
+    /// The shop keeps the money of a cancelled order after it has won the dispute.
+    case wonDisputeKept = "won-dispute-kept"
+    /// An event doesn't learn that another event's refund for its order has bounced.
+    case bounceNotPassedBack = "bounce-not-passed-back"
+    /// An exchange brings back an address that was corrected.
+    case correctionLost = "correction-lost"
+    /// A key of one organization acts on another's sales.
+    case organizationIgnored = "organization-ignored"
     /// An erasure ends after the first shard.
     case erasureEndsEarly = "erasure-ends-early"
     /// A revoked key still works.

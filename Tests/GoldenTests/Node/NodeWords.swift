@@ -164,6 +164,7 @@ extension Refusal {
         case .amountMismatch: "amount differs"
         case .noProvider: "no provider"
         case .amountChanged: "amount changed"
+        case .refundPaid: "refund paid"
         case .feature(let refusal): "\(refusal)"
         case .eventInvalid(let fault): "event: \(fault)"
         case .tooFewSeats: "too few seats"

@@ -13,8 +13,8 @@ struct BodyNotes: Sendable {
 
     var ignored = IgnoredFields()
     var order = OrderLookup.unneeded
-    /// Whether a commit has an `expected_amount` that counts.
-    var expectsAmount = false
+    /// The name of a field that counts, although older members may not know it.
+    var newField: String?
 }
 
 extension Incoming {
@@ -47,12 +47,11 @@ extension Incoming {
             var incoming = self
             return incoming.ignore("cancel_at", for: .cancellationInThePast) ? incoming : nil
         // As an earlier version would, this ignores the field, or refuses it in strict handling.
-        case .unavailable(.membersAreOlder) where notes.expectsAmount:
+        case .unavailable(.membersAreOlder):
             var incoming = self
-            incoming.notes.expectsAmount = false
+            guard let name = incoming.notes.newField.take() else { return nil }
             incoming.notes.ignored.addInvalid(
-                "expected_amount",
-                .invalid("expected_amount", "works only after all nodes are upgraded"))
+                name, .invalid(name, "works only after all nodes are upgraded"))
             return incoming
         default: return nil
         }

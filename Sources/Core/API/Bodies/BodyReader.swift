@@ -7,6 +7,8 @@ struct BodyReader {
     /// The first value that has the right type but isn't allowed. It is reported only if the whole
     /// body can be read, because errors of form come first.
     private(set) var fault: Problem?
+    /// Like `fault`, but it counts even inside an added field, because ignoring it would do harm.
+    var harm: Problem?
     var ignored: IgnoredFields
     /// Whether a name that is nearly a known one is an error.
     private var refusesMisspellings: Bool
@@ -197,6 +199,7 @@ struct BodyReader {
         if ignored.misfit(name) == nil {
             var trial = self
             (trial.fault, trial.refusesMisspellings) = (nil, false)
+            defer { harm = trial.harm }
             do {
                 let value = try kind.read(&trial)
                 guard let problem = trial.fault else {

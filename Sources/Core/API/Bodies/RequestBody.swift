@@ -39,7 +39,7 @@ extension RequestBody {
         if !reader.ignored.isEmpty, isStrict(), let refusal = reader.ignored.refusal {
             throw refusal
         }
-        if let fault = reader.fault { throw fault }
+        if let fault = reader.fault ?? reader.harm { throw fault }
         do { try check() } catch {
             // If a change's only value doesn't fit, say why, instead of asking for another field.
             throw reader.hasValue ? error : reader.ignored.misfit() ?? error

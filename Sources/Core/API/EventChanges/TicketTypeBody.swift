@@ -10,12 +10,24 @@ private struct TicketTypeBody: RequestBody {
     var name = ""
     var prices: [SectionPrice]?
     var isForSellers: Bool??
+    /// A field that was meant to keep the type from buyers, and would be ignored.
+    var slip: String?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("id", &id, .text(.text(bytesMax: Self.idBytesMax)))
         fields.required("name", &name, .name)
         fields.nullable("prices", &prices, PricesKind(mayBeEmpty: true))
         fields.added { $0.settable("sellers_only", &isForSellers, .flag) }
+    }
+
+    mutating func notice(_ field: IgnoredField) throws(JSONError) {
+        let meant: [JSONValue] =
+            switch field.name {
+            case "sellers_only": [.string("true"), .string("yes"), .integer(1)]
+            case "seller_only", "sellersOnly": [.boolean(true)]
+            default: []
+            }
+        if !meant.isEmpty, meant.contains(try field.value()) { slip = field.name }
     }
 
     /// Ids are ASCII, so two ids that look the same are the same.
@@ -45,6 +57,11 @@ struct TicketTypesKind: FieldKind {
             return TicketTypeList()
         }
         for (place, type) in sent.enumerated() {
+            if let slip = type.slip, body.harm == nil {
+                body.harm = .invalid(
+                    "\(field)[\(place)].\(slip)",
+                    "would leave the type on public sale; send \"sellers_only\": true")
+            }
             if !type.hasValidID {
                 let rule = "must be 1 to \(TicketTypeBody.idBytesMax) of A-Z, a-z, 0-9, _, - and ."
                 body.note(.invalid("\(field)[\(place)].id", rule))

@@ -83,6 +83,7 @@ extension NamedSchema {
         fields.maybe("outcome", change.kind.outcome, as: .oneOf(["won", "lost"]))
         fields.maybe("refund", change.refundAtChange, .refund)
         fields.maybe("refunded_order_id", change.refundedOrder)
+        fields.maybe("creditor", change.creditor, .creditor)
     }
 
     fileprivate static let changePage = ResponseBody<(FeedPage, GroupID)>("ChangePage") {
@@ -155,6 +156,8 @@ extension FeedKind {
         case .queueChanged: "queue.changed"
         case .wishOffered: "wish.offered"
         case .ticketsRequested: "tickets.requested"
+        case .orderReserved: "order.reserved"
+        case .orderReleased: "order.released"
         case .paymentDisputed: "payment.disputed"
         case .disputeWon, .disputeLost: "payment.dispute_closed"
         }
@@ -168,7 +171,7 @@ extension FeedKind {
         case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
             .refundSucceeded, .refundFailed, .eventChanged, .paymentDisputed, .eventCreated,
             .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered,
-            .ticketsRequested:
+            .ticketsRequested, .orderReserved, .orderReleased:
             nil
         }
     }

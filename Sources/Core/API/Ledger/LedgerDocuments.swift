@@ -19,27 +19,36 @@ extension NamedSchema {
 
     static let ledgerEntries = ledgerEntry.page("LedgerEntryPage")
 
+    static let creditor = ResponseBody<Creditor>("Creditor") { creditor, fields in
+        fields.always("user_id", creditor?.user)
+        fields.maybe("holder", creditor?.holder, .shownHolder)
+        fields.ifTrue("former_holder", creditor?.isFormerHolder)
+    }
+
     static let openRefund = ResponseBody<OpenRefund>("OpenRefund") { refund, fields in
         // A shop's balance is none of its buyers' business.
         let wait = refund?.wait == .balance && !fields.isForSeller ? .review : refund?.wait
         fields.always("amount", refund?.amount)
         fields.always("waits_for", wait?.rawValue, as: .oneOf(RefundWait.self))
+        fields.ifTrue("former_holder", refund?.creditor?.isFormerHolder)
         fields.when(fields.isForSeller) {
             $0.always("refund_id", refund?.id)
             $0.always("provider", refund?.provider)
             $0.nullable("method", refund?.method.nilIfEmpty)
+            $0.maybe("seller", refund?.seller)
+            $0.maybe("user_id", refund?.creditor?.user)
+            $0.maybe("holder", refund?.creditor?.holder, .shownHolder)
         }
     }
 
-    static let owedRefund = ResponseBody<(refund: OpenRefund, order: OrderView)>("OwedRefund") {
+    static let owedRefund = ResponseBody<(refund: OpenRefund, event: EventContent)>("OwedRefund") {
         row, fields in
-        let (order, content) = (row?.order.id, row?.order.event.content)
+        let (order, content) = (row?.refund.creditor?.order, row?.event)
         fields.include(row?.refund, .openRefund)
         fields.always("currency", content?.event.currency, as: .currency)
         fields.always("event_id", content?.event.event)
         fields.always("order_id", order)
         fields.always("order_number", order.map { OrderNumber($0).text })
-        fields.maybe("holder", row?.order.terms?.annotations.holder, .shownHolder)
     }
 
     static let owedRefunds = owedRefund.page("OwedRefundPage")

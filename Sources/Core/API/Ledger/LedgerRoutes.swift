@@ -24,7 +24,7 @@ extension RouteGroup {
                 return try request.read(.feature(.ledger(page)), query, normally: .linearizable)
             },
             Route(
-                .listOpenRefunds, .get, "/ledger/owed", for: .organizer,
+                .listOpenRefunds, .get, "/ledger/owed", for: .seller,
                 "List the refunds that haven't reached their buyers", [.read, .long],
                 query: [.limit(QueryParameters.orderCounts), .cursor],
                 answers: [.json(.ok, .owedRefunds)]
@@ -36,12 +36,16 @@ extension RouteGroup {
                     }
                 }
                 let limit = try query.limit(QueryParameters.orderCounts) ?? .max
+                let page = OpenRefundQuery(
+                    after: last, limit: min(limit, OpenRefundPage.countMax),
+                    seller: request.incoming.isByOrganizer ? nil : request.incoming.owner)
                 return try request.read(
-                    .feature(.openRefunds(after: last, limit: min(limit, OpenRefundPage.countMax))),
-                    query, normally: .linearizable)
+                    .feature(.openRefunds(page)), query, normally: .linearizable)
             },
         ],
-        documents: [.ledgerEntry, .ledgerEntries, .openRefund, .owedRefund, .owedRefunds],
+        documents: [
+            .ledgerEntry, .ledgerEntries, .creditor, .openRefund, .owedRefund, .owedRefunds,
+        ],
         response: { answer, rendering in
             if case .feature(.ledger(let page)) = answer {
                 return rendering.uncached(.ledgerEntries, (page.entries, page.next?.cursor))

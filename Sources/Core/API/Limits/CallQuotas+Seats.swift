@@ -11,10 +11,32 @@ package final class SeatCharge: Sendable {
     fileprivate let charges: [CallQuotas.Charge]
     fileprivate let count: Int
     /// Lets a repetition of the request pass, even if the quota is empty by then.
-    fileprivate let receipt: Note
+    fileprivate let receipt: Note?
+    /// Set for a wish that has found the quota empty. It may still wait for seats.
+    private let refusal: Problem?
 
-    fileprivate init(_ charges: [CallQuotas.Charge], count: Int, receipt: Note) {
-        (self.charges, self.count, self.receipt) = (charges, count, receipt)
+    fileprivate init(
+        _ charges: [CallQuotas.Charge], count: Int, receipt: Note?, refusal: Problem? = nil
+    ) {
+        (self.charges, self.count, self.receipt, self.refusal) = (charges, count, receipt, refusal)
+    }
+
+    /// The operation as the core should get it.
+    package func limiting(_ operation: Operation) -> Operation {
+        guard refusal != nil, case .write(.feature(.wishes(.make(var wish)))) = operation else {
+            return operation
+        }
+        wish.isBeyondQuota = true
+        return .write(.feature(.wishes(.make(wish))))
+    }
+
+    /// The problem that replaces the core's answer, if any.
+    package func refusal(after answer: Answer) -> Problem? {
+        if case .outcome(.refused(.feature(.wishes(.beyondQuota)))) = answer {
+            refusal
+        } else {
+            nil
+        }
     }
 }
 
@@ -41,12 +63,19 @@ extension CallQuotas {
             }
             receipt = (name, .creation, now.nanoseconds)
             // A request that has waited for a leader gets a new id.
-            noteUser(of: new, incoming)
+            noteUser(new.user, of: hold, incoming)
         } else if case .write(.amendHold(let change)) = operation {
             (hold, count) = (change.hold, change.addSeats.count)
             let seats = change.addSeats + change.releaseSeats
             receipt = (hold, .change, buckets.code(of: seats.joined(separator: "\n").utf8, count))
             if seats.isEmpty || notes?[hold, .change] == receipt.value { return nil }
+        } else if case .write(.feature(.wishes(.make(let wish)))) = operation {
+            let (hold, count) = (HoldID(beside: wish.event, bits: wish.bits), wish.pick.quantity)
+            noteUser(wish.user, of: hold, incoming)
+            let charges = charges(.unpaidSeats, for: hold, of: incoming, from: peer)
+            let refusal = take(charges, count: Int(count), at: now)
+            return SeatCharge(
+                refusal == nil ? charges : [], count: Int(count), receipt: nil, refusal: refusal)
         } else {
             return nil
         }
@@ -55,16 +84,23 @@ extension CallQuotas {
         return SeatCharge(charges, count: count, receipt: receipt)
     }
 
-    /// A refusal and a repetition cost nothing.
+    /// A refusal, a repetition and a wish that has to wait cost nothing.
     package mutating func settle(_ charge: SeatCharge, with answer: Answer) {
-        guard case .outcome(.hold(let hold, .first)) = answer else {
+        let hold: HoldID
+        if case .outcome(.hold(let view, .first)) = answer {
+            hold = view.id
+        } else if case .outcome(.feature(.wishes(.wish(let wish, .first)))) = answer,
+            case .offered(let offer) = wish.state
+        {
+            hold = offer.hold
+        } else {
             return giveBack(charge.charges, count: charge.count)
         }
-        let count = (notes?[hold.id, .seats] ?? 0) + UInt64(charge.count)
-        notes?[hold.id, .seats] = count
-        notes?[charge.receipt.hold, charge.receipt.subject] = charge.receipt.value
-        for (limit, quota) in charge.charges where notes?[hold.id, .charge(limit: limit)] == nil {
-            notes?[hold.id, .charge(limit: limit)] = quota
+        let count = (notes?[hold, .seats] ?? 0) + UInt64(charge.count)
+        notes?[hold, .seats] = count
+        if let receipt = charge.receipt { notes?[receipt.hold, receipt.subject] = receipt.value }
+        for (limit, quota) in charge.charges where notes?[hold, .charge(limit: limit)] == nil {
+            notes?[hold, .charge(limit: limit)] = quota
         }
     }
 

@@ -70,7 +70,9 @@ package struct CallQuotas: Sendable {
         if case .hold(let hold) = write {
             let user = incoming.name(ofUser: hold.user)
             // A till may name the same user for all its buyers, so its holds count one by one.
-            if !incoming.isBySeller { noteUser(of: hold, incoming) }
+            if !incoming.isBySeller, notes != nil {
+                noteUser(hold.user, of: HoldID(beside: hold.event, bits: hold.holdBits), incoming)
+            }
             return take(charges(calls, by: .user, user), at: now)
         }
         if case .purchase(let payment) = write, case .token = payment.form, notes != nil {
@@ -82,10 +84,9 @@ package struct CallQuotas: Sendable {
         return take(own + charges(calls.broad, by: .user, user), at: now)
     }
 
-    mutating func noteUser(of hold: NewHold, _ incoming: Incoming) {
-        guard notes != nil else { return }
-        let code = buckets.code(of: incoming.name(ofUser: hold.user), 0)
-        notes?[HoldID(beside: hold.event, bits: hold.holdBits), .user] = code
+    mutating func noteUser(_ user: String, of hold: HoldID, _ incoming: Incoming) {
+        let code = buckets.code(of: incoming.name(ofUser: user), 0)
+        notes?[hold, .user] = code
     }
 
     /// Notes the answer to a commit. An attempt that succeeds has tested no card in vain.
@@ -211,6 +212,9 @@ extension Incoming {
     package var isCountedByLeader: Bool {
         endpoint.callClass == .holds || endpoint.callClass == .payments
     }
+
+    /// Whether the call may count for `unpaid_seats`, which only the leader applies.
+    package var mayTakeSeats: Bool { endpoint.callClass == .holds || endpoint.callClass == .wishes }
 
     /// Two organizations may have users with the same id.
     fileprivate func name(ofUser user: String) -> String.UTF8View {

@@ -31,7 +31,7 @@ extension NamedSchema {
         fields.when(refund == nil) { $0.nullable("method", payment?.method.nilIfEmpty) }
         fields.always("status", refund?.word ?? payment?.status.word)
         fields.maybe("reason", refund?.reason)
-        fields.always("amount", refund?.amount ?? payment?.amount)
+        fields.always("amount", refund?.netAmount ?? payment?.amount)
         fields.nullable("reference", (refund?.reference ?? payment?.reference)?.nilIfEmpty)
         fields.always("created_at", refund?.createdAt ?? payment?.createdAt)
         fields.nullable("settled_at", refund?.settledAt ?? payment?.settledAt)
@@ -70,7 +70,7 @@ struct LedgerRow {
             refund == nil ? "payment" : "refund", order.id.text, order.buyer, payment.id.text,
             refund?.id.text ?? "", payment.provider, payment.method,
             refund?.word ?? payment.status.word, refund?.reason ?? payment.remark,
-            "\(refund?.amount ?? payment.amount)", order.event.content.event.currency,
+            "\(refund?.netAmount ?? payment.amount)", order.event.content.event.currency,
             refund?.reference ?? payment.reference,
             (refund?.createdAt ?? payment.createdAt).text, settledAt?.text ?? "",
         ]

@@ -6,6 +6,8 @@ extension NamedSchema {
         let (history, layout) = (order?.history, order?.event.content.layout)
         fields.list("removals", history?.removals.map { ($0, layout) }, .seatRemoval)
         fields.list("refunds", history?.refunds, .orderRefund)
+        fields.maybe("seller", history?.seller)
+        fields.always("admitted_seat_ids", SeatNames(history?.admitted, layout))
     }
 
     static let seatRemoval = ResponseBody<(OrderHistory.Removal, Layout?)>("SeatRemoval") {

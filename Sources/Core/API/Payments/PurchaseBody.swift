@@ -111,7 +111,7 @@ extension Request {
         let header = try incoming.idempotencyKey()
         let purchase = try body(PurchaseBody())
         let form = try purchase.form(of: incoming)
-        if purchase.expectedAmount != nil { incoming.notes.expectsAmount = true }
+        if purchase.expectedAmount != nil { incoming.notes.newField = "expected_amount" }
         let (paymentBits, orderBits) = (draw(), draw())
         func operation(_ key: String) -> WriteOperation {
             var payment = NewPayment(

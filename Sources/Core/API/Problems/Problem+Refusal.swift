@@ -64,6 +64,8 @@ extension Incoming {
         case .amountMismatch(let amount, let currency):
             Problem(.amountMismatch, "The hold costs \(amount) \(currency) (in minor units).")
         case .noProvider: .noProvider
+        case .refundPaid:
+            Problem(.refundPaid, "This refund was already paid out. Don't pay it again.")
         case .amountChanged(let amount, let currency): .amountChanged(to: amount, currency)
         case .eventInvalid(let fault): fault.problem
         case .tooFewSeats(let available):

@@ -49,6 +49,8 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
     case amountChanged = "amount_changed"
     /// The shop takes all money itself, so a buyer can't pay here.
     case noProvider = "no_provider"
+    /// Somebody has already paid the refund out.
+    case refundPaid = "refund_paid"
     /// A reader of the feed has fallen too far behind.
     case changesGone = "changes_gone"
     /// The caller has used up a quota.
@@ -111,6 +113,7 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
         case .ttlOutOfRange: (.unprocessableContent, "TTL out of range")
         case .amountMismatch: (.unprocessableContent, "Amount mismatch")
         case .amountChanged: (.conflict, "Amount changed")
+        case .refundPaid: (.conflict, "Refund paid")
         case .noProvider: (.unprocessableContent, "No provider")
         case .changesGone: (.gone, "Changes gone")
         case .rateLimited: (.tooManyRequests, "Rate limited")

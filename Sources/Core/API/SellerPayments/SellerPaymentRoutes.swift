@@ -14,24 +14,30 @@ extension RouteGroup {
                 answers: [.json(.ok, .order)],
                 refusals: [
                     .seatsUnavailable, .holdCommitted, .holdExpired, .holdReleased, .eventArchived,
+                    .amountChanged,
                 ]
             ) { request, _ throws(Problem) in
                 let payment: PaymentID = try request.id(.payment)
                 let outcome = try request.body(PaymentOutcomeBody())
-                return .write(
-                    .settlePayment(
-                        SettlePayment(
-                            payment: payment, isPaid: outcome.isPaid,
-                            reference: outcome.reference ?? "", method: outcome.method)))
+                var report = SettlePayment(
+                    payment: payment, isPaid: outcome.isPaid, reference: outcome.reference ?? "",
+                    method: outcome.method)
+                if outcome.isPaid, let amount = outcome.expectedAmount {
+                    report.expectedAmount = amount
+                    request.incoming.notes.newField = "expected_amount"
+                }
+                return .write(.settlePayment(report))
             },
             Route(
                 .payOutRefund, .post, "/payments/{id}/refunded", [.id(RefundID.self)],
                 for: .seller, "Report that you have paid out a refund", body: .json(.payout),
-                answers: [.json(.ok, .paidOut)]
+                answers: [.json(.ok, .paidOut)], refusals: [.refundPaid]
             ) { request, _ throws(Problem) in
                 let refund: RefundID = try request.id(.refund)
-                let reference = try request.body(PayoutBody()).reference ?? ""
-                return .write(.payOutRefund(refund, reference: reference))
+                let body = try request.body(PayoutBody())
+                if body.method != nil { request.incoming.notes.newField = "method" }
+                return .write(
+                    .payOutRefund(refund, reference: body.reference ?? "", method: body.method))
             },
         ],
         documents: [.paymentOutcome, .payout, .paidOut])
@@ -41,22 +47,27 @@ extension RouteGroup {
 private struct PaymentOutcomeBody: RequestBody {
     var isPaid = false
     var reference, method: String?
+    var expectedAmount: Int64?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required(
             "status", &isPaid,
             .choice([("succeeded", true), ("failed", false)], "must be succeeded or failed"))
         fields.nullable("reference", &reference, .idOrEmpty)
-        fields.added { $0.nullable("method", &method, .id) }
+        fields.added {
+            $0.nullable("method", &method, .id)
+            $0.nullable("expected_amount", &expectedAmount, IntegerKind(-Int64.max...Int64.max))
+        }
     }
 }
 
 /// `POST /payments/{id}/refunded`
 private struct PayoutBody: RequestBody {
-    var reference: String?
+    var reference, method: String?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("reference", &reference, .idOrEmpty)
+        fields.added { $0.nullable("method", &method, .id) }
     }
 }
 
@@ -66,7 +77,8 @@ extension NamedSchema {
     ) { _ in PaymentOutcomeBody().schema }
 
     fileprivate static let payout = NamedSchema(
-        "Payout", examples: [("by_transfer", #"{"reference": "SEPA-4711"}"#)]
+        "Payout",
+        examples: [("by_transfer", #"{"reference": "SEPA-4711", "method": "transfer"}"#)]
     ) { _ in PayoutBody().schema }
 
     static let paidOut = ResponseBody<String>("PaidOut") { refund, fields in

@@ -131,6 +131,7 @@ extension WishRefusal {
             Problem(
                 .admissionRequired, "Seats are still being sold. Join the waiting room to buy them."
             )
+        case .beyondQuota: Problem(.rateLimited, "Too many seats are held without payment.")
         case .exists(let wish): Problem(existing: wish)
         case .ballotRuns:
             Problem(.notOnSale, "The ballot is being drawn. The public sale begins right after it.")

@@ -68,6 +68,8 @@ package enum Refusal: Error, Hashable, Sendable {
     case refundTooHigh(max: Int64)
     /// The seats are already cancelled, and this much was refunded for them.
     case refundDiffers(Int64)
+    /// Somebody has already paid the refund out.
+    case refundPaid
     /// The seats were exchanged or reissued.
     case orderReplaced(by: OrderID)
 }
@@ -383,6 +385,8 @@ package struct RefundView: Hashable, Sendable {
     package var createdAt: WallTime
     package var settledAt: WallTime?
     package var failedAt: WallTime?
+    /// See `RefundRow`.
+    package var netAmount: Int64
     package init(
         id: RefundID, payment: PaymentID, provider: String, paymentReference: String,
         amount: Int64, currency: String, status: RefundStatus, isByHand: Bool = false,
@@ -393,7 +397,7 @@ package struct RefundView: Hashable, Sendable {
         self.payment = payment
         self.provider = provider
         self.paymentReference = paymentReference
-        self.amount = amount
+        (self.amount, netAmount) = (amount, amount)
         self.currency = currency
         self.status = status
         self.isByHand = isByHand

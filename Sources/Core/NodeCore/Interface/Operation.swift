@@ -57,7 +57,7 @@ package indirect enum WriteOperation: Sendable {
     case correctOrder(OrderCorrection)
     case erasePersonalData(ErasePersonalData)
     case settlePayment(SettlePayment)
-    case payOutRefund(RefundID, reference: String)
+    case payOutRefund(RefundID, reference: String, method: String? = nil)
     case webhook(ProviderNotice)
     /// One request under two keys. If applied state remembers the first operation's key, use that
     /// operation, otherwise the second.

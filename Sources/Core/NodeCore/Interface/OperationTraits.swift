@@ -34,12 +34,14 @@ struct OperationTraits {
         case anySale, ownSales
         /// Keys from the configuration may act on any sale, and the event's log names them.
         case ownSalesIfIssued
+        /// A reservation belongs to all tills until it is paid.
+        case ownSalesOrReservations
     }
 
     let subject: Subject
     let precedence: Precedence
     let eventKeys: EventKeyRight
-    let sellers: SellerRight
+    var sellers: SellerRight
 
     fileprivate init(
         _ subject: Subject, _ precedence: Precedence, eventKeys: EventKeyRight, sellers: SellerRight
@@ -92,7 +94,9 @@ extension WriteOperation {
         case .cancelOrder(let order, _, _, _):
             .init(.order(order), .backOffice, eventKeys: .refused, sellers: .ownSales)
         case .giveOrder(let change):
-            .init(.order(change.order), .backOffice, eventKeys: .refused, sellers: .ownSales)
+            .init(
+                .order(change.order), .backOffice, eventKeys: .refused,
+                sellers: .ownSalesOrReservations)
         case .correctOrder(let change):
             .init(.order(change.order), .backOffice, eventKeys: .refused, sellers: .ownSales)
         case .erasePersonalData(let erasure):
@@ -101,7 +105,7 @@ extension WriteOperation {
             .init(
                 .payment(word.payment), .payment, eventKeys: .refused,
                 sellers: word.isPaid ? .anySale : .ownSalesIfIssued)
-        case .payOutRefund(let refund, _):
+        case .payOutRefund(let refund, _, _):
             .init(.refund(refund), .payment, eventKeys: .refused, sellers: .ownSales)
         case .webhook(let notice):
             .init(.notice(notice.subject), .payment, eventKeys: .refused, sellers: .anySale)

@@ -65,8 +65,13 @@ extension NodeCore {
 
     /// Plans a write if the requester may make it, and signs its command.
     mutating func plan(_ operation: WriteOperation, by requester: Requester) -> Plan {
-        if let refusal = refusal(of: operation.traits, to: requester) { return .refuse(refusal) }
-        return signed(plan(operation), by: requester)
+        var traits = operation.traits
+        if namesSellersType(operation) { traits.sellers = .ownSalesIfIssued }
+        if let refusal = refusal(of: traits, to: requester) { return .refuse(refusal) }
+        guard case .payOutRefund(let id, let reference, let method) = operation else {
+            return signed(plan(operation), by: requester)
+        }
+        return signed(
+            planPayout(of: id, reference, method: method, by: requester.owner), by: requester)
     }
-
 }

@@ -13,7 +13,7 @@ extension NodeCore {
         {
             return .feature(.keys(.invalid))
         }
-        if let organization = requester.organization,
+        if let organization = requester.organization, !Mutant.organizationIgnored.isPlanted,
             let refusal = refusal(of: traits.subject, outside: organization)
         {
             return refusal
@@ -25,6 +25,11 @@ extension NodeCore {
         }
         if requester.mayOrganize || traits.sellers == .anySale { return nil }
         if traits.sellers == .ownSalesIfIssued, requester.issuedKey == nil { return nil }
+        if traits.sellers == .ownSalesOrReservations, case .order(let id) = traits.subject,
+            isOurs(id), inventory.isReserved(id)
+        {
+            return nil
+        }
         return refusal(of: traits.subject, toSeller: requester.owner)
     }
 
@@ -79,7 +84,7 @@ extension NodeCore {
             isOwn = inventory.wasSold(id, by: seller)
             if isOwn == nil { return .notFound(.order) }
         case .refund(let id):
-            isOwn = inventory.wasTaken(id, by: seller)
+            isOwn = inventory.mayBePaidOut(id, by: seller)
             if isOwn == nil { return .notFound(.refund) }
         case .payment(let id): isOwn = inventory.seller(of: id).map { $0 == seller }
         case .exchange(let order, _): isOwn = inventory.wasSold(order, by: seller)

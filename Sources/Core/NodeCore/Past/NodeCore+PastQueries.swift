@@ -51,6 +51,8 @@ extension NodeCore {
                 forOrdersOf: event, skipping: place, limit: CertificatePage.ordersMax,
                 mayEndEarly: false)
         case .feature(.ledger(let page)): return inventory.queries(for: page, in: organization)
+        case .feature(.openRefunds(let query)):
+            return inventory.queries(for: query, in: organization)
         case .feature(.seatHistory(let name, let event)):
             return seat(named: name, at: event).map {
                 inventory.queries(forHistoryOf: $0, at: event)
@@ -58,7 +60,7 @@ extension NodeCore {
         case .venue, .event, .events, .layout, .seatMap, .followedSeats, .userHolds, .liveHolds,
             .feature(.allotments), .feature(.venues), .feature(.waitingRoom), .feature(.eventLog),
             .feature(.keys), .feature(.drawing), .feature(.shop), .feature(.door),
-            .feature(.wishes), .feature(.openRefunds):
+            .feature(.wishes):
             return []
         }
     }

@@ -14,8 +14,7 @@ extension NodeCore {
         switch command {
         case .shard(_, .hold), .shard(_, .createEvent), .shard(_, .amendEvent),
             .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .amendHold),
-            .shard(_, .releaseHold), .shard(_, .observeDispute), .shard(_, .feature),
-            .shard(_, .erasePersonalData):
+            .shard(_, .releaseHold), .shard(_, .feature), .shard(_, .erasePersonalData):
             break
         case .shard(let shard, .moveStep):
             features.moves.stepped()
@@ -25,7 +24,7 @@ extension NodeCore {
             if case .payment(let payment, .first) = outcome { drive(payment, isNew: isOwn) }
             noteFurtherRefunds(of: shard, &effects)
         case .shard(let shard, .bookPaid), .shard(let shard, .settlePayment),
-            .shard(let shard, .correctOrder):
+            .shard(let shard, .correctOrder), .shard(let shard, .observeDispute):
             noteFurtherRefunds(of: shard, &effects)
         case .shard(_, .trackPayment(let tracked)):
             guard case .payment = outcome else { break }

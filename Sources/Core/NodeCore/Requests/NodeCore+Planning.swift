@@ -66,7 +66,8 @@ extension NodeCore {
         case .erasePersonalData(let erasure):
             inventory.nextStep(of: erasure).map { .step($0) } ?? .answer(.outcome(.done))
         case .settlePayment(let settlement): plan(settlement)
-        case .payOutRefund(let refund, let reference): planPayout(of: refund, reference)
+        case .payOutRefund(let refund, let reference, let method):
+            planPayout(of: refund, reference, method: method)
         case .cancelOrder(let order, let seats?, let amount, _):
             settlement(of: order) ?? planPart(of: order, seats, for: amount)
         case .cancelOrder(let order, nil, let amount, let bits):
@@ -229,7 +230,8 @@ extension NodeCore {
                 hold: amendment.hold, extendSeconds: amendment.extendSeconds,
                 releaseSeats: dropped, addSeats: added, seatsMax: amendment.seatsMax,
                 key: amendment.key)
-            command.isBySeller = !added.isEmpty && isExempt(seller: amendment.isBySeller)
+            let needsSeller = !added.isEmpty || members.featureLevel.managesReservations
+            command.isBySeller = needsSeller && isExempt(seller: amendment.isBySeller)
             do throws(Unresolved) {
                 try resolveDetails(of: amendment, in: layout, for: &command)
             } catch {

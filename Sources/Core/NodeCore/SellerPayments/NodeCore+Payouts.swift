@@ -15,20 +15,47 @@ extension NodeCore {
     }
 
     mutating func plan(_ report: SettlePayment) -> Plan {
+        if report.expectedAmount != nil, !members.featureLevel.hasExpectedAmounts {
+            return .answer(.unavailable(.membersAreOlder))
+        }
         var settlement = report
         // Earlier versions ignore the method.
         if !members.featureLevel.hasBoxOfficeFields { settlement.method = nil }
-        return (settlement.isPaid ? pledge(forLate: settlement.payment, settlement.reference) : nil)
-            ?? proposal(.settlePayment(settlement), of: settlement.payment, .payment)
+        let plan = proposal(.settlePayment(settlement), of: report.payment, .payment)
+        guard report.isPaid, let step = pledge(forLate: report.payment, report.reference) else {
+            return plan
+        }
+        // A late payment for another event's seats is booked by steps, which know no amount.
+        guard let expected = report.expectedAmount, let payment = inventory.payment(report.payment),
+            payment.amount != expected, payment.status != .succeeded
+        else { return step }
+        return .refuse(.amountChanged(payment.amount, payment.currency))
     }
 
     /// A person may only pay out a refund that no provider can return. They may report it twice.
-    mutating func planPayout(of id: RefundID, _ reference: String) -> Plan {
-        guard isOurs(id), let refund = inventory.refund(id), !refund.isPassedOn,
+    /// - Parameter owner: the key that reports it.
+    mutating func planPayout(
+        of id: RefundID, _ reference: String, method: String?, by owner: String? = nil
+    ) -> Plan {
+        guard method == nil || members.featureLevel.hasPayoutMethods else {
+            return .answer(.unavailable(.membersAreOlder))
+        }
+        guard isOurs(id), let refund = inventory.refund(id), !refund.isPassedOn else {
+            return .refuse(.notFound(.refund))
+        }
+        var word = ObserveRefund(refund: id, reference: reference, word: .paidOut)
+        word.method = method
+        // Only two simultaneous reports need the rule in the log, so this works at every level.
+        if let owner,
+            case .refused(.refundPaid)? = inventory.judge(
+                .signed(by: owner, id.shard, .observeRefund(word)), at: .zero, by: .current)
+        {
+            return .refuse(.refundPaid)
+        }
+        guard
             refund.isByHand || payments.isRefused(id)
                 || refund.status == .confirmed && refund.reference == reference
         else { return .refuse(.notFound(.refund)) }
-        let word = ObserveRefund(refund: id, reference: reference, word: .paidOut)
         if refund.status == .confirmed, judge(.shard(id.shard, .observeRefund(word))) != nil {
             return .answer(.refundSettled)
         }

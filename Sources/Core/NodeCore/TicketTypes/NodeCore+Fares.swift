@@ -34,6 +34,26 @@ extension NodeCore {
             .unknownType(seat: content.layout.seatName(choice.seat), known: offered))
     }
 
+    /// Whether a hold asks for a type that only sellers may give. Such a type may be free, so an
+    /// exchange for it could refund any order in full, as one with a seller's own prices could.
+    func namesSellersType(_ operation: WriteOperation) -> Bool {
+        func names(_ tickets: [String: String], _ content: EventContent?) -> Bool {
+            let barred = content?.event.sellersTypes ?? []
+            return tickets.values.contains(where: barred.contains)
+                && !Mutant.sellersTypeUnguarded.isPlanted
+        }
+        if case .remembered(let first, _) = operation { return namesSellersType(first) }
+        if case .hold(let hold) = operation, hold.isBySeller, let options = hold.options,
+            options.exchange != nil, isOurs(hold.event)
+        {
+            return names(options.tickets, inventory.event(hold.event)?.content)
+        }
+        guard case .amendHold(let change) = operation, change.isBySeller, !change.tickets.isEmpty,
+            isOurs(change.hold)
+        else { return false }
+        return names(change.tickets, inventory.hold(change.hold)?.event.content)
+    }
+
     /// Adds an amendment's fares and annotations to its command. Earlier versions ignored them
     /// beside other changes, so such a request still works while members are older.
     func resolveDetails(

@@ -1,4 +1,5 @@
 package import Inventory
+import Primitives
 
 package enum WishRead: Sendable {
     case list
@@ -48,6 +49,11 @@ extension NodeCore {
         (command.pick.sections, command.sectionNames) = (sections.sorted(), [])
         // Older versions ignore a holder, too.
         if !members.featureLevel.hasNamedWishes { command.holder = nil }
-        return proposal(.feature(.wishes(.make(command))), of: wish.event, .event)
+        command.isBeyondQuota = false
+        let plan = proposal(.feature(.wishes(.make(command))), of: wish.event, .event)
+        guard wish.isBeyondQuota, case .propose(let proposed) = plan, judge(proposed) == nil,
+            inventory.wouldServe(command, at: now.wall, by: members.featureLevel)
+        else { return plan }
+        return .refuse(.feature(.wishes(.beyondQuota)))
     }
 }

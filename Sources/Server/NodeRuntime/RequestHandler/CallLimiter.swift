@@ -64,9 +64,12 @@ final class CallLimiter: Sendable {
         }
     }
 
-    func settleSeats(of request: inout PendingRequest, with answer: Answer) {
-        if let seats = request.seats.take() { quotas.withLock { $0.settle(seats, with: answer) } }
+    /// - Returns: the refusal that replaces the answer. Nil if the answer stays.
+    func settleSeats(of request: inout PendingRequest, with answer: Answer) -> HTTPResponse? {
         if case .outcome(.order(let order, _)) = answer { giveBackSeats(of: order) }
+        guard let seats = request.seats.take() else { return nil }
+        quotas.withLock { $0.settle(seats, with: answer) }
+        return seats.refusal(after: answer).map { response(to: request.incoming, $0) }
     }
 
     func giveBackSeats(of order: @autoclosure () -> OrderView?) {
@@ -94,7 +97,9 @@ extension RequestHandler {
         guard case .submit(let operation) = decision else {
             return !incoming.endpoint.isReport || isTaken(idleReport: incoming, origin)
         }
-        let isCounted = incoming.isLimitedAfterDecoding && (mayLead || !incoming.isCountedByLeader)
+        let isDirect = if case .client = origin { true } else { false }
+        let isCounted =
+            incoming.isLimitedAfterDecoding && (incoming.isCountedByLeader ? mayLead : isDirect)
         let peer = isCounted ? sender(of: incoming, origin) : nil
         guard let refusal = limiter.refusal(of: operation, incoming, from: peer, at: loop.now)
         else { return true }
@@ -113,9 +118,9 @@ extension RequestHandler {
 
     /// Whether the caller may take the operation's seats. If not, sends the refusal.
     func takesSeats(of operation: Operation, for request: inout PendingRequest) -> Bool {
-        guard let limiter, limiter.countsSeats, request.incoming.endpoint.callClass == .holds,
-            mayLead
-        else { return true }
+        guard let limiter, limiter.countsSeats, request.incoming.mayTakeSeats, mayLead else {
+            return true
+        }
         let peer = sender(of: request.incoming, request.origin)
         guard
             let refusal = limiter.takeSeats(of: operation, for: &request, from: peer, at: loop.now)

@@ -13,7 +13,7 @@ extension RequestHandler {
         let id = pending.insert(request)
         forwardedCount += 1
         var forward = ForwardRequest(request.incoming.head, body: request.body, id: id.rawValue)
-        if limiter != nil, request.incoming.isCountedByLeader {
+        if limiter != nil, request.incoming.isCountedByLeader || request.incoming.mayTakeSeats {
             forward.name(sender: sender(of: request.incoming, request.origin))
         }
         node.forward(forward, to: leader)

@@ -213,7 +213,8 @@ package final class RequestHandler {
             }
             var request = PendingRequest(
                 incoming: incoming, origin: origin, body: body, startedAt: start, memory: memory)
-            if takesSeats(of: operation, for: &request) { ask(operation, for: request) }
+            guard takesSeats(of: operation, for: &request) else { return }
+            ask(request.seats?.limiting(operation) ?? operation, for: request)
         }
     }
 
@@ -317,7 +318,9 @@ extension RequestHandler: HandlerInterface {
     /// Does nothing if the request is no longer pending.
     package func receiveReply(_ reply: Reply) {
         guard var request = pending.remove(reply.id) else { return }
-        limiter?.settleSeats(of: &request, with: reply.answer)
+        if let refusal = limiter?.settleSeats(of: &request, with: reply.answer) {
+            return finish(refusal, request.incoming, request.origin, since: request.startedAt)
+        }
         if request.incoming.endpoint.isReport, reply.answer.isOfIdleReport,
             !isTaken(idleReport: request.incoming, request.origin)
         {

@@ -34,7 +34,8 @@ extension FeedKind {
         case .paymentDisputed, .disputeWon, .disputeLost: true
         case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
             .refundSucceeded, .refundFailed, .eventChanged, .eventCreated, .seatsBlocked,
-            .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered, .ticketsRequested:
+            .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered, .ticketsRequested,
+            .orderReserved, .orderReleased:
             false
         }
     }

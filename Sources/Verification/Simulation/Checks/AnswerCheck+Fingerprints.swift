@@ -124,7 +124,8 @@ extension Refusal {
             return hash.value
         case .notOnSale, .saleClosed, .eventInvalid, .limitExceeded, .ttlOutOfRange,
             .layoutIncomplete, .pricesInvalid, .amountMismatch, .tooFewSeats, .optionRefused,
-            .fareInvalid, .refundTooHigh, .refundDiffers, .orderReplaced, .amountChanged,
+            .fareInvalid, .refundTooHigh, .refundDiffers, .refundPaid, .orderReplaced,
+            .amountChanged,
             .noProvider,
             .feature:
             // Refusals are rare enough to hash as text.
@@ -198,7 +199,7 @@ extension WriteOperation {
                         refund: RefundID(beside: order, bits: bits), amount: amount)))
         case .settlePayment(let settlement):
             .shard(settlement.payment.shard, .settlePayment(settlement))
-        case .payOutRefund(let refund, let reference):
+        case .payOutRefund(let refund, let reference, _):
             .shard(
                 refund.shard,
                 .observeRefund(

@@ -178,6 +178,13 @@ extension EventShard {
         return holds.row(at: slot).orderIndex
     }
 
+    func admittedSeats(ofOrder index: OrderIndex) -> [SeatIndex] {
+        orders[index].row.seats.filter { seat in
+            let row = doors[orders[index].row.eventNumber]?[seat]
+            return row?.orderNumber == index.number && row?.lastVisit != nil
+        }
+    }
+
     func ticketType(of seat: SeatIndex, inOrder order: OrderIndex) -> String? {
         ownFares(ofHold: orders[order].row.holdNumber).first { $0.seat == seat }?.type
     }

@@ -14,6 +14,8 @@ package struct OrderSearch: Sendable {
     private let addressKey: String?
     /// The ways to read the text as words. All words of one reading must be found.
     private let readings: [[[UInt8]]]
+    /// Nil unless the text may be a part of a phone number.
+    private let digits: [UInt8]?
     private let code: TicketCode?
     fileprivate let number: OrderNumber?
 
@@ -24,6 +26,8 @@ package struct OrderSearch: Sendable {
         readings = Set([bare, [bare.joined()], spelled.isEmpty ? bare : spelled]).map { words in
             words.map { Array($0.utf8) }
         }
+        let typed = Self.digits(of: text)
+        digits = typed.count >= 4 && !text.contains(where: \.isLetter) ? typed : nil
         code = TicketCode(text)
         number = OrderNumber(typed: text)
     }
@@ -48,6 +52,26 @@ package struct OrderSearch: Sendable {
     fileprivate func names(_ id: String) -> Bool {
         id.utf8.starts(with: text.utf8)
             && (text.utf8.count >= Self.idPrefixBytesMin || id.utf8.count == text.utf8.count)
+    }
+
+    private static func digits(of text: String) -> [UInt8] {
+        text.utf8.filter { UInt8(ascii: "0")...UInt8(ascii: "9") ~= $0 }
+    }
+
+    /// One of the two numbers may have a country's code in place of the other's leading zero.
+    fileprivate func isPhone(in metadata: [MetadataEntry]?) -> Bool {
+        guard let digits, let phone = metadata?.first(where: { $0.key == "phone" }) else {
+            return false
+        }
+        func has(_ whole: [UInt8], _ part: some Collection<UInt8>) -> Bool {
+            whole.indices.contains { whole[$0...].starts(with: part) }
+        }
+        let stored = Self.digits(of: phone.value)
+        return has(stored, digits)
+            || [(stored, digits), (digits, stored)].contains { whole, other in
+                let national = other.drop { $0 == UInt8(ascii: "0") }
+                return national.count >= 7 && has(whole, national)
+            }
     }
 
     fileprivate func isAddress(_ email: String) -> Bool {
@@ -78,6 +102,7 @@ extension OrderSearch.Pass {
         if search.number == OrderNumber(row.id) { return true }
         if let seat, row.seats.contains(seat) { return true }
         let notes = shard.annotations(ofHold: row.holdNumber)
+        if search.isPhone(in: notes.metadata) { return true }
         let texts = [notes.holder?.name, notes.holder?.email, notes.reference].compactMap(\.self)
         return findsWords(in: texts)
     }

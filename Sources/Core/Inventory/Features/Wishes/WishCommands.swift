@@ -75,6 +75,8 @@ package struct MakeWish: Hashable, Sendable {
     package var bits: UInt128
     /// The sections in the client's words, until the leader has put them into `pick`.
     package var sectionNames: [String] = []
+    /// Whether its sender may hold no more seats now. Only the leader sees this.
+    package var isBeyondQuota = false
 
     package init(
         event: EventID, user: String, pick: SeatPick, validUntil: WallTime? = nil, bits: UInt128
@@ -120,6 +122,8 @@ package enum WishRefusal: Hashable, Sendable {
     case neverFits
     /// Seats that fit are on sale behind a waiting room, or may be again soon.
     case needsTurn
+    /// The wish would get its offer at once, but its sender may hold no more seats.
+    case beyondQuota
     /// The user already has a different wish.
     case exists(WishID)
     /// The public can't take seats before the ballot is through.

@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 
 /// The rules for organizers' and buyers' commands on wishes.
 extension EventShard {
@@ -148,11 +148,16 @@ extension EventShard {
         let entersLot =
             lot != nil && lot?.draw.closedAt == nil
             && !DrawnEvent(events[index], at: now, level).isOpening
-        guard hasLine(atEvent: index), !entersLot,
-            let rows = events[index].content?.rows(for: wish.pick)
-        else { return false }
+        guard hasLine(atEvent: index), !entersLot, events[index].content != nil else {
+            return false
+        }
         return level.boundsWishes && areBuyersAhead(of: wish.user, atEvent: index, at: now)
-            || events[index].seats(for: wish.pick, in: rows, allotment: 0, level) != nil
+            || hasSeats(for: wish.pick, atEvent: index)
+    }
+
+    fileprivate mutating func hasSeats(for pick: SeatPick, atEvent index: EventIndex) -> Bool {
+        guard let rows = events[index].content?.rows(for: pick) else { return false }
+        return events[index].seats(for: pick, in: rows, allotment: 0, level) != nil
     }
 
     /// Whether the wish waits, or has seats.
@@ -215,6 +220,20 @@ extension EventShard {
         case .wish(let place, let list):
             changeWishes(list) { $0.update(wish: place, &$1) { $0.status = .withdrawn } }
             return .released
+        }
+    }
+}
+
+extension Inventory {
+    /// Whether a new wish would get its offer at once.
+    package mutating func wouldServe(_ wish: MakeWish, at now: WallTime, by level: FeatureLevel)
+        -> Bool
+    {
+        guard let (place, index) = locate(wish.event) else { return false }
+        return eventShards[place].ask(by: level) { shard in
+            shard.events[index].servesWishes(at: max(shard.clock, now))
+                && !shard.isBallotPending(atEvent: index)
+                && shard.hasSeats(for: wish.pick, atEvent: index)
         }
     }
 }

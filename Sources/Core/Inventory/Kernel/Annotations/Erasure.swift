@@ -20,7 +20,7 @@ extension EventShard {
     func decideErasure(_ command: ErasePersonalData) -> Decision<[UInt64]> {
         var found: [UInt64] = []
         for number in personalHolds[command.user] {
-            let event = EventIndex(number: holdTerms[number]?.subjects?.eventNumber ?? 0)
+            let event = EventIndex(number: holdTerms[number]?.allSubjects?.eventNumber ?? 0)
             guard Owner.isVisible(owner(ofEvent: event), to: command.organization) else { continue }
             found.append(number)
             if found.count == ErasePersonalData.holdsMax { break }
@@ -34,9 +34,14 @@ extension EventShard {
         let marksHolders = level.marksErasedHolders
         for number in numbers {
             updateTerms(ofHold: number) { row in
+                for place in row.formerHolders.indices
+                where row.formerHolders[place].digest == command.user {
+                    row.formerHolders[place].holder = nil
+                }
+                guard row.subjects?.users.contains(command.user) == true else { return }
                 row.annotations.metadata = nil
                 // A digest would confirm a guess.
-                row.firstAnnotations = nil
+                (row.firstAnnotations, row.inheritedMarks) = (nil, nil)
                 if row.subjects?.users.last == command.user {
                     if marksHolders, row.annotations.holder?.namesSomebody == true {
                         row.isHolderErased = true
@@ -69,6 +74,18 @@ extension EventShard {
         guard old != new else { return }
         for user in old?.users ?? [] { personalHolds.remove(number, for: user) }
         for user in new?.users ?? [] { personalHolds.insert(number, for: user) }
+    }
+}
+
+extension HoldTermsRow {
+    /// With the former holders whose names it still has.
+    var allSubjects: DataSubjects? {
+        var all = subjects
+        for former in formerHolders where former.holder != nil {
+            all = all ?? DataSubjects(eventNumber: former.eventNumber, users: [])
+            if all?.users.contains(former.digest) == false { all?.users.append(former.digest) }
+        }
+        return all
     }
 }
 

@@ -89,6 +89,13 @@ extension EventShard {
         // Its refunds need time, however old the show is by now.
         let hasWaited =
             awaitsDate || row.endedPause?.hasKeptShow(archivedAfter: ages.archiveAge) == true
-        return now - agedFrom < ages.purgeAge || hasWaited && now - archivedAt < EndedPause.grace
+        if hasWaited, now - archivedAt < EndedPause.grace { return true }
+        // A payout that the event has waited for must stay in the ledger until it can be booked.
+        if let payout = eventLogs[row.number]?.rows.last(where: { $0.action == .refundPaidOut }),
+            now - payout.at < min(EndedPause.grace, ages.purgeAge)
+        {
+            return true
+        }
+        return now - agedFrom < ages.purgeAge
     }
 }

@@ -142,6 +142,8 @@ package struct ObserveRefund: Hashable, Sendable {
     package var reference: String
     package var word: Word
     package var wait: RefundWait?
+    /// How a payout was made, in the person's words.
+    package var method: String?
     package init(
         refund: RefundID, reference: String, word: Word = .succeeded, wait: RefundWait? = nil
     ) {
@@ -155,5 +157,6 @@ package struct ObserveRefund: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.added(1, "waits_for", &wait, since: .eleventh)
+        try visitor.added(2, "method", &method, since: .twelfth)
     }
 }

@@ -10,8 +10,8 @@ extension EventShard {
         var place: Int
     }
 
-    /// The provider's messages can arrive twice, late or out of order. So a closed dispute stays
-    /// closed, and the message that opened it may arrive afterwards or never.
+    /// The provider's messages can arrive twice, late or out of order. So a dispute only moves
+    /// forward, from open to lost to won, and any of these may be left out.
     func decideDispute(_ command: ObserveDispute) -> Decision<DisputePlan> {
         guard let index = paymentIndex(command.payment),
             isKnown(event: orders[orderIndex(ofPayment: index)].row.eventIndex)
@@ -23,18 +23,27 @@ extension EventShard {
                 ? .perform(DisputePlan(payment: index, place: disputes.count))
                 : .refuse(.limitExceeded(.disputes(max: UInt32(Dispute.countMax))))
         }
-        return disputes[place].status == .open && command.dispute.status != .open
-            ? .perform(DisputePlan(payment: index, place: place)) : .answer(.done)
+        let isNews =
+            switch disputes[place].status {
+            case .open: command.dispute.status != .open
+            case .lost: command.dispute.status == .won && level.reversesDisputes
+            case .won: false
+            }
+        return isNews ? .perform(DisputePlan(payment: index, place: place)) : .answer(.done)
     }
 
     mutating func performDispute(
         _ command: ObserveDispute, _ plan: DisputePlan, at now: WallTime
     ) -> Outcome {
         let dispute = command.dispute
-        let loss = Movement(
-            kind: .disputeLost, at: now, amount: -max(0, dispute.amount),
-            reference: dispute.reference)
-        post(dispute.status == .lost ? loss : nil, to: plan.payment) { shard in
+        let former = payments[plan.payment].row.disputes.dropFirst(plan.place).first
+        let regained = former?.status == .lost ? max(0, former?.amount ?? 0) : 0
+        let covered = regained > 0 ? coveredRefunds(ofPayment: plan.payment) : []
+        let isLost = dispute.status == .lost
+        let movement = Movement(
+            kind: isLost ? .disputeLost : .disputeWon, at: now,
+            amount: isLost ? -max(0, dispute.amount) : regained, reference: dispute.reference)
+        post(movement, to: plan.payment) { shard in
             shard.updatePayment(plan.payment) { row in
                 if plan.place < row.disputes.count {
                     row.disputes[plan.place] = dispute
@@ -52,7 +61,55 @@ extension EventShard {
         note(
             kind, ofOrder: orderIndex(ofPayment: plan.payment),
             subject: payments[plan.payment].row.number, at: now)
+        renew(covered, upTo: regained, ofPayment: plan.payment, at: now)
         confirmChargedBack(ofPayment: plan.payment, at: now)
         return .done
+    }
+
+    /// The parts of the payment's refunds that lost disputes stand for, oldest first. A part is
+    /// negative if the buyer has got that refund twice.
+    private func coveredRefunds(ofPayment index: PaymentIndex) -> [(RefundIndex, Int64)] {
+        let movements = movements(ofPayment: index)
+        return payments[index].refunds.map { refund in
+            let row = refunds[refund].row
+            if row.status == .due { return (refund, chargedBack(of: refund)) }
+            let moved = movements.reduce(0) { $0 + ($1.refund == row.number ? $1.amount : 0) }
+            return (refund, row.netAmount + moved)
+        }
+    }
+
+    /// Owes the covered parts again, as far as other lost disputes don't cover them. The provider
+    /// may have refused the old ids for good, so each part becomes a new refund.
+    private mutating func renew(
+        _ covered: [(RefundIndex, Int64)], upTo regained: Int64, ofPayment payment: PaymentIndex,
+        at now: WallTime
+    ) {
+        if Mutant.wonDisputeKept.isPlanted { return }
+        var left = min(regained, covered.reduce(-payments[payment].row.lostAmount) { $0 + $1.1 })
+        var parts: [(refund: RefundIndex, amount: Int64)] = []
+        // Disputes cover the oldest refunds first.
+        for (index, part) in covered.reversed() where min(part, left) > 0 {
+            let amount = min(part, left)
+            left -= amount
+            parts.append((index, amount))
+            updateRefund(index) { $0.renewed += amount }
+        }
+        for (index, amount) in parts.reversed() {
+            let (old, order) = (refunds[index].row, beneficiary(ofRefund: index))
+            let bits = KeyDigest.of(.correction, "\(old.id.text)-\(old.renewed)")
+            var row = RefundRow(
+                number: refunds.endIndex.number,
+                id: freeRefundID(of: RefundID(beside: old.id, bits: bits)),
+                paymentNumber: payment.number, amount: amount, status: .due, reason: old.reason,
+                createdAt: now, settledAt: nil, reference: "")
+            (row.beneficiary, row.original) = (order.number, old.original ?? old.number)
+            if let place = orders[order].row.terms?.passedRefunds
+                .firstIndex(where: { $0.refunds.contains(old.number) })
+            {
+                updateOrder(order) { $0.terms?.passedRefunds[place].refunds.append(row.number) }
+            }
+            owe(row, at: now)
+            furtherRefunds.append(row.id)
+        }
     }
 }

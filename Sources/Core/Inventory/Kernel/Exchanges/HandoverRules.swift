@@ -20,6 +20,9 @@ extension EventShard {
             guard alters(command.annotations, hold: row.holdNumber) else {
                 return .answer(.order(view(ofOrder: index), .replayed))
             }
+            if level.managesReservations, reservation(ofOrder: index) != nil {
+                return .perform(index)
+            }
             // The annotations are sent to the provider, and must be the same in every attempt.
             return row.status == .pending ? .refuse(.paymentPending) : .perform(index)
         }
@@ -36,6 +39,7 @@ extension EventShard {
     ) -> Outcome {
         var change = command.annotations
         let row = orders[index].row
+        keepCreditor(ofOrder: index, before: command, at: now)
         if let user = command.user, !row.holder.hasSameUTF8(as: user) {
             handOver(index, to: user, at: now)
             // The former user's name and address don't go with the order.
@@ -52,7 +56,9 @@ extension EventShard {
         annotate(
             hold: row.holdNumber, of: orders[index].row.holder, eventNumber: row.eventNumber,
             with: change)
-        if let new = change?.holder?.email, email?.hasSameUTF8(as: new) != true {
+        if row.status == .pending {
+            note(.orderReserved, ofOrder: index, at: now)
+        } else if let new = change?.holder?.email, email?.hasSameUTF8(as: new) != true {
             noteAddress(ofOrder: index)
             if row.origin.resentAt != nil { updateOrder(index) { $0.origin.resentAt = nil } }
             noteNewTickets(ofOrder: index, at: now)

@@ -170,10 +170,19 @@ package struct MoveStep: Hashable, Sendable {
     package var latePayment: LatePayment?
     /// Only for a refund.
     package var isGoodwill = false
+    /// True or nil. Turns a refund's step round: `order` is the new order, whose own refund with
+    /// that number is due again, because the old order's refund hasn't reached the buyer after all.
+    package var hasBounced: Bool?
     package init(order: OrderID, hold: HoldID, _ action: Action) {
         self.order = order
         self.hold = hold
         self.action = action
+    }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.added(1, "bounced", &hasBounced, since: .twelfth)
     }
 }
 

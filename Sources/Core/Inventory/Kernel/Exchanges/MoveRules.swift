@@ -8,6 +8,13 @@ extension EventShard {
         let row = orders[index].row
         let place = row.moves.firstIndex { $0.hold.id == step.hold }
         switch (step.action, place) {
+        case (.refund(let number, _), _) where step.hasBounced == true:
+            let refund = RefundIndex(number: number)
+            let isNews =
+                refunds.contains(refund) && refunds[refund].row.status == .confirmed
+                && needsPassingOn(refunds[refund].row)
+                && orderIndex(ofPayment: refunds[refund].row.paymentIndex) == index
+            return isNews ? .perform((index, 0)) : .answer(.done)
         case (.pledge(let seats, let holder, _), nil):
             guard canMove(seats, ofOrder: index), holder == ownership(of: row) else {
                 return .refuse(.holdReleased)
@@ -49,6 +56,8 @@ extension EventShard {
             updateMoves(ofOrder: plan.order) { $0.remove(at: plan.move) }
         case .finish(let successor, let credit):
             finish(plan.move, ofOrder: plan.order, as: successor, credit: credit, at: now)
+        case .refund(let number, _) where step.hasBounced == true:
+            updateRefund(RefundIndex(number: number)) { ($0.status, $0.settledAt) = (.due, nil) }
         case .refund(let number, let amount):
             passRefund(
                 number, amount, isGoodwill: step.isGoodwill, to: plan.move, ofOrder: plan.order,

@@ -138,11 +138,26 @@ extension Inventory {
         return .shard(refund.id.shard, .observeRefund(word))
     }
 
+    /// The step that tells another event that its refund is still owed. That event then counts it,
+    /// and keeps its creditor's order. Nil if it knows.
+    private func step(forBounced index: RefundIndex, in place: Int) -> Command? {
+        guard appliedLevel.keepsCreditors, !Mutant.bounceNotPassedBack.isPlanted,
+            let (move, refund) = eventShards[place].request(behind: index),
+            let order = move.successor?.id, let other = self.place(order.shard)
+        else { return nil }
+        var step = MoveStep(
+            order: order, hold: move.hold.id, .refund(number: refund.number, amount: 0))
+        step.hasBounced = true
+        let isKnown = queries(for: order).isEmpty
+        return isKnown && eventShards[other].decideMoveStep(step).answer != nil ? nil : step.command
+    }
+
     /// The step to propose in place of one that had to wait for a shelved order. The next search
     /// would be too late, because the order may have left memory again by then.
     package func moveStep(afterLoadingFor command: Command) -> Command? {
         guard case .shard(_, .moveStep(let waiting)) = command,
-            case .refund(let number, _) = waiting.action, let place = place(waiting.hold.shard),
+            waiting.hasBounced == nil, case .refund(let number, _) = waiting.action,
+            let place = place(waiting.hold.shard),
             eventShards[place].refundsToPassOn.numbers.contains(RefundIndex(number: number))
         else { return nil }
         return step(forRefund: RefundIndex(number: number), in: place)
@@ -184,8 +199,18 @@ extension Inventory {
                 eventShards[$0].refundsToPassOn.next(after: $1)
             }
             guard let (place, index) = next else { break }
-            if let step = step(forRefund: index, in: place) { steps.append(step) }
+            if let step = step(forRefund: index, in: place) ?? step(forBounced: index, in: place) {
+                steps.append(step)
+            }
         }
+        for _ in 0..<count {
+            let next = search.due.next(of: shardCount) {
+                eventShards[$0].dueRefunds.next(after: $1)
+            }
+            guard let (place, index) = next else { break }
+            if let step = step(forBounced: index, in: place) { steps.append(step) }
+        }
+        if search.due.isOver { search.due = ShardWalk() }
         if search.pledges.isOver { search.pledges = ShardWalk() }
         if search.refunds.isOver { search.refunds = ShardWalk() }
         return steps
@@ -196,6 +221,7 @@ extension Inventory {
 package struct MoveSearch: Sendable {
     fileprivate var pledges = ShardWalk()
     fileprivate var refunds = ShardWalk()
+    fileprivate var due = ShardWalk()
     package init() {}
 }
 

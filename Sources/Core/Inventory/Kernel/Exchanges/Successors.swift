@@ -20,12 +20,22 @@ extension EventShard {
             orders.contains(former)
         else { return }
         let known = orders[former].successor
-        if orders.contains(known),
-            (orders[known].row.confirmedAt ?? .zero, known) > (time, index)
-        {
-            return
+        if orders.contains(known), known != index {
+            let isOlder = (orders[known].row.confirmedAt ?? .zero, known) > (time, index)
+            earlierSuccessors[former, default: []].insert(isOlder ? index : known)
+            if isOlder { return }
         }
         orders[former].successor = index
+    }
+
+    /// The order, and all orders of its event that its seats have gone to, by rising number.
+    func withSuccessors(_ first: OrderIndex) -> [OrderIndex] {
+        var (left, all) = ([first], Set<OrderIndex>())
+        while let next = left.popLast() {
+            guard orders.contains(next), all.insert(next).inserted else { continue }
+            left += [orders[next].successor] + (earlierSuccessors[next] ?? [])
+        }
+        return all.sorted()
     }
 
     /// Nil unless the order's last seats were exchanged or reissued.

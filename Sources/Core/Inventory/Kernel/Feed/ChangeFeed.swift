@@ -111,7 +111,7 @@ extension EventShard {
             sum, payment in
             payments[payment].refunds.reduce(sum) { sum, index in
                 let refund = refunds[index].row
-                return refund.isSurplus ? sum : sum + refund.amount
+                return refund.isSurplus ? sum : sum + refund.netAmount
             }
         }
     }

@@ -33,8 +33,9 @@ package struct FeedChange: Sendable {
     /// The subject of the change, as it is now.
     package var refund: RefundView?
     package var payment: PaymentID?
+    package var creditor: Creditor?
     /// The order whose seats the refund is for, if that isn't the order that was paid.
-    package var refundedOrder: OrderID?
+    package var refundedOrder: OrderID? { creditor?.order == order?.id ? nil : creditor?.order }
     /// The order that has replaced seats, if that is the change.
     package var movedTo: OrderID?
     /// Whether the order has lost seats without an exchange, or has another address.
@@ -77,8 +78,7 @@ extension Inventory {
             change.order = change.order.map(withLinks)
             if change.refund != nil {
                 let refund = RefundIndex(number: kept.row.subjectNumber)
-                let owed = beneficiary(ofRefund: refund, in: at.shard)?.id
-                change.refundedOrder = owed == change.order?.id ? nil : owed
+                change.creditor = creditor(ofRefund: refund, in: at.shard)
             }
             changes.append(change)
             return kept.row.seats.count + (change.event?.content.event.prices.count ?? 0)
@@ -173,7 +173,8 @@ extension EventShard {
         var change = FeedChange(position: position, at: row.at, kind: row.kind, order: order)
         switch row.kind {
         case .orderConfirmed, .ticketsRequested, .eventChanged, .eventCreated,
-            .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered:
+            .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered,
+            .orderReserved, .orderReleased:
             break
         case .orderCancelled, .orderChanged:
             change.changesTickets = row.changesTickets

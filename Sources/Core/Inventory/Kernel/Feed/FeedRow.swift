@@ -23,6 +23,10 @@ package enum FeedKind: UInt8, CaseIterable, Sendable {
     case queueChanged = 15
     case wishOffered = 16
     case ticketsRequested = 17
+    /// A reservation was made or changed.
+    case orderReserved = 18
+    /// A reservation has ended unpaid.
+    case orderReleased = 19
 
     /// Whether the change is about an event, not about an order.
     package var isOfEvent: Bool {
@@ -32,7 +36,7 @@ package enum FeedKind: UInt8, CaseIterable, Sendable {
             true
         case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
             .refundSucceeded, .refundFailed, .paymentDisputed, .disputeWon, .disputeLost,
-            .ticketsRequested:
+            .ticketsRequested, .orderReserved, .orderReleased:
             false
         }
     }

@@ -139,16 +139,16 @@ extension EventShard {
             var position = LedgerPosition(at: movement.at)
             (position.entry, position.shard) = (movement.entry, id)
             (position.payment, position.serial) = (row.number, serial)
-            let (isPayout, prefix) = (movement.kind == .payout, Movement.methodPrefix)
-            let refund = RefundIndex(number: movement.refund)
+            let (isPayout, place) = (movement.kind == .payout, RefundIndex(number: movement.refund))
+            let refund = refunds.contains(place) ? refunds[place].row : nil
             return LedgerEntry(
                 position: position, kind: movement.kind, amount: movement.amount,
                 currency: currency(ofPayment: index),
                 provider: isPayout ? PaymentRow.external : row.provider,
-                method: isPayout && movement.reference.hasPrefix(prefix)
-                    ? String(movement.reference.dropFirst(prefix.count)) : row.method,
+                method: (isPayout ? refund?.payoutMethod ?? movement.formerMethod : nil)
+                    ?? row.method,
                 reference: movement.kind == .payment ? row.reference : movement.reference,
-                payment: row.id, refund: refunds.contains(refund) ? refunds[refund].row.id : nil,
+                payment: row.id, refund: refund?.id,
                 order: OrderNumber(orders[order].row.id),
                 event: events[orders[order].row.eventIndex].row.content.event,
                 seller: (movement.seller ?? row.seller).map { Owner($0).name })

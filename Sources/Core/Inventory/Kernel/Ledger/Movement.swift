@@ -9,6 +9,8 @@ package struct Movement: Hashable, Sendable {
         /// A refund that a person has paid.
         case payout
         case disputeLost = "dispute_lost"
+        /// The money of a lost dispute has come back.
+        case disputeWon = "dispute_won"
         package static var blank: Kind { .payment }
     }
 
@@ -26,8 +28,13 @@ package struct Movement: Hashable, Sendable {
     /// movement could sort before one that somebody has already read.
     var entry: UInt64 = 0
 
-    /// The organizer's page begins a payout's reference with this, followed by its method.
+    /// Before payouts had a `method`, their reference began with this, followed by the method.
     static let methodPrefix = "box office: "
+
+    var formerMethod: String? {
+        reference.hasPrefix(Self.methodPrefix)
+            ? String(reference.dropFirst(Self.methodPrefix.count)) : nil
+    }
 }
 
 extension Movement: FieldValue {

@@ -22,20 +22,31 @@ package struct OpenRefund: Hashable, Sendable {
     package var wait: RefundWait
     /// The provider and the method of the refunded payment.
     package var provider, method: String
+    /// The name of the key that took the payment.
+    package var seller: String?
+    package var creditor: Creditor?
     var isSurplus: Bool
 }
 
 extension OrderView {
-    /// The part of `refunded` that hasn't reached the buyer.
-    package var refundOwed: Int64 {
-        max(0, min(refunded, openRefunds.reduce(0) { $0 + ($1.isSurplus ? 0 : $1.amount) }))
+    /// The money for the order's seats that hasn't reached its creditors.
+    package var refundOwed: Int64 { openRefunds.reduce(0) { $0 + ($1.isSurplus ? 0 : $1.amount) } }
+}
+
+package struct OpenRefundQuery: Sendable {
+    var after: OpenRefundPage.Position?
+    var limit: Int
+    /// If set, only the refunds that this seller may pay out.
+    var seller: String?
+    package init(after: OpenRefundPage.Position?, limit: Int, seller: String? = nil) {
+        (self.after, self.limit, self.seller) = (after, limit, seller)
     }
 }
 
-/// A page of all open refunds, each with the order that it is for.
+/// A page of all open refunds, each with the event of its creditor's order.
 package struct OpenRefundPage: Sendable {
     package typealias Position = (shard: ShardID, number: UInt64)
-    package var rows: [(refund: OpenRefund, order: OrderView)] = []
+    package var rows: [(refund: OpenRefund, event: EventContent)] = []
     /// The last refund that was looked at. Nil at the end.
     package var next: Position?
     package init() {}
@@ -45,7 +56,7 @@ package struct OpenRefundPage: Sendable {
 
 extension Inventory {
     package func openRefund(_ id: RefundID) -> OpenRefund? {
-        read(id.shard) { shard in shard.refundIndex(id).flatMap { shard.openRefund($0) } }
+        read(id.shard) { $0.refundIndex(id) }.flatMap { openRefund($0, in: id.shard) }
     }
 
     /// Reports that confirm the due refunds whose money the buyers have through lost disputes.
@@ -63,47 +74,59 @@ extension Inventory {
         }
     }
 
-    /// Orders with due refunds are never shelved, so this needs no file.
-    package func openRefunds(
-        after last: OpenRefundPage.Position?, limit: Int, in organization: String?
-    ) -> OpenRefundPage {
-        var (page, looks) = (OpenRefundPage(), 0)
-        for id in shards.dropLast() where id >= last?.shard ?? id {
-            let seen = id == last?.shard ? last?.number ?? 0 : 0
-            let isFull = read(id) { shard -> Bool? in
-                let due = shard.dueRefunds.numbers
-                for index in due[due.partitionIndex { $0.number > seen }...] {
-                    if page.rows.count == limit || looks == Self.partsShownMax { return true }
-                    (page.next, looks) = ((id, index.number), looks + 1)
-                    let order = shard.orderIndex(ofPayment: shard.refunds[index].row.paymentIndex)
-                    guard Owner.isVisible(shard.owner(ofOrder: order), to: organization),
-                        shard.isKnown(event: shard.orders[order].row.eventIndex),
-                        let refund = shard.openRefund(index),
-                        let owed = beneficiary(ofRefund: index, in: id)
-                    else { continue }
-                    page.rows.append((refund, owed))
-                }
-                return false
-            }
-            if isFull == true { return page }
+    package func openRefunds(_ query: OpenRefundQuery, in organization: String?) -> OpenRefundPage {
+        var page = OpenRefundPage()
+        page.next = walkOpenRefunds(query, in: organization) { index, shard in
+            guard let refund = openRefund(index, in: shard), let id = refund.creditor?.order,
+                let event = read(
+                    id.shard,
+                    { shard in shard.orderIndex(id).map { shard.view(ofOrder: $0).event } }
+                )
+            else { return }
+            page.rows.append((refund, event.content))
         }
-        page.next = nil
         return page
     }
 
-    /// Follows a refund to the event that has passed it on, if that event's order is in memory.
-    func beneficiary(ofRefund index: RefundIndex, in id: ShardID) -> OrderView? {
-        read(id) { shard in
-            guard shard.refunds.contains(index) else { return nil }
-            let order = shard.beneficiary(ofRefund: index)
-            guard shard.isKnown(event: shard.orders[order].row.eventIndex) else { return nil }
-            return shard.orders[order].row.terms?.passedRefunds
-                .first { $0.refunds.contains(index.number) }
-                .flatMap {
-                    beneficiary(ofRefund: RefundIndex(number: $0.number), in: $0.hold.id.shard)
+    /// Orders with due refunds are never shelved, but their creditors' orders may be.
+    package func queries(for query: OpenRefundQuery, in organization: String?) -> [PastQuery] {
+        var found: [PastQuery] = []
+        _ = walkOpenRefunds(query, in: organization) { found += queries(forCreditorOf: $0, in: $1) }
+        return found
+    }
+
+    /// - Returns: the last refund that was looked at. Nil at the end.
+    private func walkOpenRefunds(
+        _ query: OpenRefundQuery, in organization: String?, _ take: (RefundIndex, ShardID) -> Void
+    ) -> OpenRefundPage.Position? {
+        var (last, count, looks) = (query.after, 0, 0)
+        for id in shards.dropLast() where id >= query.after?.shard ?? id {
+            let seen = id == query.after?.shard ? query.after?.number ?? 0 : 0
+            let isFull = read(id) { shard -> Bool? in
+                let due = shard.dueRefunds.numbers
+                for index in due[due.partitionIndex { $0.number > seen }...] {
+                    if count == query.limit || looks == Self.partsShownMax { return true }
+                    (last, looks) = ((id, index.number), looks + 1)
+                    let payment = shard.payments[shard.refunds[index].row.paymentIndex].row
+                    guard
+                        Owner.isVisible(shard.owner(ofOrder: payment.orderIndex), to: organization),
+                        shard.isKnown(event: shard.orders[payment.orderIndex].row.eventIndex),
+                        query.seller.map(payment.mayBePaidBack) ?? true
+                    else { continue }
+                    count += 1
+                    take(index, id)
                 }
-                ?? shard.view(ofOrder: order)
+                return false
+            }
+            if isFull == true { return last }
         }
+        return nil
+    }
+
+    func openRefund(_ index: RefundIndex, in id: ShardID) -> OpenRefund? {
+        guard var refund = read(id, { $0.openRefund(index) }) else { return nil }
+        refund.creditor = creditor(ofRefund: index, in: id)
+        return refund
     }
 
     func openRefunds(of order: OrderView) -> [OpenRefund] {
@@ -114,11 +137,11 @@ extension Inventory {
         while let (shard, index) = left.popLast() {
             if let others = refunds(making: index, in: shard) {
                 left += others
-            } else if let refund = read(shard, { $0.openRefund(index) }) {
+            } else if let refund = openRefund(index, in: shard) {
                 found.append(refund)
             }
         }
-        return found.reversed().filter { $0.isSurplus || order.refunded > 0 }
+        return found.reversed()
     }
 
     /// The refunds of another event that this one was passed on to. They can still bounce after
@@ -145,7 +168,7 @@ extension EventShard {
         let row = refunds[index].row
         guard row.status == .due else { return nil }
         let (payment, amount) = (
-            payments[row.paymentIndex].row, row.amount - chargedBack(of: index)
+            payments[row.paymentIndex].row, row.netAmount - chargedBack(of: index)
         )
         // The provider may fail a refund because of a dispute before it reports the dispute.
         let isDisputed = payment.isDisputed || row.wait == .dispute && payment.disputes.isEmpty
@@ -159,7 +182,8 @@ extension EventShard {
             wait: isDisputed
                 ? .dispute
                 : isByHand ? .payout : amount < row.amount ? .review : reported ?? .provider,
-            provider: payment.provider, method: payment.method, isSurplus: row.isSurplus)
+            provider: payment.provider, method: payment.method,
+            seller: payment.seller.map { Owner($0).name }, isSurplus: row.isSurplus)
     }
 
     /// The part of a due refund that the buyer already has through lost disputes. Their money
@@ -167,71 +191,15 @@ extension EventShard {
     func chargedBack(of index: RefundIndex) -> Int64 {
         let place = refunds[index].row.paymentIndex
         let payment = payments[place]
-        var left = payment.row.disputes.filter { $0.status == .lost }
-            .reduce(0) { $0 + max(0, min($1.amount, payment.row.amount)) }
-        guard left > 0 else { return 0 }
+        var left = payment.row.lostAmount
+        // The refund that this one renews may have been paid after all.
+        guard left > 0 || refunds[index].row.original != nil else { return 0 }
         for other in payment.refunds where other < index || refunds[other].row.status != .due {
-            left -= refunds[other].row.amount
+            left -= refunds[other].row.netAmount
         }
         for movement in movements(ofPayment: place) where movement.refund > 0 {
             left -= movement.amount
         }
-        return max(0, min(left, refunds[index].row.amount))
-    }
-
-    /// Below level 11, refunds didn't name their order. The likeliest of the payer's successors
-    /// and `others` then stands for it.
-    fileprivate func beneficiary(ofRefund index: RefundIndex, or others: [OrderIndex] = [])
-        -> OrderIndex
-    {
-        let row = refunds[index].row
-        let named = OrderIndex(number: row.beneficiary ?? 0)
-        if orders.contains(named) { return named }
-        let payer = orderIndex(ofPayment: row.paymentIndex)
-        guard !row.isSurplus else { return payer }
-        var all = [payer]
-        while let next = all.last.map({ orders[$0].successor }), orders.contains(next) {
-            all.append(next)
-        }
-        return (all + others).max { evidence(that: $0, has: row) < evidence(that: $1, has: row) }
-            ?? payer
-    }
-
-    private func evidence(that index: OrderIndex, has refund: RefundRow) -> Int {
-        let (order, next) = (orders[index].row, orders[index].successor)
-        let terms = order.terms ?? OrderTerms()
-        guard let bought = order.confirmedAt, bought <= refund.createdAt else { return 0 }
-        if terms.passedRefunds.contains(where: { $0.refunds.contains(refund.number) }) { return 3 }
-        if refund.reason == RefundReason.goodwill.rawValue {
-            return terms.corrections.contains { $0.body == refund.amount }
-                ? 2 : min(1, terms.corrections.count)
-        }
-        if refund.id == payments[refund.paymentIndex].row.id.refund(of: order.seats) { return 2 }
-        var changes = terms.moves.map(\.movedAt) + [order.cancelledAt]
-        changes += terms.past.map { $0.at }
-        if orders.contains(next) { changes.append(orders[next].row.confirmedAt) }
-        return changes.contains(refund.createdAt) ? 1 : 0
-    }
-
-    /// The refunds in the order's `refunded`, and those of money that didn't pay for it.
-    func refunds(forOrder index: OrderIndex, settledToo: Bool = false) -> [RefundIndex] {
-        let all = lineage(ofOrder: index)
-        // A rebate goes with the seats when they are reissued.
-        let issues = all.prefix(all.prefix { isReissue(order: $0) }.count + 1)
-        let passed = Set(
-            all.flatMap { orders[$0].row.terms?.passedRefunds ?? [] }.flatMap(\.refunds))
-        return all.flatMap { orders[$0].payments }.flatMap { payments[$0].refunds }.filter {
-            let row = refunds[$0].row
-            guard settledToo || row.status == .due || needsPassingOn(row),
-                !passed.contains(row.number)
-            else { return false }
-            let order = beneficiary(ofRefund: $0, or: all)
-            guard row.reason == RefundReason.goodwill.rawValue else { return order == index }
-            // In doubt, both orders call it owed.
-            let least = max(1, evidence(that: order, has: row))
-            return issues.contains {
-                $0 == order || row.beneficiary == nil && evidence(that: $0, has: row) >= least
-            }
-        }
+        return max(0, min(left, refunds[index].row.netAmount))
     }
 }

@@ -22,6 +22,10 @@ package struct OrderHistory: Sendable {
 
     package var removals: [Removal] = []
     package var refunds: [Refund] = []
+    /// The name of the key that has sold all of the order's seats.
+    package var seller: String?
+    /// The seats whose tickets have let somebody in.
+    package var admitted: [SeatIndex] = []
 }
 
 extension Inventory {
@@ -30,13 +34,12 @@ extension Inventory {
         order.history = read(order.id.shard) { shard in
             guard let index = shard.place(of: order.id) else { return nil }
             let terms = shard.orders[index].row.terms
-            guard terms != nil || order.refunded > 0 || order.payments.contains(where: \.isSurplus)
-            else { return OrderHistory() }
             return OrderHistory(
                 removals: terms?.removals ?? [],
                 refunds: shard.refunds(forOrder: index, settledToo: true).sorted().flatMap {
                     history(ofRefund: $0, in: shard.id, at: shard.refunds[$0].row.createdAt)
-                })
+                }, seller: shard.onlySeller(ofOrder: index).map { Owner($0).name },
+                admitted: shard.admittedSeats(ofOrder: index))
         }
         return order
     }
@@ -50,11 +53,12 @@ extension Inventory {
         return read(id) { shard in
             let row = shard.refunds[index].row
             let movements = shard.movements(ofPayment: row.paymentIndex)
+                .filter { $0.refund == row.number }
+            guard row.netAmount > 0 || !movements.isEmpty else { return [] }
             return [
                 OrderHistory.Refund(
-                    id: row.id, at: time, amount: row.amount, reason: row.reason,
-                    open: shard.openRefund(index),
-                    movements: movements.filter { $0.refund == row.number })
+                    id: row.id, at: time, amount: row.netAmount, reason: row.reason,
+                    open: openRefund(index, in: id), movements: movements)
             ]
         } ?? []
     }

@@ -1,3 +1,5 @@
+import Primitives
+
 // A payment remembers the key that began it, if that key may sell. That key has sold the order.
 
 extension EventShard {
@@ -47,12 +49,25 @@ extension Inventory {
         }
     }
 
-    /// Whether this key began the payment that is refunded. Nil if there is no such refund.
-    package func wasTaken(_ id: RefundID, by owner: String) -> Bool? {
+    /// Whether the order waits for a reservation's money.
+    package func isReserved(_ id: OrderID) -> Bool {
+        read(id.shard) { $0.reservation(ofOrder: $0.orderIndex(id)) } != nil
+    }
+
+    /// Whether a seller with this key may pay the refund out. Nil if there is no such refund.
+    package func mayBePaidOut(_ id: RefundID, by owner: String) -> Bool? {
         guard let place = place(id.shard), let index = eventShards[place].refundIndex(id) else {
             return nil
         }
         let payment = eventShards[place].refunds[index].row.paymentIndex
-        return eventShards[place].payments[payment].row.seller?.hasSameUTF8(as: owner) ?? false
+        return eventShards[place].payments[payment].row.mayBePaidBack(by: owner)
+    }
+}
+
+extension PaymentRow {
+    /// Any till can hand out cash. Other money may be on its way back from its seller's own system.
+    func mayBePaidBack(by owner: String) -> Bool {
+        method == "cash" || seller?.hasSameUTF8(as: owner) == true
+            || Mutant.anyRefundPaidOut.isPlanted
     }
 }

@@ -87,17 +87,22 @@ extension Inventory {
         forChangesAfter position: FeedPosition?, limit: Int, in organization: String?
     ) -> [PastQuery] {
         var absent = [Set<UInt64>](repeating: [], count: shardCount)
-        _ = walkFeed(after: position, limit: limit, in: organization) { place, change, _ in
+        var ofCreditors: [PastQuery] = []
+        _ = walkFeed(after: position, limit: limit, in: organization) { place, change, at in
             let order = change.row.orderNumber
             if !change.row.kind.isOfEvent, eventShards[place].isAbsent(order, of: change.event) {
                 absent[place].insert(order)
+            } else if [.refundDue, .refundSucceeded, .refundFailed].contains(change.row.kind) {
+                let refund = RefundIndex(number: change.row.subjectNumber)
+                ofCreditors += queries(forCreditorOf: refund, in: at.shard)
             }
             return 0
         }
-        return absent.indices.filter { !absent[$0].isEmpty }.map { place in
-            let numbers = absent[place].sorted().prefix(PastQuery.ordersMax)
-            return PastQuery(eventShards[place].id, .orders(Array(numbers)))
-        }
+        return ofCreditors
+            + absent.indices.filter { !absent[$0].isEmpty }.map { place in
+                let numbers = absent[place].sorted().prefix(PastQuery.ordersMax)
+                return PastQuery(eventShards[place].id, .orders(Array(numbers)))
+            }
     }
 
     /// For `nextStep(of:)`.

@@ -49,7 +49,7 @@ package struct PastOrder: Sendable {
         let ofSeats = Set(seats + (terms?.exchangedSeats ?? [])).map {
             PastKey(event: order.eventNumber, seat: $0)
         }
-        let ofSubjects = (terms?.subjects?.users ?? []).map {
+        let ofSubjects = (terms?.allSubjects?.users ?? []).map {
             (PastKey(.subject, $0), Int64(order.holdNumber))
         }
         return (ids + ofSeats).map { ($0, 0) } + ofSubjects

@@ -228,6 +228,10 @@ package struct PaymentRow: Hashable, Sendable {
     package static let own = "own"
 
     var isDisputed: Bool { disputes.contains { $0.status == .open } }
+    /// The money that the buyer has through lost disputes.
+    var lostAmount: Int64 {
+        disputes.reduce(0) { $0 + ($1.status == .lost ? max(0, min($1.amount, amount)) : 0) }
+    }
 }
 
 extension PaymentRow {
@@ -263,6 +267,12 @@ package struct RefundRow: Hashable, Sendable {
     package var wait: RefundWait?
     /// The number of the order that it is for, if the payment may hold money for several.
     package var beneficiary: UInt64?
+    /// How a person has paid it out, in their words.
+    package var payoutMethod: String?
+    /// The part that a dispute had covered until the shop won. Later refunds owe it instead.
+    package var renewed: Int64 = 0
+    /// For such a later refund, the number of the first one.
+    package var original: UInt64?
     package init(
         number: UInt64, id: RefundID, paymentNumber: UInt64, amount: Int64, status: RefundStatus,
         reason: String, createdAt: WallTime, settledAt: WallTime?, reference: String,
@@ -287,7 +297,13 @@ extension RefundRow {
     ) throws(Visitor.Fault) {
         try visitor.added("waits_for", &wait, since: .eleventh)
         try visitor.added("for_order_no", &beneficiary, since: .eleventh)
+        try visitor.added("payout_method", &payoutMethod, since: .twelfth)
+        try visitor.added("renewed", nonzero: &renewed, since: .twelfth)
+        try visitor.added("renews_refund_no", &original, since: .twelfth)
     }
+
+    /// The amount that counts in sums.
+    package var netAmount: Int64 { amount - renewed }
 }
 
 /// The price of each seat in a hold, if set by its seller.

@@ -26,6 +26,10 @@ package struct HoldTermsRow: Hashable, Sendable {
     var subjects: DataSubjects?
     /// Tells a holder who was removed from one who was never named.
     var isHolderErased: Bool?
+    /// Oldest first.
+    package var formerHolders: [FormerHolder] = []
+    /// For an exchange, see `Annotations.marks`.
+    package var inheritedMarks: UInt64?
     package init(
         holdNumber: UInt64, allotment: UInt8, exchangedOrder: UInt64, exchangedSeats: [SeatIndex]
     ) {
@@ -51,6 +55,8 @@ extension HoldTermsRow {
         try visitor.added("first_issue", &firstIssue, since: .tenth)
         try visitor.added("rebates", &rebates, since: .tenth)
         try visitor.added("holder_erased", &isHolderErased, since: .eleventh)
+        try visitor.added("former_holders", &formerHolders, since: .twelfth)
+        try visitor.added("inherited_marks", &inheritedMarks, since: .twelfth)
     }
 }
 

@@ -47,6 +47,8 @@ extension EventShard {
         var annotations: Annotations?
         /// Only used if seats are added.
         var entrance: Entrance?
+        /// Set if the hold's order and payment have to follow.
+        var reservation: PaymentIndex?
     }
 
     func decideHoldChange(_ command: AmendHold, at now: WallTime) -> Decision<AmendPlan> {
@@ -67,7 +69,12 @@ extension EventShard {
                 ? .answer(.hold(view(ofHold: place, at: now), .replayed))
                 : .refuse(.idempotencyKeyReused)
         }
-        if let refusal = refusal(toChange: place, at: now) { return .refuse(refusal) }
+        let reservation =
+            command.isBySeller && level.managesReservations
+            ? reservation(ofOrder: row.orderIndex) : nil
+        if reservation == nil, let refusal = refusal(toChange: place, at: now) {
+            return .refuse(refusal)
+        }
         if record != nil, row.amendmentCount >= AmendHold.recordsMax(level) {
             return .refuse(.limitExceeded(.amendments))
         }
@@ -109,10 +116,9 @@ extension EventShard {
             let left = row.seats.filter { !plan.seats.contains($0) }
             plan.addedSeatsLeft = left.filter { !row.firstSeats.contains($0) }
         }
-        let changesNothing =
-            plan.extensions == row.extensions && plan.seats == row.seats
-            && record == nil && plan.fares == nil && plan.annotations == nil
-        return changesNothing
+        let altersOrder = plan.seats != row.seats || plan.fares != nil || plan.annotations != nil
+        if altersOrder { plan.reservation = reservation }
+        return !altersOrder && plan.extensions == row.extensions && record == nil
             ? .answer(.hold(view(ofHold: place, at: now), .first)) : .perform(plan)
     }
 
@@ -157,9 +163,10 @@ extension EventShard {
         let added = plan.seats.filter { !holds[slot].row.seats.contains($0) }
         free(holds[slot].row.seats.filter { !plan.seats.contains($0) }, ofHold: slot, event: index)
         let kept = holdTerms.keptSeats(of: holds[slot].row)
+        let state: SeatState = plan.reservation == nil ? .held : .paymentPending
         for seat in added where !kept.contains(seat) {
             freeLapsed(seat, ofEvent: index, at: now)
-            setSeat(seat, ofEvent: index, to: .held, claim: slot)
+            setSeat(seat, ofEvent: index, to: state, claim: slot)
         }
         changePrices(
             ofHold: holds[slot].row.number, adding: added, dropping: plan.addedSeatsLeft,
@@ -179,6 +186,7 @@ extension EventShard {
             if let record = plan.record { row.amendments.append(record) }
             if !added.isEmpty { row.setEntrance(plan.entrance) }
         }
+        if let payment = plan.reservation { followHold(ofReservation: payment, at: now) }
         var place = slot
         if plan.seats.isEmpty {
             place = endHold(slot, as: .released, at: now)

@@ -184,6 +184,7 @@ extension EventShard {
         guard orders[order].row.status == .pending else { return }
         let slot = holdSlot(ofOrder: order)
         updateOrder(order) { $0.status = .failed }
+        noteRelease(of: index, at: now)
         guard payments[index].row.status == .declined, now < holds[slot].row.expiresAt,
             canExchange(for: holds[slot].row)
         else {

@@ -9,30 +9,37 @@ extension EventShard {
         to beneficiary: OrderIndex? = nil, at now: WallTime
     ) {
         guard amount > 0 else { return }
-        let index = refunds.endIndex
-        let order = orderIndex(ofPayment: payment)
         var row = RefundRow(
-            number: index.number, id: id, paymentNumber: payment.number, amount: amount,
+            number: refunds.endIndex.number, id: id, paymentNumber: payment.number, amount: amount,
             status: .due, reason: reason.rawValue, createdAt: now, settledAt: nil, reference: "")
-        if level.keepsLedger, orders[order].row.terms != nil {
+        if level.keepsLedger, orders[orderIndex(ofPayment: payment)].row.terms != nil {
             row.beneficiary = beneficiary?.number
         }
+        owe(row, at: now)
+    }
+
+    /// Adds the next refund.
+    mutating func owe(_ row: RefundRow, at now: WallTime) {
+        let (index, payment) = (refunds.endIndex, row.paymentIndex)
+        let order = orderIndex(ofPayment: payment)
         changeMoney(ofOrder: order) { $0.insert(row) }
         noteRefund(index)
         if needsPassingOn(refunds[index].row) { return }
         note(.refundDue, ofOrder: order, subject: index.number, at: now)
         confirmChargedBack(ofPayment: payment, at: now)
         // The provider would be asked for all of it, although the buyer has a part already.
-        if level.keepsLedger, let rest = openRefund(index)?.amount, rest < amount {
-            let report = ObserveRefund(refund: id, reference: "", word: .failed)
+        if level.keepsLedger, let rest = openRefund(index)?.amount, rest < row.amount {
+            let report = ObserveRefund(refund: row.id, reference: "", word: .failed)
             _ = performRefundReport(report, index, at: now)
         }
     }
 
     /// Confirms the due refunds whose money the buyer has through a lost dispute.
     mutating func confirmChargedBack(ofPayment payment: PaymentIndex, at now: WallTime) {
+        let disputes = payments[payment].row.disputes
         guard level.keepsLedger,
-            let lost = payments[payment].row.disputes.last(where: { $0.status == .lost })
+            let lost = disputes.last(where: { $0.status == .lost })
+                ?? (level.reversesDisputes ? disputes.last : nil)
         else { return }
         for index in payments[payment].refunds where refunds[index].row.status == .due {
             guard openRefund(index) == nil else { return }
@@ -45,6 +52,9 @@ extension EventShard {
     func decideRefundReport(_ command: ObserveRefund) -> Decision<RefundIndex> {
         guard let index = refundIndex(command.refund) else { return .refuse(.notFound(.refund)) }
         let row = refunds[index].row
+        if level.refusesSecondPayouts, isSecondPayout(command, of: row) {
+            return .refuse(.refundPaid)
+        }
         let isNews =
             switch command.word {
             case .succeeded:
@@ -63,6 +73,18 @@ extension EventShard {
                 row.status == .due && row.failedAt == nil && row.wait ?? .provider != command.wait
             }
         return isNews ? .perform(index) : .answer(.done)
+    }
+
+    /// Tells another person's report from a repetition. Tills that share a key differ in their
+    /// references.
+    private func isSecondPayout(_ report: ObserveRefund, of row: RefundRow) -> Bool {
+        guard report.word == .paidOut, let signer, !Mutant.paidOutTwice.isPlanted,
+            let first = movement(.payout, of: row)
+        else { return false }
+        let payer = first.seller ?? payments[row.paymentIndex].row.seller ?? signer
+        return !Owner(payer).name.hasSameUTF8(as: Owner(signer).name)
+            || !first.reference.isEmpty && !report.reference.isEmpty
+                && !first.reference.hasSameUTF8(as: report.reference)
     }
 
     mutating func performRefundReport(
@@ -84,6 +106,7 @@ extension EventShard {
                 shard.note(.refundFailed, ofRefund: index, at: now)
             }
         }
+        if let method = command.method { updateRefund(index) { $0.payoutMethod = method } }
         confirmChargedBack(ofPayment: row.paymentIndex, at: now)
         return .done
     }
@@ -130,9 +153,11 @@ extension EventShard {
     }
 
     private func has(_ kind: Movement.Kind, _ row: RefundRow) -> Bool {
-        movements(ofPayment: row.paymentIndex).contains {
-            $0.refund == row.number && $0.kind == kind
-        }
+        movement(kind, of: row) != nil
+    }
+
+    private func movement(_ kind: Movement.Kind, of row: RefundRow) -> Movement? {
+        movements(ofPayment: row.paymentIndex).first { $0.refund == row.number && $0.kind == kind }
     }
 
     private mutating func settle(refund index: RefundIndex, _ reference: String, at now: WallTime) {

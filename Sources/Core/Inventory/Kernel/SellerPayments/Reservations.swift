@@ -5,6 +5,51 @@ extension EventShard {
     mutating func reserve(_ index: PaymentIndex, at now: WallTime) {
         updatePayment(index) { $0.reservedUntil = $0.deadline }
         moveDeadline(ofReservation: index, at: now)
+        guard level.managesReservations else { return }
+        note(.orderReserved, ofOrder: orderIndex(ofPayment: index), at: now)
+    }
+
+    /// Nil unless the order waits for a reservation's money.
+    func reservation(ofOrder index: OrderIndex?) -> PaymentIndex? {
+        guard let index, orders[index].row.status == .pending,
+            let last = orders[index].payments.last
+        else { return nil }
+        return payments[last].row.reservedUntil == nil ? nil : last
+    }
+
+    /// Called when a seller has changed the reservation's hold. Without seats, the reservation ends.
+    mutating func followHold(ofReservation index: PaymentIndex, at now: WallTime) {
+        let order = orderIndex(ofPayment: index)
+        let hold = holds[holdSlot(ofOrder: order)].row
+        if hold.seats.isEmpty {
+            settle(index, as: .cancelled, "", at: now)
+            updateOrder(order) { $0.status = .failed }
+            return noteRelease(of: index, at: now)
+        }
+        updateOrder(order) { ($0.seats, $0.amount) = (hold.seats, hold.amountToPay) }
+        if !Mutant.reservationKeepsAmount.isPlanted {
+            updatePayment(index) { $0.amount = hold.amountToPay }
+        }
+        note(.orderReserved, ofOrder: order, at: now)
+    }
+
+    /// Called when a payment's order has failed.
+    mutating func noteRelease(of index: PaymentIndex, at now: WallTime) {
+        guard level.managesReservations, payments[index].row.reservedUntil != nil,
+            !Mutant.releaseNotTold.isPlanted
+        else { return }
+        note(.orderReleased, ofOrder: orderIndex(ofPayment: index), at: now)
+    }
+
+    /// Why a till must not take the money of a reservation. Nil unless its show is cancelled.
+    func refusal(toPayReservation index: PaymentIndex) -> Refusal? {
+        let order = orders[orderIndex(ofPayment: index)].row
+        guard level.managesReservations, payments[index].row.reservedUntil != nil,
+            events[order.eventIndex].isCancelled, !Mutant.cancelledReservationPaid.isPlanted,
+            let layout = events[order.eventIndex].content?.layout
+        else { return nil }
+        return .seatsUnavailable(
+            order.seats.map { SeatConflict(seat: $0, state: .blocked) }, in: layout)
     }
 
     /// Called after the event has changed.

@@ -44,6 +44,8 @@ package struct SettlePayment: Hashable, Sendable {
     /// The seller's own id for the payment.
     package var reference: String
     package var method: String?
+    /// The money that the seller is taking. If the payment has another amount, nothing is booked.
+    package var expectedAmount: Int64?
     package init(payment: PaymentID, isPaid: Bool, reference: String, method: String? = nil) {
         self.payment = payment
         self.isPaid = isPaid
@@ -55,5 +57,6 @@ package struct SettlePayment: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.added(1, "method", &method, since: .eleventh)
+        try visitor.added(2, "expected_amount", &expectedAmount, since: .twelfth)
     }
 }

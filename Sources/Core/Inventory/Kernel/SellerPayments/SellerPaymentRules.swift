@@ -85,16 +85,22 @@ extension EventShard {
             payment: payment.id, status: .succeeded, amount: payment.amount,
             currency: currency(ofPayment: index), reference: command.reference,
             refund: RefundID(beside: payment.id, bits: 0))
-        switch plan(ofSuccess: success, index, at: now) {
-        // Another till was faster, so this one has to return the money.
-        case nil where payment.reservedUntil != nil && !isRepeated(command, of: payment):
-            return .refuse(.holdCommitted(orders[order].row.id))
-        case nil: return replay
-        case .book?: return .perform(.book(index))
-        case .giveBack(_, let reason)? where payment.status.isOpen && level.owesSellersMoney:
-            return .perform(.giveBack(index, reason))
-        case .close?, .giveBack?: return .refuse(refusal(toBook: order, at: now))
+        guard let plan = plan(ofSuccess: success, index, at: now) else {
+            // Another till was faster, so this one has to return the money.
+            return payment.reservedUntil != nil && !isRepeated(command, of: payment)
+                ? .refuse(.holdCommitted(orders[order].row.id)) : replay
         }
+        if let refusal = refusal(toPayReservation: index) { return .refuse(refusal) }
+        let settlement: SettlementPlan
+        switch plan {
+        case .book: settlement = .book(index)
+        case .giveBack(_, let reason) where payment.status.isOpen && level.owesSellersMoney:
+            settlement = .giveBack(index, reason)
+        case .close, .giveBack: return .refuse(refusal(toBook: order, at: now))
+        }
+        return command.expectedAmount ?? payment.amount == payment.amount
+            || Mutant.reportedAmountIgnored.isPlanted
+            ? .perform(settlement) : .refuse(.amountChanged(payment.amount, success.currency))
     }
 
     /// Why a late payment can't have its seats.

@@ -88,9 +88,9 @@ extension EventShard {
             var surplus: Int64?
             for place in payments[place].refunds {
                 let refund = refunds[place].row
-                if refund.isSurplus { surplus = refund.amount }
-                let amount = needsPassingOn(refund) ? 0 : refund.amount
-                money.moved -= refund.amount - amount
+                if refund.isSurplus, refund.original == nil { surplus = refund.amount }
+                let amount = needsPassingOn(refund) ? 0 : refund.netAmount
+                money.moved -= refund.netAmount - amount
                 switch refund.status {
                 case .due:
                     money.due += amount

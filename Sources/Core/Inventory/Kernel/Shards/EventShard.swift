@@ -43,6 +43,8 @@ struct EventShard: Sendable {
     /// Holds that should replace an order's seats: for each order number, the holds' numbers and
     /// slots. A slot may belong to another hold by now.
     var exchangesByOrder: [UInt64: [UInt64: HoldSlot]] = [:]
+    /// For an order with several exchanges, the new orders besides its `successor`.
+    var earlierSuccessors: [OrderIndex: Set<OrderIndex>] = [:]
     /// The numbers of holds with personal data, by the digest of its users.
     var personalHolds = NumbersByUser<UInt64>()
     /// Orders with seats that are pledged to a move, and refunds that a payment of another event

@@ -231,14 +231,16 @@ extension EventShard {
     func view(ofRefund index: RefundIndex) -> RefundView {
         let row = refunds[index].row
         let payment = payments[row.paymentIndex].row
-        return RefundView(
+        var view = RefundView(
             id: row.id, payment: payment.id, provider: payment.provider,
             paymentReference: payment.reference, amount: row.amount,
             currency: currency(ofPayment: row.paymentIndex), status: row.status,
             isByHand: payment.provider == PaymentRow.external || row.failedAt != nil
-                || row.status == .due && chargedBack(of: index) > 0,
+                || row.renewed > 0 || row.status == .due && chargedBack(of: index) > 0,
             reason: row.reason, reference: row.reference, createdAt: row.createdAt,
             settledAt: row.settledAt, failedAt: row.failedAt)
+        view.netAmount = row.netAmount
+        return view
     }
 
     func currency(ofPayment index: PaymentIndex) -> String {

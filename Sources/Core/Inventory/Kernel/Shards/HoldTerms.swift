@@ -83,6 +83,7 @@ extension EventShard {
             (row.exchangedSeats, row.exchangedTypes) = (terms.exchangedSeats, terms.exchangedTypes)
             (row.moveSource, row.fares) = (terms.moveSource, terms.fares)
             row.annotations = terms.inherited ?? Annotations()
+            if level.followsCorrections { row.inheritedMarks = terms.inherited?.marks }
         }
         row.annotations = row.annotations.changed(by: annotations)
         row.firstAnnotations = annotations?.fieldsDigest
@@ -104,7 +105,7 @@ extension EventShard {
             ?? HoldTermsRow(holdNumber: number, allotment: 0, exchangedOrder: 0, exchangedSeats: [])
         change(&row)
         holdTerms.set(row)
-        indexSubjects(ofHold: number, from: before?.subjects, to: row.subjects)
+        indexSubjects(ofHold: number, from: before?.allSubjects, to: row.allSubjects)
         digest &+= RowHash.holdTerms(row) &- (before.map(RowHash.holdTerms) ?? 0)
         journal.changes.terms.holds.append(row)
     }
@@ -112,7 +113,7 @@ extension EventShard {
     /// - Parameter slot: the hold's slot. Nil if the hold has ended.
     mutating func noteTerms(_ row: HoldTermsRow, _ slot: HoldSlot?) {
         holdTerms.set(row)
-        indexSubjects(ofHold: row.holdNumber, from: nil, to: row.subjects)
+        indexSubjects(ofHold: row.holdNumber, from: nil, to: row.allSubjects)
         guard row.exchangedOrder > 0 else { return }
         exchangesByOrder[row.exchangedOrder, default: [:]][row.holdNumber] =
             slot ?? HoldSlot(position: .max)
@@ -129,7 +130,7 @@ extension EventShard {
     /// Undoes `noteTerms`.
     mutating func unloadTerms(ofHold number: UInt64) -> HoldTermsRow? {
         guard let row = holdTerms.removeValue(forKey: number) else { return nil }
-        indexSubjects(ofHold: number, from: row.subjects, to: nil)
+        indexSubjects(ofHold: number, from: row.allSubjects, to: nil)
         guard row.exchangedOrder > 0 else { return row }
         exchangesByOrder[row.exchangedOrder]?[number] = nil
         if exchangesByOrder[row.exchangedOrder]?.isEmpty == true {

@@ -60,6 +60,7 @@ extension EventShard {
         holdPrices.shrinkIfSparse()
         shelf.copies[order.holdNumber] = nil
         shelf.laterOrders[index] = nil
+        earlierSuccessors[index] = nil
     }
 
     /// The index of the order whose hold was removed when its event was archived.

@@ -123,6 +123,8 @@ extension FeedKind: StatusWord, ColumnValue {
         case .queueChanged: "queue.changed"
         case .wishOffered: "wish.offered"
         case .ticketsRequested: "tickets.requested"
+        case .orderReserved: "order.reserved"
+        case .orderReleased: "order.released"
         }
     }
 }

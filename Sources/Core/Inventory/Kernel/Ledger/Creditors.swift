@@ -1,0 +1,172 @@
+package import Primitives
+
+/// The person whom a refund became due to.
+package struct Creditor: Hashable, Sendable {
+    /// The only order that counts the refund as owed.
+    package var order: OrderID
+    package var user: String
+    /// Nil if they gave no name and address, or if these are gone.
+    package var holder: TicketHolder?
+    /// Whether somebody else has got the order since.
+    package var isFormerHolder = false
+}
+
+/// Somebody who has had an order, and whom some of its refunds belong to. A refund that has
+/// succeeded can still bounce, so they are remembered as long as the order.
+package struct FormerHolder: Hashable, Sendable {
+    package var user = ""
+    package var holder: TicketHolder?
+    package var until = WallTime.zero
+    /// The number of their last refund.
+    package var lastRefund: UInt64 = 0
+    /// As in `DataSubjects`.
+    var eventNumber: UInt32 = 0
+
+    var digest: UInt128 { KeyDigest.of(.holder, user) }
+}
+
+extension FormerHolder: FieldValue {
+    package static var blank: Self { Self() }
+    package mutating func visit<V: FieldVisitor>(
+        _: StaticString, _ visitor: inout V
+    ) throws(V.Fault) {
+        try visitor.field("user_id", &user)
+        try visitor.field("holder", &holder)
+        try visitor.field("until", &until)
+        try visitor.field("last_refund_no", &lastRefund)
+        try visitor.field("event_no", &eventNumber)
+    }
+}
+
+extension Inventory {
+    /// Everything that names a creditor asks this function. The orders of `queries(forCreditorOf:)`
+    /// must be in memory.
+    func creditor(ofRefund index: RefundIndex, in id: ShardID) -> Creditor? {
+        read(id) { shard in
+            guard shard.refunds.contains(index) else { return nil }
+            let order = shard.beneficiary(ofRefund: index)
+            guard shard.isKnown(event: shard.orders[order].row.eventIndex) else { return nil }
+            var own = shard.creditor(ofRefund: index, for: order)
+            guard let (move, refund) = shard.request(behind: index) else { return own }
+            if let found = creditor(ofRefund: refund, in: move.hold.id.shard) { return found }
+            // The other event is forgotten, and so is the name of whoever had its seats.
+            if move.taker != KeyDigest.of(.holder, own.user) { own.holder = nil }
+            return own
+        }
+    }
+
+    package func creditor(of id: RefundID) -> Creditor? {
+        read(id.shard) { $0.refundIndex(id) }.flatMap { creditor(ofRefund: $0, in: id.shard) }
+    }
+
+    func queries(forCreditorOf index: RefundIndex, in id: ShardID) -> [PastQuery] {
+        guard let (move, refund) = read(id, { $0.request(behind: index) }),
+            let order = move.successor?.id
+        else { return [] }
+        return queries(for: order) + queries(forCreditorOf: refund, in: order.shard)
+    }
+}
+
+extension EventShard {
+    /// If this refund is made for another event: the move, and that event's own refund.
+    func request(behind index: RefundIndex) -> (move: Move, refund: RefundIndex)? {
+        guard refunds.contains(index) else { return nil }
+        let order = orders[beneficiary(ofRefund: index)].row
+        guard
+            let passed = order.terms?.passedRefunds.first(where: {
+                $0.refunds.contains(index.number)
+            }), let move = order.moves.first(where: { $0.hold == passed.hold })
+        else { return nil }
+        return (move, RefundIndex(number: passed.number))
+    }
+
+    fileprivate func creditor(ofRefund index: RefundIndex, for order: OrderIndex) -> Creditor {
+        let refund = refunds[RefundIndex(number: refunds[index].row.original ?? index.number)].row
+        let row = orders[order].row
+        let former = holdTerms[forRules: row.holdNumber]?.formerHolders
+            .first { $0.lastRefund >= refund.number }
+        // Below level 12, a handover left only the user's id.
+        for moment in row.terms?.past ?? []
+        where refund.createdAt < moment.at && moment.at < former?.until ?? WallTime(.max) {
+            guard case .handedOver(let user) = moment.change else { continue }
+            return Creditor(order: row.id, user: user, isFormerHolder: true)
+        }
+        return Creditor(
+            order: row.id, user: former?.user ?? row.holder,
+            holder: former == nil ? annotations(ofHold: row.holdNumber).holder : former?.holder,
+            isFormerHolder: former != nil)
+    }
+
+    /// Remembers the order's holder if they have refunds, and the command names somebody else.
+    mutating func keepCreditor(
+        ofOrder index: OrderIndex, before command: GiveOrder, at now: WallTime
+    ) {
+        guard level.keepsCreditors, !Mutant.debtHandedOver.isPlanted else { return }
+        let row = orders[index].row
+        let terms = holdTerms[row.holdNumber]
+        let holder = terms?.annotations.holder
+        if command.user?.hasSameUTF8(as: row.holder) != false {
+            guard let new = command.annotations?.holder, new.namesSomebody else { return }
+            let isSame =
+                holder?.namesSomebody == true
+                ? holder?.isSamePerson(as: new) == true : terms?.isHolderErased != true
+            if isSame { return }
+        }
+        guard let last = refunds(forOrder: index, settledToo: true).max()?.number,
+            last > terms?.formerHolders.last?.lastRefund ?? 0
+        else { return }
+        let former = FormerHolder(
+            user: row.holder, holder: holder, until: now, lastRefund: last,
+            eventNumber: row.eventNumber)
+        updateTerms(ofHold: row.holdNumber) { $0.formerHolders.append(former) }
+    }
+
+    /// The order whose seats the refund is for. Below level 11, refunds didn't name it, so the
+    /// likeliest of the payer and the orders that have replaced its seats stands for it.
+    func beneficiary(ofRefund index: RefundIndex) -> OrderIndex {
+        let row = refunds[index].row
+        let named = OrderIndex(number: row.beneficiary ?? 0)
+        if orders.contains(named) { return named }
+        let payer = orderIndex(ofPayment: row.paymentIndex)
+        guard !row.isSurplus, orders[payer].successor.number > 0 else { return payer }
+        return withSuccessors(payer)
+            .max { evidence(that: $0, has: row) < evidence(that: $1, has: row) } ?? payer
+    }
+
+    private func evidence(that index: OrderIndex, has refund: RefundRow) -> Int {
+        let (order, next) = (orders[index].row, orders[index].successor)
+        let terms = order.terms ?? OrderTerms()
+        guard let bought = order.confirmedAt, bought <= refund.createdAt else { return 0 }
+        if terms.passedRefunds.contains(where: { $0.refunds.contains(refund.number) }) { return 3 }
+        if refund.reason == RefundReason.goodwill.rawValue {
+            return terms.corrections.contains { $0.body == refund.amount }
+                ? 2 : min(1, terms.corrections.count)
+        }
+        if refund.id == payments[refund.paymentIndex].row.id.refund(of: order.seats) { return 2 }
+        var changes = terms.moves.map(\.movedAt) + [order.cancelledAt]
+        changes += terms.past.map { $0.at }
+        if orders.contains(next) { changes.append(orders[next].row.confirmedAt) }
+        return changes.contains(refund.createdAt) ? 1 : 0
+    }
+
+    /// The refunds that are for the order, without those that it makes for other events.
+    func refunds(forOrder index: OrderIndex, settledToo: Bool = false) -> [RefundIndex] {
+        lineage(ofOrder: index).flatMap { orders[$0].payments }.flatMap { payments[$0].refunds }
+            .filter {
+                let row = refunds[$0].row
+                return (settledToo || row.status == .due || needsPassingOn(row))
+                    && beneficiary(ofRefund: $0) == index && request(behind: $0) == nil
+            }
+    }
+}
+
+extension TicketHolder {
+    /// The name decides, so that staff can correct a creditor's address. Only ASCII is folded,
+    /// because Unicode's tables differ between versions.
+    fileprivate func isSamePerson(as new: TicketHolder) -> Bool {
+        let (before, after) = name == nil ? (email, new.email) : (name, new.name)
+        let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")
+        let folded = [before, after].map { $0?.utf8.map { capitals ~= $0 ? $0 | 0x20 : $0 } }
+        return folded[0] == folded[1]
+    }
+}
