@@ -33,6 +33,11 @@ def ledger(office):
             if row["event_id"] in (office.old, office.new)]
 
 
+def archive(office, event):
+    office.ask("PATCH", f"/events/{event}", {"starts_at": "2020-01-01T20:00:00Z"})
+    wait_until(lambda: status(lambda: office.ask("GET", f"/events/{event}/seatmap")) == 410)
+
+
 def certificate(cluster, event):
     return run(PROGRAMS / "holdfast", "certificate", event, "--url", cluster.url,
                "--key-file", cluster.folder / "admin-key")
@@ -126,6 +131,68 @@ def test_cash_is_owed_to_the_right_order_until_it_is_paid_out(cluster, is_move):
         ("payment", 8000, "cash", False), ("payout", -4000, "cash", True)]
 
 
+def creditor_of(office, refund):
+    (row,) = [row for row in rows(office.cluster.client(), "/ledger/owed")
+              if row["refund_id"] == refund["refund_id"]]
+    return row["order_id"], row.get("holder")
+
+
+@pytest.mark.parametrize("way", ["user", "name", "reissue"])
+def test_a_debt_stays_with_its_creditor_until_their_name_is_erased(cluster, way):
+    office = Office(cluster, False)
+    ann = {"name": "Ann", "email": "ann@example.org"}
+    order = office.commit(office.hold(office.old, [1, 2], holder=ann | {"email": "an@example.org"}),
+                          paid=CASH | {"amount": 8000})
+    path, bob = f"/orders/{order['order_id']}", {"user_id": "bob", "holder": {"name": "Bob"}}
+    (refund,) = office.act(order, "refunds", amount=500)["open_refunds"]
+    office.ask("PATCH", path, {"holder": ann})
+    new = (office.act(order, "reissue", **bob) if way == "reissue"
+           else office.ask("PATCH", path, bob if way == "user" else {"holder": bob["holder"]}))
+    later = office.act(new, "cancel", seat_ids=ids([2]))["open_refunds"][-1]
+    assert "ann" not in str(office.read_as_buyer(new)).lower().replace("'user_id': 'ann'", "")
+    archive(office, office.old)
+    assert creditor_of(office, refund) == (order["order_id"], ann)
+    assert creditor_of(office, later) == (new["order_id"], bob["holder"])
+    assert [office.read(one)["refund_owed"] for one in (order, new)] == (
+        [500, 3750] if way == "reissue" else [4250] * 2)
+    if way == "name":
+        office.ask("PATCH", path, {"holder": None})
+    else:
+        cluster.client().call("DELETE", "/users/ann/personal-data")
+    assert creditor_of(office, refund) == (order["order_id"], None)
+    assert creditor_of(office, later)[1] == (None if way == "name" else bob["holder"])
+
+
+def test_a_moved_orders_refund_that_bounces_is_owed_by_its_own_show(cluster):
+    office = Office(cluster, True)
+    first = office.commit(office.hold(office.old, [1], holder={"name": "Ann"}),
+                          payment_token="tok_refund_fails")
+    moved = office.commit(office.offer(first, [1], [2], holder={"name": "Bob"}))
+    office.ask("PATCH", f"/events/{office.new}", {"status": "cancelled"})
+    (refund,) = wait_until(lambda: [one for one in office.read(moved).get("open_refunds", [])
+                                    if one["waits_for"] == "payout"])
+
+    def await_counts(**counts):
+        wait_until(lambda: office.ask("GET", f"/events/{office.new}")["refunds"] == counts)
+
+    await_counts(due=1, done=0)
+    assert creditor_of(office, refund) == (moved["order_id"], {"name": "Bob"})
+    office.ask("POST", f"/payments/{refund['refund_id']}/refunded", {})
+    await_counts(due=0, done=1)
+
+
+@TWINS
+def test_an_exchange_gets_the_address_that_was_corrected_meanwhile(cluster, is_move):
+    office = Office(cluster, is_move)
+    wrong, right = ({"name": "Ann", "email": f"{name}@example.org"} for name in ("an", "ann"))
+    first = office.buy([1, 2], holder=wrong)
+    own = office.offer(first, [1], [3])
+    gift = office.offer(first, [2], [4], holder=wrong | {"name": "Bob"})
+    office.ask("PATCH", f"/orders/{first['order_id']}", {"holder": right})
+    assert office.commit(own, holder=wrong)["holder"] == right
+    assert office.commit(gift)["holder"] == gift["holder"]
+
+
 def test_spans_pages_and_the_table_have_the_same_rows(cluster):
     office = Office(cluster, False)
     for seat in range(1, 10):
@@ -168,8 +235,7 @@ def test_an_exchange_needs_no_turn_and_is_certified_as_an_exchange(cluster, is_m
 def test_a_free_order_of_an_archived_show_leaves_the_next_certificate(cluster):
     office = Office(cluster, False)
     order = office.buy([1], amounts={"S-A-1": 0})
-    office.ask("PATCH", f"/events/{office.old}", {"starts_at": "2020-01-01T20:00:00Z"})
-    wait_until(lambda: status(lambda: office.ask("GET", f"/events/{office.old}/seatmap")) == 410)
+    archive(office, office.old)
     assert "sold_by_open 1" in certificate(cluster, office.old)
     office.act(order, "cancel")
     assert "sold_by_open 0" in certificate(cluster, office.old)

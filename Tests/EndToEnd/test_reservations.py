@@ -3,7 +3,7 @@
 import uuid
 
 import pytest
-from calls import in_days, read, refused
+from calls import in_days, read, refused, rows
 from cluster import wait_until
 from test_tokens import call
 
@@ -56,6 +56,108 @@ def test_any_till_takes_the_money_once_or_releases_the_seats(cluster, tills, eve
     rows = [row for row in cluster.ask("GET", "/ledger")["data"] if row["event_id"] == event]
     assert [(row["seller"], row["method"], row["amount"]) for row in rows] == [("b", "cash", 4000)]
     assert second.call("POST", f"/orders/{order['order_id']}/cancel", {}).json["refunded"] == 4000
+
+
+def changes_after(till, cursor):
+    found = read(till, f"/changes?after={cursor}")["data"]
+    return [(one["type"], one["order"]["amount"]) for one in found if "order" in one]
+
+
+def test_any_till_changes_a_reservation_and_nobody_takes_the_old_amount(cluster, tills, event):
+    first, second = tills
+    cursor = read(first, "/changes?after=latest")["next"]
+    held = hold(first, event, 4)
+    made, path = reserve(first, held), f"/reservations/{held['hold_id']}"
+    seats = held["seat_ids"]
+    cluster.ask("POST", "/cluster/flush")
+    assert call(cluster, None, "PATCH", path, {"release_seat_ids": seats[:1]})[0] == 409
+    change = {"release_seat_ids": seats[2:], "add_seat_ids": ["S-A-1"],
+              "tickets": {"S-A-1": "school"}}
+    for _ in range(2):
+        assert second.call("PATCH", path, change).json["status"] == "payment_pending"
+    person = {"holder": {"name": "Ann"}, "metadata": {"phone": "020 7946-0018"}}
+    order = second.call("PATCH", f"/orders/{made['order_id']}", person).json
+    assert (order["seat_ids"], order["tickets"]) == ([*seats[:2], "S-A-1"], [])
+    assert [(one["payment_id"], one["amount"]) for one in order["payments"]] == [
+        (made["payment_id"], 4900)]
+    for typed, count in [("4600", 1), ("%2B44%2020%2079460018", 1), ("460", 0), ("4601", 0)]:
+        assert len(read(first, f"/events/{event}/orders?q={typed}")["data"]) == count, typed
+    cluster.ask("POST", "/cluster/flush")
+    cluster.reconfigure("", "")
+    with refused("amount_changed"):
+        report(first, made, "succeeded", expected_amount=8000)
+    for amount in (4900, 8000):
+        assert len(report(first, made, "succeeded", expected_amount=amount)["tickets"]) == 3
+    with refused("forbidden"):
+        second.call("PATCH", f"/orders/{made['order_id']}", person)
+    assert changes_after(first, cursor) == [
+        ("order.reserved", 8000), *[("order.reserved", 4900)] * 2, ("order.confirmed", 4900)]
+
+
+@pytest.mark.parametrize("way", ["report", "last seat", "lapse", "cancellation"])
+def test_the_end_of_a_reservation_is_announced(cluster, tills, event, way):
+    till = tills[0]
+    cursor, held = read(till, "/changes?after=latest")["next"], hold(till, event)
+    made = reserve(till, held, **({"seconds": 1} if way == "lapse" else {}))
+    if way == "report":
+        report(till, made, "failed")
+    elif way == "last seat":
+        till.call("PATCH", f"/reservations/{held['hold_id']}",
+                  {"release_seat_ids": held["seat_ids"]})
+    elif way == "cancellation":
+        cluster.ask("PATCH", f"/events/{event}", {"status": "cancelled"})
+        with refused("seats_unavailable"):
+            report(till, made, "succeeded")
+    wait_until(lambda: read(till, f"/orders/{made['order_id']}")["status"] == "failed")
+    assert changes_after(till, cursor) == [("order.reserved", 4000), ("order.released", 4000)]
+
+
+def test_any_till_pays_out_cash_but_only_once(cluster, tills, event):
+    first, second = tills
+    for method in ("cash", "card"):
+        order = report(first, reserve(first, hold(first, event)), "succeeded", method=method)
+        first.call("POST", f"/orders/{order['order_id']}/cancel", {})
+
+    def owed(till):
+        return {row["method"]: f"/payments/{row['refund_id']}/refunded"
+                for row in rows(till, "/ledger/owed") if row["event_id"] == event}
+
+    paths = owed(first)
+    assert list(owed(second)) == ["cash"]
+    with refused("forbidden"):
+        second.call("POST", paths["card"], {})
+    for body in [{"reference": "1", "method": "voucher"}] * 2 + [{}]:
+        second.call("POST", paths["cash"], body)
+    for till, body in [(second, {"reference": "2"}), (first, {"reference": "1"}), (first, {})]:
+        with refused("refund_paid"):
+            till.call("POST", paths["cash"], body)
+    first.call("POST", paths["card"], {"reference": "box office: transfer"})
+    assert [(row["seller"], row["method"]) for row in rows(cluster.client(), "/ledger")
+            if (row["event_id"], row["type"]) == (event, "payout")] == [
+        ("b", "voucher"), ("a", "transfer")]
+
+
+def test_only_its_seller_exchanges_an_order_for_the_sellers_type(tills, event):
+    first, second = tills
+    order = report(first, reserve(first, hold(first, event, 1)), "succeeded")
+    seats, school = order["seat_ids"], {"tickets": {order["seat_ids"][0]: "school"}}
+    same = {"user_id": "u", "seat_ids": seats,
+            "exchange": {"order_id": order["order_id"], "seat_ids": seats}}
+    with refused("forbidden"):
+        second.hold(event, key="a", **same, **school)
+    path = f"/reservations/{second.hold(event, key='b', **same)['hold_id']}"
+    with refused("forbidden"):
+        second.call("PATCH", path, school)
+    assert first.call("PATCH", path, school).json["amount"] == -1100
+
+
+@pytest.mark.parametrize(("mark", "status"), [
+    ({"sellers_only": "true"}, 400), ({"sellers_only": "yes"}, 400), ({"sellers_only": 1}, 400),
+    ({"seller_only": True}, 400), ({"sellersOnly": True}, 400),
+    ({"sellers_only": "staff"}, 200), ({"sellersOnly": False}, 200)])
+def test_a_misspelt_mark_puts_no_type_on_public_sale(cluster, event, mark, status):
+    change = {"name": "Gala", "ticket_types": [TYPES[0], {"id": "free", "name": "Free"} | mark]}
+    assert call(cluster, cluster.key, "PATCH", f"/events/{event}", change)[0] == status
 
 
 def test_reservation_follows_its_show_through_a_restart(cluster, tills, event):

@@ -72,6 +72,22 @@ def test_only_seats_that_were_paid_for_come_back_and_only_once(cluster, price, l
     assert quota_left(ann) == left
 
 
+def test_a_wish_counts_only_if_it_gets_its_offer_at_once(cluster):
+    ann = visitor(cluster)
+    path = f"/events/{ann.event}/wishes"
+    cluster.ask("PUT", path, {"state": "open"})
+
+    def wish():
+        return ann.call("POST", path, {"user_id": uuid.uuid4().hex, "pick": {"quantity": 4}})
+
+    (_, offer), *others = [wish() for _ in range(4)]
+    assert (offer["state"], [status for status, _ in others]) == ("offered", [429] * 3)
+    cluster.ask("PATCH", f"/events/{ann.event}", {"status": "paused"})
+    assert wish()[1]["state"] == "waiting"
+    cluster.ask("PATCH", f"/events/{ann.event}", {"status": "on_sale"})
+    assert quota_left(ann) == 2
+
+
 def test_payment_that_the_shop_takes_itself_gives_seats_back(cluster):
     ann = visitor(cluster)
     order = cluster.ask("POST", f"/reservations/{ann.hold(6)[1]['hold_id']}/commit", {"paying": {}})

@@ -109,13 +109,17 @@ class Payment(TypedDict):
 
 
 class OpenRefund(TypedDict):
-    """Money that hasn't reached the buyer. Only sellers see the last three fields."""
+    """Money that hasn't reached the buyer. Only sellers see the fields from `refund_id` on."""
 
     amount: int
     waits_for: Literal["provider", "balance", "review", "payout", "dispute"]
+    former_holder: NotRequired[bool]
     refund_id: NotRequired[str]
     provider: NotRequired[str]
     method: NotRequired[str | None]
+    seller: NotRequired[str]
+    user_id: NotRequired[str]
+    holder: NotRequired[Holder]
 
 
 class ExchangedSeats(TypedDict):
@@ -180,6 +184,7 @@ class Change(TypedDict):
     reason: NotRequired[Literal["exchanged"]]
     moved_to: NotRequired[str]
     refunded_order_id: NotRequired[str]
+    creditor: NotRequired[dict[str, Any]]
     tickets_changed: NotRequired[bool]
     former_starts_at: NotRequired[str]
     seat_ids: NotRequired[list[str]]
@@ -296,7 +301,7 @@ class PaymentForm(TypedDict):
 class LedgerEntry(TypedDict):
     entry_id: str
     at: str
-    type: Literal["payment", "refund", "refund_returned", "payout", "dispute_lost"]
+    type: Literal["payment", "refund", "refund_returned", "payout", "dispute_lost", "dispute_won"]
     amount: int  # negative if the money went out
     currency: str
     provider: str
@@ -313,7 +318,6 @@ class OwedRefund(OpenRefund):
     event_id: str
     order_id: str
     order_number: str
-    holder: NotRequired[Holder]
 
 
 class Admission(TypedDict):
@@ -527,14 +531,18 @@ class Client:
         return cast(Order, answer.json)
 
     def report_payment(self, payment_id: str, status: Literal["succeeded", "failed"],
-                       reference: str | None = None, method: str | None = None) -> Order:
+                       reference: str | None = None, method: str | None = None,
+                       expected_amount: int | None = None) -> Order:
         """Ends a payment that you began with `buy(..., paying={...})`."""
-        body = _given(status=status, reference=reference, method=method)
+        body = _given(status=status, reference=reference, method=method,
+                      expected_amount=expected_amount)
         return cast(Order, self.call("POST", _path("payments", payment_id), body).json)
 
-    def report_refund(self, refund_id: str, reference: str | None = None) -> None:
+    def report_refund(self, refund_id: str, reference: str | None = None,
+                      method: str | None = None) -> None:
         """Records that you have paid out a refund."""
-        self.call("POST", _path("payments", refund_id, "refunded"), _given(reference=reference))
+        self.call("POST", _path("payments", refund_id, "refunded"),
+                  _given(reference=reference, method=method))
 
     def ledger(self, start: str | None = None, end: str | None = None) -> list[LedgerEntry]:
         """The movements of money in all groups, from `start` until before `end` (RFC 3339)."""

@@ -87,13 +87,17 @@ export interface Payment {
   disputes?: Fields[];
 }
 
-/** Money that hasn't reached the buyer. Only sellers see the last three fields. */
+/** Money that hasn't reached the buyer. Only sellers see the fields from `refund_id` on. */
 export interface OpenRefund {
   amount: number;
   waits_for: "provider" | "balance" | "review" | "payout" | "dispute";
+  former_holder?: boolean;
   refund_id?: string;
   provider?: string;
   method?: string | null;
+  seller?: string;
+  user_id?: string;
+  holder?: Holder;
 }
 
 export interface ExchangedSeats {
@@ -166,6 +170,7 @@ export interface Change {
   reason?: "exchanged";
   moved_to?: string;
   refunded_order_id?: string;
+  creditor?: Fields;
   tickets_changed?: boolean;
   former_starts_at?: string;
   seat_ids?: string[];
@@ -285,7 +290,7 @@ export interface PaymentForm {
 export interface LedgerEntry {
   entry_id: string;
   at: string;
-  type: "payment" | "refund" | "refund_returned" | "payout" | "dispute_lost";
+  type: "payment" | "refund" | "refund_returned" | "payout" | "dispute_lost" | "dispute_won";
   /** Negative if the money went out. */
   amount: number;
   currency: string;
@@ -303,7 +308,6 @@ export interface OwedRefund extends OpenRefund {
   event_id: string;
   order_id: string;
   order_number: string;
-  holder?: Holder;
 }
 
 export interface Admission {
@@ -611,14 +615,16 @@ export class Client {
   /** Ends a payment that you began with `buy` and `paying`. */
   reportPayment(
     paymentId: string, status: "succeeded" | "failed", reference?: string, method?: string,
+    expectedAmount?: number,
   ): Promise<Order> {
-    const body = { status, reference, method };
+    const body = { status, reference, method, expected_amount: expectedAmount };
     return this.#json("POST", pathOf("payments", paymentId), { body });
   }
 
   /** Records that you have paid out a refund. */
-  async reportRefund(refundId: string, reference?: string): Promise<void> {
-    await this.call("POST", pathOf("payments", refundId, "refunded"), { body: { reference } });
+  async reportRefund(refundId: string, reference?: string, method?: string): Promise<void> {
+    const body = { reference, method };
+    await this.call("POST", pathOf("payments", refundId, "refunded"), { body });
   }
 
   /** The movements of money in all groups, from `from` until before `to` (RFC 3339). */

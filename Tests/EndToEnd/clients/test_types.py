@@ -28,7 +28,8 @@ def described(start_cluster):
     del scan["properties"]["admitted"], scan["properties"]["conflicts"]
     scan["required"] = list(scan["properties"])
     # These come only with `?expand=history`, which no method sends.
-    del schemas["Order"]["properties"]["refunds"], schemas["Order"]["properties"]["removals"]
+    for field in ("refunds", "removals", "seller", "own_sale", "admitted_seat_ids"):
+        del schemas["Order"]["properties"][field]
     # Requests share this schema, and only they have nulls in it.
     for field in schemas["Holder"]["properties"].values():
         field["type"] = "string"

@@ -170,3 +170,58 @@ func ordersThatShareAPaymentEachOweOnlyTheirOwnRefund(level: FeatureLevel) throw
     #expect(books.owed == ["review 700"])
     #expect(books.world.inventory.dueRefunds().map(\.isByHand) == [true])
 }
+
+@Test(arguments: [FeatureLevel.tenth, .current])
+func refundThatALostDisputeCoveredIsOwedAgainOnceItIsWon(firstLevel: FeatureLevel) throws {
+    var books = try Books(level: firstLevel)
+    books.dispute(.lost)
+    books.cancel()
+    books.world.level = .current
+    for status in [.won, .lost] as [Dispute.Status] { books.dispute(status) }
+    #expect(books.story == ["disputeLost -1000", "disputeWon 1000"])
+    #expect(books.owed == ["provider 1000"])
+    let order = try #require(books.world.inventory.order(books.payment.order))
+    #expect(order.refunded == 1_000 && !order.hasLostDispute)
+    #expect(
+        order.openRefunds[0].id != books.world.inventory.refunds(ofPayment: books.payment.id)[0].id)
+}
+
+@Test(arguments: [false, true])
+func wonDisputeRenewsOnlyThePartThatItHadCovered(isRestPaid: Bool) throws {
+    var books = try Books()
+    books.dispute(.lost, 300)
+    books.cancel()
+    if isRestPaid { books.report(.paidOut) }
+    books.dispute(.won, 300)
+    #expect(books.owed == (isRestPaid ? [] : ["payout 700"]) + ["provider 300"])
+}
+
+@Test(arguments: [false, true])
+func refundThatWasPaidOutBesideALostDisputeIsNotOwedAgain(isReportedLast: Bool) throws {
+    var books = try Books()
+    books.cancel()
+    books.report(.failed)
+    books.dispute(.lost)
+    if isReportedLast { books.dispute(.won) }
+    books.report(.paidOut)
+    books.dispute(.won)
+    #expect(books.owed.isEmpty && books.entries.reduce(0) { $0 + $1.amount } == 0)
+}
+
+@Test func otherLostDisputeStillCoversItsPart() throws {
+    var books = try Books()
+    books.dispute(.lost, 300)
+    books.dispute(.lost, 700, id: "second")
+    books.cancel()
+    books.dispute(.won, 300)
+    #expect(books.owed == ["provider 300"])
+    books.dispute(.won, 700, id: "second")
+    #expect(books.owed == ["provider 300", "provider 700"])
+}
+
+@Test func lostDisputeStaysLostAtTheReleasedLevel() throws {
+    var books = try Books(level: .eleventh)
+    books.dispute(.lost)
+    books.dispute(.won)
+    #expect(books.story == ["disputeLost -1000"])
+}

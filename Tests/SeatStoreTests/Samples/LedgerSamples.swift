@@ -9,4 +9,18 @@ extension RowSample {
         + others(
             "772d743 refund", \.refunds, refund(1, payment: 1),
             ["waiting, for another order": { ($0.wait, $0.beneficiary) = (.balance, 2) }])
+
+    static let creditors =
+        others(
+            "unreleased refund", \.refunds, refund(1, payment: 1),
+            [
+                "renewed and paid out": {
+                    ($0.renewed, $0.original, $0.payoutMethod) = (5, 1, "cash")
+                }
+            ]
+        )
+        + others(
+            "unreleased terms of a hold", \.terms.holds,
+            HoldTermsRow(holdNumber: 3, allotment: 0, exchangedOrder: 0, exchangedSeats: []),
+            ["with a former holder": { ($0.formerHolders, $0.inheritedMarks) = ([.blank], 7) }])
 }

@@ -41,5 +41,7 @@ struct RowSample: Sendable {
     }
 
     static let all = (first + second + third + later).flatMap(\.self)
-    private static let later = [scheduledCancellations, shops, dateHistories, ledgers, endedPauses]
+    private static let later = [
+        scheduledCancellations, shops, dateHistories, ledgers, endedPauses, creditors,
+    ]
 }

@@ -40,6 +40,11 @@ extension CommandSamples {
             { .moveStep($0) }
         ).only(["goodwill": { $0.isGoodwill = true }]),
         CommandForms(
+            "unreleased", "refundMove",
+            MoveStep(order: id(1), hold: id(2), .refund(number: 3, amount: 0)),
+            { .moveStep($0) }
+        ).only(["bounced": { $0.hasBounced = true }]),
+        CommandForms(
             "6a18edf", "resendTickets", ResendTickets(event: id(1), email: "a@example.org"),
             { .feature(.resend($0)) }
         ).with(),

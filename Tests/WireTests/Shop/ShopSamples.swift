@@ -39,6 +39,12 @@ extension CommandSamples {
                 .only(["expected amount": { $0.expectedAmount = 500 }]),
             CommandForms("772d743", "settlePayment", report, { .settlePayment($0) })
                 .only(["method": { $0.method = "cash" }]),
+            CommandForms("unreleased", "settlePayment", report, { .settlePayment($0) })
+                .only(["expected amount": { $0.expectedAmount = 500 }]),
+            CommandForms(
+                "unreleased", "settleRefund",
+                ObserveRefund(refund: id(2), reference: "r", word: .paidOut), { .observeRefund($0) }
+            ).only(["method": { $0.method = "cash" }]),
             CommandForms("6a18edf", "publishVenue", publication, system: { .publishVenue($0) })
                 .only(["address": { $0.address = "a" }]),
             CommandForms(

@@ -26,19 +26,21 @@ extension HoldfastClient {
 
     /// Ends a payment that you began with `paying`.
     public func reportPayment(
-        _ id: String, succeeded: Bool, reference: String? = nil, method: String? = nil
+        _ id: String, succeeded: Bool, reference: String? = nil, method: String? = nil,
+        expectedAmount: Int64? = nil
     ) async throws -> Order {
-        let status = succeeded ? "succeeded" : "failed"
-        let body = ["status": status, "reference": reference, "method": method].compactMapValues {
-            $0
-        }
+        let body = PaymentReport(
+            status: succeeded ? "succeeded" : "failed", reference: reference, method: method,
+            expectedAmount: expectedAmount)
         return try await document(Call("POST", ["payments", id], body))
     }
 
     /// Records that you have paid out a refund.
-    public func reportRefund(_ id: String, reference: String? = nil) async throws {
-        _ = try await answer(
-            to: Call("POST", ["payments", id, "refunded"], ["reference": reference]))
+    public func reportRefund(
+        _ id: String, reference: String? = nil, method: String? = nil
+    ) async throws {
+        let body = ["reference": reference, "method": method].compactMapValues { $0 }
+        _ = try await answer(to: Call("POST", ["payments", id, "refunded"], body))
     }
 
     /// The movements of money in all groups, from `start` until before `end`.
@@ -53,5 +55,16 @@ extension HoldfastClient {
 
     public func owedRefunds() async throws -> [OwedRefund] {
         try await readAll(["ledger", "owed"])
+    }
+}
+
+private struct PaymentReport: Encodable {
+    let status: String
+    let reference, method: String?
+    let expectedAmount: Int64?
+
+    private enum CodingKeys: String, CodingKey {
+        case status, reference, method
+        case expectedAmount = "expected_amount"
     }
 }

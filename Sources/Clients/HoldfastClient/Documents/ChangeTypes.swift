@@ -10,6 +10,7 @@ public struct Change: Decodable, Hashable, Sendable {
     public let event: Event?
     public let refund: Refund?
     public let refundedOrderID: String?
+    public let creditor: Creditor?
     public let wish: Offer?
     public let paymentID: String?
     public let outcome: String?
@@ -41,6 +42,18 @@ public struct Change: Decodable, Hashable, Sendable {
         }
     }
 
+    public struct Creditor: Decodable, Hashable, Sendable {
+        public let userID: String
+        public let holder: Holder?
+        public let formerHolder: Bool?
+
+        private enum CodingKeys: String, CodingKey {
+            case holder
+            case userID = "user_id"
+            case formerHolder = "former_holder"
+        }
+    }
+
     public struct Offer: Decodable, Hashable, Sendable {
         public let wishID: String
         public let userID: String
@@ -61,6 +74,7 @@ public struct Change: Decodable, Hashable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
         case cursor, at, type, order, event, refund, wish, outcome, reason, blocked, allotment
+        case creditor
         case paymentID = "payment_id"
         case movedTo = "moved_to"
         case refundedOrderID = "refunded_order_id"

@@ -36,10 +36,15 @@ public struct OwedRefund: Decodable, Hashable, Sendable {
     public let eventID: String
     public let orderID: String
     public let orderNumber: String
+    public let seller: String?
+    public let userID: String?
     public let holder: Holder?
+    public let formerHolder: Bool?
 
     private enum CodingKeys: String, CodingKey {
-        case amount, currency, provider, method, holder
+        case amount, currency, provider, method, seller, holder
+        case userID = "user_id"
+        case formerHolder = "former_holder"
         case id = "refund_id"
         case waitsFor = "waits_for"
         case eventID = "event_id"

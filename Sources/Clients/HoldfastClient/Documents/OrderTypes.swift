@@ -69,16 +69,22 @@ public struct Order: Decodable, Hashable, Sendable {
         public let amount: Int64
     }
 
-    /// Only sellers see the optional fields.
+    /// Only sellers see the fields from `id` on.
     public struct OpenRefund: Decodable, Hashable, Sendable {
         public let amount: Int64
         public let waitsFor: String
+        public let formerHolder: Bool?
         public let id: String?
         public let provider: String?
         public let method: String?
+        public let seller: String?
+        public let userID: String?
+        public let holder: Holder?
 
         private enum CodingKeys: String, CodingKey {
-            case amount, provider, method
+            case amount, provider, method, seller, holder
+            case userID = "user_id"
+            case formerHolder = "former_holder"
             case waitsFor = "waits_for"
             case id = "refund_id"
         }

@@ -6,7 +6,8 @@ extension NamedSchema {
         let (history, layout) = (order?.history, order?.event.content.layout)
         fields.list("removals", history?.removals.map { ($0, layout) }, .seatRemoval)
         fields.list("refunds", history?.refunds, .orderRefund)
-        fields.maybe("seller", history?.seller)
+        fields.maybe("seller", history?.seller.map { Owner($0).name })
+        fields.always("own_sale", history?.isOwnSale)
         fields.always("admitted_seat_ids", SeatNames(history?.admitted, layout))
     }
 
@@ -24,6 +25,8 @@ extension NamedSchema {
         fields.always("amount", refund?.amount)
         fields.always("reason", refund?.reason)
         fields.maybe("open", refund?.open, .openRefund)
+        fields.maybe("creditor", refund?.creditor, .creditor)
+        fields.ifTrue("renewed", refund?.isRenewal)
         fields.list("movements", refund?.movements, .refundMovement)
     }
 

@@ -163,6 +163,9 @@ extension Rendering {
     func order(_ order: OrderView, _ replay: Replay) -> HTTPResponse {
         var order = order
         if !incoming.wantsOrderHistory { order.history = nil }
+        if incoming.isBySeller, let seller = order.history?.seller {
+            order.history?.isOwnSale = seller.hasSameUTF8(as: incoming.owner)
+        }
         return uncached(
             incoming.endpoint == .purchase ? .purchasedOrder : .order, order,
             revision: order.event.revision, replay)

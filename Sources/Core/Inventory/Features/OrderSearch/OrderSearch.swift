@@ -70,7 +70,7 @@ package struct OrderSearch: Sendable {
         return has(stored, digits)
             || [(stored, digits), (digits, stored)].contains { whole, other in
                 let national = other.drop { $0 == UInt8(ascii: "0") }
-                return national.count >= 7 && has(whole, national)
+                return national.count >= 5 && has(whole, national)
             }
     }
 

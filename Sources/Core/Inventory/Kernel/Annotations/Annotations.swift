@@ -12,7 +12,7 @@ package struct TicketHolder: Hashable, Sendable {
         self.email = email
     }
 
-    var namesSomebody: Bool { name != nil || email != nil }
+    package var namesSomebody: Bool { name != nil || email != nil }
 }
 
 /// One of a shop's own texts about a hold or an order.

@@ -34,10 +34,7 @@ extension EventShard {
         let marksHolders = level.marksErasedHolders
         for number in numbers {
             updateTerms(ofHold: number) { row in
-                for place in row.formerHolders.indices
-                where row.formerHolders[place].digest == command.user {
-                    row.formerHolders[place].holder = nil
-                }
+                row.eraseFormerHolders(command.user)
                 guard row.subjects?.users.contains(command.user) == true else { return }
                 row.annotations.metadata = nil
                 // A digest would confirm a guess.
@@ -78,6 +75,12 @@ extension EventShard {
 }
 
 extension HoldTermsRow {
+    mutating func eraseFormerHolders(_ user: UInt128) {
+        for place in formerHolders.indices where formerHolders[place].digest == user {
+            formerHolders[place].holder = nil
+        }
+    }
+
     /// With the former holders whose names it still has.
     var allSubjects: DataSubjects? {
         var all = subjects
@@ -96,7 +99,8 @@ extension Inventory {
         for shard in eventShards.indices where !digests.isEmpty {
             for order in eventShards[shard].orders.places {
                 let row = eventShards[shard].orders[order].row
-                for user in [row.user, row.holder] {
+                let former = eventShards[shard].holdTerms[forRules: row.holdNumber]?.formerHolders
+                for user in [row.user, row.holder] + (former ?? []).map(\.user) {
                     let digest = KeyDigest.of(.holder, user)
                     if digests.contains(digest) { found[digest] = user }
                 }

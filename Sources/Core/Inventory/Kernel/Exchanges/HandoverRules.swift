@@ -40,6 +40,14 @@ extension EventShard {
         var change = command.annotations
         let row = orders[index].row
         keepCreditor(ofOrder: index, before: command, at: now)
+        if command.user == nil, change?.holder?.namesSomebody == false,
+            holdTerms[forRules: row.holdNumber]?.formerHolders.isEmpty == false
+        {
+            // A till's buyers may share one user, so only this can erase a single order's names.
+            updateTerms(ofHold: row.holdNumber) {
+                $0.eraseFormerHolders(KeyDigest.of(.holder, row.holder))
+            }
+        }
         if let user = command.user, !row.holder.hasSameUTF8(as: user) {
             handOver(index, to: user, at: now)
             // The former user's name and address don't go with the order.

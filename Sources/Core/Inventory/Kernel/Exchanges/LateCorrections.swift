@@ -22,7 +22,9 @@ extension Annotations {
         if follows[0] { change.reference = source.reference ?? .blank }
         if follows[1] { change.metadata = source.metadata ?? .blank }
         if follows[2] { person.name = source.holder?.name }
-        if follows[3] { person.email = source.holder?.email }
+        // A hold that names somebody else must not get the old order's address.
+        let isSamePerson = own >> 16 & 0xFFFF == 0 || (own ^ present) >> 16 & 0xFFFF == 0
+        if follows[3], isSamePerson { person.email = source.holder?.email }
         if follows[2] || follows[3] { change.holder = person }
         return change
     }

@@ -163,7 +163,7 @@ extension EventShard {
 extension TicketHolder {
     /// The name decides, so that staff can correct a creditor's address. Only ASCII is folded,
     /// because Unicode's tables differ between versions.
-    fileprivate func isSamePerson(as new: TicketHolder) -> Bool {
+    package func isSamePerson(as new: TicketHolder) -> Bool {
         let (before, after) = name == nil ? (email, new.email) : (name, new.name)
         let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")
         let folded = [before, after].map { $0?.utf8.map { capitals ~= $0 ? $0 | 0x20 : $0 } }

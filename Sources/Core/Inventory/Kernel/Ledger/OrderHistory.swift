@@ -17,13 +17,18 @@ package struct OrderHistory: Sendable {
         package var amount: Int64
         package var reason: String
         package var open: OpenRefund?
+        package var creditor: Creditor?
+        /// Whether it is owed again, because a dispute that had covered it was won.
+        package var isRenewal: Bool
         package var movements: [Movement]
     }
 
     package var removals: [Removal] = []
     package var refunds: [Refund] = []
-    /// The name of the key that has sold all of the order's seats.
+    /// The key that has sold all of the order's seats, as `Owner` writes it.
     package var seller: String?
+    /// Whether that key is the one that asks. The API sets this.
+    package var isOwnSale = false
     /// The seats whose tickets have let somebody in.
     package var admitted: [SeatIndex] = []
 }
@@ -38,7 +43,7 @@ extension Inventory {
                 removals: terms?.removals ?? [],
                 refunds: shard.refunds(forOrder: index, settledToo: true).sorted().flatMap {
                     history(ofRefund: $0, in: shard.id, at: shard.refunds[$0].row.createdAt)
-                }, seller: shard.onlySeller(ofOrder: index).map { Owner($0).name },
+                }, seller: shard.onlySeller(ofOrder: index),
                 admitted: shard.admittedSeats(ofOrder: index))
         }
         return order
@@ -58,7 +63,8 @@ extension Inventory {
             return [
                 OrderHistory.Refund(
                     id: row.id, at: time, amount: row.netAmount, reason: row.reason,
-                    open: openRefund(index, in: id), movements: movements)
+                    open: openRefund(index, in: id), creditor: creditor(ofRefund: index, in: id),
+                    isRenewal: row.original != nil, movements: movements)
             ]
         } ?? []
     }

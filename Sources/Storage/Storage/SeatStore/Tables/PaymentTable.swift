@@ -35,7 +35,7 @@ enum PaymentTable: TableGroup {
         try column("payment_token", &row.token, .updated)
         try column("provider", &row.provider)
         try column("status", &row.status, .updated)
-        try column("amount", &row.amount)
+        try column("amount", &row.amount, .updated)
         try column("created_at_ms", &row.createdAt)
         try column("deadline_ms", &row.deadline, .updated)
         try column("settled_at_ms", &row.settledAt, .updated)
