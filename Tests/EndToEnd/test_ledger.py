@@ -33,11 +33,6 @@ def ledger(office):
             if row["event_id"] in (office.old, office.new)]
 
 
-def archive(office, event):
-    office.ask("PATCH", f"/events/{event}", {"starts_at": "2020-01-01T20:00:00Z"})
-    wait_until(lambda: status(lambda: office.ask("GET", f"/events/{event}/seatmap")) == 410)
-
-
 def certificate(cluster, event):
     return run(PROGRAMS / "holdfast", "certificate", event, "--url", cluster.url,
                "--key-file", cluster.folder / "admin-key")
@@ -150,7 +145,8 @@ def test_a_debt_stays_with_its_creditor_until_their_name_is_erased(cluster, way)
            else office.ask("PATCH", path, bob if way == "user" else {"holder": bob["holder"]}))
     later = office.act(new, "cancel", seat_ids=ids([2]))["open_refunds"][-1]
     assert "ann" not in str(office.read_as_buyer(new)).lower().replace("'user_id': 'ann'", "")
-    archive(office, office.old)
+    cluster.ask("POST", "/cluster/flush")
+    cluster.reconfigure("", "")
     assert creditor_of(office, refund) == (order["order_id"], ann)
     assert creditor_of(office, later) == (new["order_id"], bob["holder"])
     assert [office.read(one)["refund_owed"] for one in (order, new)] == (
@@ -235,7 +231,8 @@ def test_an_exchange_needs_no_turn_and_is_certified_as_an_exchange(cluster, is_m
 def test_a_free_order_of_an_archived_show_leaves_the_next_certificate(cluster):
     office = Office(cluster, False)
     order = office.buy([1], amounts={"S-A-1": 0})
-    archive(office, office.old)
+    office.ask("PATCH", f"/events/{office.old}", {"starts_at": "2020-01-01T20:00:00Z"})
+    wait_until(lambda: status(lambda: office.ask("GET", f"/events/{office.old}/seatmap")) == 410)
     assert "sold_by_open 1" in certificate(cluster, office.old)
     office.act(order, "cancel")
     assert "sold_by_open 0" in certificate(cluster, office.old)
