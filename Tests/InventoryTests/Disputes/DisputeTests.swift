@@ -27,9 +27,9 @@ extension World {
         ([.open], ["paymentDisputed"], .open),
         ([.open, .open, .won], ["paymentDisputed", "disputeWon"], .won),
         ([.lost, .open, .lost], ["disputeLost"], .lost),
-        ([.open, .lost, .won, .open], ["paymentDisputed", "disputeLost"], .lost),
+        ([.lost, .won, .lost, .open], ["disputeLost", "disputeWon"], .won),
     ] as [([Dispute.Status], [String], Dispute.Status)])
-func disputeIsReportedOnceAndStaysClosed(
+func disputeIsReportedOnceAndOnlyMovesForward(
     _ words: [Dispute.Status], _ told: [String], _ end: Dispute.Status
 ) throws {
     var (world, event) = World.withEvent()
