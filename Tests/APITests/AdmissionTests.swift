@@ -31,15 +31,14 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     (
         [
             .settlePayment, .listChanges, .cancelOrder, .listEventOrders, .payOutRefund,
-            .amendOrder, .reissueOrder, .refundOrder,
+            .amendOrder, .reissueOrder, .refundOrder, .listOpenRefunds,
         ],
         [401, 403, 200, 200, 403, 403, 200]
     ),
     (
         [
             .createVenue, .createEvent, .amendEvent, .setBlocked, .readEventLog,
-            .listEventPayments, .readSeatHistory, .readLedger, .listOpenRefunds, .listVenues,
-            .amendVenue,
+            .listEventPayments, .readSeatHistory, .readLedger, .listVenues, .amendVenue,
             .readSeatingPlan,
             .erasePersonalData, .setDrawing, .admitGuests, .letOut, .readAttendance, .listTickets,
             .searchTickets, .readTicketEvent,
