@@ -34,6 +34,7 @@ class Basket(TypedDict):
     reference: str  # of all its orders
     user_id: str
     parts: list[Part]
+    subscription: NotRequired[bool]  # each order's metadata then names the holds of all parts
 
 
 class Sale(Basket):
@@ -164,6 +165,7 @@ class _Seller:
         return hashlib.sha256(f"{self.sale['key']}/{number}".encode()).hexdigest()
 
     def hold(self) -> Step:
+        holds = {}
         for number, part in _in_turn(self.parts):
             self.save()
             with _refusal_fails(number, even_of_key=True):
@@ -181,6 +183,13 @@ class _Seller:
                 raise _Failure("mixed_currencies", number)
             if "exchange" in hold:  # Cancelling its order wouldn't bring the old seats back.
                 raise _Failure("exchange", number)
+            holds[number] = hold
+        if self.sale.get("subscription"):
+            ids = " ".join(part["hold_id"] for part in self.parts)
+            for number, hold in holds.items():
+                metadata = (hold.get("metadata") or {}) | {"sale_holds": ids}
+                with _refusal_fails(number, even_of_key=True):
+                    self.client.change(hold["hold_id"], key=self.key(number), metadata=metadata)
         return "locking"
 
     def lock(self) -> Step:

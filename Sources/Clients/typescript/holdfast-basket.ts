@@ -4,7 +4,7 @@
 // is saved before it begins and can be repeated, so another call continues after a crash.
 
 import { HoldfastError, Problem, Unavailable } from "./holdfast.js";
-import type { Client, Event, HoldFields, Order } from "./holdfast.js";
+import type { Client, Event, Hold, HoldFields, Order } from "./holdfast.js";
 
 export type Step = "holding" | "locking" | "charging" | "booking" | "undoing" | "sold" | "undone";
 
@@ -27,6 +27,8 @@ export interface Basket {
   reference: string;
   user_id: string;
   parts: Part[];
+  /** If true, each order's metadata names the holds of all parts. */
+  subscription?: boolean;
 }
 
 export interface Sale extends Basket {
@@ -198,7 +200,7 @@ class Seller {
   }
 
   async hold(): Promise<Step> {
-    const { client, sale } = this;
+    const { client, sale } = this, holds = new Map<number, Hold>();
     for (const [number, part] of inTurn(sale.parts)) {
       await this.save();
       const call = part.hold_id ? client.readHold(part.hold_id) : client.hold(
@@ -210,6 +212,13 @@ class Seller {
       if (hold.currency !== sale.currency) throw new Failure("mixed_currencies", number);
       // Cancelling its order wouldn't bring the old seats back.
       if (hold.exchange) throw new Failure("exchange", number);
+      holds.set(number, hold);
+    }
+    const ids = sale.parts.map((part) => part.hold_id).join(" ");
+    for (const [number, hold] of sale.subscription ? holds : []) {
+      const metadata = { ...hold.metadata, sale_holds: ids };
+      const call = client.change(hold.hold_id, await this.key(number), { metadata });
+      await refusalFails(number, call, { evenOfKey: true });
     }
     return "locking";
   }

@@ -168,6 +168,18 @@ def test_a_crash_before_or_after_any_step_leads_to_the_same_end(shop, story):
     assert moment >= 16
 
 
+def test_a_subscription_names_all_its_holds_beside_the_callers_metadata_after_a_crash(shop):
+    shop.basket["subscription"] = True
+    shop.basket["parts"][0]["hold"]["metadata"] = {"phone": "0161", "z": "1"}
+    shop.crashes = lambda request: request.path == "/till/save" and b'"locking"' in request.body
+    expect(shop.sell(), error="Crash")
+    shop.crashes = lambda _: False
+    check_end(shop, "sold", shop.sell()["result"])
+    orders = shop.orders()
+    form = {"sale_holds": " ".join(order["hold_id"] for order in orders)}
+    assert [order["metadata"] for order in orders] == [{"phone": "0161", "z": "1"} | form, form]
+
+
 @pytest.mark.parametrize("shows", [(0, 1), (0, 0)], ids=["two-shows", "one-show"])
 def test_one_of_two_baskets_with_the_same_seats_in_opposite_order_is_sold(shop, shows):
     rival, in_step = Shop(shop.driver, shop.site), threading.Barrier(2, timeout=STUCK_SECONDS)
