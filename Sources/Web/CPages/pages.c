@@ -697,154 +697,174 @@ static const unsigned char page_167[] = {
 };
 
 static const unsigned char page_168[] = {
-#embed "../organizer/lists.js"
+#embed "../organizer/lines.js"
 };
 
 static const unsigned char page_169[] = {
-#embed "../organizer/newshow.js"
+#embed "../organizer/lists.js"
 };
 
 static const unsigned char page_170[] = {
-#embed "../organizer/order.js"
+#embed "../organizer/newshow.js"
 };
 
 static const unsigned char page_171[] = {
-#embed "../organizer/orders.js"
+#embed "../organizer/order.js"
 };
 
 static const unsigned char page_172[] = {
-#embed "../organizer/payouts.js"
+#embed "../organizer/orders.js"
 };
 
 static const unsigned char page_173[] = {
-#embed "../organizer/pictures.js"
+#embed "../organizer/payouts.js"
 };
 
 static const unsigned char page_174[] = {
-#embed "../organizer/presales.js"
+#embed "../organizer/pictures.js"
 };
 
 static const unsigned char page_175[] = {
-#embed "../organizer/prices.js"
+#embed "../organizer/presales.js"
 };
 
 static const unsigned char page_176[] = {
-#embed "../organizer/problems.js"
+#embed "../organizer/prices.js"
 };
 
 static const unsigned char page_177[] = {
-#embed "../organizer/queue.js"
+#embed "../organizer/problems.js"
 };
 
 static const unsigned char page_178[] = {
-#embed "../organizer/reservations.js"
+#embed "../organizer/queue.js"
 };
 
 static const unsigned char page_179[] = {
-#embed "../organizer/run.js"
+#embed "../organizer/reseating.js"
 };
 
 static const unsigned char page_180[] = {
-#embed "../organizer/runchanges.js"
+#embed "../organizer/reservations.js"
 };
 
 static const unsigned char page_181[] = {
-#embed "../organizer/runlists.js"
+#embed "../organizer/run.js"
 };
 
 static const unsigned char page_182[] = {
-#embed "../organizer/sale.js"
+#embed "../organizer/runchanges.js"
 };
 
 static const unsigned char page_183[] = {
-#embed "../organizer/sales.js"
+#embed "../organizer/runlists.js"
 };
 
 static const unsigned char page_184[] = {
-#embed "../organizer/saving.js"
+#embed "../organizer/sale.js"
 };
 
 static const unsigned char page_185[] = {
-#embed "../organizer/season.js"
+#embed "../organizer/sales.js"
 };
 
 static const unsigned char page_186[] = {
-#embed "../organizer/seating.js"
+#embed "../organizer/saving.js"
 };
 
 static const unsigned char page_187[] = {
-#embed "../organizer/session.js"
+#embed "../organizer/season.js"
 };
 
 static const unsigned char page_188[] = {
-#embed "../organizer/shop.js"
+#embed "../organizer/seating.js"
 };
 
 static const unsigned char page_189[] = {
-#embed "../organizer/show.js"
+#embed "../organizer/session.js"
 };
 
 static const unsigned char page_190[] = {
-#embed "../organizer/shows.js"
+#embed "../organizer/shop.js"
 };
 
 static const unsigned char page_191[] = {
-#embed "../organizer/signin.js"
+#embed "../organizer/show.js"
 };
 
 static const unsigned char page_192[] = {
-#embed "../organizer/status.js"
+#embed "../organizer/shows.js"
 };
 
 static const unsigned char page_193[] = {
-#embed "../organizer/style.css"
+#embed "../organizer/signin.js"
 };
 
 static const unsigned char page_194[] = {
-#embed "../organizer/takings.js"
+#embed "../organizer/status.js"
 };
 
 static const unsigned char page_195[] = {
-#embed "../organizer/till.js"
+#embed "../organizer/style.css"
 };
 
 static const unsigned char page_196[] = {
-#embed "../organizer/types.js"
+#embed "../organizer/subscriptions.js"
 };
 
 static const unsigned char page_197[] = {
-#embed "../organizer/unfinished.js"
+#embed "../organizer/takings.js"
 };
 
 static const unsigned char page_198[] = {
-#embed "../organizer/wishes.js"
+#embed "../organizer/ticks.js"
 };
 
 static const unsigned char page_199[] = {
-#embed "../organizer/zones.js"
+#embed "../organizer/till.js"
 };
 
 static const unsigned char page_200[] = {
-#embed "../payment/form.js"
+#embed "../organizer/types.js"
 };
 
 static const unsigned char page_201[] = {
-#embed "../payment/own.js"
+#embed "../organizer/unfinished.js"
 };
 
 static const unsigned char page_202[] = {
-#embed "../payment/razorpay.js"
+#embed "../organizer/used.js"
 };
 
 static const unsigned char page_203[] = {
-#embed "../payment/script.js"
+#embed "../organizer/wishes.js"
 };
 
 static const unsigned char page_204[] = {
-#embed "../payment/simulated.js"
+#embed "../organizer/zones.js"
 };
 
 static const unsigned char page_205[] = {
+#embed "../payment/form.js"
+};
+
+static const unsigned char page_206[] = {
+#embed "../payment/own.js"
+};
+
+static const unsigned char page_207[] = {
+#embed "../payment/razorpay.js"
+};
+
+static const unsigned char page_208[] = {
+#embed "../payment/script.js"
+};
+
+static const unsigned char page_209[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_210[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -1017,44 +1037,49 @@ static const struct holdfast_page pages[] = {
     {"organizer/holds.js", page_165, sizeof page_165},
     {"organizer/index.html", page_166, sizeof page_166},
     {"organizer/ledger.js", page_167, sizeof page_167},
-    {"organizer/lists.js", page_168, sizeof page_168},
-    {"organizer/newshow.js", page_169, sizeof page_169},
-    {"organizer/order.js", page_170, sizeof page_170},
-    {"organizer/orders.js", page_171, sizeof page_171},
-    {"organizer/payouts.js", page_172, sizeof page_172},
-    {"organizer/pictures.js", page_173, sizeof page_173},
-    {"organizer/presales.js", page_174, sizeof page_174},
-    {"organizer/prices.js", page_175, sizeof page_175},
-    {"organizer/problems.js", page_176, sizeof page_176},
-    {"organizer/queue.js", page_177, sizeof page_177},
-    {"organizer/reservations.js", page_178, sizeof page_178},
-    {"organizer/run.js", page_179, sizeof page_179},
-    {"organizer/runchanges.js", page_180, sizeof page_180},
-    {"organizer/runlists.js", page_181, sizeof page_181},
-    {"organizer/sale.js", page_182, sizeof page_182},
-    {"organizer/sales.js", page_183, sizeof page_183},
-    {"organizer/saving.js", page_184, sizeof page_184},
-    {"organizer/season.js", page_185, sizeof page_185},
-    {"organizer/seating.js", page_186, sizeof page_186},
-    {"organizer/session.js", page_187, sizeof page_187},
-    {"organizer/shop.js", page_188, sizeof page_188},
-    {"organizer/show.js", page_189, sizeof page_189},
-    {"organizer/shows.js", page_190, sizeof page_190},
-    {"organizer/signin.js", page_191, sizeof page_191},
-    {"organizer/status.js", page_192, sizeof page_192},
-    {"organizer/style.css", page_193, sizeof page_193},
-    {"organizer/takings.js", page_194, sizeof page_194},
-    {"organizer/till.js", page_195, sizeof page_195},
-    {"organizer/types.js", page_196, sizeof page_196},
-    {"organizer/unfinished.js", page_197, sizeof page_197},
-    {"organizer/wishes.js", page_198, sizeof page_198},
-    {"organizer/zones.js", page_199, sizeof page_199},
-    {"payment/form.js", page_200, sizeof page_200},
-    {"payment/own.js", page_201, sizeof page_201},
-    {"payment/razorpay.js", page_202, sizeof page_202},
-    {"payment/script.js", page_203, sizeof page_203},
-    {"payment/simulated.js", page_204, sizeof page_204},
-    {"payment/stripe.js", page_205, sizeof page_205},
+    {"organizer/lines.js", page_168, sizeof page_168},
+    {"organizer/lists.js", page_169, sizeof page_169},
+    {"organizer/newshow.js", page_170, sizeof page_170},
+    {"organizer/order.js", page_171, sizeof page_171},
+    {"organizer/orders.js", page_172, sizeof page_172},
+    {"organizer/payouts.js", page_173, sizeof page_173},
+    {"organizer/pictures.js", page_174, sizeof page_174},
+    {"organizer/presales.js", page_175, sizeof page_175},
+    {"organizer/prices.js", page_176, sizeof page_176},
+    {"organizer/problems.js", page_177, sizeof page_177},
+    {"organizer/queue.js", page_178, sizeof page_178},
+    {"organizer/reseating.js", page_179, sizeof page_179},
+    {"organizer/reservations.js", page_180, sizeof page_180},
+    {"organizer/run.js", page_181, sizeof page_181},
+    {"organizer/runchanges.js", page_182, sizeof page_182},
+    {"organizer/runlists.js", page_183, sizeof page_183},
+    {"organizer/sale.js", page_184, sizeof page_184},
+    {"organizer/sales.js", page_185, sizeof page_185},
+    {"organizer/saving.js", page_186, sizeof page_186},
+    {"organizer/season.js", page_187, sizeof page_187},
+    {"organizer/seating.js", page_188, sizeof page_188},
+    {"organizer/session.js", page_189, sizeof page_189},
+    {"organizer/shop.js", page_190, sizeof page_190},
+    {"organizer/show.js", page_191, sizeof page_191},
+    {"organizer/shows.js", page_192, sizeof page_192},
+    {"organizer/signin.js", page_193, sizeof page_193},
+    {"organizer/status.js", page_194, sizeof page_194},
+    {"organizer/style.css", page_195, sizeof page_195},
+    {"organizer/subscriptions.js", page_196, sizeof page_196},
+    {"organizer/takings.js", page_197, sizeof page_197},
+    {"organizer/ticks.js", page_198, sizeof page_198},
+    {"organizer/till.js", page_199, sizeof page_199},
+    {"organizer/types.js", page_200, sizeof page_200},
+    {"organizer/unfinished.js", page_201, sizeof page_201},
+    {"organizer/used.js", page_202, sizeof page_202},
+    {"organizer/wishes.js", page_203, sizeof page_203},
+    {"organizer/zones.js", page_204, sizeof page_204},
+    {"payment/form.js", page_205, sizeof page_205},
+    {"payment/own.js", page_206, sizeof page_206},
+    {"payment/razorpay.js", page_207, sizeof page_207},
+    {"payment/script.js", page_208, sizeof page_208},
+    {"payment/simulated.js", page_209, sizeof page_209},
+    {"payment/stripe.js", page_210, sizeof page_210},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -4,7 +4,7 @@ import { language } from "./words.js";
 
 /**
  * @typedef {import("./ticket.js").Order & {status: string, refunded: number, amount: number,
- *   refund_owed?: number,
+ *   refund_owed?: number, open_refunds?: {former_holder?: boolean}[],
  *   event_id: string, reason?: string, moved_to?: string | null}} Order
  * @typedef {object} Copy what an order's view shows
  * @property {Order[]} orders

@@ -110,17 +110,18 @@ function exchangeNote([first], hasSeats) {
 
 const openRefunds = (orders) => orders.flatMap((order) => order.open_refunds ?? []);
 
-/** An order's `refunded` includes money that the buyer doesn't have yet. */
-const returned = ({ refunded, refund_owed: owed = refunded }) => refunded - owed;
+/**
+ * An order's `refunded` includes money that the buyer doesn't have yet. After a reissue, it counts
+ * in the new order, but is still owed by the old one.
+ */
+const returned = ({ refunded, refund_owed: owed = refunded }) => Math.max(0, refunded - owed);
 
-/** What is owed, why it waits, and who has to act. */
+/** What is owed to the order's present holder, why it waits, and who has to act. */
 function owedNotes(orders) {
-  const sum = (things, field) => things.reduce((all, one) => all + one[field], 0);
-  // A reissue can divide one refund between two orders.
-  const most = sum(orders, "refund_owed") || Infinity;
-  return Array.from(Map.groupBy(openRefunds(orders), (one) => one.waits_for), ([wait, some]) =>
+  const own = openRefunds(orders).filter((one) => !one.former_holder);
+  return Array.from(Map.groupBy(own, (one) => one.waits_for), ([wait, some]) =>
     make("p.note", { role: "status" },
-      words.owed(money(Math.min(most, sum(some, "amount")), orders[0].currency)), " ",
+      words.owed(money(some.reduce((sum, one) => sum + one.amount, 0), orders[0].currency)), " ",
       words.owedBecause[wait]));
 }
 
@@ -170,8 +171,10 @@ const admits = ({ order, event, isPast }) =>
 function section(part) {
   const { order } = part;
   const isPaid = order.status === "confirmed";
+  // A reissued order can't tell whether its refunds were the former holder's, or have arrived.
+  const hasRefund = returned(order) > 0 && !order.exchange?.reissued;
   const [note, stamp] = !admits(part) ? whyInvalid(part)
-    : [returned(order) > 0 && words.stillValid(money(returned(order), order.currency))];
+    : [hasRefund && words.stillValid(money(returned(order), order.currency))];
   const sum = (label, amount) => make("p.total", {}, make("span", {}, label),
     make("strong", {}, money(amount, order.currency)));
   return make("section", {},

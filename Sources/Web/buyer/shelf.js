@@ -65,12 +65,13 @@ async function partsOf(id, read) {
 }
 
 /** @param {Part} part @returns {string | undefined} */
-function whyVoid({ order: { status, reason, refunded, refund_owed: owed, amount }, event }) {
+function whyVoid({ order, event }) {
+  const { status, reason, refunded, refund_owed: owed, amount, open_refunds: open } = order;
   const state = saleState(event, Date.now());
   if (state === "cancelled") return words.eventCancelled;
   if (status !== "cancelled") return state === "past" ? words.labels.past : undefined;
   if (reason === "exchanged") return words.labels.exchanged;
-  if (!refunded) return words.notValid;
+  if (!refunded || open?.every((one) => one.former_holder)) return words.notValid;
   if (owed !== 0) return words.labels.refundOwed;
   return refunded < amount ? words.labels.partlyRefunded : words.refunded;
 }

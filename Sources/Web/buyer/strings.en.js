@@ -319,7 +319,7 @@ export default {
     payout: "Please contact the box office, which pays it out.",
     dispute: "The refund waits until your bank has decided your dispute.",
   },
-  stillValid: (price) => `You’ve been refunded ${price}. The tickets below are still valid.`,
+  stillValid: (price) => `${price} has been refunded. The tickets below are still valid.`,
   stamps: { pending: "Not valid yet", unpaid: "Not paid", cancelled: "Cancelled", past: "Expired" },
   print: "Print",
   savedCopy: (time) => `No connection. This is the copy saved on ${time}.`,

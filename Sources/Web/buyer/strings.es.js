@@ -329,7 +329,7 @@ const words = {
     payout: "Ponte en contacto con la taquilla para cobrarlo.",
     dispute: "Antes, tu banco tiene que resolver tu reclamación.",
   },
-  stillValid: (price) => `Te hemos reembolsado ${price}. Estas entradas siguen siendo válidas.`,
+  stillValid: (price) => `Hemos reembolsado ${price}. Estas entradas siguen siendo válidas.`,
   stamps: {
     pending: "Aún no válida", unpaid: "Sin pagar", cancelled: "Cancelada", past: "Caducada",
   },

@@ -327,7 +327,7 @@ const words = {
     payout: "Contatta la biglietteria per riceverlo.",
     dispute: "Prima la tua banca deve decidere sulla contestazione.",
   },
-  stillValid: (price) => `Ti abbiamo rimborsato ${price}. Questi biglietti restano validi.`,
+  stillValid: (price) => `Abbiamo rimborsato ${price}. Questi biglietti restano validi.`,
   stamps: {
     pending: "Non ancora valido", unpaid: "Non pagato", cancelled: "Annullato", past: "Scaduto",
   },

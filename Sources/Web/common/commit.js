@@ -8,6 +8,13 @@ import { Refusal } from "./api.js";
  */
 const unchecked = new Set();
 
+/** @param {unknown} error @param {string} name */
+export function isAboutField(error, name) {
+  /** @type {{field: string}[]} */
+  const faults = error instanceof Refusal && error.problem.errors || [];
+  return faults.some(({ field }) => field === name);
+}
+
 /**
  * The pages ask for strict handling, so `expected_amount` is refused until all nodes know it. The
  * commit is then sent without it, because an upgrade must not stop the sale.
@@ -22,9 +29,7 @@ export async function commitAt(amount, body, send) {
       return await send({ ...body, expected_amount: amount });
     }
   } catch (error) {
-    /** @type {{field: string}[]} */
-    const faults = error instanceof Refusal && error.problem.errors || [];
-    if (!faults.some(({ field }) => field === "expected_amount")) throw error;
+    if (!isAboutField(error, "expected_amount")) throw error;
     unchecked.add(body.idempotency_key);
   }
   return send(body);

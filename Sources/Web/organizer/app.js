@@ -8,7 +8,9 @@ import { inTurn, releaseHolds } from "./holding.js";
 import { showNewShow } from "./newshow.js";
 import { showOrder } from "./order.js";
 import { showOrders } from "./orders.js";
+import { showRefunds, unfinishedPayouts } from "./payouts.js";
 import { showProblems } from "./problems.js";
+import { showReseating } from "./reseating.js";
 import { forgetGaps, isCashier, key, signOut } from "./session.js";
 import { showShop } from "./shop.js";
 import { showShow } from "./show.js";
@@ -33,6 +35,8 @@ const views = new Map([
   ["orders", [showOrders, "#orders"]],
   ["order", [showOrder, "#orders"]],
   ["exchange", [showExchange, "#orders"]],
+  ["reseat", [showReseating, "#orders"]],
+  ["refunds", [showRefunds, "#refunds"]],
   ["takings", [showTakings, "#takings"]],
   ["shop", [showShop, "#shop"]],
   ["halls", [showHalls, "#halls"]],
@@ -40,8 +44,10 @@ const views = new Map([
   ["cashiers", [showCashiers, "#cashiers"]],
 ]);
 
-const cashiersViews = ["shows", "show", "orders", "order", "exchange"];
-const isOffered = (/** @type {string} */ name) => !isCashier() || cashiersViews.includes(name);
+const cashiersViews = ["shows", "show", "orders", "order", "exchange", "reseat", "refunds"];
+/** Managers have the refunds under Takings. */
+const isOffered = (/** @type {string} */ name) =>
+  (isCashier() ? cashiersViews.includes(name) : name !== "refunds");
 const releaseWithinMs = 3_000;
 
 const main = /** @type {HTMLElement} */ (document.getElementById("main"));
@@ -66,6 +72,7 @@ async function route() {
   showProblems();
   showLeftBehind(signal);
   if (!key()) return showSignIn(main);
+  document.getElementById("unfinished")?.append(...unfinishedPayouts());
   main.focus({ preventScroll: true });
   try {
     await view(main, parts, signal);

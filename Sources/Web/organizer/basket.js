@@ -2,7 +2,7 @@
 import { parseAmount, spread, total, worth } from "./amounts.js";
 import { entryOf } from "./holding.js";
 import { inOrder } from "./seating.js";
-import { keep, kept } from "./session.js";
+import { keep, kept, mayUndo } from "./session.js";
 
 /**
  * @typedef {import("./types.js").Show} Show
@@ -10,6 +10,7 @@ import { keep, kept } from "./session.js";
  * @typedef {object} Return the seats that an exchange gives back
  * @property {import("./types.js").Order[]} orders from `withOrigins`
  * @property {import("./types.js").PricedSeat[]} seats
+ * @property {Venue} venue of those seats
  * @typedef {{show: Show, presale?: import("./types.js").Presale}} Source a date, and whose seats
  *   are sold on it
  * @typedef {Record<"name" | "email" | "phone" | "note" | "method" | "price", string>} Texts
@@ -21,16 +22,23 @@ import { keep, kept } from "./session.js";
 
 const seatsPerSaleMax = 100;
 
+/** @param {Show} show */
+export const seatsPerSale = (show) =>
+  Math.min(seatsPerSaleMax, show.max_seats_per_user || Infinity);
+
 /** It survives a reload. */
 export class Basket {
   /** @param {Source} source @param {Venue} venue @param {Return} [returned] */
   constructor(source, venue, returned) {
     const { show } = source;
     this.source = source;
-    this.seatsMax = Math.min(seatsPerSaleMax, (!returned && show.max_seats_per_user) || Infinity);
+    this.seatsMax = returned ? seatsPerSaleMax : seatsPerSale(show);
     this.show = show;
     this.venue = venue;
     this.returned = returned;
+    /** Whether the key may set prices, and choose the types that are only for sellers. */
+    this.mayWaive = !returned || mayUndo(returned.orders[0]);
+    this.offered = show.ticket_types.filter((one) => this.mayWaive || !one.sellers_only);
     this.place = `${show.event_id}/${returned?.orders[0].order_id ?? ""}`;
     const earlier = kept(`basket/${this.place}`);
     /** @type {Set<number>} */
@@ -65,7 +73,7 @@ export class Basket {
   /**
    * A date's seats at the prices of its hold, or at this show's until they are held. In an
    * exchange, they get the old seats' types, and a free ticket stays free, unless the user chooses
-   * another type.
+   * another type. A type that the key may not choose is inherited, so the hold decides it.
    */
   lines(date = this.source) {
     const types = date.show.ticket_types, held = entryOf(this.slot(date))?.hold?.seats;
@@ -74,12 +82,15 @@ export class Basket {
       const wanted = this.fields.types[seat] ?? this.fields.type ?? former?.ticket_type;
       // The same type has another id in each play.
       const own = this.show.ticket_types.find((one) => one.id === wanted);
-      const type = types.find((one) => one === own)
+      const asked = types.find((one) => one === own)
         ?? types.find(({ name }) => name === own?.name) ?? types[0];
-      const listed = held?.find((one) => one.seat_id === id
-        && one.ticket_type === (type?.id ?? null))?.amount ?? this.venue.priceAs(seat, type);
-      const isFree = former?.amount === 0 && wanted === former.ticket_type;
-      return { seat, id, type, listed, amount: isFree ? 0 : listed };
+      const fare = held?.find((one) => one.seat_id === id);
+      const isInherited = !this.mayWaive && asked?.sellers_only;
+      const type = isInherited && types.find((one) => one.id === fare?.ticket_type) || asked;
+      const listed = fare && fare.ticket_type === (type?.id ?? null) ? fare.amount
+        : this.venue.priceAs(seat, type);
+      const isFree = this.mayWaive && former?.amount === 0 && wanted === former.ticket_type;
+      return { seat, id, type, isInherited, listed, amount: isFree ? 0 : listed };
     });
   }
 

@@ -2,10 +2,11 @@
 // known, and every step can be repeated, so a reload, a second click or a closed tab does no harm.
 import { money } from "../buyer/words.js";
 import { Refusal } from "../common/api.js";
-import { commitAt } from "../common/commit.js";
+import { commitAt, isAboutField } from "../common/commit.js";
 import { total } from "./amounts.js";
 import { explain, Mistake } from "./controls.js";
 import { ask, isRefusal, keep, kept, read, readAll } from "./session.js";
+import { nameAndDate } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").Hold} Hold
@@ -72,6 +73,30 @@ function forget(place, { key }) {
 /** A booking that can never succeed. Its message says what to do about the money. */
 export class Failure extends Mistake {}
 
+/** A reservation costs something else than the till has shown. Its seats stay reserved. */
+class Changed extends Mistake {}
+
+/**
+ * Keeps a subscription's first dates from being paid for if a later date has changed.
+ * @param {Booking} booking
+ */
+async function checkAmounts(booking) {
+  for (const { hold_id: id, status, amount } of await holdsOf(booking)) {
+    const isSame = booking.parts.some((part) => part.hold === id && part.amount === amount);
+    if (status === "payment_pending" && !isSame) throw new Changed("");
+  }
+}
+
+/** @param {Booking} booking */
+async function newsOfChange(booking) {
+  const holds = await holdsOf(booking);
+  const [now, before] = [holds, booking.parts].map((some) => money(total(some), booking.currency));
+  return `Another till has changed this reservation: it comes to ${now}, not ${before}. ${
+    holds.some(({ status }) => status === "booked")
+      ? "Settle the difference with the buyer, and then finish the sale."
+      : `Nothing was recorded. If you took ${before}, give it back and start again.`}`;
+}
+
 /**
  * Returns the id of the first order.
  * @param {string} place @param {Booking} booking @returns {Promise<string>}
@@ -80,6 +105,7 @@ export async function book(place, booking) {
   store(place, booking, Date.now() + resumeWithinMs);
   try {
     const ids = [];
+    if (booking.kind === "payment" && booking.parts.length > 1) await checkAmounts(booking);
     for (const part of booking.parts) ids.push(await bookPart(part, booking));
     forget(place, booking);
     return ids[0];
@@ -87,6 +113,11 @@ export async function book(place, booking) {
     // After a failure the buyer may leave without paying, so only the user can try again.
     store(place, booking);
     if (!isFinal(error)) throw error;
+    if (error instanceof Changed) {
+      const news = await newsOfChange(booking);
+      forget(place, booking);
+      throw new Failure(news);
+    }
     const isAnothers = isRefusal(error, "hold_committed");
     const advice = isAnothers ? "" : await undo(await holdsOf(booking), booking.key);
     forget(place, booking);
@@ -116,7 +147,7 @@ async function bookPart(part, { kind, key, method }) {
   if (order?.confirmed_at && (kind !== "payment" || order.payment?.reference === key)) {
     return order.order_id;
   }
-  if (kind === "payment") return reportPaid(order, { reference: key, method });
+  if (kind === "payment") return reportPaid(order, part, { reference: key, method });
   // A cluster that is being upgraded doesn't check the amount.
   if (amount !== part.amount) throw pricesChanged(hold);
   const payment = kind === "reservation" ? { paying: { reservation: true } }
@@ -145,20 +176,33 @@ export async function orderOf(hold, signal) {
   return orders.find((order) => order.hold_id === hold.hold_id);
 }
 
-/** @param {Order} order @param {Record<string, string>} body @returns {Promise<Order>} */
-const report = async ({ payment }, body) =>
+/** @param {Order} order @param {object} body @returns {Promise<Order>} */
+export const report = async ({ payment }, body) =>
   (await ask("POST", `/payments/${payment?.payment_id}`, { body })).body;
 
-/** @param {Order | undefined} order @param {{reference: string, method: string}} how */
-async function reportPaid(order, how) {
+/**
+ * @param {Order | undefined} order @param {Part} part
+ * @param {{reference: string, method: string}} how
+ */
+async function reportPaid(order, { event, amount }, how) {
   if (order?.status === "pending" || order?.status === "confirmed") {
-    const { status } = await report(order, { status: "succeeded", ...how });
-    if (status === "confirmed") return order.order_id;
+    const body = { status: "succeeded", ...how };
+    try {
+      // A cluster that refuses `expected_amount` can't change a reservation either.
+      const { status } = await report(order, { ...body, expected_amount: amount }).catch((error) =>
+        (isAboutField(error, "expected_amount") ? report(order, body) : Promise.reject(error)));
+      if (status === "confirmed") return order.order_id;
+    } catch (error) {
+      if (isRefusal(error, "amount_changed")) throw new Changed("");
+      if (!isRefusal(error, "seats_unavailable", "hold_released", "hold_expired")) throw error;
+    }
   }
-  throw new Mistake("The reservation was released, or a show is cancelled or over.");
+  const show = await read(`/events/${event}`);
+  throw new Mistake(show.status === "cancelled" ? `${nameAndDate(show)} is cancelled.`
+    : "The reservation was released, or its show is over.");
 }
 
-/** @param {Hold} hold */
+/** @param {Pick<Hold, "hold_id">} hold */
 export const release = (hold) => ask("DELETE", `/reservations/${hold.hold_id}`)
   .catch((error) => { if (!isRefusal(error, "hold_expired", "hold_released")) throw error; });
 
@@ -179,7 +223,7 @@ export async function undo(holds, key) {
     if (order?.status === "confirmed" && (isOurs || !order.payment && !order.exchange)) {
       await ask("POST", `/orders/${order.order_id}/cancel`);
     }
-    if (isOurs) advice += ` Mark the refund of order ${order.number} as paid out.`;
+    if (isOurs) advice += ` Record the payout of order ${order.number}, but don’t pay twice.`;
   }
   return advice;
 }

@@ -25,7 +25,8 @@ export async function showCashiers(main, _, signal) {
     button("Revoke", () => askToRevoke(key), ".danger")));
   const list = make("ul.lines", {}, lists.flat().filter(({ role }) => role === "seller").map(line));
   return fill(main, title("Cashiers"),
-    hint("A cashier sells, reserves and exchanges seats, and can refund only their own sales."),
+    hint("A cashier sells, reserves and exchanges seats, and pays out cash that is owed. They can "
+      + "refund only their own sales."),
     answers.missing.length > 0 && note(`${notAnswering(answers.missing)}, so keys may be missing.`),
     newCashier(groups, (key) => list.append(line(key))), list);
 }

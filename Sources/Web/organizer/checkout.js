@@ -26,7 +26,7 @@ function whyNotHeld(error, { show, presale }, count) {
 }
 
 /** @param {unknown} error @returns {string[]} */
-const takenSeats = (error) => (error instanceof Refusal && error.problem.conflicts || [])
+export const takenSeats = (error) => (error instanceof Refusal && error.problem.conflicts || [])
   .map((/** @type {{seat_id: string}} */ one) => one.seat_id);
 
 /**
@@ -40,7 +40,8 @@ export async function holdBasket(basket) {
   for (const date of dates) {
     const lines = basket.lines(date);
     if (lines.length === 0) break;
-    const tickets = lines[0].type && Object.fromEntries(lines.map(({ id, type }) => [id, type.id]));
+    const named = lines.filter(({ type, isInherited }) => type && !isInherited);
+    const tickets = named[0] && Object.fromEntries(named.map(({ id, type }) => [id, type.id]));
     try {
       await holdSeats(basket.slot(date), lines.map(({ id }) => id), tickets);
     } catch (error) {
@@ -76,8 +77,8 @@ export async function holdBest(basket, pick) {
 }
 
 /**
- * The orders of a subscriber share a reference, and each names all their holds. So any till can
- * finish the sale. Personal details go into `metadata`, because erasure covers it.
+ * A subscriber's orders get the form that subscriptions.js reads, so any till can finish the sale.
+ * Personal details go into `metadata`, because erasure covers it.
  * @param {Basket} basket
  */
 function annotations(basket) {

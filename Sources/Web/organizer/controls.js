@@ -29,6 +29,7 @@ const refusals = {
   hold_expired: "The seats were reserved for too long. Please choose them again.",
   hold_released: "The seats were released, or the order or show was changed in the meantime.",
   hold_committed: "These seats were already paid for at another till.",
+  refund_paid: "This refund was already paid out by somebody else. Don’t pay it twice.",
   payment_declined: "The reservation was released in the meantime.",
   rate_limited: "There are too many requests right now. Try again in a moment.",
 };
@@ -184,13 +185,27 @@ export function button(text, work, kind = "") {
  * @property {() => unknown} work may throw a `Mistake`
  * @property {string} [kind] more classes for the button
  * @property {unknown[]} [beside] other buttons
+ * @property {boolean} [needsPress] for work that moves money or seats. `.danger` implies it
  */
+
+/**
+ * Only a press of the button itself submits the form. Enter in a field doesn't, and neither does a
+ * key that is held down, or the second click of a double click that has opened the form.
+ * @param {HTMLFormElement} element @param {HTMLElement} submit
+ */
+function requirePress(element, submit) {
+  element.addEventListener("keydown", (event) => {
+    const isInField = event.target instanceof Element && event.target.matches("input, select");
+    if (event.key === "Enter" && (isInField || event.repeat)) event.preventDefault();
+  });
+  submit.addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
+}
 
 /**
  * A form that shows why its work failed, and leads to the field that is wrong.
  * @param {unknown[]} inside @param {Action} action @returns {HTMLFormElement}
  */
-export function form(inside, { label, work, kind = "", beside = [] }) {
+export function form(inside, { label, work, kind = "", beside = [], needsPress }) {
   const submit = make(`button.act.primary${kind}`, { type: "submit" }, label);
   const problem = make("p.alert", { role: "alert" });
   const actions = make("div.actions", {}, submit, beside);
@@ -199,6 +214,7 @@ export function form(inside, { label, work, kind = "", beside = [] }) {
     problem.remove();
     element.querySelector("[aria-invalid]")?.removeAttribute("aria-invalid");
   };
+  if (needsPress || kind === ".danger") requirePress(element, submit);
   element.addEventListener("input", clear);
   element.addEventListener("submit", (/** @type {Event} */ event) => {
     event.preventDefault();

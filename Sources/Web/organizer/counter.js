@@ -135,8 +135,9 @@ export function bestSeats(sale, seats, source, signal) {
   async function choose(/** @type {number} */ quantity) {
     const focused = document.activeElement;
     await sale.changed({ quantity, ...wishes[where.selectedIndex][1] });
-    // The cashier may be typing a name by now.
-    if (document.activeElement === focused) sale.submit.focus({ preventScroll: true });
+    // The cashier may be typing a name by now, and a second Enter in "How many" must not sell.
+    if (document.activeElement !== focused || focused?.matches("input")) return;
+    sale.submit.focus({ preventScroll: true });
   }
   const buttons = Array.from({ length: Math.min(basket.seatsMax, 9) }, (_, index) =>
     Object.assign(button(String(index + 1), () => choose(index + 1)),

@@ -13,7 +13,7 @@ export const ways = new Map([
 
 export const kinds = {
   payment: "Payment", refund: "Refund", refund_returned: "Refund came back", payout: "Paid out",
-  dispute_lost: "Dispute lost",
+  dispute_lost: "Dispute lost", dispute_won: "Dispute won",
 };
 
 /** @param {{provider: string, method?: string | null}} payment */

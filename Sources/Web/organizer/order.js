@@ -3,17 +3,19 @@ import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
 import { parseAmount, total, worth } from "./amounts.js";
 import {
-  button, card, choice, counted, entry, hint, holderEntries, holderOf, input, link, Mistake, note,
-  question, title, toast,
+  button, card, counted, entry, hint, input, link, Mistake, question, title, toast,
 } from "./controls.js";
-import { correctionButtons } from "./corrections.js";
+import { askForContact, correctionButtons } from "./corrections.js";
 import { table } from "./figures.js";
 import { byTime, kinds, movementsOf, wayOf } from "./ledger.js";
-import { orderBadge } from "./orders.js";
-import { buyerOf, openRefunds } from "./payouts.js";
-import { datesCard, datesOfSale, reservationCard } from "./reservations.js";
-import { checkArchived, nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
-import { ask, isCashier, isRefusal, keep, read, readAll, refresh, watch } from "./session.js";
+import { isReserved, orderBadge } from "./orders.js";
+import { buyerOf, refundsOfOrder } from "./payouts.js";
+import { reservationCard } from "./reservations.js";
+import { nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
+import { ask, isCashier, isRefusal, keep, mayUndo, read, refresh, watch } from "./session.js";
+import { datesCard, datesOfSale } from "./subscriptions.js";
+import { Ticks } from "./ticks.js";
+import { admissionsOf, readOrder, usedWarning } from "./used.js";
 import { when } from "./zones.js";
 
 /**
@@ -21,8 +23,7 @@ import { when } from "./zones.js";
  * @typedef {import("./types.js").PricedSeat} PricedSeat
  * @typedef {import("./types.js").Show} Show
  * @typedef {import("./types.js").Venue} Venue
- * @typedef {Map<string, string> | undefined} Admitted by seat id, when its guest came in. It is
- *   undefined if the show is archived.
+ * @typedef {import("./used.js").Admitted} Admitted
  */
 
 /**
@@ -34,26 +35,6 @@ export async function withOrigins(order, signal) {
   const origin = order.exchange && await read(`/orders/${order.exchange.order_id}`, signal)
     .catch((error) => { if (!isRefusal(error, "not_found")) throw error; });
   return [order, ...origin ? await withOrigins(origin, signal) : []];
-}
-
-/** @param {Order} order @param {AbortSignal} signal @returns {Promise<Admitted>} */
-export async function admissionsOf({ event_id: event, status }, signal) {
-  if (status !== "confirmed") return new Map();
-  // A seller's key may not read who has come in.
-  if (isCashier()) return await checkArchived(event, signal) ? undefined : new Map();
-  const tickets = await readAll(`/events/${event}/admissions/list`, signal)
-    .catch((error) => { if (!isRefusal(error, "event_archived")) throw error; });
-  return tickets ? new Map(tickets.map((one) => [one.seat_id, one.last_admitted_at])) : undefined;
-}
-
-/**
- * Warns before tickets that were used are taken back. False if none was.
- * @param {Venue} venue @param {string[]} ids @param {Admitted} admitted
- */
-export function usedWarning(venue, ids, admitted, consequence = "") {
-  const used = ids.filter((id) => admitted?.get(id));
-  return used.length > 0
-    && note(`Already used at the door: ${nameSeats(venue, used)}. ${consequence}`);
 }
 
 /**
@@ -83,14 +64,15 @@ function wayBack(orders) {
  */
 async function moneyCards(orders, show, signal) {
   const lists = isCashier() ? [] : await Promise.all(orders.map((one) => movementsOf(one, signal)));
-  const owed = new Map(orders.flatMap((order) =>
-    (order.open_refunds ?? []).map((one) => [one.refund_id, { ...order, ...one }])));
+  // Only an older node names no creditor.
+  const owed = new Map(orders.flatMap((order) => (order.open_refunds ?? []).map((one) =>
+    [one.refund_id, { ...order, ...one, holder: one.user_id ? one.holder : order.holder }])));
   const rows = byTime(lists.flat()).map((one) => [
     when(one.at, show.time_zone), `${kinds[one.type]} · ${wayOf(one)}`,
     money(one.amount, one.currency),
   ]);
   return [
-    ...openRefunds([...owed.values()]),
+    ...await refundsOfOrder([...owed.values()], signal),
     rows.length > 0 && card("Money", table(["Time", "Movement", "Amount"], rows)),
   ];
 }
@@ -116,8 +98,7 @@ function receipt(orders) {
  * @type {import("./app.js").View}
  */
 export async function showOrder(main, [id, occasion], signal) {
-  /** @type {Order} */
-  const order = await read(`/orders/${id}`, signal);
+  const order = await readOrder(id, signal);
   /** @type {Show} */
   const show = await read(`/events/${order.event_id}`, signal);
   const [hall, orders] =
@@ -143,6 +124,9 @@ export async function showOrder(main, [id, occasion], signal) {
     if (shown !== JSON.stringify(current)) draw(current, await moneyCards(current, show, signal));
   });
   const sold = dates.map((one) => one.order).filter(({ status }) => status === "confirmed");
+  // A subscriber's reservations are corrected together.
+  const renamed = isReserved(order) ? dates.map((one) => one.order).filter(isReserved)
+    : order.confirmed_at && order.seats.length > 0 && mayUndo(order) ? [order] : [];
   fill(main,
     reservationCard(order, dates, venue) || occasion === "sold" && isValid && receipt(sold),
     make("div", {}, title(buyerOf(order), isValid && link("View or print", `/#order/${id}`)),
@@ -151,10 +135,9 @@ export async function showOrder(main, [id, occasion], signal) {
         ` · ${when(show.starts_at, show.time_zone)}`))),
     datesCard(dates), make("div.halves", {},
       order.seats.length > 0 && seatsCard(orders, show, venue, admitted),
-      card("Details", details, order.confirmed_at !== null
-        && make("div.actions", {},
-          order.seats.length > 0 && button("Change name or email", () => rename(order)),
-          correctionButtons(orders, show, venue, !admitted)))),
+      card("Details", details, make("div.actions", {},
+        renamed.length > 0 && button("Change name or contact", () => askForContact(order, renamed)),
+        order.confirmed_at !== null && correctionButtons(orders, show, venue, !admitted)))),
     accounts);
   document.getElementById("next-sale")?.focus();
 }
@@ -165,9 +148,9 @@ export async function showOrder(main, [id, occasion], signal) {
  */
 function seatsCard(orders, show, venue, admitted) {
   const [order] = orders, isValid = order.status === "confirmed";
-  const boxes = order.seats.map(() => input({ type: "checkbox", checked: true }));
+  const ticks = new Ticks(order.seats, "seat");
   function selected() {
-    const seats = order.seats.filter((_, index) => boxes[index].checked);
+    const seats = ticks.ticked;
     if (seats.length === 0) throw new Mistake("Select at least one seat.");
     return seats;
   }
@@ -175,19 +158,23 @@ function seatsCard(orders, show, venue, admitted) {
     keep(`returned/${order.order_id}`, selected().map((seat) => seat.seat_id));
     location.hash = `#exchange/${order.order_id}`;
   }
-  const lines = order.seats.map((seat, index) => {
+  const lines = order.seats.map((seat) => {
     const name = seatName(venue, numberOf(venue, seat)), time = admitted?.get(seat.seat_id);
-    return make("li", {}, isValid ? choice(name, boxes[index]) : make("span", {}, name),
+    return make("li", {}, isValid ? ticks.choice(name, seat) : make("span", {}, name),
       make("span.hint", {}, [seatType(show, seat), money(seat.amount, order.currency),
         seat.refunded && `${money(seat.refunded, order.currency)} off`]
         .filter(Boolean).join(" · ")),
-      Boolean(time) && make("span.hint.below", {},
-        `Admitted at ${when(time ?? "", show.time_zone, {})}`));
+      time !== undefined && make("span.hint.below", {},
+        time ? `Admitted at ${when(time, show.time_zone, {})}` : "Admitted"));
   });
-  return card("Seats", make("ul.items", {}, lines), isValid && make("div.actions", {},
-    admitted && button("Exchange selected seats", exchange),
-    button("Refund selected seats", () => askToRefund(orders, selected(), venue, admitted),
-      ".danger")));
+  const refund = () => askToRefund(orders, selected(), venue, !admitted);
+  // A list that scrolls must be reachable by keyboard, and a reservation's has no checkboxes.
+  const list = make("ul.items.long", { tabIndex: isValid ? undefined : 0 }, lines);
+  return card("Seats", make("div", {}, isValid && ticks.all, list), isValid && [
+    make("div.actions", {}, admitted && button("Exchange selected seats", exchange),
+      mayUndo(order) && button("Refund selected seats", refund, ".danger")),
+    !mayUndo(order) && hint("You didn’t sell this order. Ask a manager to refund or correct it."),
+  ].filter(Boolean));
 }
 
 /** @param {Order} order @param {Show} show */
@@ -210,26 +197,11 @@ function facts(order, show) {
     (value ? [make("dt", {}, label), make("dd", {}, value)] : [])));
 }
 
-/** @param {Order} order */
-function rename(order) {
-  const fields = { ...order.holder };
-  question("Change name or email", [
-    make("p", {}, "The tickets stay the same. To hand them to somebody else, reissue them."),
-    holderEntries(fields),
-  ], {
-    label: "Save",
-    async work() {
-      await ask("PATCH", `/orders/${order.order_id}`, { body: { holder: holderOf(fields) } });
-      refresh();
-    },
-  });
-}
-
 /**
  * @param {Order[]} orders from `withOrigins`
- * @param {PricedSeat[]} seats @param {Venue} venue @param {Admitted} admitted
+ * @param {PricedSeat[]} seats @param {Venue} venue @param {boolean} isArchived
  */
-function askToRefund(orders, seats, venue, admitted) {
+async function askToRefund(orders, seats, venue, isArchived) {
   const ids = seats.map((seat) => seat.seat_id);
   const [{ order_id: id, currency }] = orders, price = worth(seats);
   const fee = input({ id: "fee", inputMode: "decimal", placeholder: "0" });
@@ -261,8 +233,8 @@ function askToRefund(orders, seats, venue, admitted) {
   fee.oninput = tell;
   tell();
   question(`Refund ${counted(seats.length, "seat")}?`, [
-    make("p", {}, nameSeats(venue, ids)), usedWarning(venue, ids, admitted),
-    admitted && make("p", {}, "Refunded tickets stop working, and their seats become available."),
+    make("p", {}, nameSeats(venue, ids)), await usedWarning(orders[0], venue, ids),
+    !isArchived && make("p", {}, "Refunded tickets stop working, and their seats go on sale."),
     price > 0 && entry(`Fee to keep (${currency})`, fee), outcome,
   ], { label: "Refund", kind: ".danger", work });
 }

@@ -98,8 +98,8 @@ async function search(panel, place, find) {
       : count >= shownMax ? "There may be more orders. Type more to narrow the search."
         : count ? `${counted(count, "order")} found` : `No order matches “${wanted}”.`;
   }
-  const element = form([entry("Name, email, order number, reference, ticket code or seat", text)],
-    { label: "Search", work });
+  const label = "Name, email, phone, order number, reference, ticket code or seat";
+  const element = form([entry(label, text)], { label: "Search", work });
   element.className = "inline";
   text.oninput = () => text.value || element.requestSubmit();
   panel.append(element, outcome, results);

@@ -1,15 +1,26 @@
 // Refunds that haven't reached their buyers: why they wait, and who has to act.
 import { money } from "../buyer/words.js";
-import { make } from "../common/dom.js";
+import { newKey } from "../common/api.js";
+import { isAboutField } from "../common/commit.js";
+import { fill, make } from "../common/dom.js";
 import { inGroupOf } from "../common/groups.js";
 import { total } from "./amounts.js";
+import { isFinal } from "./booking.js";
 import {
-  button, card, counted, entry, hint, Mistake, question, select, toast,
+  button, card, counted, entry, explain, hint, input, Mistake, note, question, select, title,
 } from "./controls.js";
 import { wayOf, ways } from "./ledger.js";
-import { ask, isCashier, isRefusal, read, readAll, refresh } from "./session.js";
+import {
+  ask, eachOf, isCashier, isRefusal, keep, kept, read, readAll, readMerged,
+} from "./session.js";
+import { tell } from "./unfinished.js";
+import { nameAndDate } from "./zones.js";
 
-/** @typedef {import("./types.js").OwedRefund} OwedRefund */
+/**
+ * @typedef {import("./types.js").OwedRefund} OwedRefund
+ * @typedef {{id: string, reference: string, method: string, what: string}} Payout `what` has the
+ *   amount and the creditor
+ */
 
 /** A cancelled show can owe thousands. */
 const shownMax = 200;
@@ -34,53 +45,127 @@ export const owedAt = async (event, signal) =>
 const isOurs = ({ waits_for: wait }) => wait === "payout" || wait === "review";
 
 /** @param {OwedRefund} refund */
-const line = (refund) => make("li", {}, make("div", {},
-  make("div.about", {}, make("a", { href: `#order/${refund.order_id}` }, buyerOf(refund)),
-    hint(refund.provider === "external" ? `Paid by: ${wayOf(refund)}.`
-      : reasons[refund.waits_for])),
+const creditorOf = (refund) =>
+  (refund.former_holder && !refund.holder ? "The former holder" : buyerOf(refund));
+
+/** @param {OwedRefund} refund @param {boolean} isPayable */
+const line = (refund, isPayable) => make("li", {}, make("div", {},
+  make("div.about", {}, make("a", { href: `#order/${refund.order_id}` }, creditorOf(refund)),
+    hint([
+      refund.order_number && `Order ${refund.order_number}.`,
+      refund.provider === "external" ? `Paid by: ${wayOf(refund)}.` : reasons[refund.waits_for],
+      refund.former_holder && "The order has changed hands, but this money hasn’t.",
+    ].filter(Boolean).join(" "))),
   make("strong", {}, money(refund.amount, refund.currency)),
-  isOurs(refund)
-    && button(isCashier() ? "Pay out" : "Mark as paid out", () => confirmPayout(refund))));
+  isPayable && button("Pay out", () => askToPay(refund))));
 
 /** @param {string} heading @param {OwedRefund[]} refunds */
-const list = (heading, refunds) => refunds.length > 0 && card(heading,
-  make("ul.lines", {}, refunds.slice(0, shownMax).map(line)),
+const list = (heading, refunds, arePayable = false) => refunds.length > 0 && card(heading,
+  make("ul.lines", {}, refunds.slice(0, shownMax).map((one) => line(one, arePayable))),
   Array.from(Map.groupBy(refunds.slice(shownMax), ({ currency }) => currency), ([currency, rest]) =>
     hint(`${counted(rest.length, "more refund")}: ${money(total(rest), currency)}`)));
 
-/** @param {OwedRefund[]} refunds */
-export const openRefunds = (refunds) => [
-  list("Refunds for you to pay out", refunds.filter(isOurs)),
+/** @param {OwedRefund[]} refunds @param {(refund: OwedRefund) => boolean} mayPay */
+export const openRefunds = (refunds, mayPay = () => true) => [
+  list("Refunds for you to pay out", refunds.filter((one) => isOurs(one) && mayPay(one)), true),
+  list("Refunds for a manager to pay out", refunds.filter((one) => isOurs(one) && !mayPay(one))),
   list("Refunds that are waiting", refunds.filter((one) => !isOurs(one))),
 ];
 
 /**
- * Cashiers record a payout before they make it, because they may be refused.
+ * An order's refunds. A cashier's list of what is owed has exactly those that they may pay out.
+ * @param {OwedRefund[]} refunds @param {AbortSignal} signal
+ */
+export async function refundsOfOrder(refunds, signal) {
+  if (!isCashier() || !refunds.some(isOurs)) return openRefunds(refunds);
+  // An older node refuses the list, and decides only when the payout is recorded.
+  const own = await readAll(inGroupOf(refunds[0].event_id, "/ledger/owed"), signal)
+    .catch((error) => (isRefusal(error, "forbidden") ? refunds : Promise.reject(error)));
+  return openRefunds(refunds, ({ refund_id: id }) => own.some((one) => one.refund_id === id));
+}
+
+/**
+ * What a cashier may pay out, by show.
+ * @type {import("./app.js").View}
+ */
+export async function showRefunds(main, _, signal) {
+  /** @type {OwedRefund[]} */
+  const owed = (await readMerged("/ledger/owed", signal)).filter(isOurs);
+  const shows = await eachOf([...new Set(owed.map((one) => one.event_id))],
+    (id) => read(`/events/${id}`, signal));
+  const text = input({ type: "search" }), lists = make("div.stack");
+  function draw() {
+    const words = text.value.toLowerCase().split(" ");
+    const found = owed.filter((one) => words.every((word) =>
+      [one.holder?.name, one.holder?.email, one.order_number].join().toLowerCase().includes(word)));
+    fill(lists, found.length === 0 && hint("You have no such refund to pay out."),
+      shows.map((show) =>
+        list(nameAndDate(show), found.filter((one) => one.event_id === show.event_id), true)));
+  }
+  text.oninput = draw;
+  draw();
+  fill(main, title("Refunds"),
+    hint("You can pay out any till’s cash, and the refunds of your own sales."),
+    make("div.inline", {}, entry("Name, email or order number", text)), lists);
+}
+
+/** @returns {Payout[]} those whose outcome is unknown */
+const unanswered = () => kept("payouts") ?? [];
+
+/** @param {string} id of a refund @param {Payout[]} replacement */
+const store = (id, ...replacement) =>
+  keep("payouts", [...unanswered().filter((one) => one.id !== id), ...replacement]);
+
+/**
+ * The reference tells a repetition from another till's payout, so it stays until there is an
+ * answer.
+ * @param {Payout} payout
+ */
+async function record(payout) {
+  const { id, reference, method, what } = payout;
+  const send = (/** @type {object} */ body) => ask("POST", `/payments/${id}/refunded`, { body });
+  let news = `Recorded. Now pay ${what} (${ways.get(method)}).`;
+  store(id, payout);
+  try {
+    // A cluster that is being upgraded refuses `method`, and reads it from this reference.
+    await send({ reference, method }).catch((error) => (isAboutField(error, "method")
+      ? send({ reference: `box office: ${method}` }) : Promise.reject(error)));
+  } catch (error) {
+    if (!isFinal(error)) throw error;
+    news = `Pay nothing. ${explain(error)}`;
+  }
+  store(id);
+  tell(news);
+}
+
+/** A refund that was recorded is in no list any more, although its creditor has no money yet. */
+export const unfinishedPayouts = () => unanswered().map((payout) => card("Unfinished payout",
+  note(`Holdfast didn’t answer, so don’t pay ${payout.what} yet.`),
+  make("div.actions", {}, button("Try again", () => record(payout), ".primary"))));
+
+/**
+ * A payout is recorded before it is made, because another till may have been faster.
  * @param {OwedRefund} refund
  */
-function confirmPayout({ refund_id: id, order_id: order, amount, currency, method }) {
+function askToPay(refund) {
+  const { refund_id: id, order_id: order, amount, currency, method } = refund;
   const way = select([...ways], method && ways.has(method) ? method : "transfer");
-  const sum = money(amount, currency);
-  const [heading, label, news] = isCashier()
-    ? [`Record ${sum} before you pay it out`, "Record the payout", `Now pay back ${sum}.`]
-    : [`Have you paid out ${sum}?`, "Yes, it’s paid out", "The refund is marked as paid out."];
-  question(heading,
-    [entry("Paid out by", way, "It counts in today’s takings.")], {
-      label,
-      async work() {
-        // The API accepts the same report twice.
-        /** @type {import("./types.js").Order | undefined} */
-        const now = isCashier() ? await read(`/orders/${order}`) : undefined;
-        if (now && !now.open_refunds?.some((one) => one.refund_id === id)) {
-          throw new Mistake("This payout is already recorded. Don’t pay it twice.");
-        }
-        const body = { reference: `box office: ${way.value}` };
-        await ask("POST", `/payments/${id}/refunded`, { body }).catch((error) => {
-          throw isRefusal(error, "forbidden")
-            ? new Mistake("Pay nothing. You didn’t take this money, so ask a manager.") : error;
-        });
-        toast(news);
-        refresh();
-      },
-    });
+  const name = refund.holder?.name || refund.holder?.email;
+  const what = `${money(amount, currency)} to ${
+    name || (refund.former_holder ? "the former holder" : "the buyer")}`;
+  async function work() {
+    const earlier = unanswered().find((one) => one.id === id);
+    if (earlier) return record(earlier);
+    // An older node accepts a second payout.
+    /** @type {import("./types.js").Order} */
+    const now = await read(`/orders/${order}`);
+    if (!now.open_refunds?.some((one) => one.refund_id === id && one.amount === amount)) {
+      throw new Mistake("Pay nothing. This refund was paid out or has changed in the meantime.");
+    }
+    return record({ id, reference: `payout ${newKey().slice(0, 13)}`, method: way.value, what });
+  }
+  question(`Pay ${what}?`, [
+    make("p", {}, "Record the payout first, and pay only when this page says so."),
+    entry("Paid out by", way, "It counts in today’s takings."),
+  ], { label: "Record the payout", needsPress: true, work });
 }

@@ -3,23 +3,30 @@ import { money } from "../buyer/words.js";
 import { newKey } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
 import { total } from "./amounts.js";
-import { orderOf, unanswered, undo } from "./booking.js";
+import { release, report, unanswered, undo } from "./booking.js";
 import {
-  button, card, counted, entry, form, hint, link, note, question, select, toast,
+  button, card, counted, entry, form, hint, link, Mistake, note, question, select, toast,
 } from "./controls.js";
 import { ways } from "./ledger.js";
-import { isReserved, orderBadge, orderLine } from "./orders.js";
+import { isReserved, orderLine } from "./orders.js";
 import { buyerOf } from "./payouts.js";
 import { nameSeats, venueOf } from "./seating.js";
 import { eachOf, isRefusal, read, readAll, refresh } from "./session.js";
+import { holdsOfSale } from "./subscriptions.js";
+import { Ticks } from "./ticks.js";
 import { finish, unfinishedCard } from "./unfinished.js";
-import { nameAndDate } from "./zones.js";
+import { minuteMs, nameAndDate } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").Order} Order
- * @typedef {import("./types.js").Show} Show
- * @typedef {{order: Order, show: Show}} Dated
+ * @typedef {import("./subscriptions.js").Dated} Dated
  */
+
+/** Earlier than this before a show, nobody is a no-show yet. */
+const collectingMs = 120 * minuteMs;
+
+/** @param {Order[]} orders */
+const seatsIn = (orders) => counted(orders.flatMap((order) => order.seats).length, "seat");
 
 /** @type {import("./show.js").Tab} */
 export async function showReservations(panel, opened, signal) {
@@ -27,47 +34,57 @@ export async function showReservations(panel, opened, signal) {
   /** @type {Order[]} */
   const pending = await readAll(`/events/${show.event_id}/orders`, signal, { status: "pending" });
   const orders = pending.filter(isReserved).sort((a, b) => compare(buyerOf(a), buyerOf(b)));
-  const seats = counted(orders.flatMap((order) => order.seats).length, "seat");
   fill(panel, orders.length === 0
     ? hint("No seats are reserved. To reserve some, choose them under Box office.")
-    : [make("h2", {}, `${seats} reserved · ${money(total(orders), show.currency)} to pay`),
-      hint("Open a reservation to take the money or to release its seats."),
-      make("ul.lines", {}, orders.map((order) => orderLine(order, show, venue)))]);
+    : [make("div.title", {},
+      make("h2", {}, `${seatsIn(orders)} reserved · ${money(total(orders), show.currency)} to pay`),
+      button("Release no-shows", () => askForNoShows(orders, show), ".danger")),
+    hint("Open a reservation to take the money, or to change or release its seats."),
+    make("ul.lines", {}, orders.map((order) => orderLine(order, show, venue)))]);
 }
 
 /**
- * The holds that were reserved together with this order's, including its own.
- * @param {Order} order
+ * A subscriber may have paid already, at a till that was interrupted, so they begin without a tick.
+ * @param {Order[]} orders @param {import("./types.js").Show} show
  */
-function holdsOfSale({ metadata, hold_id: own }) {
-  /** @type {string[]} */
-  const ids = metadata?.sale_holds?.match(/hold_\w+/g) ?? [];
-  return ids.includes(own) ? ids : [own];
+function askForNoShows(orders, show) {
+  const isSingle = (/** @type {Order} */ order) => holdsOfSale(order).length === 1;
+  const ticks = new Ticks(orders, "reservation", isSingle);
+  const isEarly = Date.parse(show.starts_at) > Date.now() + collectingMs;
+  question("Release the no-shows?", [
+    make("p", {}, `${nameAndDate(show)}. The ticked reservations end, and their seats go on sale.`),
+    isEarly && note("This show is still hours or days away. Check that you have the right date."),
+    make("div", {}, ticks.all, make("ul.items.long", {}, orders.map((order) => make("li", {},
+      ticks.choice(buyerOf(order), order), make("span.hint", {},
+        [!isSingle(order) && "Subscription", order.metadata?.note, seatsIn([order])]
+          .filter(Boolean).join(" · ")))))),
+  ], {
+    label: "Release them", kind: ".danger",
+    work() {
+      if (ticks.ticked.length === 0) throw new Mistake("Tick at least one reservation.");
+      return releaseUnpaid(ticks.ticked);
+    },
+  });
 }
 
 /**
- * The orders of a subscriber's sale, or else only this order.
- * @param {Dated} own @param {AbortSignal} signal @returns {Promise<Dated[]>}
+ * Leaves the reservations that were paid for in the meantime. It can be repeated.
+ * @param {Order[]} orders
  */
-export async function datesOfSale(own, signal) {
-  return (await eachOf(holdsOfSale(own.order), async (id) => {
-    if (id === own.order.hold_id) return [own];
-    const hold = await read(`/reservations/${id}`, signal).catch((error) => {
-      if (!isRefusal(error, "not_found", "hold_expired", "event_archived")) throw error;
-    });
-    const order = hold && await orderOf(hold, signal);
-    return order ? [{ order, show: await read(`/events/${hold.event_id}`, signal) }] : [];
+async function releaseUnpaid(orders) {
+  const released = (await eachOf(orders, async (order) => {
+    const now = await report(order, { status: "failed" })
+      .catch((error) => { if (!isRefusal(error, "hold_committed")) throw error; });
+    if (now?.status !== "failed") return [];
+    // A hold whose payment has failed goes on until its time is up.
+    await release(order);
+    return [now];
   })).flat();
+  const paid = orders.length - released.length;
+  toast(`${seatsIn(released)} released.${
+    paid > 0 ? ` ${counted(paid, "reservation")} had just been paid for.` : ""}`);
+  refresh();
 }
-
-/** @param {Dated} one @param {Dated} other */
-const byStart = (one, other) => Date.parse(one.show.starts_at) - Date.parse(other.show.starts_at);
-
-/** @param {Dated[]} dates */
-export const datesCard = (dates) => dates.length > 1 && card("Dates of this subscription",
-  make("ul.items", {}, [...dates].sort(byStart).map(({ order, show }) => make("li", {},
-    make("a", { href: `#order/${order.order_id}` }, nameAndDate(show)),
-    make("span.hint", {}, money(order.amount, order.currency)), orderBadge(order)))));
 
 /**
  * False if nothing is left to pay.
@@ -77,7 +94,9 @@ export const datesCard = (dates) => dates.length > 1 && card("Dates of this subs
 export function reservationCard(own, dates, venue) {
   const place = `reservation/${holdsOfSale(own)[0]}`, earlier = unanswered(place);
   if (earlier) return unfinishedCard(place, earlier);
-  const live = dates.filter(({ order }) => isReserved(order) || order.status === "confirmed");
+  // A cancelled show's orders end one by one.
+  const live = dates.filter(({ order, show }) =>
+    show.status !== "cancelled" && (isReserved(order) || order.status === "confirmed"));
   const orders = live.map(({ order }) => order), open = orders.filter(isReserved);
   if (open.length === 0) return false;
   // The money is taken once, so one date that is paid shows that all are.
@@ -97,17 +116,19 @@ export function reservationCard(own, dates, venue) {
   if (paid) {
     return card("This sale was interrupted", warning,
       form([make("p", {}, `The buyer has already paid ${sum}, so take no money.`)],
-        { label: "Finish the sale", work }));
+        { label: "Finish the sale", work, needsPress: true }));
   }
-  const element = form([entry("Payment", method)], { label: "Mark as paid", work, beside: [
+  const beside = [
+    isReserved(own) && link("Change seats", `#reseat/${own.order_id}`),
     button("Release seats", () => askToRelease(live), ".danger"),
     link("Leave reserved", `#show/${own.event_id}/sell`),
-  ] });
+  ];
+  const element = form([entry("Payment", method)],
+    { label: "Mark as paid", work, beside, needsPress: true });
   element.className = "inline";
-  const seats = counted(orders.flatMap((order) => order.seats).length, "seat");
   const doomed = live.filter(({ show }) => show.cancel_at).map(({ show }) =>
     note(`${nameAndDate(show)} is about to be cancelled. Ask a manager before you take money.`));
-  return card(`Reserved. ${seats} · ${sum} to pay`, warning, doomed, element);
+  return card(`Reserved. ${seatsIn(orders)} · ${sum} to pay`, warning, doomed, element);
 }
 
 /** @param {Dated[]} dates */

@@ -6,12 +6,15 @@ import {
   bound, button, counted, entry, explain, form, holderEntries, holderOf, Mistake, note, question,
   select,
 } from "./controls.js";
+import { noteEntries } from "./corrections.js";
+import { confirmDespite } from "./doubts.js";
 import { inTurn, releaseHolds, renewalTime } from "./holding.js";
+import { allSeats, seatLines } from "./lines.js";
 import { moneyBack } from "./order.js";
 import { seasonEntries } from "./season.js";
-import { seatName } from "./seating.js";
 import { isPast } from "./status.js";
 import { finish } from "./unfinished.js";
+import { usedText } from "./used.js";
 
 /** @typedef {import("./basket.js").Basket} Basket */
 
@@ -32,18 +35,19 @@ export class Sale {
     this.basket = basket;
     this.repaint = repaint;
     this.signal = signal;
-    const method = select([["cash", "Cash"], ["card", "Our card terminal"], ["free", "No charge"]],
-      fields.method);
+    const method = select([["cash", "Cash"], ["card", "Our card terminal"],
+      ...basket.mayWaive ? [["free", "No charge"]] : []], fields.method);
     method.oninput = () => { fields.method = method.value; };
     this.payment = entry("Payment", method);
     this.reserve = button("Reserve", () => this.#askToReserve());
     // Several dates are reserved first, so that all are certain before any money is taken.
-    const work = () =>
-      this.#book(returned ? "exchange" : fields.others.length > 0 ? "reservation" : "sale");
+    const work = async () => (returned
+      ? confirmDespite(await doubtsOf(basket), () => this.#book("exchange"))
+      : this.#book(fields.others.length > 0 ? "reservation" : "sale"));
     this.element = form([this.#all, this.#list, !returned && [
       make("div.pair", {}, holderEntries(fields, " (optional)")),
       seasonEntries(basket, () => this.changed(), signal),
-    ]], { label: "", work, beside: [this.reserve] });
+    ]], { label: "", work, beside: [this.reserve], needsPress: true });
     this.element.oninput = () => this.#showTotal();
     this.submit = /** @type {HTMLElement} */ (this.element.querySelector("[type=submit]"));
     this.element.append(
@@ -131,9 +135,7 @@ export class Sale {
     name.addEventListener("input", () => { this.element["holder-name"].value = name.value; });
     question("Reserve now, pay later", [
       make("p", {}, "The seats are kept until the show is over. Any till can take the money."),
-      entry("Name", name),
-      entry("Phone (optional)", bound(fields, "phone", { type: "tel", maxLength: 40 })),
-      entry("Note (optional)", bound(fields, "note", { maxLength: 250 })),
+      entry("Name", name), noteEntries(fields),
     ], { label: "Reserve seats", work: () => this.#book("reservation") });
     name.focus();
   }
@@ -165,46 +167,16 @@ function whoPays({ due, returned, show, dates }) {
 }
 
 /**
- * False if the show has no types to choose from.
- * @param {Basket} basket @param {string} name @param {string | undefined} current
- * @param {(type: string) => void} choose
+ * What is probably a slip in an exchange.
+ * @param {Basket} basket
  */
-function typeMenu({ show }, name, current, choose) {
-  const menu = select(show.ticket_types.map((one) => [one.id, one.name]), current);
-  if (!current) menu.prepend(make("option", { selected: true, disabled: true }, "Mixed"));
-  return show.ticket_types.length > 1 && Object.assign(menu, {
-    id: `type-${encodeURI(name)}`, ariaLabel: `Ticket type for ${name}`,
-    onchange: () => choose(menu.value),
-  });
+async function doubtsOf({ returned, chosen }) {
+  if (!returned || chosen.size === 0) return [];
+  const { orders: [order], seats, venue } = returned;
+  const used = await usedText(order, venue, seats.map((one) => one.seat_id));
+  return [
+    used && `${used} A new ticket admits a guest again.`,
+    chosen.size < seats.length
+      ? `The buyer returns ${counted(seats.length, "seat")}, but gets only ${chosen.size}.` : "",
+  ].filter(Boolean);
 }
-
-/** @param {string} name @param {() => void} onclick */
-const removeButton = (name, onclick) =>
-  make("button.remove", { type: "button", ariaLabel: `Remove ${name}`, onclick }, "×");
-
-/** @param {Basket} basket @param {() => void} changed */
-function allSeats(basket, changed) {
-  const { chosen, fields } = basket, [first, ...rest] = basket.lines().map(({ type }) => type?.id);
-  const setType = (/** @type {string | undefined} */ type) => {
-    Object.assign(fields, { type, types: {} });
-    changed();
-  };
-  return [make("strong", {}, `All ${counted(chosen.size, "seat")}`),
-    typeMenu(basket, "all seats", rest.every((id) => id === first) ? first : undefined, setType),
-    removeButton("all seats", () => {
-      chosen.clear();
-      setType(undefined);
-    })];
-}
-
-/** @param {Basket} basket @param {() => void} changed */
-const seatLines = (basket, changed) => basket.lines().map(({ seat, type, amount }) => {
-  const name = seatName(basket.venue, seat);
-  const menu = typeMenu(basket, name, type?.id, (id) => {
-    basket.fields.types[seat] = id;
-    changed();
-  });
-  return make("li", {}, make("span", {}, name), menu,
-    make("span.hint", {}, money(amount, basket.show.currency)),
-    removeButton(name, () => basket.chosen.delete(seat) && changed()));
-});

@@ -75,7 +75,7 @@ export async function loadSeats(staged, signal) {
 
 /**
  * An event doesn't say that it is archived, but a call for its seats does.
- * @param {string} event @param {AbortSignal} signal
+ * @param {string} event @param {AbortSignal} [signal]
  */
 export const checkArchived = (event, signal) =>
   read(`/events/${event}/seatmap`, signal, { include: "availability" })

@@ -12,8 +12,15 @@ export const key = () => sessionStorage.getItem(keyPlace) ?? undefined;
 /** Shows the view of the address again, with what the cluster has now. */
 export const refresh = () => dispatchEvent(new HashChangeEvent("hashchange"));
 
-/** A seller's key sees only the till, orders and reservations. */
+/** A seller's key sees only the till, orders, reservations and refunds. */
 export const isCashier = () => kept("is-cashier") === true;
+
+/**
+ * Whether the key may refund or correct the order, and waive a price when it exchanges its seats.
+ * An older node doesn't say, and then refuses the call if it must.
+ * @param {import("./types.js").Order} order from `readOrder`
+ */
+export const mayUndo = (order) => !isCashier() || order.own_sale !== false;
 
 /** @param {string} text @param {boolean} isSellers */
 export function signIn(text, isSellers) {

@@ -12,14 +12,15 @@ import {
   bestSeats, chosenPresale, codeEntry, sourceEntry, whoseSeat, whyNotSelling,
 } from "./counter.js";
 import { inTurn, releaseHolds } from "./holding.js";
-import { admissionsOf, usedWarning, withOrigins } from "./order.js";
+import { withOrigins } from "./order.js";
 import { buyerOf } from "./payouts.js";
 import { Sale } from "./sale.js";
 import { loadSeats, nameSeats, numberOf, seatPicker, venueOf } from "./seating.js";
-import { keep, kept, key, read } from "./session.js";
+import { keep, kept, key, mayUndo, read } from "./session.js";
 import { showsBeside } from "./shows.js";
 import { isPast } from "./status.js";
 import { finish, unfinishedCard } from "./unfinished.js";
+import { readOrder, usedWarning } from "./used.js";
 import { isAhead, nameAndDate } from "./zones.js";
 
 /**
@@ -85,18 +86,20 @@ export const showBoxOffice = (panel, opened, signal) => showTill(panel, opened, 
  * @type {import("./app.js").View}
  */
 export async function showExchange(main, [id, otherShow], signal) {
-  /** @type {import("./types.js").Order} */
-  const order = await read(`/orders/${id}`, signal);
+  const order = await readOrder(id, signal);
   const stage = async (/** @type {string} */ event) => {
     const show = await read(`/events/${event}`, signal);
     const presales = await presalesOf(event, signal);
     return { show, presales, hall: await read(`/venues/${show.venue_id}`, signal) };
   };
   const from = await stage(order.event_id), to = otherShow ? await stage(otherShow) : from;
+  const ids = kept(`returned/${id}`) ?? order.seat_ids, venue = venueOf(from);
   // An exchange stays within one group.
-  const [shows, orders, admitted] = await Promise.all(
-    [showsBeside(order.event_id, signal), withOrigins(order, signal), admissionsOf(order, signal)]);
-  const ids = kept(`returned/${id}`) ?? order.seat_ids;
+  const [shows, orders, warning] = await Promise.all([
+    showsBeside(order.event_id, signal), withOrigins(order, signal),
+    usedWarning(order, venue, ids, "A new ticket admits a guest again."),
+  ]);
+  signal.throwIfAborted();
   const seats = order.seats.filter((seat) => ids.includes(seat.seat_id));
   const isGone = order.status !== "confirmed" || seats.length < ids.length;
   if (isGone && !unanswered(`${to.show.event_id}/${id}`)) return location.replace(`#order/${id}`);
@@ -108,8 +111,8 @@ export async function showExchange(main, [id, otherShow], signal) {
   const panel = make("div.stack");
   fill(main, make("div", {}, title("Exchange seats", link("Back to the order", `#order/${id}`)),
     !isGone && hint(`${buyerOf(order)} returns ${counted(seats.length, "seat")} worth `
-      + `${money(worth(seats), order.currency)} (${nameSeats(venueOf(from), ids)}).`)),
-  usedWarning(venueOf(from), ids, admitted, "A new ticket admits a guest again."),
+      + `${money(worth(seats), order.currency)} (${nameSeats(venue, ids)}).`)),
+  warning, !mayUndo(order) && hint("You didn’t sell this order, so the usual prices apply."),
   entry("Show for the new seats", target), panel);
-  return showTill(panel, to, signal, { orders, seats });
+  return showTill(panel, to, signal, { orders, seats, venue });
 }

@@ -73,6 +73,7 @@
  * @property {number} amount
  * @property {string} currency
  * @property {string} expires_at
+ * @property {string} [allotment]
  * @property {Order["holder"]} [holder]
  *
  * @typedef {object} Order
@@ -101,6 +102,8 @@
  * @property {{order_id: string, seat_ids: string[]}} [exchange]
  * @property {boolean} [disputed]
  * @property {boolean} [dispute_lost]
+ * @property {boolean} [own_sale] whether this key sold it. Only from `readOrder`, like the next
+ * @property {string[]} [admitted_seat_ids]
  *
  * @typedef {object} OpenRefund
  * @property {string} refund_id
@@ -108,12 +111,17 @@
  * @property {"provider" | "balance" | "review" | "payout" | "dispute"} waits_for
  * @property {string} provider
  * @property {string | null} method
+ * @property {string} [user_id] the creditor's, like `holder`. An older node leaves both out
+ * @property {Order["holder"]} [holder]
+ * @property {boolean} [former_holder]
  *
- * @typedef {OpenRefund & Pick<Order, "order_id" | "event_id" | "currency" | "holder">} OwedRefund
+ * @typedef {OpenRefund & Pick<Order, "order_id" | "event_id" | "currency">
+ *   & {order_number?: string}} OwedRefund
  *
  * @typedef {object} Movement a row of the ledger
  * @property {string} at
- * @property {"payment" | "refund" | "refund_returned" | "payout" | "dispute_lost"} type
+ * @property {"payment" | "refund" | "refund_returned" | "payout" | "dispute_lost"
+ *   | "dispute_won"} type
  * @property {number} amount negative if the money went out
  * @property {string} currency
  * @property {string} provider

@@ -18,7 +18,7 @@ function go(address) {
  * Shows the view again under a notice. A toast would be too brief for news about money.
  * @param {string} news
  */
-function tell(news) {
+export function tell(news) {
   keep("booking-news", news);
   refresh();
 }
@@ -60,7 +60,8 @@ export function unfinishedCard(place, booking) {
       `The buyer ${amount > 0 ? "pays" : "gets back"} ${money(Math.abs(amount), currency)}.`),
     hint("Trying again never books twice. If the buyer has left without paying, discard it."),
   ], {
-    label: "Try again", work: () => finish(place, booking), beside: [button("Discard", discard)],
+    label: "Try again", work: () => finish(place, booking), needsPress: true,
+    beside: [button("Discard", discard)],
   }));
 }
 

@@ -345,8 +345,8 @@ def refund_in_cash(page):
     expect(page.locator(".badge")).to_have_text("Refund owed")
     follow(page, "Takings")
     figure(page, "Cash", "£300.50")
-    press(page, "Mark as paid out")
-    press(page, "Yes, it’s paid out")
+    press(page, "Pay out")
+    press(page, "Record the payout")
     figure(page, "Cash", "£60.50")
 
 

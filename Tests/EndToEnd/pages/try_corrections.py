@@ -58,8 +58,8 @@ def test_cash_is_called_refunded_only_once_it_is_paid_out(browser, cluster):
         assert "refunded" not in text.lower() and "ord_" not in text and order["number"] in text
         page.goto(link.replace("/#", "/organize#"))
         sign_in(page, new_key(cluster, "organizer")["key"])
-        press(page, "Mark as paid out")
-        press(page, "Yes, it’s paid out")
+        press(page, "Pay out")
+        press(page, "Record the payout")
         expect(page.get_by_role("row", name="Paid out · Cash")).to_contain_text("-€40")
         page.goto(link)
         expect(page.locator(".stamp")).to_have_text("Refunded")
@@ -80,7 +80,7 @@ def test_the_box_office_takes_the_addresses_that_the_api_takes(browser, cluster)
     event = cluster.make_event("Addresses", HALL, {"*": 3000})
     with visit(browser, f"{cluster.url}/organize#show/{event}/sell", refusals=[404]) as page:
         sign_in(page, cluster.key)
-        for begin, end in (("Best 1 seat", "Sell tickets"), ("Change name or email", "Save"),
+        for begin, end in (("Best 1 seat", "Sell tickets"), ("Change name or contact", "Save"),
                            ("Reissue tickets", "Reissue")):
             press(page, begin)
             page.locator(".items li").wait_for()

@@ -230,9 +230,9 @@ def sell_at_box_office(page, cluster, event):
     press(page, "Refund")
     see(page, "Refunds for you to pay out")
     look(page, "an order")
-    press(page, "Mark as paid out")
-    press(page, "Yes, it’s paid out")
-    see(page, "marked as paid out")
+    press(page, "Pay out")
+    press(page, "Record the payout")
+    see(page, "Now pay €17.50 to Bo Cash (Cash).")
 
 
 def watch_sales(page, cluster, event):

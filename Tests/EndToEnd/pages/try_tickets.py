@@ -115,7 +115,7 @@ def test_refunded_cancelled_and_expired_tickets_lose_their_codes(browser, cluste
         see_after_a_while(2)
         cluster.ask("POST", f"/orders/{refunded}/cancel", {"seat_ids": ["STALLS-A-2"]})
         see_after_a_while(1)
-        see(page, "refunded €45. The tickets below are still valid")
+        see(page, "€45 has been refunded. The tickets below are still valid")
         cluster.ask("POST", f"/orders/{refunded}/cancel", {})
         see_after_a_while(0, "Refunded", "Refunded")
         check_accessibility(page, "a refunded ticket")

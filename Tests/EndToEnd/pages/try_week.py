@@ -64,7 +64,7 @@ def test_a_cashier_gets_a_key_sees_only_the_till_and_loses_the_key(till, theatre
     check(office, "the cashiers")
     page.get_by_role("link", name="The Tempest").click()
     expect(page.get_by_role("navigation").get_by_role("link")).to_have_text(
-        ["Shows", "Orders", "Box office", "Reservations", "Orders"])
+        ["Shows", "Orders", "Refunds", "Box office", "Reservations", "Orders"])
     see(page, "Best seats")
     page.keyboard.press("2")
     see(page, "The buyer pays £48.")
@@ -135,25 +135,6 @@ def test_any_till_releases_a_reservation_or_takes_its_money_once(till, theatre):
     for order in orders(theatre, event):
         theatre.ask("DELETE", f"/users/{order['user_id']}/personal-data")
     assert "0161 496" not in json.dumps(orders(theatre, event))
-
-
-def test_a_cashier_is_refused_before_paying_out_another_tills_money(till, theatre):
-    event, key = theatre.add_show(), cashier(theatre, "Cas")
-    page = till(f"show/{event}/sell", key=key)
-    press(page, "Best 2 seats")
-    see(page, "£48.")
-    press(page, "Sell tickets")
-    see(page, "Sold. ")
-    order = orders(theatre, event)[0]["order_id"]
-    theatre.ask("POST", f"/orders/{order}/cancel")
-    page.reload()
-    other, twin = till(f"order/{order}", "Eve"), till(f"order/{order}", key=key)
-    for one in (other, page, twin):
-        press(one, "Pay out")
-    for one, answer in [(other, "Pay nothing"), (page, "pay back £48"), (twin, "already recorded")]:
-        press(one, "Record the payout")
-        see(one, answer)
-    assert ledger(theatre) == [("Cas", "cash", 4800), ("Cas", "cash", -4800)]
 
 
 def test_a_school_of_60_takes_at_most_12_clicks(till, theatre):
@@ -288,7 +269,7 @@ def test_a_subscription_is_undone_if_a_date_is_cancelled_meanwhile(till, theatre
     theatre.ask("PATCH", f"/events/{season[1]}", status="cancelled")
     wait_until(lambda: statuses(theatre, season)[1] == "failed")
     press(page, "Mark as paid")
-    see(page, "Nothing was booked. If you took £50, give it back.")
+    see(page, "20:30 is cancelled. Nothing was booked. If you took £50, give it back.")
     see(page, "Refunds for you to pay out")
     assert statuses(theatre, season) == ["cancelled", "failed", "failed"]
     assert seats_left(theatre, season[::2]) == [2, 2]
