@@ -54,6 +54,8 @@ def pytest_runtest_makereport(item):
         folders = [one.folder for one in fixtures.values() if isinstance(one, Cluster)]
         folders += [fixtures["tmp_path"]] if "tmp_path" in fixtures else []
         for log in sorted({log for folder in folders for log in folder.rglob("*.log")}):
+            if log.name[:20].isdigit():  # A backup folder's data, of which there may be thousands.
+                continue
             lines = log.read_text(errors="replace").splitlines()[-LOG_LINES_SHOWN:]
             report.sections.append((str(log), "\n".join(lines)))
     return report

@@ -36,6 +36,11 @@ def calls_of_a_run(site, bucket):
     return bucket.calls.copy()
 
 
+def empty_log(folder):
+    """A whole file of the folder's history: a head of 41 bytes, no entries, and the end."""
+    return max(folder.glob("*.log")).read_bytes()[:41] + b"HFCLOSED"
+
+
 def test_the_recipes_copy_is_continued_with_requests_that_do_not_grow(site, bucket):
     site.copy_by_recipe()
     assert "upload" not in calls_of_a_run(site, bucket)
@@ -81,14 +86,22 @@ def test_a_folder_that_has_lost_files_takes_nothing_from_the_copy(site):
 @pytest.mark.parametrize("has_memory", [True, pytest.param(False, marks=pytest.mark.slow)])
 def test_a_name_that_recurs_after_a_restore_is_sent_again(site, has_memory):
     [old] = site.add_fillers([1])
+    written = old.stat()
+
+    def write_the_file():
+        # It has to be whole, because a damaged original never replaces a copy of unknown origin.
+        old.write_bytes(empty_log(site.folder))
+        # Not even the size or the time tells the two files apart.
+        os.utime(old, ns=(written.st_atime_ns, written.st_mtime_ns))
+
+    write_the_file()
     site.copy()
-    before, written = contents(site.folder), old.stat()
+    before = contents(site.folder)
     restore_cluster(site.shop, site.folder, "--open")
     shutil.rmtree(site.folder)
     add_file(site.shop, site.folder)
-    # Not even the size or the time tells the two files apart.
-    old.write_text("x" * written.st_size)
-    os.utime(old, ns=(written.st_atime_ns, written.st_mtime_ns))
+    write_the_file()
+    assert old.read_bytes() != before[old.name]
     if not has_memory:
         shutil.rmtree(site.state)
     site.copy()

@@ -122,10 +122,12 @@ def test_a_large_copy_is_continued_cheaply_and_survives_kills(site):
     assert count_requests(site, site.copy) < 30
     seconds = time.monotonic() - began
 
-    reaches, kills, fillers = [reach(site)], 0, FILES
+    reaches, kills, fillers, window = [reach(site)], 0, FILES, seconds
     while kills < KILLS:
+        # A run without its memory lists the remote first, and so takes several times as long.
+        window *= 1.5
         if reaches[-1] == goal:
-            goal = add_file(site.shop, site.folder)
+            goal, window = add_file(site.shop, site.folder), 1.3 * seconds
         # Some runs have old files to set aside, and some have lost their memory.
         if random.random() < 0.3 and fillers:
             fillers -= 1
@@ -136,7 +138,7 @@ def test_a_large_copy_is_continued_cheaply_and_survives_kills(site):
             running(*site.command("--once"), **site.settings) as copy,
             contextlib.suppress(subprocess.TimeoutExpired),
         ):
-            copy.wait(random.uniform(0, 1.3 * seconds))
+            copy.wait(random.uniform(0, window))
         assert copy.returncode in (0, -signal.SIGKILL)
         kills += copy.returncode != 0
         reaches.append(reach(site))
