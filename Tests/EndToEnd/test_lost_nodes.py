@@ -5,7 +5,7 @@ import itertools
 
 import pytest
 from cluster import Cluster, wait_until
-from commands import PROGRAMS, run, running
+from commands import PROGRAMS, attempt, run, running
 from ports import free_port
 from problems import await_problems
 from receiver import Receiver
@@ -64,7 +64,9 @@ def test_webhooks_leave_a_silent_node_in_the_middle_of_a_long_poll(tmp_path):
 def test_programs_work_and_warn_when_one_of_their_two_nodes_is_removed(tmp_path, is_stopped):
     with Cluster(tmp_path / "cluster") as shop, contextlib.ExitStack() as stack:
         programs = Programs(stack, tmp_path, shop, shop.nodes[:2])
-        run(HOLDFAST, "cluster", "remove", "1", "--url", shop.nodes[1], *programs.key)
+        remove = [HOLDFAST, "cluster", "remove", "1", "--url", shop.nodes[1], *programs.key]
+        # The leader refuses while another member seems to be down.
+        wait_until(lambda: attempt(*remove).returncode == 0, "the removal")
         wait_until(lambda: "not_ready" in run("curl", "-s", f"{shop.nodes[0]}/readyz"))
         shop.nodes = shop.nodes[1:]
         if is_stopped:
@@ -84,8 +86,14 @@ def test_programs_work_and_warn_when_one_of_their_two_nodes_is_removed(tmp_path,
         assert f"snapshot from {programs.nodes[0]}" not in programs.log("backup")
 
         members = " ".join(shop.nodes)
-        problems = await_problems(shop, "backup_stale", "mail_failing", "webhooks_failing")
-        details = {problem["code"].split("_")[0]: problem["detail"] for problem in problems}
+
+        def warnings():
+            """A program may report a failed call first."""
+            problems = await_problems(shop, "backup_stale", "mail_failing", "webhooks_failing")
+            details = {problem["code"].split("_")[0]: problem["detail"] for problem in problems}
+            return all(members in detail for detail in details.values()) and details
+
+        details = wait_until(warnings, "the members in each problem")
         wait_until(lambda: members in programs.log("payments"), "the payment program's warning")
         details["payments"] = run("curl", "-si", f"http://{payments}/v1/form")
         for name, detail in details.items():

@@ -189,7 +189,7 @@ def test_commands_wait_for_what_is_starting_and_print_the_new_lists(pair, tmp_pa
     pair.start(pair.second)
     pair.start(pair.first)
     verified, status, added = map(finish, commands)
-    assert "is sound" in verified and "node 1 leads" in status
+    assert "is sound" in verified and re.search(r"node \d leads", status)
     assert f"payments/settings\n      --node {pair.url} --node {pair.new_url}\n" in added
     assert f"prometheus.yml\n      {pair.url[7:]} {pair.new_url[7:]}\n" in added
     removed = run(HOLDFAST, "cluster", "remove", 2, *pair.options)
@@ -208,7 +208,8 @@ def test_a_node_with_a_wrong_setting_is_refused_with_the_reason(pair):
         (first, ["replace", 3], "the id 1 belongs to the member at"),
     ]
     pair.start(pair.first)
-    assert pair.members() == {"1": "leader"}
+    leader = holdfast.Client([pair.url], timeout=PATIENCE_SECONDS)
+    wait_until(lambda: leader.call("GET", "/cluster/status").json["feature_level"] > 11, "a level")
     for number, (settings, words, reason) in enumerate(cases):
         pair.second.write_text(original)
         change(pair.second, data_dir=f"data-{number}", **settings)

@@ -8,7 +8,7 @@ from calls import read, refused
 from cluster import wait_until
 from commands import PROGRAMS, run
 from new_cluster import HOLDFAST, NewCluster
-from problems import await_problems, health
+from problems import await_problems
 
 TYPES = [
     {"id": "adult", "name": "Adult"},
@@ -63,7 +63,7 @@ def test_with_own_a_buyer_books_only_free_seats_and_nothing_misses_a_payment_pro
     assert commit(own, "shop", hold(own, event, 2, "infant"), payment_token="x")[0] == 200
 
     assert not [*own.folder.rglob("*payments*"), *own.folder.rglob("webhook-secret")]
-    assert health(own.nodes[0])[0] == 200
+    await_problems(own)
     said = own.output + status_of(own) + run(HOLDFAST, "check", "--config", own.configs[0])
     assert "payment" not in said
     assert own.metric("holdfast_payment_calls_total") == 0
@@ -102,7 +102,7 @@ def test_a_shop_sells_cancels_and_pays_back_more_than_an_office_may_without_a_42
         due = [change["refund"]["refund_id"] for change in changes("refund.due", start)]
         list(pool.map(seller.report_refund, due))
     assert len(due) >= 1400
-    assert own.client("admin").owed_refunds() == []
+    wait_until(lambda: own.client("admin").owed_refunds() == [], "a follower to see all payouts")
     assert own.metric("holdfast_limited") == limited
     assert own.metric('holdfast_commits_total{outcome="pending"') == 0
     await_problems(own)
@@ -217,8 +217,8 @@ def test_changing_between_own_and_a_provider_loses_no_open_payment_or_refund(sim
         await_problems(cluster)
         change("simulated")
         assert admin.report_payment(at_shop["payment_id"], "succeeded")["status"] == "confirmed"
-    kinds = [row["type"] for row in admin.ledger()]
-    assert sorted(kinds) == ["payment"] * 4 + ["payout", "refund"]
+    kinds = ["payment"] * 4 + ["payout", "refund"]
+    wait_until(lambda: sorted(row["type"] for row in admin.ledger()) == kinds, f"the rows {kinds}")
 
 
 def test_own_gives_back_a_hold_that_was_locked_under_none(tmp_path):

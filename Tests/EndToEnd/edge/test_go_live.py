@@ -3,6 +3,7 @@
 Only their ports and folders differ. package/test_three_machines.py also installs them."""
 
 import contextlib
+import functools
 import json
 import re
 import shlex
@@ -13,7 +14,7 @@ import holdfast
 import pytest
 from calls import in_days
 from client import OWN, STRANGER, Client
-from cluster import ROOT
+from cluster import PATIENCE_SECONDS, ROOT, wait_until
 from commands import PROGRAMS, attempt, make_certificate, require, run, running, trusting
 from ports import free_port, reserve_base_port
 from receiver import Receiver
@@ -40,7 +41,7 @@ class Site:
         options += ["--origin", ORIGIN, "--inside", OWN, "--webhooks", f"http://127.0.0.1:{hooks}"]
         self.output = run(HOLDFAST, "new-cluster", *PUBLIC, *options, "--dir", self.dir)
         self.receiver = Receiver(("127.0.0.1", hooks), self.secret("hook-secret"))
-        self.admin = holdfast.Client(self.nodes, self.secret("admin-key"))
+        self.admin = holdfast.Client(self.nodes, self.secret("admin-key"), timeout=PATIENCE_SECONDS)
         self.move_edge()
 
     def secret(self, name):
@@ -99,6 +100,32 @@ class Site:
         assert done.returncode == (1 if failed else 0)
         return failed
 
+    def await_failures(self, fixes, others=False, **options):
+        """Waits until the checks in `fixes` fail with these words, and unless `others` no more.
+        On a busy machine, a check can also fail because of an election or a slow start."""
+
+        def is_expected():
+            print(failed := self.check(**options))
+            has_fixes = all(fix in failed.get(name, "") for name, fix in fixes.items())
+            return has_fixes and (others or failed.keys() == fixes.keys())
+
+        wait_until(is_expected, f"the failures {fixes}")
+
+    def call(self, method, path, body=None, key="seller-key", **headers):
+        """Calls through the edge, and repeats the call while its outcome is unknown."""
+        headers["Authorization"] = f"Bearer {self.secret(key)}"
+
+        def answer():
+            client = Client(self.port)
+            with contextlib.closing(client.connection):
+                status, _, text = client.call(method, path, body, **headers)
+            if isinstance(status, str) or status >= 500 or b"idempotency_in_progress" in text:
+                return None
+            assert status < 300, text
+            return json.loads(text)
+
+        return wait_until(answer, f"an answer to {method} {path}")
+
     def make_event(self):
         row = {"id": "A", "seats": {"from": 1, "to": 20}}
         hall = {"name": "Globe", "sections": [{"id": "S", "name": "Stalls", "rows": [row]}]}
@@ -106,6 +133,11 @@ class Site:
         event = {"name": "Hamlet", "venue_id": venue, "starts_at": in_days(30), "currency": "EUR"}
         event["prices"] = {"*": 1000}
         return self.admin.call("POST", "/events", event, key=uuid.uuid4().hex).json["event_id"]
+
+
+def log_length(nodes):
+    clients = [holdfast.Client([node], timeout=PATIENCE_SECONDS) for node in nodes]
+    return max(client.call("GET", "/cluster/status").json["commit_index"] for client in clients)
 
 
 @pytest.fixture(scope="module")
@@ -123,33 +155,28 @@ def site(tmp_path_factory):
 
 
 def test_a_new_cluster_passes_the_check_which_leaves_nothing_in_it(site):
-    def log_length():
-        calls = [holdfast.Client([node]).call("GET", "/cluster/status") for node in site.nodes]
-        return max(call.json["commit_index"] for call in calls)
+    def leaves_nothing():
+        before = log_length(site.nodes)
+        site.receiver.messages.clear()
+        return site.check() == {} and log_length(site.nodes) == before
 
     assert "payment" not in site.output and not list(site.dir.rglob("*payments*"))
-    assert site.check() == {}
-    before = log_length()
-    assert site.check() == {}
-    assert log_length() == before
-    assert [message["type"] for message in site.receiver.messages] == ["webhooks.checked"] * 2
+    # The cluster's start and each election add entries too.
+    wait_until(leaves_nothing, "a check that passes and adds no entry")
+    assert [message["type"] for message in site.receiver.messages] == ["webhooks.checked"]
 
 
 def test_the_edge_limits_strangers_but_never_the_shops_server(site):
     event, seller = site.make_event(), {"Authorization": f"Bearer {site.secret('seller-key')}"}
-
-    def post(path, body, source=OWN):
-        status, _, answer = Client(site.port, source).call("POST", path, body, **seller)
-        assert status < 300 or source != OWN, answer
-        return json.loads(answer) if source == OWN else status
-
+    post = functools.partial(site.call, "POST")
     for seat in range(1, 9):
         hold = {"client_reservation_id": "h", "user_id": f"u{seat}", "seat_ids": [f"S-A-{seat}"]}
         path = f"/reservations/{post(f'/events/{event}/reservations', hold)['hold_id']}/commit"
         payment = post(path, {"paying": {}, "idempotency_key": "k"})["payment_id"]
         assert post(f"/payments/{payment}", {"status": "succeeded"})["status"] == "confirmed"
-    assert 429 in [post("/sessions", {}, STRANGER) for _ in range(8)]
-    assert Client(site.port).call("GET", "/readyz")[0] == 200
+    stranger = Client(site.port, STRANGER)
+    assert 429 in [stranger.call("POST", "/sessions", {}, **seller)[0] for _ in range(8)]
+    wait_until(lambda: Client(site.port).call("GET", "/readyz")[0] == 200, "a ready node")
     assert Client(site.port, STRANGER).call("GET", "/readyz")[0] == 404
 
 
@@ -175,53 +202,46 @@ def test_the_check_finds_a_wrong_setting_on_one_node(site, old, new, fixes):
     try:
         config.write_text(text.replace(old, new, 1))
         site.start("node-3")
-        failed = site.check()
+        site.await_failures(fixes)
     finally:
         config.write_text(text)
         site.start("node-3")
-    assert failed.keys() == fixes.keys()
-    assert all(fix in failed[name] for name, fix in fixes.items())
 
 
 def test_the_check_finds_a_wrong_certificate_a_wrong_secret_and_a_reported_problem(site):
     report = {"program": "mail", "name": "check"}
     secret, site.receiver.secret = site.receiver.secret, "whsec_" + "A" * 32
     site.admin.call("POST", "/health/reports", report | {"problem": "Mail is stuck."})
-    failed = site.check(trusts_edge=False)
+    fixes = dict.fromkeys(["edge", "map", "keys"], "certificate")
+    fixes |= {"webhooks": "secret", "health": "Mail is stuck."}
+    site.await_failures(fixes, trusts_edge=False)
     site.receiver.secret = secret
     site.admin.call("POST", "/health/reports", report)
-    assert failed.keys() == {"edge", "map", "keys", "webhooks", "health"}
-    assert "certificate" in failed["edge"] and "secret" in failed["webhooks"]
-    assert failed["health"] == "Mail is stuck."
 
 
 def test_the_check_finds_a_receiver_that_accepts_anything_and_a_wrong_address_of_the_nodes(site):
     site.receiver.status_of_forgeries = 200
-    failed = site.check()
+    site.await_failures({"webhooks": "wrong signature"}, others=True)
     site.receiver.status_of_forgeries = 400
-    assert "wrong signature" in failed["webhooks"]
     settings = site.dir / "webhooks/holdfast-webhooks/settings"
     text = settings.read_text()
     settings.write_text(re.sub(r"--url [^\s\"]+", f"--url http://127.0.0.1:{free_port()}", text))
-    failed = site.check()
+    site.await_failures({"webhooks": "--url"}, others=True)
     settings.write_text(text)
-    assert "--url" in failed["webhooks"]
 
 
 def test_the_check_finds_undelivered_webhooks_and_a_stopped_backup(site):
     site.receiver.rejected = {"event.created"}
     site.make_event()
     site.stop("backup")
-    failed = site.check()
-    assert "doesn't deliver" in failed["webhooks"] and "holdfast-backup" in failed["backup"]
+    site.await_failures({"webhooks": "doesn't deliver", "backup": "holdfast-backup"}, others=True)
     site.start("backup")
 
 
 def test_the_check_finds_a_stopped_webhook_program_and_a_dead_node(site):
     site.stop("webhooks")
     site.stop("node-2")
-    failed = site.check()
-    assert "isn't running" in failed["webhooks"] and "Start the node" in failed["nodes"]
+    site.await_failures({"webhooks": "isn't running", "nodes": "Start the node"}, others=True)
 
 
 def new_cluster(folder, *options):

@@ -11,13 +11,11 @@ import re
 import signal
 import threading
 
-import holdfast
 from calls import in_days
-from client import Client
 from cluster import ROOT, wait_until
 from commands import PROGRAMS, attempt, require, run
 from ports import reserve_base_port
-from test_go_live import HOLDFAST, Site
+from test_go_live import HOLDFAST, Site, log_length
 
 RUNBOOK = (ROOT / "Sources/Documentation/Operations/Runbook/Maintenance.md").read_text()
 UNIT = (ROOT / "cluster-configs/systemd/holdfast.service").read_text()
@@ -92,21 +90,6 @@ class Machines(Site):
         self.stop(f"node-{old}")
         return output
 
-    def call(self, method, path, body=None, key="seller-key", **headers):
-        """Calls through the edge, and repeats the call while its outcome is unknown."""
-        headers["Authorization"] = f"Bearer {self.secret(key)}"
-
-        def answer():
-            client = Client(self.port)
-            with contextlib.closing(client.connection):
-                status, _, text = client.call(method, path, body, **headers)
-            if isinstance(status, str) or status >= 500 or b"idempotency_in_progress" in text:
-                return None
-            assert status < 300, text
-            return json.loads(text)
-
-        return wait_until(answer, f"an answer to {method} {path}")
-
     def sell(self, orders, is_over):
         rows = [{"id": row, "seats": {"from": 1, "to": 1000}} for row in "ABCDEFGHIJ"]
         hall = {"name": "Arena", "sections": [{"id": "S", "name": "Stalls", "rows": rows}]}
@@ -164,8 +147,5 @@ def test_the_edge_the_backup_and_the_webhooks_outlive_all_three_first_nodes(tmp_
             return set(re.findall(r'"order_id": "(\w+)"', json.dumps(messages)))
 
         wait_until(lambda: announced() == set(orders), "a webhook for each order")
-        end = max(
-            holdfast.Client([url]).call("GET", "/cluster/status").json["commit_index"]
-            for url in urls
-        )
+        end = log_length(urls)
         wait_until(lambda: site.backed_up_index() >= end, "the backup")

@@ -18,7 +18,8 @@ on_both = pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone
 
 @pytest.fixture(scope="module")
 def demo(start_cluster):
-    return start_cluster(environment={"HOLDFAST_THEATRE": "yes", "HOLDFAST_MAIL": "yes"})
+    environment = {"HOLDFAST_THEATRE": "yes", "HOLDFAST_MAIL": "yes"}
+    return start_cluster(node_count=1, environment=environment)
 
 
 def replace_pictures(page, **response):

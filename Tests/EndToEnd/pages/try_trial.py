@@ -68,8 +68,8 @@ def pid_of(cluster, node):
 
 @pytest.mark.parametrize("sells_out", [False, pytest.param(True, marks=pytest.mark.slow)])
 def test_the_sale_goes_on_while_the_pages_node_is_killed_and_comes_back(browser, demo, sells_out):
-    leader = demo.ask("GET", "/cluster/status")["leader_url"]
-    shows = demo.ask("GET", "/events")["data"]
+    leader = wait_until(lambda: demo.ask("GET", "/cluster/status").get("leader_url"), "a leader")
+    shows = demo.ask("GET", "/events?consistency=linearizable")["data"]
     pids = {str(node): pid_of(demo, node) for node in demo.numbers}
     with visit(browser, f"{leader}/operate", refusals=REFUSALS) as page:
         page.get_by_role("button", name="Start the crowd").click()
@@ -96,7 +96,7 @@ def test_the_sale_goes_on_while_the_pages_node_is_killed_and_comes_back(browser,
         page.goto(f"{leader}/organize#new")
         try_organizer.sign_in(page, demo.key)
         expect(page.locator("option:checked", has_text="Main House")).to_have_count(1)
-    assert demo.ask("GET", "/events")["data"] == shows
+    assert demo.ask("GET", "/events?consistency=linearizable")["data"] == shows
 
 
 def test_the_pause_grows_while_nobody_can_pay(browser, demo):
@@ -121,8 +121,10 @@ def test_a_kill_before_any_sale_leaves_the_days_holds_known(browser, start_clust
         # The page ignores a gap of up to three seconds in a node's records.
         wait_until(lambda: any(minute["led_ms"].get("1", 0) > 4_000
                                for minute in cluster.ask("GET", "/metrics/day")["minutes"]))
+        before = pid_of(cluster, 1)
         kill_the_leader(page)
-        page.get_by_text("Node 1 is responding again").first.wait_for()
+        wait_until(lambda: pid_of(cluster, 1) != before, "the node to start again")
+        cluster.await_ready(1)
         page.reload()
         expect(page.locator("#day-holds strong")).to_have_text("0")
         assert fits(page)
@@ -166,7 +168,8 @@ def test_a_fault_in_the_clusters_orders_turns_the_verdict_red(browser, demo, pla
 def test_an_order_that_is_cancelled_behind_its_buyers_back_counts_as_lost(browser, demo):
     with visit(browser, f"{demo.url}/operate", refusals=REFUSALS) as page:
         event = start_crowd(page, demo)
-        order = demo.ask("GET", f"/events/{event}/orders?status=confirmed")["data"][0]
+        orders = f"/events/{event}/orders?status=confirmed&consistency=linearizable"
+        order = demo.ask("GET", orders)["data"][0]
         demo.ask("POST", f"/orders/{order['order_id']}/cancel")
         page.get_by_role("button", name="Stop the crowd").click()
         await_verdict(page, RED)

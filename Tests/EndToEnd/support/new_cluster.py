@@ -73,7 +73,7 @@ class NewCluster(contextlib.ExitStack):
             with response:
                 found = response.status, json.load(response), response.headers
             # A busy machine may cause an election.
-            return found[0] < 500 and found
+            return found[0] < 500 and found[1].get("code") != "idempotency_in_progress" and found
 
         return wait_until(answer, "an answer")
 
