@@ -27,6 +27,24 @@ struct ReadRulesTests {
         #expect(provider.requests.count * 30 * 2 < 10_000)
     }
 
+    /// The call for the form needs no key, so its success says nothing about the key.
+    @Test func aRefusedKeyIsTriedAgainSoonEvenRightAfterASuccess() throws {
+        let clock = ManualClock()
+        let loop = try makeLoop(.manual(clock))
+        let provider = try StubServer(loop: loop) {
+            .json($0.head.fields.text("authorization") == nil ? .ok : .unauthorized, "{}")
+        }
+        let fixture = try GatewayFixture(provider: provider.address, loop: loop)
+        clock.advance(by: .seconds(2))
+        #expect(try fixture.call(.get, "/v1/form").status == 200)
+        for pause in [4, 6] as [Int64] {
+            clock.advance(by: .seconds(pause))
+            fixture.gateway.turn(waitingAtMost: .zero)
+            try fixture.turn { fixture.gateway.runner.count == 0 }
+        }
+        #expect(provider.requests.count == 3)
+    }
+
     /// No webhook has been accepted for days. Each review continues where the last one ended.
     @Test func theNextReviewReportsWhatTheLastOneLeft() throws {
         let clock = ManualClock()

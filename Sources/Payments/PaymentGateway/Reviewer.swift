@@ -93,8 +93,9 @@ final class Reviewer {
                 let found = adapter.reviewPage(response, page: page, at: loop.instant.wall)
             else {
                 // In a rush, payments use up the provider's limits, and this call may get no turn.
-                let isRush =
-                    response?.status == 429 || loop.now < runner.lastSuccessAt + Self.firstPause
+                // A refused key is no rush, even if the form's call, which needs none, has worked.
+                let isBusy = loop.now < runner.lastSuccessAt + Self.firstPause
+                let isRush = response?.status == 429 || isBusy && response?.status != 401
                 let count = (failure?.count ?? 0) + 1
                 failure = isRush ? nil : (AccountCheck.reason(for: response), count)
                 return finish()
