@@ -12,7 +12,7 @@ import { allSeats, seatLines } from "./lines.js";
 import { isReserved } from "./orders.js";
 import { buyerOf } from "./payouts.js";
 import { inOrder, loadSeats, nameSeats, numberOf, seatPicker } from "./seating.js";
-import { ask, isRefusal, read } from "./session.js";
+import { ask, isRefusal, keep, read } from "./session.js";
 import { nameAndDate } from "./zones.js";
 
 /**
@@ -46,7 +46,7 @@ class Draft {
     });
   }
 
-  /** Names only the differences, so what another till has changed meanwhile stays. */
+  /** Names only the differences, so the other seats keep their prices. */
   get change() {
     const { before, chosen, venue } = this;
     const idsOf = (/** @type {number[]} */ seats) => seats.map((seat) => venue.id(seat));
@@ -68,12 +68,27 @@ function summary({ change: { release_seat_ids: dropped, add_seat_ids: added }, c
     sentence(dropped, "Back on sale:"), sentence(added, "Added:")];
 }
 
+/**
+ * Two tills that each drop a seat would drop two, or even end the reservation. It has the wanted
+ * seats already if an earlier try has lost its answer.
+ * @param {Draft} draft
+ */
+async function isOutdated({ hold, venue, before, chosen }) {
+  const now = venue.numbers((await read(`/reservations/${hold.hold_id}`)).seat_ids);
+  return [before, chosen].every((seats) =>
+    seats.size !== now.length || now.some((seat) => !seats.has(seat)));
+}
+
 /** @param {Draft} draft @param {() => void} changed */
 async function save(draft, changed) {
   const { hold, chosen, venue } = draft;
   if (chosen.size === 0) throw new Mistake("Keep at least one seat, or release the reservation.");
   const fields = Object.entries(draft.change).filter(([, value]) => Object.keys(value).length > 0);
   if (fields.length === 0) return;
+  if (await isOutdated(draft)) {
+    keep("booking-news", "Nothing was saved, because another till has changed this reservation.");
+    return;
+  }
   try {
     await ask("PATCH", `/reservations/${hold.hold_id}`, { body: Object.fromEntries(fields) });
   } catch (error) {

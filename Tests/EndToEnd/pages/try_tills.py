@@ -87,6 +87,16 @@ def test_a_reservation_gets_other_seats_types_and_a_phone_number(till, theatre):
     see(page, "1 order found")
 
 
+def test_two_tills_that_each_drop_a_seat_do_not_end_the_reservation(till, theatre):
+    order = book(theatre, theatre.add_show(), "Ann", front(1, 2))
+    page = till(f"reseat/{order['order_id']}")
+    page.get_by_label("Number of seats").fill("1")
+    theatre.ask("PATCH", f"/reservations/{order['hold_id']}", release_seat_ids=front(1))
+    press(page, "Save changes")
+    see(page, "Nothing was saved, because another till has changed this reservation.")
+    see(page, "Reserved. 1 seat · £24 to pay")
+
+
 def test_a_till_takes_no_money_for_a_changed_reservation_or_a_cancelled_show(till, theatre):
     event = theatre.add_show()
     order = book(theatre, event, "Ann", front(1, 2, 3, 4))
