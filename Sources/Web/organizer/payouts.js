@@ -18,7 +18,7 @@ import { nameAndDate } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").OwedRefund} OwedRefund
- * @typedef {{id: string, reference: string, method: string, what: string}} Payout `what` has the
+ * @typedef {Record<"id" | "order" | "reference" | "method" | "what", string>} Payout `what` has the
  *   amount and the creditor
  */
 
@@ -117,6 +117,19 @@ const store = (id, ...replacement) =>
   keep("payouts", [...unanswered().filter((one) => one.id !== id), ...replacement]);
 
 /**
+ * The references of the payouts whose outcome was told. A first try may end after a second one.
+ * @type {Set<string>}
+ */
+const told = new Set();
+
+/**
+ * @param {string} id of a refund @param {string} order
+ * @returns {Promise<import("./types.js").OpenRefund | undefined>}
+ */
+const stillOpen = async (id, order) => (await read(`/orders/${order}`)).open_refunds
+  ?.find((/** @type {{refund_id: string}} */ one) => one.refund_id === id);
+
+/**
  * The reference tells a repetition from another till's payout, so it stays until there is an
  * answer.
  * @param {Payout} payout
@@ -134,14 +147,27 @@ async function record(payout) {
     if (!isFinal(error)) throw error;
     news = `Pay nothing. ${explain(error)}`;
   }
+  if (told.has(reference)) return;
+  told.add(reference);
   store(id);
   tell(news);
+}
+
+/**
+ * A payout that was recorded can't be taken back. Repeating it then only tells whose it was.
+ * @param {Payout} payout
+ */
+async function discard(payout) {
+  if (!await stillOpen(payout.id, payout.order)) return record(payout);
+  store(payout.id);
+  return tell("Nothing was recorded, so pay nothing. The refund is still owed.");
 }
 
 /** A refund that was recorded is in no list any more, although its creditor has no money yet. */
 export const unfinishedPayouts = () => unanswered().map((payout) => card("Unfinished payout",
   note(`Holdfast didn’t answer, so don’t pay ${payout.what} yet.`),
-  make("div.actions", {}, button("Try again", () => record(payout), ".primary"))));
+  make("div.actions", {}, button("Try again", () => record(payout), ".primary"),
+    button("Discard", () => discard(payout)))));
 
 /**
  * A payout is recorded before it is made, because another till may have been faster.
@@ -157,12 +183,12 @@ function askToPay(refund) {
     const earlier = unanswered().find((one) => one.id === id);
     if (earlier) return record(earlier);
     // An older node accepts a second payout.
-    /** @type {import("./types.js").Order} */
-    const now = await read(`/orders/${order}`);
-    if (!now.open_refunds?.some((one) => one.refund_id === id && one.amount === amount)) {
+    const now = await stillOpen(id, order);
+    if (now?.amount !== amount || now.waits_for !== refund.waits_for) {
       throw new Mistake("Pay nothing. This refund was paid out or has changed in the meantime.");
     }
-    return record({ id, reference: `payout ${newKey().slice(0, 13)}`, method: way.value, what });
+    const reference = `payout ${newKey().slice(0, 13)}`;
+    return record({ id, order, reference, method: way.value, what });
   }
   question(`Pay ${what}?`, [
     make("p", {}, "Record the payout first, and pay only when this page says so."),

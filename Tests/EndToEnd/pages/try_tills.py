@@ -183,6 +183,55 @@ def test_a_second_cashier_pays_out_a_cancelled_show_once(till, theatre):
     assert ledger(theatre)[2:] == [("Eve", "cash", -4800)]
 
 
+def begin_payout(till, theatre):
+    order = book(theatre, theatre.add_show(), "Ann", front(1), "cash")
+    theatre.ask("POST", f"/orders/{order['order_id']}/cancel")
+    page = till("refunds")
+    press(page, "Pay out")
+    return page, order
+
+
+@pytest.mark.parametrize("arrives", [False, True])
+def test_an_unfinished_payout_is_discarded_only_if_it_is_not_recorded(till, theatre, arrives):
+    page, _ = begin_payout(till, theatre)
+    with outage(page, "**/refunded", arrives):
+        press(page, "Record the payout")
+        see(page, "Holdfast isn’t answering")
+    page.reload()
+    press(page, "Discard")
+    see(page, "Recorded. Now pay £24" if arrives else "Nothing was recorded, so pay nothing.")
+    expect(page.get_by_text("Unfinished payout")).to_have_count(0)
+    assert sum(row[2] for row in ledger(theatre)) == (0 if arrives else 2400)
+
+
+def test_a_late_answer_does_not_tell_a_cashier_to_pay_again(till, theatre):
+    page, _ = begin_payout(till, theatre)
+    late = []
+    page.route("**/refunded", lambda route: late.append(route), times=1)
+    first = page.get_by_role("button", name="Record the payout").element_handle()
+    first.click()
+    wait_until(lambda: page.evaluate("1") and late, "the first report")
+    press(page, "Go back")
+    follow(page, "Orders")
+    press(page, "Try again")
+    see(page, "Recorded. Now pay £24")
+    follow(page, "Refunds")
+    see(page, "You have no such refund")
+    late[0].continue_()
+    wait_until(lambda: not first.get_attribute("aria-busy"), "the first answer")
+    assert "Now pay" not in page.locator("body").inner_text()
+
+
+def test_a_refund_is_not_paid_out_if_a_dispute_has_begun_meanwhile(till, theatre):
+    page, order = begin_payout(till, theatre)
+    disputed = now(theatre, order)
+    disputed["open_refunds"][0]["waits_for"] = "dispute"
+    page.route("**/orders/*", lambda route: route.fulfill(json=disputed))
+    press(page, "Record the payout")
+    see(page, "Pay nothing.")
+    assert len(ledger(theatre)) == 1
+
+
 @pytest.mark.parametrize("how", ["handover", "reissue"])
 def test_a_refund_stays_with_its_creditor(till, theatre, how):
     first = book(theatre, theatre.add_show(), "Ann", front(1), "cash")
