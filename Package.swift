@@ -115,6 +115,7 @@ let tests: [Target] = [
     test("Crash", "Inspection Simulation ProviderStandIns"),
     test("Fuzzing", "Fuzzing"),
     test("CallCosts", "Fuzzing CAllocations"),
+    test("Mail", "Followers Fuzzing TestSupport"),
     test("Integration", "NodeDirectory", exclude: ["Releases"]),
     test("Tidy"),
 ]

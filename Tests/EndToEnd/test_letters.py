@@ -239,6 +239,7 @@ def test_a_guest_with_a_reservation_hears_of_a_new_date_and_a_cancellation(globe
         hold = globe.ask("POST", f"/events/{globe.hamlet}/reservations", person(name) | {
             "client_reservation_id": name, "seat_ids": [next(globe.seats)]})
         globe.ask("POST", f"/reservations/{hold['hold_id']}/commit", {"paying": paying})
+    globe.only("Your reservation: Hamlet")
     globe.ask("PATCH", f"/events/{globe.hamlet}", {"starts_at": "2031-07-01T18:00:00Z"})
     message = globe.only("New date: Hamlet", "to Tuesday, 1 July 2031", "stay reserved")
     assert message["To"] == "ann@example.org" and "valid" not in text_of(message)

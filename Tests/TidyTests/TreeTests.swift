@@ -25,7 +25,9 @@ private let impureWords = [
     }
 
     @Test func pureTargetsUseNoEffects() {
-        let files = Tree.swift.filter { $0.isPart(of: pureTargets) }
+        let files = Tree.swift.filter {
+            $0.isPart(of: pureTargets) || $0.path.contains(/Mail\/(Letters|Languages)\//)
+        }
         expectNone(files.flatMap { $0.findings(of: impureWords, "the core has no such thing") })
     }
 

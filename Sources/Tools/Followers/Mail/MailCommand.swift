@@ -8,9 +8,9 @@ package enum MailCommand {
         USAGE: holdfast mail --key-file FILE --cursor-file FILE --from ADDRESS --shop-url URL
                              [--url URL]... [--sendmail PROGRAM] [--per-minute N] [--group N]
 
-        Follows GET /changes, and writes to buyers about their tickets, exchanges, refunds and
-        offers, and about shows that move or are cancelled. A message can arrive twice, always with
-        the same Message-ID. Tickets have QR codes if the program qrencode is installed.
+        Follows GET /changes, and writes to buyers about their tickets, reservations, exchanges,
+        refunds and offers, and about shows that move or are cancelled. A message can arrive twice,
+        always with the same Message-ID. Tickets have QR codes if the program qrencode is installed.
 
         OPTIONS
           --key-file FILE     file with a seller's key
@@ -45,7 +45,7 @@ package enum MailCommand {
     private static func run(_ arguments: ParsedArguments) throws -> Int32 {
         var follower = try MailFollower(arguments)
         exitOnStopSignals()
-        _ = Wording.machineZone
+        _ = LocalTime.machineZone
         follower.reader.reportOtherGroups()
         try follower.health.accompany { try follower.run() }
         return ExitCode.success

@@ -16,7 +16,8 @@ struct MailFollower {
     private let sendmail: Sendmail
     private let sender: Correspondent
     private let lookup: Lookup
-    private let writer: LetterWriter
+    private let shopURL: String
+    private var told = Told()
     private var pictures = QRPictures()
     private var calendarClock = CalendarClock()
 
@@ -36,16 +37,15 @@ struct MailFollower {
             throw UsageError("--from: must be an address, or a name and <address>")
         }
         self.sender = sender
-        let shop = try arguments.needed("--shop-url").withoutTrailingSlashes
-        guard HTTPURL(shop) != nil else {
+        shopURL = try arguments.needed("--shop-url").withoutTrailingSlashes
+        guard HTTPURL(shopURL) != nil else {
             throw UsageError("--shop-url: must be an http or https URL without a fragment")
         }
         let path = try arguments.needed("--cursor-file")
         sendmail = try Sendmail(arguments.value("--sendmail") ?? "/usr/sbin/sendmail")
         account = MailAccount(perMinuteMax: try arguments.integer("--per-minute", in: 1...100_000))
         reader = try ChangeReader(arguments)
-        lookup = Lookup(reader, sender)
-        writer = LetterWriter(lookup, shopURL: shop)
+        lookup = Lookup(sender, read: reader.document)
         try Tunnel.requireLibrary(for: reader.nodes)
         // The outbox has the ids of orders, and these are secrets.
         FileSystem.hideNewFiles()
@@ -70,7 +70,9 @@ struct MailFollower {
             }
             lookup.beginTurn()
             let notices = page.changes.flatMap(Notice.all)
-            for notice in notices where notice.subject.isEmpty { try addressAllBuyers(notice) }
+            for notice in notices where notice.subject.isEmpty {
+                try lookup.address(notice) { try outbox.add($0) }
+            }
             try outbox.add(notices.filter { !$0.subject.isEmpty })
             try file.save(.after(page.next))
             for (notice, delivery) in slow { try settle(notice, delivery.result(within: .zero)) }
@@ -96,19 +98,20 @@ struct MailFollower {
         return true
     }
 
-    private mutating func addressAllBuyers(_ notice: Notice) throws {
-        for status in notice.audience {
-            try lookup.readOrders(of: notice.event, query: "status=\(status)") {
-                try outbox.add($0.compactMap(notice.addressed))
-            }
-        }
-    }
-
     private mutating func send(_ notice: Notice) throws {
+        let facts = try lookup.facts(for: notice, unsent: outbox.notices)
         do {
-            guard let letter = try writer.letter(for: notice, in: outbox) else {
+            let letter = try LetterWriter(
+                notice: notice, facts: facts, told: told, shopURL: shopURL
+            ).letter()
+            guard let letter else {
+                let holder = facts[notice.subject]?.holder ?? Holder(facts.wish?.document ?? .null)
+                if holder.hasUnfitAddress {
+                    report("\(notice.name) is dropped, because no server would take its address")
+                }
                 return try outbox.remove(notice)
             }
+            told.note(letter, for: notice)
             try send(letter, for: notice)
         } catch let early as LetterWriter.TooEarly {
             if outbox.wait(with: notice, at: SystemClock.monotonicNow()) {

@@ -14,8 +14,12 @@ struct Notice: Hashable {
         /// Money is given back without any seat.
         case refund
         case cancellation, replacement, newDate
+        /// An unpaid reservation was made or changed, or has ended.
+        case reservation, release
         /// The show of an unpaid reservation is cancelled.
         case lostReservation
+        /// A refund has become due, and the letter about its cause may not reach its creditor.
+        case debt
         /// A refund has arrived or failed.
         case settlement
         /// The order's payment makes a refund for another order.
@@ -25,10 +29,10 @@ struct Notice: Hashable {
         var rank: Int {
             switch self {
             case .offer: 0
-            case .tickets, .copy, .newTickets, .refund, .replacement: 1
-            case .cancellation, .lostReservation: 2
+            case .tickets, .copy, .newTickets, .refund, .replacement, .reservation: 1
+            case .cancellation, .release, .lostReservation: 2
             case .newDate: 3
-            case .settlement, .payer: 4
+            case .debt, .settlement, .payer: 4
             }
         }
     }
@@ -49,10 +53,15 @@ struct Notice: Hashable {
     /// Whether a refund has succeeded, so that nothing is due.
     var isAboutArrival: Bool { refund != nil && number == 0 }
 
+    /// Whether its letter may say that seats were cancelled or exchanged.
+    var isAboutLostSeats: Bool {
+        [.tickets, .newTickets, .cancellation, .replacement].contains(kind)
+    }
+
     func concerns(_ other: Refund) -> Bool {
         if let refund { return other.id == refund }
         // Version 6a18edf saved notices of all refunds, with an amount and without an id.
-        return other.at == at && (other.reason == .goodwill || number > 0)
+        return other.at == at && !other.isRenewed && (other.reason == .goodwill || number > 0)
     }
 
     /// For the log, which gets no address and no secret.
@@ -79,6 +88,8 @@ extension Notice {
         case "order.changed" where document["tickets_changed"] != nil: notice.kind = .newTickets
         case "order.changed" where order?.money("refunded") != 0: notice.kind = .refund
         case "order.cancelled" where order?.time("confirmed_at") != nil: notice.kind = .cancellation
+        case "order.reserved": notice.kind = .reservation
+        case "order.released": notice.kind = .release
         case "refund.due", "refund.succeeded", "refund.failed": return notice.forRefund(in: change)
         case "wish.offered" where document["wish"]?["holder"]?["email"] != nil: notice.kind = .offer
         case "event.changed" where document["event"]?["status"]?.text == "cancelled":
@@ -89,30 +100,26 @@ extension Notice {
             (notice.kind, notice.number) = (.newDate, former.rawValue)
         default: return []
         }
-        // A reissue may have added the address.
-        if notice.kind == .refund, order?["moved_to"] != nil { return [notice] }
+        // A refund's creditor may have an address although the order has none.
+        if notice.kind == .refund { return [notice] }
         return order != nil && order?["holder"]?["email"] == nil ? [] : [notice]
     }
 
-    /// A refund that becomes due is named in the letter about its cause, if it has a cause.
     private func forRefund(in change: ChangePage.Change) -> [Notice] {
-        guard let refund = change.document["refund"], let order = change.document["order"] else {
-            return []
-        }
-        let (isDue, other) = (
-            change.type == "refund.due", change.document["refunded_order_id"]?.text
-        )
-        guard order["holder"]?["email"] != nil || order["moved_to"] != nil,
-            isDue || refund.time("created_at") != at
+        let (document, isDue) = (change.document, change.type == "refund.due")
+        let addresses = ["order", "creditor"].compactMap { document[$0]?["holder"]?["email"] }
+        guard let refund = document["refund"], isDue || refund.time("created_at") != at,
+            !addresses.isEmpty || document["order"]?["moved_to"] != nil
         else { return [] }
+        let other = document["refunded_order_id"]?.text
         var notice = self
         notice.refund = refund["refund_id"]?.text
         notice.number = change.type == "refund.succeeded" ? 0 : refund.money("amount")
         var toPayer = notice.copy(for: subject)
         (toPayer.kind, toPayer.otherOrder) = (.payer, other)
-        (notice.kind, notice.subject) = (isDue ? .refund : .settlement, other ?? subject)
-        return (!isDue || Refund(refund).isSurplus ? [notice] : [])
-            + (other == nil ? [] : [toPayer])
+        notice.kind = !isDue ? .settlement : Refund(refund).isSurplus ? .refund : .debt
+        notice.subject = other ?? subject
+        return other == nil ? [notice] : [notice, toPayer]
     }
 
     /// The statuses of the orders that a notice about a whole show may concern. An order can only
@@ -125,8 +132,7 @@ extension Notice {
         if kind == .lostReservation {
             return order.isReservation || order.isLapsedReservation ? copy(for: id) : nil
         }
-        let reservedAt = order.list("payments").last?.time("created_at")
-        let bookedAt = order.isReservation ? reservedAt : order.time("confirmed_at")
+        let bookedAt = order.isReservation ? order.reservedAt : order.time("confirmed_at")
         return bookedAt.map { $0 <= at } == true ? copy(for: id) : nil
     }
 

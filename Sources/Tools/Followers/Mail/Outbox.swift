@@ -17,6 +17,7 @@ struct Outbox {
     private let folder: String
     private var disk = PosixDisk()
     private var notices: [Notice: Attempts] = [:]
+    private var bySubject: [String: [Notice]] = [:]
 
     private static let pauseSecondsMax: Int64 = 900
     /// After a final refusal. Servers sometimes say that by mistake, while they are being set up.
@@ -29,14 +30,13 @@ struct Outbox {
         try disk.makeDirectory(folder)
         for notice in try disk.list(directory: folder).compactMap(Notice.init(fileName:)) {
             notices[notice] = Attempts()
+            bySubject[notice.subject, default: []].append(notice)
         }
     }
 
     var isEmpty: Bool { notices.isEmpty }
 
-    func hasTickets(of order: String) -> Bool {
-        notices.keys.contains { $0.kind == .tickets && $0.subject == order }
-    }
+    func notices(about order: String) -> [Notice] { bySubject[order] ?? [] }
 
     /// The notices are durable when this returns.
     mutating func add(_ new: [Notice]) throws(DiskError) {
@@ -45,6 +45,7 @@ struct Outbox {
         let known = Set(notices.keys.map(\.id))
         for notice in new where !known.contains(notice.id) {
             notices[notice] = Attempts()
+            bySubject[notice.subject, default: []].append(notice)
             disk.close(try disk.open("\(folder)/\(notice.fileName)", mode: .create))
         }
         try disk.sync(directory: folder)
@@ -52,8 +53,11 @@ struct Outbox {
 
     /// First attempts come before further ones, and urgent notices before the others.
     func due(at now: MonotonicTime) -> [Notice] {
-        func place(_ notice: Notice, _ attempts: Attempts) -> (Int, Int, WallTime, Int) {
-            (attempts.count, notice.kind.rank, notice.at, notice.kind == .tickets ? 0 : 1)
+        func place(_ notice: Notice, _ attempts: Attempts) -> (Int, Int, WallTime, Int, String) {
+            (
+                attempts.count, notice.kind.rank, notice.at, notice.kind == .tickets ? 0 : 1,
+                notice.id
+            )
         }
         return notices.filter { $0.value.nextAt <= now }
             .sorted { place($0.key, $0.value) < place($1.key, $1.value) }.map(\.key)
@@ -62,6 +66,8 @@ struct Outbox {
     /// A crash may bring the file back, and the message is then repeated.
     mutating func remove(_ notice: Notice) throws(DiskError) {
         notices[notice] = nil
+        let others = notices(about: notice.subject).filter { $0 != notice }
+        bySubject[notice.subject] = others.isEmpty ? nil : others
         try disk.remove("\(folder)/\(notice.fileName)")
     }
 

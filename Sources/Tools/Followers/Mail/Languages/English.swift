@@ -10,6 +10,8 @@ extension Wording {
         refund: "Your refund",
         changed: "Your order has changed",
         passedOn: "Tickets passed on",
+        reserved: "Your reservation",
+        released: "Your reservation has ended",
         order: "Order number:",
         total: "Total:",
         open: "Open your tickets online",
@@ -27,6 +29,10 @@ extension Wording {
         othersStay: "This doesn’t affect the tickets of your other orders.",
         ask: "If you didn’t ask for these seats, don’t pay for them.",
         payBy: { "They are reserved for you until \($0)." },
+        toPay: {
+            "The seats below are reserved for you, and \($0) is due. Please pay at the box "
+                + "office, with your order number. You get your tickets when you have paid."
+        },
         moved: { "The show has moved from \($0) to \($1)." },
         staysValid: "Your tickets stay valid.",
         staysReserved: "Your seats stay reserved.",
@@ -69,6 +75,8 @@ extension Wording {
                     + "We are settling it with the tickets’ last holder."
             },
             surplus: "We received a payment that didn’t buy any tickets.",
+            renewed: "The bank has reversed its decision on the disputed payment, so this refund "
+                + "has become due again.",
             nothing: "There is no refund for this cancellation."),
         weekdays: "Sunday Monday Tuesday Wednesday Thursday Friday Saturday",
         months: "January February March April May June July August September October November "

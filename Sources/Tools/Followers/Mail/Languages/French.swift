@@ -10,6 +10,8 @@ extension Wording {
         refund: "Votre remboursement",
         changed: "Votre commande a été modifiée",
         passedOn: "Billets transférés",
+        reserved: "Votre réservation",
+        released: "Votre réservation a pris fin",
         order: "Numéro de commande :",
         total: "Total :",
         open: "Ouvrir vos billets en ligne",
@@ -28,6 +30,10 @@ extension Wording {
         othersStay: "Les billets de vos autres commandes ne sont pas concernés.",
         ask: "Si vous n’avez pas demandé ces places, ne les payez pas.",
         payBy: { "Elles sont réservées jusqu’au \($0)." },
+        toPay: {
+            "Les places ci-dessous vous sont réservées. Veuillez régler \($0) à la billetterie, "
+                + "avec votre numéro de commande. Vous recevrez ensuite vos billets."
+        },
         moved: { "L’événement est déplacé du \($0) au \($1)." },
         staysValid: "Vos billets restent valables.",
         staysReserved: "Vos places restent réservées.",
@@ -71,6 +77,8 @@ extension Wording {
                     + "Nous réglons cela avec le dernier titulaire des billets."
             },
             surplus: "Nous avons reçu un paiement pour lequel aucun billet n’a été émis.",
+            renewed: "La banque est revenue sur sa décision concernant le paiement contesté. "
+                + "Ce remboursement est donc redevenu exigible.",
             nothing: "Cette annulation ne donne pas lieu à un remboursement."),
         weekdays: "dimanche lundi mardi mercredi jeudi vendredi samedi",
         months: "janvier février mars avril mai juin juillet août septembre octobre novembre "

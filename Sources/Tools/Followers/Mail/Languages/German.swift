@@ -10,6 +10,8 @@ extension Wording {
         refund: "Ihre Erstattung",
         changed: "Ihre Bestellung wurde geändert",
         passedOn: "Tickets weitergegeben",
+        reserved: "Ihre Reservierung",
+        released: "Ihre Reservierung ist aufgehoben",
         order: "Bestellnummer:",
         total: "Summe:",
         open: "Tickets online öffnen",
@@ -27,6 +29,10 @@ extension Wording {
         othersStay: "Die Tickets Ihrer anderen Bestellungen sind davon nicht betroffen.",
         ask: "Wenn Sie diese Plätze nicht angefragt haben, bezahlen Sie bitte nicht.",
         payBy: { "Sie sind bis \($0) reserviert." },
+        toPay: {
+            "Die folgenden Plätze sind für Sie reserviert. Bitte zahlen Sie \($0) mit Ihrer "
+                + "Bestellnummer an der Kasse. Danach erhalten Sie Ihre Tickets."
+        },
         moved: { "Die Veranstaltung wurde von \($0) auf \($1) verlegt." },
         staysValid: "Ihre Tickets bleiben gültig.",
         staysReserved: "Ihre Plätze bleiben reserviert.",
@@ -74,6 +80,8 @@ extension Wording {
                     + "Wir klären das mit der Person, die die Tickets zuletzt hatte."
             },
             surplus: "Wir haben eine Zahlung erhalten, für die keine Tickets gebucht wurden.",
+            renewed: "Die Bank hat ihre Entscheidung über die angefochtene Zahlung geändert. "
+                + "Deshalb ist diese Erstattung wieder fällig geworden.",
             nothing: "Für diese Stornierung gibt es keine Erstattung."),
         weekdays: "Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag",
         months:

@@ -10,6 +10,8 @@ extension Wording {
         refund: "Il tuo rimborso",
         changed: "Il tuo ordine è cambiato",
         passedOn: "Biglietti trasferiti",
+        reserved: "La tua prenotazione",
+        released: "La tua prenotazione è terminata",
         order: "Numero d’ordine:",
         total: "Totale:",
         open: "Apri i tuoi biglietti online",
@@ -28,6 +30,10 @@ extension Wording {
         othersStay: "Questo non riguarda i biglietti degli altri tuoi ordini.",
         ask: "Se non hai richiesto questi posti, non pagarli.",
         payBy: { "Sono riservati fino a \($0)." },
+        toPay: {
+            "I posti qui sotto sono prenotati per te. Paga \($0) in biglietteria, con il tuo "
+                + "numero d’ordine. Poi riceverai i biglietti."
+        },
         moved: { "L’evento è stato spostato da \($0) a \($1)." },
         staysValid: "I biglietti restano validi.",
         staysReserved: "I posti restano prenotati.",
@@ -72,6 +78,8 @@ extension Wording {
                     + "Ce ne occupiamo con l’ultimo titolare dei biglietti."
             },
             surplus: "Abbiamo ricevuto un pagamento per cui non sono stati emessi biglietti.",
+            renewed: "La banca ha cambiato la sua decisione sul pagamento contestato, quindi "
+                + "questo rimborso ti spetta di nuovo.",
             nothing: "Per questo annullamento non è previsto un rimborso."),
         weekdays: "domenica lunedì martedì mercoledì giovedì venerdì sabato",
         months: "gennaio febbraio marzo aprile maggio giugno luglio agosto settembre ottobre "

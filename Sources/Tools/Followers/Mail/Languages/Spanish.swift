@@ -10,6 +10,8 @@ extension Wording {
         refund: "Tu reembolso",
         changed: "Tu pedido ha cambiado",
         passedOn: "Entradas transferidas",
+        reserved: "Tu reserva",
+        released: "Tu reserva ha finalizado",
         order: "Número de pedido:",
         total: "Total:",
         open: "Abrir tus entradas en línea",
@@ -28,6 +30,10 @@ extension Wording {
         othersStay: "Esto no afecta a las entradas de tus otros pedidos.",
         ask: "Si no has pedido estas entradas, no las pagues.",
         payBy: { "Están reservadas hasta el \($0)." },
+        toPay: {
+            "Los asientos siguientes están reservados para ti. Paga \($0) en taquilla, con tu "
+                + "número de pedido. Después recibirás tus entradas."
+        },
         moved: { "El evento pasa del \($0) al \($1)." },
         staysValid: "Tus entradas siguen siendo válidas.",
         staysReserved: "Tu reserva se mantiene.",
@@ -64,6 +70,8 @@ extension Wording {
                     + "Lo resolveremos con el último titular de las entradas."
             },
             surplus: "Hemos recibido un pago por el que no se han emitido entradas.",
+            renewed: "El banco ha cambiado su decisión sobre el pago disputado, así que este "
+                + "reembolso vuelve a corresponderte.",
             nothing: "Esta cancelación no tiene reembolso."),
         weekdays: "domingo lunes martes miércoles jueves viernes sábado",
         months: "enero febrero marzo abril mayo junio julio agosto septiembre octubre noviembre "

@@ -7,49 +7,58 @@ import Primitives
 struct Booking {
     let document: JSONValue
     let show: Show
+    let holder: Holder
+    let refunds: [Refund]
+
+    init(_ document: JSONValue, _ show: Show) {
+        (self.document, self.show, holder) = (document, show, Holder(document))
+        refunds = document.list("refunds").map(Refund.init)
+    }
 
     var id: String { document["order_id"]?.text ?? "" }
-    var name: String? { document["holder"]?.line("name") }
-    var address: String? { document["holder"]?["email"]?.text }
     var isValid: Bool { !document.list("tickets").isEmpty && !show.isCancelled }
+    var isReserved: Bool { document.isReservation && !show.isCancelled }
     /// Nodes of an earlier version don't tell it.
     var hasHistory: Bool { document["refunds"] != nil }
-    var refunds: [Refund] { document.list("refunds").map(Refund.init) }
+    var removals: [JSONValue] { document.list("removals") }
+
+    /// The order that this one has taken seats from, and the last order that has taken its seats.
+    var formerID: String? { document["exchange"]?["order_id"]?.text }
+    var nextID: String? { document["moved_to"]?.text }
+    var exchangedSeats: [String] { document["exchange"]?.seatIDs ?? [] }
+    var isReissue: Bool { document["exchange"]?["reissued"] != nil }
+
+    /// The holds of all dates of its subscription, in the order in which they are reserved. The
+    /// holds of another group are left out, because that group has its own mail.
+    var subscription: [HoldID] {
+        guard let own = document["hold_id"]?.text.flatMap({ HoldID($0) }) else { return [] }
+        var seen = Set<HoldID>()
+        let holds = (document["metadata"]?["sale_holds"]?.text ?? "").split(separator: " ")
+            .compactMap { HoldID(String($0)) }
+            .filter { $0.group == own.group && seen.insert($0).inserted }
+        return holds.contains(own) ? holds : []
+    }
 
     /// The refunds of seats that the order lost at that time.
-    func refunds(forSeatsAt time: WallTime) -> [Refund] {
-        refunds.filter { $0.at == time && $0.reason == .orderCancelled }
+    func refunds(forSeatsAt time: WallTime?) -> [Refund] {
+        refunds.filter { $0.at == time && $0.reason == .orderCancelled && !$0.isRenewed }
     }
 
     /// Whether the seats that the order lost at that time brought no money back. False if the
     /// history lacks a refund, because it may be theirs.
     func hasNoRefund(forSeatsAt time: WallTime) -> Bool {
         var known: Int64 = 0
-        for refund in self.refunds where !refund.isSurplus { known += refund.amount }
+        for refund in refunds where !refund.isSurplus && !refund.isRenewed {
+            known += refund.amount
+        }
         return refunds(forSeatsAt: time).isEmpty && document.money("amount") > 0
             && known >= document.money("refunded")
     }
 
     /// A cancelled order's `seat_ids` also has the seats that were cancelled earlier.
     var lastSeats: [String] {
-        let earlier = Set(document.list("removals").flatMap { $0.seatIDs })
+        let earlier = Set(removals.flatMap { $0.seatIDs })
         return document.seatIDs.filter { !earlier.contains($0) }
-    }
-
-    /// Only then may one letter have the codes and links of both orders.
-    func hasAddress(of other: Booking) -> Bool {
-        address != nil && address.map(EmailAddress.key) == other.address.map(EmailAddress.key)
-    }
-
-    /// Staff also pass tickets on by changing only the name. Another address alone is a correction.
-    func hasHolder(of other: Booking) -> Bool {
-        document["user_id"] == other.document["user_id"]
-            && (name == nil || other.name == nil || name?.lowercased() == other.name?.lowercased())
-    }
-
-    /// Whether the former order's address was probably mistyped, so a stranger may read its mail.
-    func correctsAddress(of former: Booking) -> Bool {
-        address != nil && !hasAddress(of: former) && hasHolder(of: former) && name == former.name
     }
 }
 
@@ -58,6 +67,10 @@ struct Refund {
     let id: String
     let at: WallTime?
     let reason: RefundReason?
+    /// Its creditor, if somebody else has got the order since.
+    let formerHolder: Holder?
+    /// Whether it is owed again, because the lost dispute that had covered it was won after all.
+    let isRenewed: Bool
     let amount, owed: Int64
     /// The money that has gone back, according to the ledger.
     let returned: Int64
@@ -78,6 +91,8 @@ struct Refund {
         let (provider, at) = (open?["provider"]?.text, refund.time("at"))
         (id, self.at) = (refund["refund_id"]?.text ?? "", at)
         reason = RefundReason(rawValue: refund["reason"]?.text ?? "")
+        formerHolder = refund["creditor"].flatMap { $0["former_holder"] == nil ? nil : Holder($0) }
+        isRenewed = refund["renewed"] != nil
         (amount, owed) = (refund.money("amount"), open?.money("amount") ?? 0)
         returned = movements.reduce(0) { $0 - $1.money("amount") }
         wentToCard = movements.last?["type"]?.text == Movement.Kind.refund.rawValue
@@ -103,6 +118,8 @@ extension JSONValue {
     var isReservation: Bool {
         self["status"]?.text == "pending" && self["payment"]?["reservation"] != nil
     }
+
+    var reservedAt: WallTime? { list("payments").last?.time("created_at") }
 
     /// A till that releases a reservation makes its payment `declined` instead.
     var isLapsedReservation: Bool {

@@ -5,31 +5,47 @@ import Primitives
 
 // The passages that letters are made of.
 extension Letter {
-    func section(about show: Show, _ more: [String?]) -> Section {
-        Section(
-            title: show.title,
-            lines: [words.text(of: show.start, in: show.zone)] + show.place
-                + more.compactMap(\.self)
-        )
+    /// Nil if the holder has no address.
+    init?(_ heading: KeyPath<Wording, String>, to holder: Holder, about show: Show) {
+        guard let address = holder.address else { return nil }
+        let words = Wording(language: holder.language ?? show.seller.language)
+        self.init(
+            recipient: address, seller: show.seller, words: words, title: show.title,
+            heading: words[keyPath: heading])
     }
 
-    /// Names the order, with its tickets and its link if it is valid.
-    /// - Parameter link: nil for no tickets.
-    mutating func add(_ order: Booking, link: String?) {
+    init?(_ heading: KeyPath<Wording, String>, to order: Booking) {
+        self.init(heading, to: order.holder, about: order.show)
+    }
+
+    func section(about show: Show, _ more: [String?]) -> Section {
+        let lines = [words.text(of: show.localStart)] + show.place + more.compactMap(\.self)
+        return Section(title: show.title, lines: lines)
+    }
+
+    /// Names the order, with its tickets and its link if it is valid, or with its reserved seats.
+    /// - Parameters:
+    ///   - holder: nil for the order's holder.
+    ///   - link: nil for no tickets.
+    mutating func add(_ order: Booking, of holder: Holder? = nil, link: String?) {
         let (show, document) = (order.show, order.document)
         let number = document.line("number").map { "\(words.order) \($0)" }
-        var section = section(about: show, [number, order.name])
+        var section = section(about: show, [number, (holder ?? order.holder).name])
+        let fares = document.list("seats").map { seat in
+            let type = seat.line("ticket_type").map { show.typeNames[$0] ?? $0 }
+            let price = seat["amount"]?.integer.map { words.text(of: $0, in: show.currency) }
+            return [type, price].compactMap(\.self).joined(separator: ", ")
+        }
         if order.isValid, let link {
             section.link = (words.open, link)
-            section.tickets = zip(document.list("tickets"), document.list("seats")).map {
-                ticket, seat in
-                let type = seat.line("ticket_type").map { show.typeNames[$0] ?? $0 }
-                let price = seat["amount"]?.integer.map { words.text(of: $0, in: show.currency) }
-                return Ticket(
-                    seat: show.name(ofSeat: ticket["seat_id"]?.text ?? ""),
-                    code: ticket.line("code") ?? "",
-                    fare: [type, price].compactMap(\.self).joined(separator: ", "))
+            section.tickets = zip(document.list("tickets"), fares).map { ticket, fare in
+                let seat = show.name(ofSeat: ticket["seat_id"]?.text ?? "")
+                return Ticket(seat: seat, code: ticket.line("code") ?? "", fare: fare)
             }
+        } else if order.isReserved {
+            section.lines += zip(document.seatIDs, fares).map { "\(show.name(ofSeat: $0)), \($1)" }
+        }
+        if section.link != nil || order.isReserved {
             let total = words.text(of: document.money("amount"), in: show.currency)
             section.total = "\(words.total) \(total)" + (seller.priceNote.map { "\n\($0)" } ?? "")
         }
@@ -59,6 +75,7 @@ extension Letter {
             }
         }
         if refunds.contains(where: \.isSurplus) { paragraphs.append(words.money.surplus) }
+        if refunds.contains(where: \.isRenewed) { paragraphs.append(words.money.renewed) }
         for (sentence, amount) in sums { add(words.money[keyPath: sentence], amount, order.show) }
     }
 

@@ -26,6 +26,7 @@ struct Letter {
     var paragraphs: [String] = []
     var sections: [Section] = []
     var calendar: [CalendarEntry] = []
+    var statements: [Told.Statement] = []
 
     var subject: String { "\(heading): \(title)" }
     var tickets: [Ticket] { sections.flatMap(\.tickets) }

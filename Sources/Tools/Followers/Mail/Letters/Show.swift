@@ -17,6 +17,7 @@ struct Show {
 
     let id, title: String
     let start: WallTime
+    let localStart: LocalTime
     let end: WallTime?
     let zone: String?
     let currency: Currency
@@ -27,13 +28,13 @@ struct Show {
     let seller: Seller
     private let venue: Venue
 
-    init?(_ event: JSONValue, _ venue: Venue, _ seller: Seller) {
+    init?(_ event: JSONValue, _ localStart: LocalTime, _ venue: Venue, _ seller: Seller) {
         guard let id = event["event_id"]?.text, let start = event.time("starts_at") else {
             return nil
         }
         (self.id, self.start, self.venue, self.seller) = (id, start, venue, seller)
         (title, end) = (event.line("name") ?? "", event.time("ends_at"))
-        zone = event["time_zone"]?.text
+        (zone, self.localStart) = (event["time_zone"]?.text, localStart)
         currency = Currency(event["currency"]?.text ?? "")
         isCancelled = event["status"]?.text == "cancelled"
         place = [venue.name] + event.lines("venue_address")
@@ -48,6 +49,14 @@ struct Show {
     }
 
     func names(ofSeats ids: [String]) -> String { ids.map(name).joined(separator: ", ") }
+}
+
+/// A time as the venue's clocks show it.
+struct LocalTime {
+    let year, day, hour, minute: Int32
+    /// 0 for January, and for Sunday.
+    let month, weekday: Int
+    let zone: String
 }
 
 /// The shop. The sender stands in for the facts that it lacks.

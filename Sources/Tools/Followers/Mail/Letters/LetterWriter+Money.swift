@@ -1,0 +1,123 @@
+import CommandSupport
+import HTTPProtocol
+import Inventory
+import Primitives
+
+// A refund is announced to its payee alone: in the letter about its cause if that goes to them, and
+// otherwise in a letter of its own.
+extension LetterWriter {
+    /// A letter about money has no tickets this long after the show.
+    private static let ticketsAgeMax = Milliseconds.seconds(86_400)
+
+    func refund(_ subject: Booking) throws(TooEarly) -> Letter? {
+        let order = facts.order(withRefundsOf: notice, likely: subject)
+        let refunds = order.refunds.filter(notice.concerns)
+        let payee = refunds.first.map { facts.payee(of: $0, in: order) } ?? facts.holder(of: order)
+        guard var letter = Letter(\.refund, to: payee.holder, about: order.show) else { return nil }
+        if notice.kind == .debt, refunds.allSatisfy({ causeTells($0, of: order, to: payee) }) {
+            // Until that letter is sent, the order may still change hands.
+            guard facts.unsent.contains(where: \.isAboutLostSeats) else { return nil }
+            throw TooEarly(awaited: "the letter about its cause")
+        }
+        if hasNews(refunds) {
+            try add(refunds, of: order, to: &letter)
+        } else if refunds.isEmpty, !facts.isComplete {
+            // The refund is for an order that can't be found, so only the notice knows about it.
+            letter.add(letter.words.money.due, notice.number, order.show)
+        }
+        return letter.paragraphs.isEmpty ? nil : finish(letter, to: payee)
+    }
+
+    /// Money goes back to the card that paid, even if somebody else has the tickets now. Money that
+    /// a person pays out is promised only to its payee.
+    func refund(toPayer paid: Booking) -> Letter? {
+        let order = facts.order(withRefundsOf: notice, likely: facts[notice.otherOrder] ?? paid)
+        guard let refund = order.refunds.first(where: notice.concerns) else { return nil }
+        let (payer, payee) = (facts.holder(of: paid), facts.payee(of: refund, in: order).holder)
+        let isOwn = payer.holder.isSame(as: payee)
+        let isToCard = paid.document["payment"]?["provider"]?.text != PaymentRow.external
+        // An address without a name may have corrected the payer's.
+        let mayBeOwn = payee.user == payer.holder.user && payee.name == nil
+        let isBounced = refund.isByHand && !isOwn
+        guard isOwn ? payee.address == nil : isToCard && !mayBeOwn && !facts.isHandedOver,
+            !payee.has(payer.holder.address), !(isBounced && notice.isAboutArrival),
+            hasNews([refund]),
+            var letter = Letter(\.refund, to: payer.holder, about: payer.order.show)
+        else { return nil }
+        letter.paragraphs = [letter.words.money.toPayer(order.show.title)]
+        if isBounced {
+            letter.add(letter.words.money.bounced, refund.amount, order.show)
+        } else {
+            letter.add([refund], of: order)
+        }
+        letter.statements = [statement(about: refund)]
+        return finish(letter, to: payer)
+    }
+
+    /// What an exchange has cost or given back.
+    func addDifference(of order: Booking, to letter: inout Letter) throws(TooEarly) {
+        guard let former = facts[order.formerID], !order.isReissue else { return }
+        let time = facts.timeOfExchange(order, from: former)
+        if former.holder.has(letter.recipient) || former.holder.isSame(as: order.holder) {
+            if time == nil { throw TooEarly(awaited: "the last step of an exchange") }
+            let id = order.document["payment"]?["payment_id"]
+            let paid = order.document.list("payments").first { $0["payment_id"] == id }
+            letter.add(letter.words.money.surcharge, paid?.money("amount") ?? 0, order.show)
+        }
+        let refunds = former.refunds(forSeatsAt: time)
+        if !refunds.isEmpty { try add(refunds, of: former, to: &letter) }
+    }
+
+    /// Adds those of the refunds that belong to the letter's recipient.
+    func add(_ refunds: [Refund], of order: Booking, to letter: inout Letter) throws(TooEarly) {
+        let recipient = letter.recipient
+        func own(_ refunds: [Refund], of order: Booking) -> [Refund] {
+            refunds.filter { facts.payee(of: $0, in: order).holder.has(recipient) }
+        }
+        let refunds = own(refunds, of: order)
+        if refunds.contains(where: \.isBeingPassedOn) {
+            throw TooEarly(awaited: "the event that has the money")
+        }
+        letter.add(refunds, of: order)
+        letter.statements += refunds.map(statement)
+        // A debt stays with the order that was reissued.
+        let issues = sequence(first: order) { $0.isReissue ? facts[$0.formerID] : nil }
+        let owed = issues.flatMap { own($0.refunds, of: $0) }.filter { !$0.isSurplus }.owed
+        if owed > refunds.owed { letter.add(letter.words.money.owedInAll, owed, order.show) }
+    }
+
+    func hasNews(_ refunds: [Refund]) -> Bool {
+        refunds.contains { refund in
+            !(notice.isAboutArrival && (refund.wasPrompt || refund.wait != nil))
+                && told.isNews(statement(about: refund), in: notice)
+        }
+    }
+
+    private func statement(about refund: Refund) -> Told.Statement {
+        Told.Statement(
+            topic: notice.kind == .payer ? "payer of \(refund.id)" : refund.id,
+            state: "\(refund.returned) \(refund.wait?.rawValue ?? "")")
+    }
+
+    /// Whether the letter about the refund's cause reaches its payee.
+    private func causeTells(_ refund: Refund, of order: Booking, to payee: Facts.Payee) -> Bool {
+        let readers = [order, facts.successor(of: order, at: refund.at)]
+        return !refund.isRenewed
+            && (refund.reason == .goodwill
+                || readers.contains { payee.holder.has($0?.holder.address) })
+    }
+
+    private func finish(_ letter: Letter, to payee: Facts.Payee) -> Letter {
+        var letter = letter
+        let order = payee.order
+        let isOver = (order.show.end ?? order.show.start) + Self.ticketsAgeMax < notice.at
+        let hasTickets = order.isValid && !isOver && !payee.isFormer
+        if hasTickets { letter.paragraphs.append(letter.words.validBelow) }
+        letter.add(order, of: payee.holder, link: hasTickets ? link(to: order) : nil)
+        return letter
+    }
+}
+
+extension [Refund] {
+    fileprivate var owed: Int64 { reduce(0) { $0 + $1.owed } }
+}

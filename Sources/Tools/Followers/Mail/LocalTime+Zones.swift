@@ -1,0 +1,46 @@
+import CommandSupport
+import Glibc
+import Primitives
+import SystemIO
+
+extension LocalTime {
+    /// Use it before other threads start. Adding a variable can crash their `getenv`, but changing
+    /// one can't.
+    static let machineZone = {
+        setenv("TZ", ":/etc/localtime", 0)
+        return String(cString: getenv("TZ"))
+    }()
+
+    /// The time in the zone, or in UTC if this machine doesn't know the zone.
+    init(_ time: WallTime, in zone: String?) {
+        var (seconds, parts, name) = (Int(time.rawValue / 1_000), tm(), "UTC")
+        if let zone, let file = Self.file(ofZone: zone) {
+            // The C library has only one zone at a time, and only this thread uses it.
+            let former = Self.machineZone
+            setenv("TZ", ":\(file)", 1)
+            tzset()
+            localtime_r(&seconds, &parts)
+            setenv("TZ", former, 1)
+            name = zone
+        } else {
+            gmtime_r(&seconds, &parts)
+        }
+        self.init(
+            year: parts.tm_year + 1_900, day: parts.tm_mday, hour: parts.tm_hour,
+            minute: parts.tm_min, month: Int(parts.tm_mon), weekday: Int(parts.tm_wday), zone: name)
+    }
+
+    /// Browsers still use old names such as Asia/Calcutta. Debian 13 and Ubuntu 24.04 have no files
+    /// for them, but `tzdata.zi` lists each as a line `L NEW OLD`.
+    private static func file(ofZone name: String) -> String? {
+        let folder = getenv("TZDIR").map { String(cString: $0) } ?? "/usr/share/zoneinfo"
+        if FileSystem.isFile("\(folder)/\(name)") { return "\(folder)/\(name)" }
+        let lines = ((try? readFile("\(folder)/tzdata.zi")) ?? []).split(separator: 0x0A)
+        for line in lines where line.first == UInt8(ascii: "L") {
+            let words = String(decoding: line, as: UTF8.self).split(separator: " ")
+            guard words.count == 3, words[2] == name else { continue }
+            if FileSystem.isFile("\(folder)/\(words[1])") { return "\(folder)/\(words[1])" }
+        }
+        return nil
+    }
+}

@@ -1,0 +1,154 @@
+import CommandSupport
+import HTTPProtocol
+import Testing
+
+@testable import Followers
+
+struct LetterTests {
+    private let theatre: Theatre
+    private var hamlet: String { theatre.shows[0] }
+
+    init() throws { theatre = try Theatre() }
+
+    private func buy(by way: String, _ fields: String = person("Ann")) throws -> String {
+        try theatre.commit(theatre.hold(2, at: hamlet, fields), by: way)
+    }
+
+    @discardableResult
+    private func only(
+        _ subject: String, to mailbox: String = "Ann", _ passages: String...,
+        sourceLocation: SourceLocation = #_sourceLocation
+    ) throws -> Letter {
+        let letters = try theatre.mail()
+        try #require(letters.count == 1, "\(letters.map(\.text))", sourceLocation: sourceLocation)
+        let letter = letters[0]
+        #expect(
+            [letter.subject, letter.mailbox] == [subject, mailbox], sourceLocation: sourceLocation)
+        for passage in passages {
+            #expect(letter.text.contains(passage), "\(letter.text)", sourceLocation: sourceLocation)
+        }
+        return letter
+    }
+
+    // MARK: reservations
+
+    @Test func aReservationsNewPhoneNumberGetsNoLetterButItsNewAddressDoes() throws {
+        let order = try buy(by: "reservation", person("Ann", address: "typo"))
+        try only("Your reservation: Hamlet", to: "typo", "80.00 EUR is due", "Stalls A-1, 40.00")
+        try theatre.ask("PATCH /orders/\(order)", #""metadata":{"phone":"020 7946 0000"}"#)
+        #expect(try theatre.mail().isEmpty)
+        try theatre.ask("PATCH /orders/\(order)", person("Ann"))
+        #expect(try only("Your order has changed: Hamlet", "80.00 EUR is due").secrets.isEmpty)
+    }
+
+    @Test func aReservationThatIsAlreadyPaidGetsOnlyItsTickets() throws {
+        try theatre.report("succeeded", of: buy(by: "reservation"))
+        try only("Your tickets: Hamlet")
+    }
+
+    @Test func aReservationThatIsReleasedAndMadeAgainIsAnnouncedAgain() throws {
+        let hold = try theatre.hold(2, at: hamlet, person("Ann"))
+        for _ in 0..<2 {
+            let order = try theatre.commit(hold, by: "reservation")
+            try only("Your reservation: Hamlet", "80.00 EUR is due")
+            try theatre.report("failed", of: order)
+            try only("Your reservation has ended: Hamlet", "nothing to pay")
+        }
+    }
+
+    @Test func aReservationThatOutlastsItsShowIsCalledEnded() throws {
+        _ = try buy(by: "reservation")
+        try only("Your reservation: Hamlet")
+        let end = #""starts_at":"2026-11-22T10:40:00Z","ends_at":"2026-11-22T10:45:00Z""#
+        try theatre.ask("PATCH /events/\(hamlet)", end)
+        try only("New date: Hamlet", "stay reserved")
+        for _ in 0..<15 { theatre.pass(seconds: 60) }
+        try only("Your reservation has ended: Hamlet", "nothing to pay")
+    }
+
+    @Test func aCancelledShowsReservationGetsOneLetter() throws {
+        _ = try buy(by: "reservation")
+        try theatre.ask("PATCH /events/\(hamlet)", #""status":"cancelled""#)
+        try only("The show is cancelled: Hamlet", "nothing to pay")
+    }
+
+    @Test func aSubscriptionGetsOneLetterWithTheSumOfItsDates() throws {
+        let holds = try theatre.shows.map { try theatre.hold(1, at: $0, person("Ann")) }
+        let ids = holds.map { $0.word("hold_id") }
+        let form = #""metadata":{"sale_holds":"\#(ids.joined(separator: " "))"}"#
+        for id in ids { try theatre.ask("PATCH /reservations/\(id)", form) }
+        let first = try theatre.commit(holds[0], by: "reservation")
+        #expect(try theatre.mail().isEmpty)
+        _ = try theatre.commit(holds[1], by: "reservation")
+        try only("Your reservation: Hamlet", "70.00 EUR is due", "Tosca")
+        try theatre.report("failed", of: first)
+        try only("Your reservation has ended: Hamlet", "30.00 EUR is due", "Tosca")
+    }
+
+    @Test func aReservationCannotClaimTheDatesOfAnotherSale() throws {
+        let other = try theatre.hold(1, at: theatre.shows[1], person("Ann"))
+        _ = try theatre.commit(other, by: "reservation")
+        try only("Your reservation: Tosca")
+        let hold = try theatre.hold(1, at: hamlet, person("Ann"))
+        let ids = "\(hold.word("hold_id")) \(other.word("hold_id")) hold_x ../keys"
+        try theatre.ask(
+            "PATCH /reservations/\(hold.word("hold_id"))", #""metadata":{"sale_holds":"\#(ids)"}"#)
+        _ = try theatre.commit(hold, by: "reservation")
+        try only("Your reservation: Hamlet", "40.00 EUR is due")
+    }
+
+    @Test(arguments: ["de", "fr", "es", "it"])
+    func aReservationNamesItsAmountInTheHoldersLanguage(language: String) throws {
+        let holder =
+            #""user_id":"u","holder":{"email":"Ann@example.org","language":"\#(language)"}"#
+        _ = try buy(by: "reservation", holder)
+        let letter = try only("\(Wording(language: language).reserved): Hamlet")
+        #expect(letter.words.language == language && letter.paragraphs[0].contains("80,00 EUR"))
+    }
+
+    // MARK: money
+
+    @Test func aLateCancellationTellsTheNextHolderTheSeatsAndTheCreditorTheMoney() throws {
+        let order = try buy(by: "cash")
+        try only("Your tickets: Hamlet")
+        try theatre.ask("POST /orders/\(order)/cancel", #""seat_ids":["S-A-1"]"#)
+        try theatre.ask("PATCH /orders/\(order)", person("Bob"))
+        let letters = try theatre.mail()
+        let owed = letters.filter { $0.text.contains("We owe you 40.00 EUR") }
+        #expect(owed.map(\.mailbox) == ["Ann"] && owed.flatMap(\.secrets).isEmpty)
+        #expect(letters.contains { $0.mailbox == "Bob" && $0.tickets.count == 1 })
+    }
+
+    @Test func theNextHolderOfThePaidOrderHearsNothingOfARefundToItsCard() throws {
+        let paid = try buy(by: "tok_visa")
+        let exchange = #""exchange":{"order_id":"\#(paid)","seat_ids":["S-A-1"]}"#
+        let hold = try theatre.hold(1, at: hamlet, "\(person("Ann")),\(exchange)")
+        let kept = try theatre.commit(hold, by: "cash")
+        try theatre.ask("PATCH /orders/\(paid)", person("Bob"))
+        _ = try theatre.mail()
+        try theatre.ask("POST /orders/\(kept)/cancel")
+        try only("Your order is cancelled: Hamlet", "40.00 EUR has been refunded")
+    }
+
+    @Test func aRestartAfterACancellationsLetterDoesNotRepeatItsRefund() throws {
+        let order = try buy(by: "cash")
+        try only("Your tickets: Hamlet")
+        try theatre.ask("POST /orders/\(order)/cancel")
+        theatre.forgetsEachLetter = true
+        try only("Your order is cancelled: Hamlet", "We owe you 80.00 EUR")
+    }
+
+    @Test(arguments: [false, true])
+    func aRefundThatIsDueAgainAfterAWonDisputeIsAnnounced(isLate: Bool) throws {
+        let order = try buy(by: "tok_visa")
+        let payment = try theatre.order(order).list("payments")[0]
+        try theatre.endDispute(of: payment, as: "lost")
+        try only("Your tickets: Hamlet")
+        try theatre.ask("POST /orders/\(order)/cancel")
+        if !isLate { try only("Your order is cancelled: Hamlet", "already returned 80.00 EUR") }
+        try theatre.endDispute(of: payment, as: "won")
+        let letters = try theatre.mail().map(\.text)
+        #expect(letters.count == (isLate ? 2 : 1) && !letters.joined().contains("no refund"))
+        #expect(letters.last?.contains(/due again\.\s+80.00 EUR has been refunded/) == true)
+    }
+}

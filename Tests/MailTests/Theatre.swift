@@ -1,0 +1,183 @@
+import CommandSupport
+import HTTPProtocol
+import Inventory
+import Primitives
+import TestSupport
+import Testing
+
+@testable import Followers
+@testable import Fuzzing
+
+/// A node with two shows and a manual clock, and the mail program without its mail server.
+final class Theatre {
+    private let stage: NodeStage
+    private let folder: TemporaryDirectory
+    private var outbox: Outbox
+    private var told = Told()
+    private var cursor = ""
+    private var (counter, seatsSold) = (0, 0)
+    /// As if the program were restarted after each letter.
+    var forgetsEachLetter = false
+    /// Seats cost 40.00 at the first, and 30.00 at the second.
+    private(set) var shows: [String] = []
+
+    init() throws {
+        stage = try NodeStage(Inventory(shardCount: 2), hasLimits: false)
+        folder = try TemporaryDirectory()
+        outbox = try Outbox(folder.file("outbox"))
+        let rows = #"[{"id":"A","seats":{"from":1,"to":400}}]"#
+        let hall = #""name":"Hall","sections":[{"id":"S","name":"Stalls","rows":\#(rows)}]"#
+        let venue = try ask("POST /venues", hall).word("venue_id")
+        for (name, price) in [("Hamlet", 4_000), ("Tosca", 3_000)] {
+            let show = #"""
+                "name":"\#(name)","venue_id":"\#(venue)","starts_at":"2026-11-29T19:30:00Z",
+                "currency":"EUR","prices":{"S":\#(price)}
+                """#
+            shows.append(try ask("POST /events", show).word("event_id"))
+        }
+    }
+
+    // MARK: the node
+
+    /// A call that must succeed. The node then finishes what it has begun.
+    /// - Parameter fields: the body, without its braces.
+    @discardableResult
+    func ask(_ call: String, _ fields: String = "") throws -> JSONValue {
+        let answer = try send(call, body: "{\(fields)}")
+        try #require(answer["code"] == nil, "\(call) \(fields): \(answer)")
+        pass(seconds: 1)
+        return answer
+    }
+
+    /// Nil if it isn't found.
+    func read(_ path: String) throws -> JSONValue? {
+        let answer = try send("GET \(path)", body: "")
+        if answer["code"]?.text == "not_found" { return nil }
+        try #require(answer["code"] == nil, "\(path): \(answer)")
+        return answer
+    }
+
+    func order(_ id: String) throws -> JSONValue { try #require(try read("/orders/\(id)")) }
+
+    func pass(seconds: Int64) { stage.pass(.seconds(seconds)) }
+
+    private func send(_ call: String, body: String) throws -> JSONValue {
+        let signature = NodeStage.signature(of: Array(body.utf8), at: stage.now.wall)
+        let lines = [
+            "\(call) HTTP/1.1", "Host: a", "Connection: close", "Idempotency-Key: k\(next())",
+            "Authorization: Bearer \(NodeStage.key)", "Stripe-Signature: \(signature)",
+            "Content-Type: application/json", "Content-Length: \(body.utf8.count)", "", body,
+        ]
+        let answer = try stage.send(Array(lines.joined(separator: "\r\n").utf8))
+        return answer.body.isEmpty ? .null : try JSONValue(parsing: answer.body)
+    }
+
+    private func next() -> Int {
+        counter += 1
+        return counter
+    }
+
+    // MARK: the box office
+
+    /// Seats that nobody has had at either show, as JSON.
+    func newSeats(_ count: Int) -> String {
+        seatsSold += count
+        return "\((0..<count).map { "S-A-\(seatsSold - $0)" })"
+    }
+
+    func hold(_ count: Int, at show: String, _ fields: String) throws -> JSONValue {
+        let seats = #""client_reservation_id":"h\#(next())","seat_ids":\#(newSeats(count))"#
+        return try ask("POST /events/\(show)/reservations", "\(seats),\(fields)")
+    }
+
+    /// - Parameter way: `cash`, `reservation`, or a card's token.
+    /// - Returns: the order's id.
+    func commit(_ hold: JSONValue, by way: String) throws -> String {
+        let amount = hold.money("amount")
+        let cash = #""paid":{"method":"cash","reference":"R","amount":\#(amount),"currency":"EUR"}"#
+        let ways = ["cash": cash, "reservation": #""paying":{"reservation":true}"#]
+        let payment = amount <= 0 ? "" : ways[way] ?? #""payment_token":"\#(way)""#
+        return try ask("POST /reservations/\(hold.word("hold_id"))/commit", payment)
+            .word("order_id")
+    }
+
+    /// A till's report about a reservation.
+    func report(_ status: String, of id: String) throws {
+        let payment = try order(id)["payment"]?.word("payment_id") ?? ""
+        try ask("POST /payments/\(payment)", #""status":"\#(status)","reference":"R""#)
+    }
+
+    /// The bank's decision about all of a card payment.
+    func endDispute(of payment: JSONValue, as status: String) throws {
+        let notice = #"""
+            "id":"evt_\#(next())","type":"t","created":1,"data":{"object":"dispute",
+            "payment_id":"\#(payment.word("reference"))","amount":\#(payment.money("amount")),
+            "attempt_id":"\#(payment.word("payment_id"))","currency":"EUR","status":"\#(status)",
+            "dispute_id":"dp_1"}
+            """#
+        try ask("POST /payments/webhooks/simulated", notice)
+    }
+
+    /// The changes after the cursor, which it moves.
+    func changes(after cursor: inout String) throws -> [ChangePage.Change] {
+        let page = try #require(ChangePage(try read("/changes?after=\(cursor)")))
+        cursor = page.next
+        return page.changes.isEmpty ? [] : try page.changes + changes(after: &cursor)
+    }
+
+    // MARK: the mail
+
+    /// The letters about all changes since the last call, except those that have to wait. Expects
+    /// the same letters if changes are read again, or if an attempt is repeated.
+    func mail() throws -> [Letter] {
+        let lookup = Lookup(try #require(Correspondent(typed: "box@localhost")), read: read)
+        var again = cursor
+        let notices = try changes(after: &cursor).flatMap(Notice.all)
+        #expect(try changes(after: &again).flatMap(Notice.all) == notices)
+        for notice in notices where notice.subject.isEmpty {
+            try lookup.address(notice) { try outbox.add($0) }
+        }
+        try outbox.add(notices.filter { !$0.subject.isEmpty })
+        var letters: [Letter] = []
+        for notice in outbox.due(at: .zero) {
+            let facts = try lookup.facts(for: notice, unsent: outbox.notices)
+            func write() throws -> Letter? {
+                try LetterWriter(notice: notice, facts: facts, told: told, shopURL: "").letter()
+            }
+            do {
+                if let letter = try write() {
+                    told.note(letter, for: notice)
+                    #expect(try write()?.text == letter.text)
+                    letters.append(letter)
+                    if forgetsEachLetter { told = Told() }
+                }
+                try outbox.remove(notice)
+            } catch is LetterWriter.TooEarly {}
+        }
+        return letters
+    }
+
+    var hasUnsentMail: Bool { !outbox.isEmpty }
+}
+
+extension JSONValue {
+    func word(_ key: String) -> String { self[key]?.text ?? "" }
+}
+
+/// A user with a holder, as fields of a body.
+func person(_ name: String, user: String? = nil, address: String? = nil) -> String {
+    let holder = #"{"name":"\#(name)","email":"\#(address ?? name)@example.org"}"#
+    return #""user_id":"\#(user ?? name)","holder":\#(holder)"#
+}
+
+extension Letter {
+    /// The address without its domain.
+    var mailbox: String { String(recipient.text.prefix { $0 != "@" }) }
+
+    /// Everything that opens an order or a door.
+    var secrets: [String] {
+        let links = sections.map(\.link?.url) + calendar.map(\.link)
+        return tickets.map(\.code)
+            + links.compactMap { $0?.split(separator: "/").last }.map(String.init)
+    }
+}
