@@ -5,8 +5,8 @@ import Primitives
 struct EntryFacts {
     /// The provider's reports on payments.
     var observed: [ObservePayment] = []
-    /// Payments whose result their seller has reported.
-    var settled: [PaymentID] = []
+    /// The sellers' reports on payments.
+    var settled: [SettlePayment] = []
     /// How long ended holds are remembered. Nil if the entry forgets none.
     var window: Milliseconds?
     /// Whether the feed reports changes to orders.
@@ -30,6 +30,11 @@ struct EntryFacts {
     var bySellers: Set<HoldID> = []
     /// New holds that sellers ask for, even with a buyer's ticket.
     var atTills: Set<HoldID> = []
+    /// Holds that sellers change, at a level where that includes reservations.
+    var changedAtTills: Set<HoldID> = []
+    var tellsOfReservations = false
+    /// Whether a lost dispute can still be won.
+    var reversesDisputes = false
     /// Whether seats that are added to a hold need a turn, and a presale's don't.
     var keepsTurns = false
     /// Events that a command cancels at once.
@@ -50,7 +55,8 @@ struct EntryFacts {
     var hasPaymentReports: Bool { !observed.isEmpty || !settled.isEmpty }
 
     func speak(of payment: PaymentID) -> Bool {
-        observed.contains { $0.payment == payment } || settled.contains(payment)
+        observed.contains { $0.payment == payment }
+            || settled.contains { $0.payment == payment }
     }
 }
 
@@ -64,10 +70,12 @@ extension EntryFacts {
         boundsWishes = level >= .tenth
         inheritsTypes = level >= .tenth
         storesDateHistory = level >= .eleventh
+        tellsOfReservations = level >= .twelfth
+        reversesDisputes = level >= .twelfth
         for command in commands {
             switch command.unsigned {
             case .shard(_, .observePayment(let word)): observed.append(word)
-            case .shard(_, .settlePayment(let word)): settled.append(word.payment)
+            case .shard(_, .settlePayment(let word)): settled.append(word)
             case .shard(_, .expireDue(let step)): window = step.replayWindow
             case .shard(_, .archiveEvent(let step)):
                 archiveAges[step.event] = .seconds(Int64(step.ageMinSeconds))
@@ -85,6 +93,7 @@ extension EntryFacts {
             case .shard(_, .amendHold(let amendment)):
                 amended.insert(amendment.hold)
                 if amendment.isBySeller { bySellers.insert(amendment.hold) }
+                if amendment.isBySeller, level >= .twelfth { changedAtTills.insert(amendment.hold) }
             case .shard(_, .correctOrder(let correction)):
                 if case .reissue(let reissue) = correction.action { asked.insert(reissue.hold) }
             case .shard(_, .cancelOrder(let word)):

@@ -3,7 +3,8 @@ import Inventory
 extension PaymentRow {
     /// The rules that this row breaks by replacing `before`.
     /// - Parameter feed: the feed rows of the same entry.
-    func flaws(after before: PaymentRow?, told feed: [FeedRow]) -> [Violation] {
+    func flaws(after before: PaymentRow?, told feed: [FeedRow], _ words: EntryFacts) -> [Violation]
+    {
         var flaws: [Violation] = []
         if let before, !before.status.isOpen, cause != before.cause {
             flaws.append(Violation(.refusalStays, "\(self) after \(before)"))
@@ -12,7 +13,9 @@ extension PaymentRow {
         let isKept =
             former.count <= disputes.count
             && zip(former, disputes).allSatisfy { old, new in
-                old.reference == new.reference && (old.status == .open || old == new)
+                let isReversed = words.reversesDisputes && (old.status, new.status) == (.lost, .won)
+                return old.reference == new.reference
+                    && (old.status == .open || old == new || isReversed)
             }
         if !isKept {
             flaws.append(Violation(.disputeCloses, "\(disputes) after \(former)"))

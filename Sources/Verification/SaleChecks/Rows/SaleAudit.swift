@@ -55,7 +55,7 @@ package struct SaleAudit {
                         "event \(event.number): \(counts), by its rows \(counted)"))
             }
         }
-        violations += checkPayments(words, deltas)
+        violations += checkPayments(words, deltas, inventory)
         return reportsKnownFaults
             ? violations
             : violations.filter { violation in
@@ -65,7 +65,7 @@ package struct SaleAudit {
 
     /// A payment ends with its final report, even if that report is refused.
     private mutating func checkPayments(
-        _ words: EntryFacts, _ deltas: [ShardDelta]
+        _ words: EntryFacts, _ deltas: [ShardDelta], _ inventory: Inventory
     ) -> [Violation] {
         for row in deltas.lazy.flatMap(\.changes.payments) {
             openPayments[row.id] = row.status.isOpen ? row.provider == PaymentRow.external : nil
@@ -75,9 +75,27 @@ package struct SaleAudit {
                 openPayments[$0.payment] != nil && !refunds.contains($0.refund)
             }
             .map(\.payment)
-            + words.settled.filter { openPayments[$0] == true }
+            + words.settled.filter {
+                openPayments[$0.payment] == true && !mayStayOpen(after: $0, words, inventory)
+            }.map(\.payment)
         refunds.formUnion(deltas.lazy.flatMap(\.changes.refunds).map(\.id))
         return ended.map { Violation(.lastWordEnds, "\($0.text) is still open") }
+    }
+
+    /// A till must not take another amount than it expects, nor money for a cancelled show.
+    private func mayStayOpen(
+        after report: SettlePayment, _ words: EntryFacts, _ inventory: Inventory
+    ) -> Bool {
+        guard report.isPaid, let payment = inventory.payment(report.payment),
+            let order = inventory.order(payment.order)
+        else { return false }
+        if let expected = report.expectedAmount,
+            expected != payment.amount || words.changedAtTills.contains(payment.hold)
+        {
+            return true
+        }
+        return order.event.content.status == .cancelled
+            && order.payments.contains { $0.id == payment.id && $0.isReservation }
     }
 
     /// Reports background work that is due at this time, but isn't done.

@@ -37,6 +37,7 @@ package struct ShardAudit {
     private(set) var features = FeatureAudits()
     private var terms = TermsAudit()
     private var feed = FeedAudit()
+    private var reservations = ReservationAudit()
     private var violations: [Violation] = []
 
     package init(_ shard: ShardID) { self.shard = shard }
@@ -78,6 +79,7 @@ package struct ShardAudit {
             expect(seats.isEmpty, .termsOfSale, "nobody has released \(seats)")
         }
         terms.note(changes)
+        violations += reservations.take(delta, orders, words)
         for change in changes.seats { step(change, at: delta.clock, words) }
         for number in changes.forgottenHolds {
             let row = changes.holds.last { $0.number == number } ?? holds[number]
@@ -104,7 +106,7 @@ package struct ShardAudit {
             violations += row.feeFlaws(after: orders.updateValue(row, forKey: row.number), words)
         }
         for row in changes.payments {
-            violations += row.flaws(after: payments[row.number], told: changes.feed)
+            violations += row.flaws(after: payments[row.number], told: changes.feed, words)
             note(row)
         }
         for row in changes.refunds { note(row) }
@@ -144,13 +146,17 @@ package struct ShardAudit {
         let isKept =
             (before.state, after.state) == (.booked, .booked)
             && terms.isKept(change.seat, byHold: after.holdNumber)
+        // A seat joins a reservation as it would join any other hold.
+        let joins =
+            after.state == .paymentPending && before.holdNumber == 0
+            && reservations.unlocked.contains(after.holdNumber)
         expect(
-            isKept || before.state.mayBecome(after.state, isAllotted: isAllotted), .oneClaimASeat,
-            "\(change)")
+            isKept || before.state.mayBecome(joins ? .held : after.state, isAllotted: isAllotted),
+            .oneClaimASeat, "\(change)")
         if before.holdNumber != 0, after.holdNumber != 0, !isKept {
             expect(before.holdNumber == after.holdNumber, .oneClaimASeat, "\(change)")
         }
-        if before.state == .paymentPending {
+        if before.state == .paymentPending, !reservations.unlocked.contains(before.holdNumber) {
             expect(
                 hasPaymentReport(words, onHold: before.holdNumber, at: clock), .lockHolds,
                 "\(change) without the provider's word")
@@ -220,7 +226,7 @@ package struct ShardAudit {
     }
 
     private func amountGivenBack(ofPayment number: UInt64) -> Int64 {
-        refundsOfPayment[number, default: []].reduce(0) { $0 + (refunds[$1]?.amount ?? 0) }
+        refundsOfPayment[number, default: []].reduce(0) { $0 + (refunds[$1]?.netAmount ?? 0) }
     }
 
     // MARK: the organizer's terms
