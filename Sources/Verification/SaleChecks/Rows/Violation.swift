@@ -31,6 +31,11 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case chargedAsShown = "a buyer is charged what they were shown"
         case ownChargesNothing = "a cluster without a provider charges nobody"
         case ledgerMatches = "the ledger matches the provider's"
+        case ledgerNamesPeople = "the ledger has what each person paid and got"
+        case debtsListed = "a debt is listed until it is paid"
+        case oneCreditor = "a debt has one creditor and one order"
+        case paidOnce = "a debt is paid out once"
+        case correctionsStay = "an exchange keeps a corrected address"
         case ledgerOnlyGrows = "the ledger's past never changes"
         case oneOutcomeAKey = "one accepted outcome per idempotency key"
         /// Opening, prices, times and limits.

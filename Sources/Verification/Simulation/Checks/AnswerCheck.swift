@@ -24,6 +24,8 @@ package struct AnswerCheck {
         case wish(WishID, EventID, fingerprint: UInt64)
         case seatMap(EventID, SeatSummary)
         case orders(OrderQuery, fingerprint: [UInt64])
+        case debts(OpenRefundQuery, organization: String?, [OpenRefund])
+        case debtsOfOrder(OrderID, [OpenRefund])
     }
 
     /// The answer to a read of an event's seats.
@@ -166,7 +168,7 @@ package struct AnswerCheck {
     ) -> Question? {
         switch operation {
         case .write(let write):
-            guard let fingerprint = answer.writeFingerprint,
+            guard let fingerprint = answer.writeFingerprint, !write.isRefusedByLeader(answer),
                 let command = write.command(paymentDeadline: paymentDeadline)?.atAnyProvider
             else { return nil }
             guard case .hold = write, answer.isNewHold else {
@@ -188,6 +190,12 @@ package struct AnswerCheck {
         case .read(.orders(let query), .linearizable):
             guard case .orders(let page) = answer else { return nil }
             return .orders(query, fingerprint: page.orders.map(\.fingerprint))
+        case .read(.by(let key, .feature(.openRefunds(let query))), _):
+            guard case .feature(.openRefunds(let page)) = answer else { return nil }
+            return .debts(query, organization: key.organization, page.rows.map(\.refund))
+        case .read(.by(_, .order(let id)), _):
+            guard case .outcome(.order(let order, _)) = answer else { return nil }
+            return .debtsOfOrder(id, order.openRefunds)
         case .read, .administer:
             return nil
         }
@@ -331,8 +339,9 @@ package struct AnswerCheck {
             switch open[slot].question {
             case .command(_, _, .application): break
             case .command(let command, let fingerprint, .applicationOrState):
+                let signed = command.signed(as: open[slot].call.operation)
                 open[slot].isExplained =
-                    inventory.answer(to: command, at: now, by: level)?.fingerprint == fingerprint
+                    inventory.answer(to: signed, at: now, by: level)?.fingerprint == fingerprint
                     && isLimitReached(open[slot].call, at: now)
             case .hold(let hold, let fingerprint):
                 let view = inventory.hold(hold, at: now)
@@ -346,6 +355,11 @@ package struct AnswerCheck {
             case .orders(let query, let fingerprint):
                 let orders = inventory.orders(ofUser: query.user, limit: query.limit)
                 open[slot].isExplained = orders.map(\.fingerprint) == fingerprint
+            case .debts(let query, let organization, let seen):
+                open[slot].isExplained =
+                    inventory.openRefunds(query, in: organization).rows.map(\.refund) == seen
+            case .debtsOfOrder(let order, let seen):
+                open[slot].isExplained = inventory.order(order)?.openRefunds == seen
             }
         }
     }

@@ -31,13 +31,17 @@ package struct ChargeAudit {
             let isForgotten = log.inventory.order(payment.order) == nil
             if isForgotten, isCaptured, payment.status != .succeeded { continue }
             if isForgotten, charge.isReversed { unjudged.insert(payment.order) }
+            // A payout may have been for a part of its refund. `Books` knows the amounts.
+            if charge.hasWonDispute, log.amountPaidOut(of: id) > 0 {
+                unjudged.insert(payment.order)
+            }
             orders[payment.order] = log.account(of: id)?.order
             if isCaptured {
                 kept[payment.order, default: 0] +=
                     charge.amount - charge.refunded - log.amountPaidOut(of: id)
             }
             // A payment that is no longer polled may have ended since.
-            if isCaptured != (payment.status == .succeeded) {
+            if charge.amount == payment.amount, isCaptured != (payment.status == .succeeded) {
                 violate("\(id.text) is \(charge.status) there, \(payment.status) here")
             }
         }
@@ -54,7 +58,10 @@ package struct ChargeAudit {
             // A lost dispute stands in for refunds, up to its amount.
             let lost = view.payments.flatMap(\.disputes).filter { $0.status == .lost }
             if !(due...lost.reduce(due) { $0 + $1.amount }).contains(kept[order] ?? 0) {
-                violate("order \(order.text) is \(view.status): \(kept[order] ?? 0) kept of \(due)")
+                let refunds = view.payments.flatMap { log.inventory.refunds(ofPayment: $0.id) }
+                violate(
+                    "order \(order.text) is \(view.status): \(kept[order] ?? 0) kept of \(due), "
+                        + "with \(view.payments) and \(refunds)")
             }
         }
     }

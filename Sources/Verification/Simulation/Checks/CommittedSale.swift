@@ -13,6 +13,8 @@ package struct CommittedSale {
     private var digests: [UInt64]
     private var audit: SaleAudit
     var archive = ArchiveCheck()
+    /// Only kept in runs with tills.
+    var books: Books?
     /// Payments and refunds that were ever in the log, purged ones included.
     private var payments: Set<PaymentID> = []
     private var refunds: Set<RefundID> = []
@@ -59,7 +61,11 @@ package struct CommittedSale {
             ]
         }
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
-        for command in batch.commands { _ = inventory.apply(command) }
+        for command in batch.commands {
+            if books?.apply(command, to: &inventory, in: entry.index) == nil {
+                _ = inventory.apply(command)
+            }
+        }
         inventory.endEntry()
         var deltas: [ShardDelta] = []
         for shard in inventory.shards {
@@ -70,10 +76,14 @@ package struct CommittedSale {
         }
         return audit.take(batch.commands, deltas, inventory, by: batch.featureLevel)
             + archive.take(batch.commands, deltas, inventory, by: batch.featureLevel)
+            + (books?.close(deltas, inventory) ?? [])
     }
 
     /// Background work that is due by now, but isn't done.
     var unfinished: [Violation] { audit.unfinished(at: inventory.clock) }
+
+    /// See `Books.bouncedRefunds`.
+    var bouncedRefunds: [RefundID] { books?.bouncedRefunds(inventory) ?? [] }
 
     /// Counts all seats again.
     func recount(isOver: Bool) -> [Violation] { audit.recount(isOver: isOver) }

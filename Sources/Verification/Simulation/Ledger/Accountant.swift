@@ -2,13 +2,18 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// Reads the ledger again and again, in small pages from any node.
+/// Reads the ledger again and again, in small pages from any node. With tills, it also follows the
+/// feed.
 struct Accountant: Participant {
     let interval = Milliseconds(150)
     private var random: PRNG
     private var request: RequestID?
+    private var feed: (start: FeedQuery.Start, request: RequestID?)?
 
-    init(_ random: PRNG) { self.random = random }
+    init(_ random: PRNG, hasTills: Bool) {
+        self.random = random
+        if hasTills { feed = (.oldest, nil) }
+    }
 
     mutating func act(_ cluster: inout NodeCluster, _: ArraySlice<NodeSale>) {
         guard cluster.safety.sale.inventory.appliedLevel.keepsLedger else { return }
@@ -20,5 +25,13 @@ struct Accountant: Participant {
             default: .feature(.ledger(first))
             }
         request = cluster.submit(.read(read, .linearizable), to: cluster.ids.pick(&random))
+        guard let (former, request) = feed else { return }
+        var start = former
+        if case .changes(let page)? = request.flatMap({ cluster.replies[$0]?.answer }) {
+            // It sometimes starts again, because old changes may be about archived orders.
+            start = random.next(below: 40) == 0 ? .oldest : .after(page.next)
+        }
+        let query = FeedQuery(start: start, limit: 30)
+        feed = (start, cluster.submit(.read(.changes(query), .linearizable), by: &random))
     }
 }

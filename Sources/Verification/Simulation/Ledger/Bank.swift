@@ -2,13 +2,17 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// Takes payments back and bounces refunds. The provider repeats each notice until a node has
-/// acknowledged it.
+/// Takes payments back and bounces refunds. It may also change its mind about a dispute. The
+/// provider repeats each notice until a node has acknowledged it.
 struct Bank {
     private var random: PRNG
     private var notices: [(subject: ProviderNotice.Subject, requests: [RequestID])] = []
+    private let reversesDisputes: Bool
 
-    init(_ random: PRNG) { self.random = random }
+    init(_ random: PRNG, reversesDisputes: Bool) {
+        self.random = random
+        self.reversesDisputes = reversesDisputes
+    }
 
     var isHeard: Bool { notices.isEmpty }
 
@@ -19,13 +23,29 @@ struct Bank {
         {
             let news =
                 switch random.next(below: 8) {
-                case 0: cluster.provider.chargeBack(recent.pick(&random))
+                case 0: cluster.provider.chargeBack(recent.pick(&random), opens: reversesDisputes)
                 case 1: cluster.provider.bounce()
+                case 2 where reversesDisputes: reverseDispute(&cluster)
                 default: [ProviderNotice.Subject]()
                 }
             notices += news.map { ($0, []) }
         }
         repeatNotices(&cluster)
+    }
+
+    /// That takes weeks, so the nodes know of the loss, and no call for a covered refund is still
+    /// on its way. Disputes that have covered a refund come first.
+    private func reverseDispute(_ cluster: inout NodeCluster) -> [ProviderNotice.Subject] {
+        let inventory = cluster.safety.sale.inventory
+        let lost = cluster.provider.charges.filter { id in
+            cluster.provider.payments[id]?.chargedBack != 0
+                && cluster.safety.sale.books?.chargedBack(of: id) != 0
+        }
+        let refunds = lost.map { inventory.refunds(ofPayment: $0) }
+        guard let place = refunds.lastIndex(where: { !$0.isEmpty }) ?? lost.indices.dropLast().first
+        else { return [] }
+        let settled = refunds[place].filter { $0.status == .confirmed || $0.isByHand }
+        return [cluster.provider.winDispute(of: lost[place], closing: settled.map(\.id))]
     }
 
     mutating func repeatNotices(_ cluster: inout NodeCluster) {

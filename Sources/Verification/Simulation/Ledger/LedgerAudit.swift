@@ -4,13 +4,16 @@ import PaymentProtocol
 import Primitives
 import SaleChecks
 
-/// Compares the final ledger with the provider's, and with every page that was read before.
+/// Compares the final ledger with the provider's, with the books, and with every page that was read
+/// before.
 struct LedgerAudit {
     private(set) var violations: [Violation] = []
 
-    init(_ provider: NodeProvider, _ history: NodeHistory, _ inventory: Inventory) {
+    init(_ provider: NodeProvider, _ history: NodeHistory, _ inventory: Inventory, _ books: Books?)
+    {
         var all = LedgerPage(from: LedgerPosition(at: .zero), limit: .max)
         while !all.isComplete { inventory.fill(&all) }
+        violations = books?.flaws(ofLedger: all.entries, inventory) ?? []
         func isKnown(_ id: PaymentID) -> Bool {
             inventory.payment(id).flatMap { inventory.order($0.order) } != nil
         }

@@ -87,6 +87,7 @@ package struct Scenario: Sendable {
             limits.featureLevelAtFirst = seed % 128 == 118 ? .eleventh : .current
         }
         if seed % 32 == 19 { addPostponements(&random) }
+        if [33, 34, 49, 58].contains(seed % 64) { addTills() }
         if [18, 20, 23].contains(seed % 32) { addWishes() }
         timings.reportsDisconnections = seed % 8 == 7 || seed % 32 == 24
         if seed % 4 == 0 { restrictToCheckableRules() }
@@ -96,6 +97,18 @@ package struct Scenario: Sendable {
         clientLoad.postponesShows = true
         clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
         limits.retirement = limits.retirement ?? Retirement(drawnFrom: &random)
+        limits.featureLevelAtFirst = .current
+    }
+
+    /// Has few other buyers, so that the bank mostly acts on the tills' sales.
+    private mutating func addTills() {
+        (clientLoad.hasAgency, clientLoad.hasTills) = (true, true)
+        clientLoad.operationsPerSecond = 10
+        clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
+        clientLoad.webhookInterval = Milliseconds(250)
+        // An order needs time for several changes before its event is archived.
+        limits.retirement?.archiveAge.rawValue += 3_000
+        limits.retirement?.purgeAge.rawValue += 3_000
         limits.featureLevelAtFirst = .current
     }
 
@@ -285,6 +298,8 @@ package struct ClientLoad: Hashable, Sendable {
     package var hasBoxOffice = false
     /// Whether sellers with issued keys exchange between events, keep fees and erase buyers.
     package var hasAgency = false
+    /// Whether those sellers also reserve seats, set prices and pay refunds out.
+    package var hasTills = false
     /// Whether a hold changes while somebody pays for it.
     package var hasCouple = false
     /// Whether the box office's tickets are scanned.

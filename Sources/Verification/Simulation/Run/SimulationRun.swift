@@ -61,6 +61,9 @@ package struct SimulationRun {
         cluster.changesProvider = scenario.limits.isOwnAtFirst
         // In blocks of seeds, so that the seeds which catch planted bugs share one kind.
         cluster.provider.confirmsAtOnce = scenario.seed / 1_024 % 2 == 1
+        cluster.provider.hasPartialDisputes =
+            scenario.clientLoad.hasTills && cluster.provider.confirmsAtOnce
+        cluster.provider.isTroubled = scenario.seed % 128 == 65
         // Separate generators, so that a fault's draws don't affect the clients.
         var random = PRNG(seed: ~scenario.seed)
         faults = FaultRun(scenario.plan, scenario.timings, PRNG(seed: random.next()))
@@ -68,9 +71,11 @@ package struct SimulationRun {
             NodeClient($0, scenario.clientLoad, PRNG(seed: random.next()))
         }
         people = scenario.clientLoad.participants(seed: scenario.seed)
-        if scenario.seed / 512 % 2 == 1, scenario.seed % 8 < 5 {
-            bank = Bank(PRNG(seed: mix64(scenario.seed ^ 0xBA2C)))
-            people.append(Accountant(PRNG(seed: mix64(scenario.seed ^ 0xACC7))))
+        let hasTills = scenario.clientLoad.hasTills
+        if hasTills { cluster.safety.sale.books = Books() }
+        if hasTills || scenario.seed / 512 % 2 == 1 && scenario.seed % 8 < 5 {
+            bank = Bank(PRNG(seed: mix64(scenario.seed ^ 0xBA2C)), reversesDisputes: hasTills)
+            people.append(Accountant(PRNG(seed: mix64(scenario.seed ^ 0xACC7)), hasTills: hasTills))
         }
         serials = Array(repeating: 0, count: clients.count)
         self.random = random
@@ -84,7 +89,10 @@ package struct SimulationRun {
     package mutating func run() -> SimulationReport {
         let load = scenario.clientLoad
         let sections = load.hasWishes ? WishOrganizer.sections : NodeSale.sections
-        sales.append(cluster.openSale(ttlSeconds: load.ttlSeconds, sections: sections))
+        sales.append(
+            cluster.openSale(ttlSeconds: load.ttlSeconds, sections: sections) {
+                if load.hasTills { Agency.prepare(&$0, number: 0) }
+            })
         setTimers()
         runFaults()
         if cluster.safety.violations.isEmpty { loseMachines() }
@@ -204,12 +212,12 @@ package struct SimulationRun {
         let sale = NodeSale(shardCount: scenario.shardCount, key: "event \(sales.count)")
         // Every third event goes on sale a little later, and every fourth limits its buyers.
         let opening = NodeCluster.epoch + Milliseconds(Int64(cluster.time / 1_000_000) + 300)
-        openingSale = cluster.submit(
-            NodeSale.newEvent(
-                sale.event, ttlSeconds: scenario.clientLoad.ttlSeconds,
-                onSaleAt: sales.count % 3 == 1 ? opening : nil,
-                maxSeatsPerUser: sales.count % 4 == 2 ? 4 : nil),
-            to: cluster.leader ?? NodeID(1))
+        let event = NodeSale.newEvent(
+            sale.event, ttlSeconds: scenario.clientLoad.ttlSeconds,
+            onSaleAt: sales.count % 3 == 1 ? opening : nil,
+            maxSeatsPerUser: sales.count % 4 == 2 ? 4 : nil
+        ) { if scenario.clientLoad.hasTills { Agency.prepare(&$0, number: sales.count) } }
+        openingSale = cluster.submit(event, to: cluster.leader ?? NodeID(1))
         set(.newSale, after: scenario.clientLoad.saleInterval)
     }
 
@@ -282,20 +290,6 @@ package struct SimulationRun {
             return
         }
         notice = (request, payment)
-    }
-
-    /// Staff refund by hand what the provider can't.
-    private mutating func payOutRefunds() {
-        let inventory = cluster.safety.sale.inventory
-        for refund in inventory.dueRefunds() {
-            // A forgotten event's dispute is an unmatched webhook, which a person has to settle.
-            let isUnmatched =
-                inventory.openRefund(refund.id)?.wait == .dispute
-                && inventory.payment(refund.payment).flatMap { inventory.order($0.order) } == nil
-            guard refund.isByHand || isUnmatched else { continue }
-            cluster.submit(
-                .payOutRefund(refund.id, reference: "by hand"), to: cluster.leader ?? NodeID(1))
-        }
     }
 
     // MARK: afterwards
@@ -389,7 +383,11 @@ package struct SimulationRun {
                     || isCancelled && inventory.money(of: sale.event)?.sold ?? 0 > 0
             }
             let work = cluster.safety.sale.unfinished.first
-            guard waiting != nil || work != nil || NodeCluster.hasCancellations(inventory)
+            // A late payment for a cancelled show is refunded only now.
+            let isRefunding = scenario.clientLoad.hasTills && !inventory.dueRefunds().isEmpty
+            guard
+                waiting != nil || work != nil || isRefunding
+                    || NodeCluster.hasCancellations(inventory)
             else { return }
             guard cluster.time < end else {
                 if let work { return cluster.safety.violate(work.rule, work.what) }
@@ -399,7 +397,7 @@ package struct SimulationRun {
                     "event \(waiting?.event.text ?? "that was cancelled") still has "
                         + (left ?? "orders"))
             }
-            if bank != nil { payOutRefunds() }
+            if bank != nil { cluster.closeTills() }
             runWithoutClients(for: Milliseconds(100))
         }
     }
@@ -415,12 +413,15 @@ package struct SimulationRun {
             }
             runWithoutClients(for: Milliseconds(50))
             repeatNotice(at: cluster.leader ?? NodeID(1))
-            payOutRefunds()
+            cluster.closeTills()
             bank?.repeatNotices(&cluster)
             if reversals.isEmpty, bank?.isHeard != false, cluster.hasConverged { break }
         }
         guard cluster.safety.violations.isEmpty else { return }
         guard cluster.hasConverged else {
+            if let refund = cluster.safety.sale.bouncedRefunds.first {
+                return cluster.safety.violate(.debtsListed, "\(refund.text) counts as done")
+            }
             return cluster.safety.violate(.convergence, cluster.disagreement)
         }
         let answer = answerAfterwards()
@@ -471,9 +472,11 @@ package struct SimulationRun {
             cluster.history, log: cluster.safety.committed, shardCount: cluster.shardCount,
             paymentDeadline: scenario.limits.paymentDeadline,
             stalenessMax: scenario.limits.stalenessMax)
+        let books = cluster.safety.sale.books
         let violations =
             answers.violations + ChargeAudit(cluster.provider, answers).violations
-            + LedgerAudit(cluster.provider, cluster.history, answers.inventory).violations
+            + LedgerAudit(cluster.provider, cluster.history, answers.inventory, books).violations
+            + (books?.flaws(in: cluster.history, answers.inventory) ?? [])
             + ShopCheck(cluster.history, answers.inventory).violations
             + CheckoutCheck(cluster.history, cluster.provider, answers).violations
         for violation in violations { cluster.safety.violate(violation.rule, violation.what) }

@@ -71,14 +71,16 @@ extension NodeCluster {
     /// Elects a leader and puts an event on sale.
     package mutating func openSale(
         ttlSeconds: UInt32 = 60, onSaleAt: WallTime? = nil,
-        sections: [LayoutSection] = NodeSale.sections
+        sections: [LayoutSection] = NodeSale.sections,
+        prepare: (inout CreateEvent) -> Void = { _ in }
     ) -> NodeSale {
         let sale = NodeSale(shardCount: shardCount)
         // Slow disks and split votes may cost several rounds.
         elect(within: .seconds(60))
         let venue = answer(to: NodeSale.newVenue(with: sections))
         let event = answer(
-            to: NodeSale.newEvent(sale.event, ttlSeconds: ttlSeconds, onSaleAt: onSaleAt))
+            to: NodeSale.newEvent(
+                sale.event, ttlSeconds: ttlSeconds, onSaleAt: onSaleAt, prepare: prepare))
         guard case .outcome(.venue(_, _))? = venue, case .outcome(.event(_, _))? = event else {
             invariantFailure("no sale: \(venue as Any), \(event as Any)")
         }

@@ -24,6 +24,7 @@ package struct NodeProvider: Sendable {
         package fileprivate(set) var status = ProviderPayment.Status.requiresConfirmation
         package fileprivate(set) var refunded: Int64 = 0
         fileprivate(set) var chargedBack: Int64 = 0
+        fileprivate(set) var hasWonDispute = false
         /// Whether a bank has taken money back, or sent a refund back.
         fileprivate(set) var isReversed = false
     }
@@ -43,12 +44,19 @@ package struct NodeProvider: Sendable {
     package var isDown = false
     /// False for a program that waits for a separate confirmation.
     package var confirmsAtOnce: Bool
+    /// Whether some ids already have somebody else's payment, and the shop's balance is too low for
+    /// each refund at first.
+    var isTroubled = false
+    /// Whether every second chargeback takes only a third of the money.
+    var hasPartialDisputes = false
+    private var unfunded: Set<RefundID> = []
 
     package init(confirmsAtOnce: Bool = false) { self.confirmsAtOnce = confirmsAtOnce }
 
     /// Answers a call that arrives at `now`, in nanoseconds.
     package mutating func perform(_ call: ProviderCall, at now: UInt64) -> ProviderResult {
         log.append(call)
+        if isTroubled, let result = trouble(with: call.request) { return result }
         switch call.request {
         case .create(let payment):
             if payment.token == "tok_invalid" { return .refused(reason: "no such token") }
@@ -75,6 +83,20 @@ package struct NodeProvider: Sendable {
             return found(payment.id, at: now)
         case .refund(let refund):
             return giveBack(refund, at: now)
+        }
+    }
+
+    private mutating func trouble(with request: ProviderCall.Request) -> ProviderResult? {
+        switch request {
+        case .create(let payment), .confirm(let payment), .fetch(let payment), .cancel(let payment):
+            guard payments[payment.id] == nil, payment.id.bits % 7 == 0 else { return nil }
+            created.append(payment.id)
+            plant(
+                payment.id, amount: payment.amount + 100, currency: payment.currency,
+                status: .succeeded)
+            return nil
+        case .refund(let refund):
+            return unfunded.insert(refund.id).inserted ? .refundPending(lacksFunds: true) : nil
         }
     }
 
@@ -149,21 +171,44 @@ package struct NodeProvider: Sendable {
         return .refunded(reference: "r\(refunds.count)")
     }
 
-    /// The buyer's bank takes back what is left of the payment.
+    /// The buyer's bank takes back what is left of the payment, or a part of that.
+    /// - Parameter opens: whether a notice also says that the dispute is open.
     /// - Returns: the notices about it, and about the payment's refunds.
-    mutating func chargeBack(_ id: PaymentID) -> [ProviderNotice.Subject] {
-        guard let payment = payments[id], payment.chargedBack == 0,
+    mutating func chargeBack(_ id: PaymentID, opens: Bool) -> [ProviderNotice.Subject] {
+        guard let payment = payments[id], payment.chargedBack == 0, !payment.hasWonDispute,
             payment.refunded < payment.amount
         else { return [] }
-        payments[id]?.chargedBack = payment.amount - payment.refunded
+        let rest = payment.amount - payment.refunded
+        let isPart = hasPartialDisputes && charges.count % 2 == 0
+        payments[id]?.chargedBack = isPart ? max(1, rest / 3) : rest
         payments[id]?.isReversed = true
-        let dispute = ProviderDispute(
-            reference: "chargeback", payment: id.text, paymentReference: payment.reference,
-            status: .lost, amount: payment.amount - payment.refunded, currency: payment.currency)
-        return [.dispute(id, dispute)]
+        return (opens ? [.open, .lost] : [.lost]).map { dispute(of: id, $0) }
             + madeRefunds.filter { $0.payment == id }.map {
                 .refund($0.id, reference: "r", amount: $0.amount)
             }
+    }
+
+    /// The money of a chargeback comes back.
+    /// - Parameter refunds: ids that the provider refuses for good, unless it has made them.
+    mutating func winDispute(of id: PaymentID, closing refunds: [RefundID])
+        -> ProviderNotice.Subject
+    {
+        let notice = dispute(of: id, .won)
+        payments[id]?.chargedBack = 0
+        payments[id]?.hasWonDispute = true
+        bounced.formUnion(refunds.filter { self.refunds[$0] == nil })
+        return notice
+    }
+
+    private func dispute(of id: PaymentID, _ status: ProviderDispute.Status)
+        -> ProviderNotice.Subject
+    {
+        guard let payment = payments[id] else { invariantFailure("no payment \(id.text)") }
+        return .dispute(
+            id,
+            ProviderDispute(
+                reference: "chargeback", payment: id.text, paymentReference: payment.reference,
+                status: status, amount: payment.chargedBack, currency: payment.currency))
     }
 
     /// The buyer's bank sends the latest refund back.

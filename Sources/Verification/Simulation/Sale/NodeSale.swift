@@ -21,6 +21,8 @@ package struct NodeSale: Sendable {
         "\(["A", "B", "C"][number / 10])-\(number % 10 + 1)"
     }
 
+    static func name(_ seat: SeatIndex) -> String { Self.seat(Int(seat.rawValue)) }
+
     static func index(_ name: String) -> SeatIndex {
         guard let number = numbers[name] else { invariantFailure("no seat \(name)") }
         return SeatIndex(UInt32(number))
@@ -46,15 +48,16 @@ package struct NodeSale: Sendable {
     /// An event in that venue.
     package static func newEvent(
         _ event: EventID, ttlSeconds: UInt32, onSaleAt: WallTime? = nil,
-        maxSeatsPerUser: UInt32? = nil
+        maxSeatsPerUser: UInt32? = nil, prepare: (inout CreateEvent) -> Void = { _ in }
     ) -> WriteOperation {
-        .createEvent(
-            CreateEvent(
-                event: event, owner: "organizer", bodyHash: 2, name: "The Show", venue: venue,
-                startsAt: NodeCluster.epoch, onSaleAt: onSaleAt,
-                currency: "EUR", prices: [SectionPrice(section: "*", amount: 2_500)],
-                ttl: HoldTTL(minSeconds: 1, defaultSeconds: ttlSeconds, maxSeconds: 900),
-                maxSeatsPerUser: maxSeatsPerUser))
+        var content = CreateEvent(
+            event: event, owner: "organizer", bodyHash: 2, name: "The Show", venue: venue,
+            startsAt: NodeCluster.epoch, onSaleAt: onSaleAt,
+            currency: "EUR", prices: [SectionPrice(section: "*", amount: 2_500)],
+            ttl: HoldTTL(minSeconds: 1, defaultSeconds: ttlSeconds, maxSeconds: 900),
+            maxSeatsPerUser: maxSeatsPerUser)
+        prepare(&content)
+        return .createEvent(content)
     }
 
     init(_ event: EventID) { self.event = event }

@@ -9,11 +9,14 @@ protocol Participant {
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>)
 }
 
-/// The latest holds and orders that a participant was told of.
+/// The latest holds, orders and debts that a participant was told of.
 struct Inbox {
     private var awaited: [RequestID] = []
     private(set) var holds: [HoldView] = []
     private(set) var orders: [OrderView] = []
+    /// The orders that waited for a seller's report, as they were then.
+    private(set) var unpaidOrders: [OrderView] = []
+    private(set) var owed: [OpenRefund] = []
 
     mutating func expect(_ request: RequestID) { awaited.append(request) }
 
@@ -21,8 +24,15 @@ struct Inbox {
         awaited.removeAll { request in
             guard let answer = cluster.replies[request]?.answer else { return false }
             if case .outcome(.hold(let hold, _)) = answer { holds.append(hold) }
-            if case .outcome(.order(let order, _)) = answer { orders.append(order) }
-            if case .paymentAwaits(let order, .seller) = answer { orders.append(order) }
+            if case .outcome(.order(let order, _)) = answer {
+                orders.append(order)
+                unpaidOrders.removeAll { $0.id == order.id && order.confirmedAt != nil }
+            }
+            if case .paymentAwaits(let order, .seller) = answer {
+                orders.append(order)
+                unpaidOrders = unpaidOrders.suffix(7) + [order]
+            }
+            if case .feature(.openRefunds(let page)) = answer { owed = page.rows.map(\.refund) }
             return true
         }
         // A request to a node that has stopped is never answered.
@@ -36,7 +46,12 @@ extension NodeCluster {
     /// Sends a participant's write, usually to the leader.
     @discardableResult
     mutating func submit(_ operation: WriteOperation, by random: inout PRNG) -> RequestID {
+        submit(.write(operation), by: &random)
+    }
+
+    mutating func submit(_ operation: Operation, by random: inout PRNG) -> RequestID {
         let any = NodeID(UInt16(random.next(in: 1...machines.count)))
+        if case .read = operation { return submit(operation, to: any) }
         return submit(operation, to: random.next(below: 4) == 0 ? any : leader ?? any)
     }
 }
@@ -50,7 +65,7 @@ extension ClientLoad {
             (changesEvents, Organizer(PRNG(seed: mix64(~seed)))),
             (postponesShows, Postponer(PRNG(seed: mix64(seed ^ 0x9057)))),
             (hasBoxOffice, BoxOffice(PRNG(seed: mix64(seed ^ 0x5EA75)), usher)),
-            (hasAgency, Agency(PRNG(seed: mix64(seed ^ 0xA6E7C1)))),
+            (hasAgency, Agency(PRNG(seed: mix64(seed ^ 0xA6E7C1)), hasTills: hasTills)),
             (hasCouple, Couple(PRNG(seed: mix64(seed ^ 0xC0091E)))),
             (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
             (hasWishes, Wishers(PRNG(seed: mix64(seed ^ 0x3154)), cancelsOrders: seed % 4 > 0)),

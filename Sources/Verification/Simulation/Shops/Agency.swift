@@ -6,21 +6,32 @@ import Primitives
 /// exchange them within and between events, cancel for a fee, correct orders, and erase their
 /// buyers. Keys are replaced, and the old ones are still tried.
 struct Agency: Participant {
-    let interval = Milliseconds(40)
-    private static let salesMax = 3
-    private static let types = ["adult", "child"]
+    var interval: Milliseconds { Milliseconds(hasTills ? 20 : 40) }
+    static let salesMax = 3
+    static let types = ["adult", "child"]
     private static let organizer = Requester(name: "office", maySell: true, mayOrganize: true)
 
-    private var random: PRNG
-    private var inbox = Inbox()
+    /// Whether every second step is one of `Agency+Tills.swift`.
+    private let hasTills: Bool
+    var random: PRNG
+    private(set) var inbox = Inbox()
     private var keys: [IssueKey] = []
-    private var step = 0
+    private(set) var step = 0
 
-    init(_ random: PRNG) { self.random = random }
+    init(_ random: PRNG, hasTills: Bool) {
+        self.random = random
+        self.hasTills = hasTills
+    }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
         inbox.collect(from: cluster)
         step += 1
+        if hasTills, keys.count >= 2, step % 2 == 0 {
+            for operation in workAtTills(sales, cluster.safety.sale) {
+                inbox.expect(cluster.submit(operation, by: &random))
+            }
+            return
+        }
         let operation = operation(at: sales.suffix(Self.salesMax).pick(&random))
         inbox.expect(cluster.submit(operation, by: &random))
     }
@@ -33,7 +44,7 @@ struct Agency: Participant {
         case (3, _, _): return .erasePersonalData(ErasePersonalData(user: anyUser()))
         case (4...17, let hold?, _): return signed(payment(for: hold))
         case (18...25, _, let order?) where !order.seats.isEmpty:
-            return signed(exchange(order, for: sale))
+            return signed(.hold(exchange(order, for: sale)))
         case (26...28, _, let order?): return signed(cancellation(of: order))
         case (29...30, _, let order?): return signed(correction(of: order))
         case (31, _, let order?) where !order.payments.isEmpty:
@@ -41,13 +52,10 @@ struct Agency: Participant {
             return .settlePayment(SettlePayment(payment: payment, isPaid: true, reference: "late"))
         default:
             var options = NewHoldOptions()
-            let guest = Annotations(holder: TicketHolder(name: "Guest \(step)"))
             let seats = seats(count: random.next(in: 1...3))
             options.tickets[seats[0]] = [nil, "child"].pick(&random)
-            return signed(
-                hold(
-                    seats, at: sale, for: anyUser(), options.tickets.isEmpty ? nil : options, guest)
-            )
+            let wanted = options.tickets.isEmpty ? nil : options
+            return signed(.hold(hold(seats, at: sale, for: anyUser(), wanted, guest())))
         }
     }
 
@@ -57,17 +65,20 @@ struct Agency: Participant {
         }
         let key = IssueKey(
             digest: Digest256(high: bits, low: 0), name: "agent \(keys.count % 2)", role: "seller",
-            issuer: "office")
+            organization: hasTills ? Self.organization : nil, issuer: "office")
         keys.append(key)
         return .keys(.issue(key))
     }
 
-    private mutating func signed(_ operation: WriteOperation) -> WriteOperation {
-        if random.next(below: 2) == 0 { return .by(Self.organizer, operation) }
+    mutating func signed(_ operation: WriteOperation) -> WriteOperation { .by(anyKey(), operation) }
+
+    mutating func anyKey() -> Requester {
+        if hasTills, random.next(below: 8) == 0 { return [Self.shop, Self.rival].pick(&random) }
+        if random.next(below: 2) == 0 { return Self.organizer }
         let key = keys.suffix(3).pick(&random)
-        return .by(
-            Requester(name: key.name, issuedKey: key.id, maySell: true, mayOrganize: false),
-            operation)
+        return Requester(
+            name: key.name, organization: key.organization, issuedKey: key.id, maySell: true,
+            mayOrganize: false)
     }
 
     private mutating func changeOfTypes(at sale: NodeSale) -> WriteOperation {
@@ -76,14 +87,13 @@ struct Agency: Participant {
             let price = SectionPrice(section: "*", amount: [0, 900, 4_000].pick(&random))
             return TicketType(id: id, name: id, prices: id == "child" ? [price] : [])
         }
+        if hasTills { change.ticketTypes?.append(Self.freeType) }
         return .amendEvent(change)
     }
 
     /// The new seats may be the old ones, with another type.
-    private mutating func exchange(_ order: OrderView, for sale: NodeSale) -> WriteOperation {
-        let old = order.seats.prefix(random.next(in: 1...2)).map {
-            NodeSale.seat(Int($0.rawValue))
-        }
+    private mutating func exchange(_ order: OrderView, for sale: NodeSale) -> NewHold {
+        let old = order.seats.prefix(random.next(in: 1...2)).map(NodeSale.name)
         var options = NewHoldOptions()
         options.exchange = (order.id, old)
         guard random.next(below: 6) > 0 else {
@@ -95,7 +105,10 @@ struct Agency: Participant {
         return hold(seats(count: count), at: sale, for: order.user, options)
     }
 
-    private mutating func payment(for hold: HoldView) -> WriteOperation {
+    mutating func payment(for hold: HoldView) -> WriteOperation {
+        if hasTills, hold.terms?.formerOrder == nil, random.next(below: 3) == 0 {
+            return checkout(of: hold)
+        }
         let forms: [PurchaseForm] = [
             .token("tok_visa"), .token("tok_visa"), .token("tok_declined"), .token("tok_slow_1000"),
             .paying(seconds: 1),
@@ -108,7 +121,7 @@ struct Agency: Participant {
     }
 
     private mutating func cancellation(of order: OrderView) -> WriteOperation {
-        let seat = order.seats.first.map { [NodeSale.seat(Int($0.rawValue))] }
+        let seat = order.seats.first.map { [NodeSale.name($0)] }
         return .cancelOrder(
             order.id, seats: [nil, seat].pick(&random), refund: [nil, 0, 700].pick(&random),
             refundBits: bits)
@@ -124,23 +137,29 @@ struct Agency: Participant {
                 [.reissue(reissue), .refund(333)].pick(&random)))
     }
 
-    private func hold(
+    func hold(
         _ seats: [String], at sale: NodeSale, for user: String, _ options: NewHoldOptions?,
         _ annotations: Annotations? = nil
-    ) -> WriteOperation {
-        .hold(
-            NewHold(
-                event: sale.event, user: user, key: "a\(step)", seats: seats, ttlSeconds: 1,
-                options: options, annotations: annotations, holdBits: bits))
+    ) -> NewHold {
+        var hold = NewHold(
+            event: sale.event, user: user, key: "a\(step)", seats: seats, ttlSeconds: 1,
+            options: options, annotations: annotations, holdBits: bits)
+        hold.isBySeller = hasTills
+        return hold
     }
 
-    private mutating func seats(count: Int) -> [String] {
+    func guest() -> Annotations {
+        let address = hasTills ? Self.addresses[0] : nil
+        return Annotations(holder: TicketHolder(name: "Guest \(step)", email: address))
+    }
+
+    mutating func seats(count: Int) -> [String] {
         let first = random.next(in: 0...(NodeSale.seatCount - count))
         return (first..<first + count).map(NodeSale.seat)
     }
 
-    private mutating func anyUser() -> String { "a\(random.next(below: 3))" }
+    mutating func anyUser() -> String { "a\(random.next(below: 3))" }
 
     /// Far from the bits that other clients use.
-    private var bits: UInt128 { NodeSale.bits(1 << 42 + step) }
+    var bits: UInt128 { NodeSale.bits(1 << 42 + step) }
 }

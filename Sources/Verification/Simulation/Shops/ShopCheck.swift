@@ -3,29 +3,47 @@ import NodeCore
 import Primitives
 import SaleChecks
 
-/// Checks the promises about keys and erasures, from what clients asked and were told.
+/// Checks the promises about keys, sellers' prices and erasures, from what clients asked and were
+/// told.
 struct ShopCheck {
     private(set) var violations: [Violation] = []
     /// When each revocation was acknowledged.
     private var revoked: [KeyID: UInt64] = [:]
-    /// The keys that have asked to pay for each hold.
+    /// The keys that have asked to pay for each hold, or to take the money of its reservation.
     private var sellers: [HoldID: Set<String>] = [:]
+    private var purchases: [PaymentID: Purchase] = [:]
+    private var holdsOfOrders: [OrderID: HoldID] = [:]
     /// When each name was acknowledged, and when each user's last acknowledged erasure began.
     private var named: [String: UInt64] = [:]
     private var erased: [UInt128: UInt64] = [:]
     private var holds: [HoldID] = []
     private var orders: [OrderID] = []
 
+    /// A payment that a key has asked for.
+    private struct Purchase {
+        let hold: HoldID
+        /// The keys that may have its money.
+        var tills: Set<String>
+        var isReservation = false
+        var mayBeCash = false
+    }
+
     /// - Parameter inventory: the state at the log's end.
     init(_ history: NodeHistory, _ inventory: Inventory) {
         for call in history.calls {
             if case .write(let write) = call.operation { note(write, of: call) }
         }
-        for call in history.calls {
-            guard case .write(.by(let requester, let write)) = call.operation,
-                let outcome = call.success
-            else { continue }
-            check(write, by: requester, at: call.calledAt, outcome)
+        for call in history.calls where call.isAccepted {
+            switch call.operation {
+            case .write(.by(let requester, let write)):
+                checkKey(requester, of: call, inventory)
+                checkPrices(of: write, call.success)
+                if requester.mayOrganize || mayAsk(write, requester, call, inventory) { continue }
+                violations.append(Violation(.keysBind, "\(requester.owner) has done \(write)"))
+            case .write(let write): checkPrices(of: write, call.success)
+            case .read(.by(let requester, _), _): checkKey(requester, of: call, inventory)
+            case .read, .administer: break
+            }
         }
         for hold in holds.compactMap({ inventory.hold($0) }) { check(hold.terms, of: hold.user) }
         for order in orders.compactMap({ inventory.order($0) }) {
@@ -36,12 +54,20 @@ struct ShopCheck {
     private mutating func note(_ write: WriteOperation, of call: NodeHistory.Call) {
         switch (write, call.success) {
         case (.by(let requester, .purchase(let payment)), let outcome):
-            sellers[payment.hold, default: []].insert(requester.owner)
+            note(payment, by: requester.owner)
             if case .order(let order, _)? = outcome { orders.append(order.id) }
+        case (.by(let requester, .settlePayment(let report)), _) where report.isPaid:
+            if report.method == "cash" { purchases[report.payment]?.mayBeCash = true }
+            guard let purchase = purchases[report.payment], purchase.isReservation else { break }
+            purchases[report.payment]?.tills.insert(requester.owner)
+            sellers[purchase.hold]?.insert(requester.owner)
         case (.by(_, .hold(let hold)), let outcome):
             holds.append(HoldID(beside: hold.event, bits: hold.holdBits))
             guard outcome != nil, let name = hold.annotations?.holder?.name else { break }
             named[name] = call.endedAt
+        // A correction may repeat a name that was erased.
+        case (.by(_, .giveOrder(let change)), _):
+            named[change.annotations?.holder?.name ?? ""] = nil
         case (.keys(.revoke(let revocation)), _?):
             revoked[revocation.key] = revoked[revocation.key] ?? call.endedAt
         case (.erasePersonalData(let erasure), _?): erased[erasure.user] = call.calledAt
@@ -49,17 +75,76 @@ struct ShopCheck {
         }
     }
 
-    private mutating func check(
-        _ write: WriteOperation, by requester: Requester, at time: UInt64, _ outcome: Outcome
-    ) {
-        if let end = requester.issuedKey.flatMap({ revoked[$0] }), end < time {
-            violations.append(Violation(.keysBind, "a revoked key has done \(write)"))
+    private mutating func note(_ payment: NewPayment, by seller: String) {
+        var purchase = Purchase(hold: payment.hold, tills: [seller])
+        switch payment.form {
+        case .paid(let method, _, _, _): purchase.mayBeCash = method == "cash"
+        case .paying(_, let isReservation): purchase.isReservation = isReservation
+        case .token: break
         }
-        guard !requester.mayOrganize, case .cancelOrder = write,
-            case .order(let order, _) = outcome,
-            sellers[order.hold]?.contains(requester.owner) == false
+        purchases[PaymentID(beside: payment.hold, bits: payment.paymentBits)] = purchase
+        holdsOfOrders[OrderID(beside: payment.hold, bits: payment.orderBits)] = payment.hold
+        sellers[payment.hold, default: []].insert(seller)
+    }
+
+    /// The key was valid, and has only reached its own organization's shows.
+    private mutating func checkKey(
+        _ key: Requester, of call: NodeHistory.Call, _ inventory: Inventory
+    ) {
+        if let end = key.issuedKey.flatMap({ revoked[$0] }), end < call.calledAt {
+            violations.append(Violation(.keysBind, "a revoked key has done \(call.operation)"))
+        }
+        var owners = call.answer?.eventOwners ?? []
+        if case .write(.by(_, .payOutRefund(let refund, _, _))) = call.operation {
+            owners += [inventory.owner(of: refund)].compactMap(\.self)
+        }
+        guard let organization = key.organization,
+            owners.contains(where: { Owner($0).organization != organization })
         else { return }
-        violations.append(Violation(.keysBind, "\(requester.owner) didn't sell \(order.id.text)"))
+        violations.append(Violation(.keysBind, "\(organization) has done \(call.operation)"))
+    }
+
+    /// Whether a seller's key may have had the right to this write.
+    private func mayAsk(
+        _ write: WriteOperation, _ key: Requester, _ call: NodeHistory.Call, _ inventory: Inventory
+    ) -> Bool {
+        func maySell(_ order: OrderID?) -> Bool {
+            order.flatMap { holdsOfOrders[$0] }.flatMap { sellers[$0] }?.contains(key.owner) ?? true
+        }
+        switch (write, call.success) {
+        case (.cancelOrder(let order, _, _, _), _): return maySell(order)
+        case (.correctOrder(let correction), _): return maySell(correction.order)
+        case (.giveOrder, .order(let order, _)?):
+            return order.payments.contains(where: \.isReservation) || maySell(order.id)
+        case (.payOutRefund(let refund, _, _), _):
+            let purchase = inventory.refund(refund).flatMap { purchases[$0.payment] }
+            return purchase.map { $0.mayBeCash || $0.tills.contains(key.owner) } ?? true
+        case (.settlePayment(let report), _) where !report.isPaid && key.issuedKey != nil:
+            return purchases[report.payment].map {
+                $0.isReservation || $0.tills.contains(key.owner)
+            } ?? true
+        case (_, .hold(let hold, _)?) where key.issuedKey != nil:
+            let setsPrices = !write.prices.isEmpty || write.namesSellersType(of: hold)
+            return !setsPrices || maySell(hold.terms?.formerOrder)
+        case (_, _): return true
+        }
+    }
+
+    /// A seller's prices apply, and buyers don't get the sellers' types.
+    private mutating func checkPrices(of write: WriteOperation, _ outcome: Outcome?) {
+        guard case .hold(let hold, .first)? = outcome else { return }
+        var isAsAsked = write.prices.allSatisfy { seat, amount in
+            hold.terms?.fares.price(of: [NodeSale.index(seat)]) == amount
+        }
+        if case .hold(let new) = write {
+            isAsAsked = new.isBySeller || !write.namesSellersType(of: hold)
+            if let amounts = new.amounts, new.options?.exchange == nil {
+                isAsAsked = hold.amount == amounts.values.reduce(0, +)
+            }
+        }
+        if !isAsAsked {
+            violations.append(Violation(.termsOfSale, "\(write) costs \(hold.amount)"))
+        }
     }
 
     /// Exchanges copy names, and the copies must go, too.
@@ -71,11 +156,45 @@ struct ShopCheck {
     }
 }
 
+extension WriteOperation {
+    /// The prices that a seller sets, by seat.
+    fileprivate var prices: [String: Int64] {
+        if case .hold(let hold) = self { return hold.amounts ?? [:] }
+        if case .amendHold(let change) = self { return change.amounts }
+        return [:]
+    }
+
+    fileprivate func namesSellersType(of hold: HoldView) -> Bool {
+        var types: [String: String] = [:]
+        if case .hold(let hold) = self { types = hold.options?.tickets ?? [:] }
+        if case .amendHold(let change) = self { types = change.tickets }
+        return hold.event.content.event.sellersTypes?.contains(where: types.values.contains) == true
+    }
+}
+
+extension Answer {
+    /// The owners of the events that the answer tells of.
+    fileprivate var eventOwners: [String] {
+        if case .outcome(.hold(let hold, _)) = self { return [hold.event.content.event.owner] }
+        if case .outcome(.order(let order, _)) = self { return [order.event.content.event.owner] }
+        if case .feature(.openRefunds(let page)) = self {
+            return page.rows.map(\.event.event.owner)
+        }
+        return []
+    }
+}
+
 extension NodeHistory.Call {
     /// The outcome, unless it is unknown or a refusal.
     fileprivate var success: Outcome? {
         guard case .outcome(let outcome)? = answer else { return nil }
         if case .refused = outcome { return nil }
         return outcome
+    }
+
+    var isAccepted: Bool {
+        if case .refundSettled? = answer { return true }
+        if case .feature? = answer { return true }
+        return success != nil
     }
 }

@@ -1,0 +1,257 @@
+package import Inventory
+package import NodeCore
+package import Primitives
+
+// Finds the command behind a client's request.
+
+extension Operation {
+    /// Random bits that only this call's command carries.
+    var ownBits: UInt128? {
+        guard case .write(let write) = self else { return nil }
+        return write.command(paymentDeadline: .zero)?.ownBits
+    }
+}
+
+extension Command {
+    var ownBits: UInt128? {
+        switch unsigned {
+        case .shard(_, .hold(let hold)): hold.hold.bits
+        case .shard(_, .beginPayment(let command)): command.payment.bits
+        case .shard(_, .bookPaid(let command)): command.payment.bits
+        case .shard(_, .feature(let command)): command.ownBits
+        case .system, .shard, .signed: nil
+        }
+    }
+}
+
+extension WriteOperation {
+    /// The command that a node creates for this operation, in a cluster that sells a `NodeSale`.
+    package func command(paymentDeadline: Milliseconds) -> Command? {
+        switch self {
+        case .hold(let hold): .shard(hold.event.shard, .hold(hold.command))
+        case .amendHold(let change): .shard(change.hold.shard, .amendHold(change.command))
+        case .releaseHold(let hold):
+            .shard(hold.shard, .releaseHold(hold))
+        case .purchase(let payment):
+            .shard(payment.hold.shard, payment.command(deadline: paymentDeadline))
+        case .cancelOrder(let order, nil, let amount, let bits):
+            .shard(
+                order.shard,
+                .cancelOrder(
+                    CancelOrder(
+                        order: order, refund: RefundID(beside: order, bits: bits),
+                        amount: amount)))
+        case .cancelOrder(let order, let seats?, let amount, let bits):
+            .shard(
+                order.shard,
+                .cancelSeats(
+                    CancelSeats(
+                        order: order, seats: seats.map(NodeSale.index),
+                        refund: RefundID(beside: order, bits: bits), amount: amount)))
+        case .settlePayment(let settlement):
+            .shard(settlement.payment.shard, .settlePayment(settlement))
+        case .payOutRefund(let refund, let reference, _):
+            .shard(
+                refund.shard,
+                .observeRefund(
+                    ObserveRefund(refund: refund, reference: reference, word: .paidOut)))
+        case .setBlocked(let event, let seats, let target, let allotment):
+            .shard(
+                event.shard,
+                .setBlocked(
+                    SetBlocked(
+                        event: event, seats: seats.map(NodeSale.index), target: target,
+                        allotment: allotment)))
+        case .feature(let command): .shard(command.traits.event.shard, .feature(command))
+        case .giveOrder(let command): .shard(command.order.shard, .giveOrder(command))
+        case .correctOrder(let command): .shard(command.order.shard, .correctOrder(command))
+        case .amendEvent(let change, _): .shard(change.event.shard, .amendEvent(change))
+        case .remembered(_, let operation), .by(_, let operation):
+            operation.command(paymentDeadline: paymentDeadline)
+        case .createVenue, .createEvent, .webhook, .amendVenue, .setShop, .erasePersonalData, .keys,
+            .setDrawing:
+            nil
+        }
+    }
+
+    /// Whether the leader may have refused it for a reason that no command has.
+    func isRefusedByLeader(_ answer: Answer) -> Bool {
+        guard case .outcome(.refused(let refusal)) = answer else { return false }
+        switch (self, refusal) {
+        // Another organization's things don't exist for this key.
+        case (.by(let key, _), .notFound) where key.organization != nil: return true
+        case (.by(let key, _), .optionRefused(.orderNotExchangeable)) where key.organization != nil:
+            return true
+        case (.by(_, .payOutRefund), .notFound), (_, .optionRefused(.exchangeReserved)): return true
+        case (.by(_, .hold(let hold)), .fareInvalid) where !hold.isBySeller:
+            return hold.options?.tickets.values.contains(Agency.guestType) == true
+        case (_, _): return false
+        }
+    }
+}
+
+extension Command {
+    /// Matches `WriteOperation.command`, which lacks what a leader adds from its state. The log has
+    /// annotations only if all members could read them at that moment.
+    var asAsked: Command {
+        switch unsigned {
+        case .shard(let shard, .beginPayment(var payment)):
+            payment.annotations = nil
+            if payment.deadlineRule == .report { payment.deadline = .zero }
+            return Command.shard(shard, .beginPayment(payment)).atAnyProvider
+        case .shard(let shard, .bookPaid(var payment)):
+            payment.annotations = nil
+            return .shard(shard, .bookPaid(payment))
+        case .shard(let shard, .observeRefund(var report)):
+            report.method = nil
+            return .shard(shard, .observeRefund(report))
+        case .shard(let shard, .amendHold(var change)) where change.addSeats.isEmpty:
+            change.seatsMax = 0
+            return .shard(shard, .amendHold(change))
+        case .shard(let shard, .hold(let hold)): return .shard(shard, .hold(hold.asAsked))
+        case .shard, .system, .signed: return unsigned
+        }
+    }
+
+    /// Two tills' reports differ by their keys.
+    func signed(as operation: Operation) -> Command {
+        guard case .write(.by(let key, _)) = operation else { return self }
+        switch self {
+        case .shard(let shard, .settlePayment(let report)):
+            return .signed(by: key.owner, shard, .settlePayment(report))
+        case .shard(let shard, .observeRefund(let report)):
+            return .signed(by: key.owner, shard, .observeRefund(report))
+        case .shard, .system, .signed: return self
+        }
+    }
+
+    /// A leader with `own` names no provider, and drops the token.
+    var atAnyProvider: Command {
+        guard case .shard(let shard, .beginPayment(var payment)) = self,
+            payment.provider != PaymentRow.external
+        else { return self }
+        (payment.provider, payment.token) = (NodeSale.provider, "")
+        return .shard(shard, .beginPayment(payment))
+    }
+}
+
+extension HoldSeats {
+    fileprivate var asAsked: HoldSeats {
+        var hold = self
+        hold.annotations = nil
+        guard var options else { return hold }
+        if let move = options.move {
+            options.exchange = SeatExchange(order: move.order.id, seats: move.seats)
+        }
+        (options.move, options.inherited, options.exchangedTypes) = (nil, nil, [])
+        // If the event has ticket types, the fares repeat a seller's prices.
+        options.fares.removeAll { $0.type == nil }
+        hold.options = options == HoldOptions() ? nil : options
+        return hold
+    }
+}
+
+extension Inventory {
+    /// The answer of a leader with this state, if it would append nothing.
+    mutating func answer(to command: Command, at now: WallTime, by level: FeatureLevel) -> Outcome?
+    {
+        switch command {
+        case .shard(let shard, .hold(var hold)):
+            guard let exchange = hold.options?.exchange else { break }
+            hold.options?.exchangedTypes = level >= .tenth ? ticketTypes(of: exchange) : []
+            if event(hold.event) != nil,
+                order(exchange.order)?.event.content.event.event != hold.event
+            {
+                do {
+                    let move = try moveSource(exchange, to: hold.event, for: (hold.user, hold.key))
+                    hold.options?.exchange = nil
+                    hold.options?.move = move.source
+                } catch {
+                    if order(exchange.order) != nil || exchange.order.shard != shard {
+                        return .refused(error)
+                    }
+                }
+            }
+            return judge(.shard(shard, .hold(hold)), at: now, by: level)
+        case .shard(_, .beginPayment(let payment)):
+            return judge(command, at: now, by: level) ?? refusal(toPledgeFor: payment.hold, level)
+        case .shard(_, .bookPaid(let payment)):
+            return judge(command, at: now, by: level) ?? refusal(toPledgeFor: payment.hold, level)
+        case .shard, .system, .signed: break
+        }
+        return judge(command, at: now, by: level)
+    }
+
+    private mutating func refusal(toPledgeFor hold: HoldID, _ level: FeatureLevel) -> Outcome? {
+        pledge(for: hold).flatMap { judge($0.command, at: .zero, by: level) }
+    }
+}
+
+extension NewHold {
+    fileprivate var command: HoldSeats {
+        var command = HoldSeats(
+            event: event, hold: HoldID(beside: event, bits: holdBits), user: user, key: key,
+            seats: seats.map(NodeSale.index), ttlSeconds: ttlSeconds,
+            amounts: amounts.map { prices in seats.compactMap { prices[$0] } },
+            ticketBits: ticket?.bits, options: options?.command)
+        command.isBySeller = isBySeller
+        return command
+    }
+}
+
+extension HoldAmendment {
+    fileprivate var command: AmendHold {
+        var command = AmendHold(
+            hold: hold, extendSeconds: extendSeconds,
+            releaseSeats: releaseSeats.map(NodeSale.index),
+            addSeats: addSeats.map(NodeSale.index), seatsMax: addSeats.isEmpty ? 0 : seatsMax,
+            key: key)
+        command.fares = Set(tickets.keys).union(amounts.keys).map {
+            FareChoice(seat: NodeSale.index($0), type: tickets[$0], amount: amounts[$0])
+        }.sorted { $0.seat < $1.seat }
+        command.isBySeller = isBySeller
+        return command
+    }
+}
+
+extension NewHoldOptions {
+    /// Assumes a venue with one section.
+    fileprivate var command: HoldOptions {
+        var options = HoldOptions(
+            pick: pick, allotment: allotment,
+            exchange: exchange.map {
+                SeatExchange(
+                    order: $0.order, seats: $0.seats.map(NodeSale.index),
+                    changesHands: mayChangeHands)
+            })
+        options.fares = tickets.map { FareChoice(seat: NodeSale.index($0.key), type: $0.value) }
+            .sorted { $0.seat < $1.seat }
+        return options
+    }
+}
+
+extension NewPayment {
+    fileprivate func command(deadline: Milliseconds) -> ShardCommand {
+        let payment = PaymentID(beside: hold, bits: paymentBits)
+        let order = OrderID(beside: hold, bits: orderBits)
+        var command = BeginPayment(
+            hold: hold, key: key, token: "", provider: NodeSale.provider, payment: payment,
+            order: order, deadline: deadline)
+        command.expectedAmount = expectedAmount
+        switch form {
+        case .token(let token): command.token = token
+        case .paid(let method, let reference, let amount, let currency):
+            var booking = BookPaid(
+                hold: hold, key: key, payment: payment, order: order, method: method,
+                reference: reference, amount: amount, currency: currency)
+            booking.expectedAmount = expectedAmount
+            return .bookPaid(booking)
+        case .paying(let seconds, let isReservation):
+            if isReservation { command.isReservation = true }
+            command.provider = PaymentRow.external
+            command.deadline = .seconds(Int64(seconds ?? 0))
+            command.deadlineRule = seconds == nil ? .report : .free
+        }
+        return .beginPayment(command)
+    }
+}

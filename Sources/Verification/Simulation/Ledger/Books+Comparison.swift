@@ -1,0 +1,199 @@
+import Inventory
+import NodeCore
+import Primitives
+import SaleChecks
+
+// Compares the books with what clients can read. A chain is judged until one of its events is
+// forgotten.
+extension Books {
+    /// Called after each entry.
+    /// - Returns: the rules that the entry breaks.
+    mutating func close(_ deltas: [ShardDelta], _ inventory: Inventory) -> [Violation] {
+        defer { (violations, changed) = ([], []) }
+        for delta in deltas {
+            for row in delta.changes.refunds.sorted(by: { $0.number < $1.number }) {
+                note(row, delta, inventory)
+            }
+        }
+        guard !changed.isEmpty else { return violations }
+        let page = inventory.openRefunds(OpenRefundQuery(after: nil, limit: .max), in: nil)
+        for id in changed.sorted() {
+            defer { chains[id]?.debts = [] }
+            guard let chain = chains[id], let orders = orders(of: chain, inventory) else {
+                continue
+            }
+            for debt in chain.debts {
+                expect(false, .moneyBalances, "no refund makes \(debt)")
+            }
+            let listed = page.rows.map(\.refund).filter { chain.refunds.contains($0.id) }
+            for payment in chain.payments { compare(payment, of: chain, with: listed) }
+            for order in orders { compare(order, of: chain, with: listed) }
+        }
+        return violations
+    }
+
+    /// Nil if one of them is forgotten.
+    private func orders(of chain: Chain, _ inventory: Inventory) -> [OrderView]? {
+        let orders = chain.orders.compactMap { inventory.order($0) }
+        return orders.count == chain.orders.count ? orders : nil
+    }
+
+    private func judgedChains(_ inventory: Inventory) -> [Chain] {
+        chains.keys.sorted().compactMap { chains[$0] }.filter { orders(of: $0, inventory) != nil }
+    }
+
+    /// New refunds make the chain's debts in the order in which these arose.
+    private mutating func note(_ row: RefundRow, _ delta: ShardDelta, _ inventory: Inventory) {
+        guard let payment = inventory.refund(row.id)?.payment,
+            let order = inventory.payment(payment)?.order, let id = accounts[order]?.chain,
+            var chain = chains[id]
+        else { return }
+        touch(order)
+        refunds[row.id]?.row = row
+        guard refunds[row.id] == nil, orders(of: chain, inventory) != nil else { return }
+        let original = row.original.flatMap { refundIDs[delta.shard]?[$0] }
+        var debt = original.flatMap { refunds[$0]?.debt }
+        if debt == nil, let place = chain.debts.firstIndex(where: { $0.shard == delta.shard }),
+            chain.debts[place].amount >= row.amount
+        {
+            debt = chain.debts[place]
+            chain.debts[place].amount -= row.amount
+            chain.debts.removeAll { $0.amount == 0 }
+        }
+        guard let debt else {
+            return expect(false, .moneyBalances, "\(row) is none of \(chain.debts)")
+        }
+        let isTold = delta.changes.feed.contains {
+            $0.kind == .refundDue && $0.subjectNumber == row.number
+        }
+        expect(isTold == (payments[payment] != nil), .feedTells, "\(row) is told: \(isTold)")
+        refunds[row.id] = Refund(
+            debt: debt, payment: payment, original: original ?? row.id, row: row)
+        refundIDs[delta.shard, default: [:]][row.number] = row.id
+        chain.refunds.append(row.id)
+        chains[id] = chain
+    }
+
+    /// A payment owes what became due, less what a provider, a till or a bank has given back. If
+    /// one debt was paid twice, the nodes may or may not set that against the others.
+    private mutating func compare(_ id: PaymentID, of chain: Chain, with listed: [OpenRefund]) {
+        let own = chain.refunds.compactMap { refunds[$0] }.filter { $0.payment == id }
+        let rests = own.filter { $0.original == $0.row.id }.map { first in
+            own.filter { $0.original == first.original }.reduce(first.row.amount) {
+                $0 - $1.received
+            }
+        }
+        let lost = chargedBack(of: id)
+        let least = max(0, rests.reduce(0, +) - lost)
+        let most = max(0, rests.filter { $0 > 0 }.reduce(0, +) - lost)
+        let owed = listed.filter { refunds[$0.id]?.payment == id }.reduce(0) { $0 + $1.amount }
+        expect(
+            least...most ~= owed, .debtsListed,
+            "\(id.text) owes \(owed), not \(least), after a chargeback of \(lost): \(own)")
+    }
+
+    /// The order shows exactly its own debts, and the list names their creditors.
+    private mutating func compare(_ order: OrderView, of chain: Chain, with listed: [OpenRefund]) {
+        guard let account = accounts[order.id] else { return }
+        let holders =
+            account.formerHolders
+            + [Person(user: account.user, holder: order.terms?.annotations.holder)]
+        var (open, forSeats): ([RefundID: Int64], Int64) = ([:], 0)
+        for id in chain.refunds {
+            guard let refund = refunds[id], refund.debt.order == order.id else { continue }
+            let row = listed.first { $0.id == id }
+            let isOnItsWay = payments[refund.payment] == nil && !refund.isPassedOn
+            open[id] = isOnItsWay ? refund.row.amount : row?.amount
+            if !refund.debt.isSurplus { forSeats += open[id] ?? 0 }
+            guard let row else { continue }
+            let person = holders[refund.debt.tenure]
+            expect(
+                row.creditor.map { Person(user: $0.user, holder: $0.holder) } == person
+                    && row.creditor?.order == order.id
+                    && row.creditor?.isFormerHolder == (refund.debt.tenure < holders.count - 1),
+                .oneCreditor, "\(row) is owed to \(person) for \(order.id.text)")
+        }
+        let shown = order.openRefunds
+        let isShown = shown.count == open.count && shown.allSatisfy { open[$0.id] == $0.amount }
+        expect(
+            isShown && order.refundOwed == forSeats, .oneCreditor,
+            "\(order.id.text) owes \(forSeats) in \(open.count) refunds, and shows \(shown)")
+    }
+
+    /// Refunds that are due although the event that has asked for them counts its own as done.
+    /// The leader has to tell that event. Staff don't pay them out, because that would hide it if
+    /// the leader never did.
+    func bouncedRefunds(_ inventory: Inventory) -> [RefundID] {
+        refunds.values.filter { refund in
+            guard refund.row.status == .due,
+                let request = refund.debt.request.flatMap({ refunds[$0] }),
+                request.row.status == .confirmed,
+                let chain = accounts[refund.debt.order].flatMap({ chains[$0.chain] })
+            else { return false }
+            return orders(of: chain, inventory) != nil
+        }.map(\.row.id).sorted()
+    }
+
+    /// Compares what each person has paid and got with the whole ledger.
+    func flaws(ofLedger entries: [LedgerEntry], _ inventory: Inventory) -> [Violation] {
+        let byPayment = Dictionary(grouping: entries, by: \.payment)
+        var flaws: [String] = []
+        for chain in judgedChains(inventory) {
+            for id in chain.payments {
+                guard let payment = payments[id] else { continue }
+                let own = byPayment[id, default: []].filter { $0.refund == nil }
+                let isTills = own.allSatisfy { $0.names(payment.till) }
+                if own.total == payment.amount - chargedBack(of: id), isTills { continue }
+                flaws.append("\(payment) is booked as \(own)")
+            }
+            for refund in chain.refunds.compactMap({ refunds[$0] })
+            where payments[refund.payment] != nil {
+                let own = byPayment[refund.payment, default: []].filter {
+                    $0.refund == refund.row.id
+                }
+                let isAsReported = own.filter { $0.kind == .payout }.allSatisfy {
+                    $0.names(refund.payout?.till)
+                        && $0.method == refund.payout?.report.method ?? $0.method
+                }
+                if own.total == -refund.received, isAsReported { continue }
+                flaws.append("\(refund) is booked as \(own)")
+            }
+        }
+        return flaws.map { Violation(.ledgerNamesPeople, $0) }
+    }
+
+    /// Compares the answers that no entry explains: the feed's creditors, and repeated payouts.
+    func flaws(in history: NodeHistory, _ inventory: Inventory) -> [Violation] {
+        let judged = Set(judgedChains(inventory).flatMap(\.refunds))
+        var flaws: [Violation] = []
+        for call in history.calls {
+            if case .changes(let page)? = call.answer {
+                for change in page.changes {
+                    guard let id = change.refund?.id, judged.contains(id),
+                        let debt = refunds[id]?.debt,
+                        change.creditor?.order != debt.order || change.creditor?.user != debt.user
+                    else { continue }
+                    flaws.append(
+                        Violation(.oneCreditor, "the feed has \(change.creditor as Any): \(debt)"))
+                }
+            }
+            if case .write(.by(let key, .payOutRefund(let id, let reference, _))) = call.operation,
+                call.isAccepted, let first = refunds[id]?.payout, first.entry <= call.from,
+                first.differs(from: reference, by: key.owner)
+            {
+                flaws.append(Violation(.paidOnce, "\(key.owner) has paid again after \(first)"))
+            }
+        }
+        return flaws
+    }
+}
+
+extension LedgerEntry {
+    fileprivate func names(_ till: String?) -> Bool {
+        till.map { Owner($0).name == seller } ?? true
+    }
+}
+
+extension [LedgerEntry] {
+    fileprivate var total: Int64 { reduce(0) { $0 + $1.amount } }
+}

@@ -1,0 +1,353 @@
+import Inventory
+import Primitives
+import SaleChecks
+
+/// The checkers' own books: who has paid what, and who is owed what. They follow the committed
+/// commands one by one, and know nothing about how the inventory finds a creditor.
+///
+/// Their main rule is that an order keeps only the money that its seats are worth. The rest,
+/// without a fee that the seller has named, is owed to the person who has the order at that moment.
+struct Books {
+    /// A user, under the name and address that they have given.
+    struct Person: Equatable {
+        var user: String
+        var holder: TicketHolder?
+    }
+
+    struct Account {
+        /// The first order of its `Chain`.
+        let chain: OrderID
+        var user: String
+        /// Oldest first.
+        var formerHolders: [Person] = []
+        var wasErased = false
+        var isBooked = false
+        var worth: Int64 = 0
+    }
+
+    /// Orders that exchanges connect. Money moves only between these.
+    struct Chain {
+        var orders: [OrderID] = []
+        var payments: [PaymentID] = []
+        var refunds: [RefundID] = []
+        /// The current entry's debts, oldest first.
+        var debts: [Debt] = []
+    }
+
+    struct Debt {
+        let order: OrderID
+        let user: String
+        /// The creditor's place among the order's holders.
+        let tenure: Int
+        var amount: Int64
+        /// Whether the money never paid for seats.
+        var isSurplus = false
+        /// The shard whose refunds have to make it.
+        var shard: ShardID
+        /// Another event's refund that this debt stands for.
+        var request: RefundID?
+    }
+
+    struct Payment {
+        let payer: String
+        let amount: Int64
+        /// The key that has taken a reservation's money.
+        let till: String?
+    }
+
+    struct Refund {
+        let debt: Debt
+        let payment: PaymentID
+        /// The refund that a lost dispute had covered. Otherwise its own id.
+        let original: RefundID
+        var row: RefundRow
+        var isPassedOn = false
+        /// What the provider has reported.
+        var isMade = false
+        var hasFailed = false
+        var payout: Payout?
+
+        var received: Int64 { (isMade && !hasFailed ? row.amount : 0) + (payout?.amount ?? 0) }
+    }
+
+    struct Payout {
+        let report: ObserveRefund
+        let till: String?
+        let amount: Int64
+        let entry: LogIndex
+
+        /// Whether a key's report is about other money than this.
+        func differs(from reference: String, by key: String) -> Bool {
+            guard let till else { return false }
+            return till != key || Set([reference, report.reference]).subtracting([""]).count > 1
+        }
+    }
+
+    var accounts: [OrderID: Account] = [:]
+    var chains: [OrderID: Chain] = [:]
+    /// Payments that have taken money.
+    var payments: [PaymentID: Payment] = [:]
+    var refunds: [RefundID: Refund] = [:]
+    var refundIDs: [ShardID: [UInt64: RefundID]] = [:]
+    /// The chains that the current entry has changed.
+    var changed: Set<OrderID> = []
+    var violations: [Violation] = []
+    /// Closed disputes by their reference. The bank may be heard before a payment's success is.
+    private var disputes: [PaymentID: [String: Dispute]] = [:]
+    private var ordersByEvent: [EventID: [OrderID]] = [:]
+    /// Money that stays in an old order's payments for this hold of another event.
+    private var credits: [HoldID: Int64] = [:]
+    /// Holds without an order, by their user's erasure, and those that have lost a name that way.
+    private var holds: [ErasePersonalData: Set<HoldID>] = [:]
+    private var erasedHolds: Set<HoldID> = []
+    private var addresses = AddressCheck()
+
+    mutating func expect(_ holds: Bool, _ rule: Violation.Rule, _ what: @autoclosure () -> String) {
+        if !holds { violations.append(Violation(rule, what())) }
+    }
+
+    /// Applies the command to the inventory, and books what it has done.
+    mutating func apply(_ signed: Command, to inventory: inout Inventory, in entry: LogIndex) {
+        guard case .shard(let shard, let command) = signed.unsigned else {
+            _ = inventory.apply(signed)
+            return
+        }
+        let key: String? = if case .signed(let owner, _, _) = signed { owner } else { nil }
+        var order: OrderView?
+        var owed: Int64?
+        if case .giveOrder(let change) = command { order = inventory.order(change.order) }
+        if case .observeRefund(let word) = command {
+            owed = inventory.openRefund(word.refund)?.amount
+        }
+        if case .erasePersonalData(let erasure) = command { erase(erasure, in: shard, inventory) }
+        let outcome = inventory.apply(signed)
+        addresses.note(command, outcome, inventory)
+        switch (command, outcome) {
+        case (.hold, .hold(let hold, .first)):
+            holds[ErasePersonalData(user: hold.user), default: []].insert(hold.id)
+        case (.giveOrder(let change), .order(_, .first)):
+            if let order { handOver(order, change) }
+        case (.cancelOrder(let word), .order(_, .first)):
+            settle(word.order, inventory, refunding: word.amount)
+        case (.cancelSeats(let word), .order(_, .first)):
+            settle(word.order, inventory, refunding: word.amount)
+        case (.correctOrder(let correction), .order(let new, .first)):
+            let amount: Int64? = if case .refund(let sum) = correction.action { sum } else { nil }
+            settle(new.id, inventory, refunding: amount)
+        case (.settlePayment(let report), .order(let order, .first)):
+            if report.isPaid { check(report, for: order) }
+            settle(order.id, inventory, till: key)
+        case (_, .order(let order, .first)): settle(order.id, inventory)
+        case (_, .payment(let payment, .first)): settle(payment.order, inventory)
+        case (.moveStep(let step), .done): take(step, inventory)
+        case (.expireDue, _): settleCancelledShows(in: shard, inventory)
+        case (.observeRefund(let report), .done): take(report, by: key, owed, in: entry)
+        case (.observeDispute(let report), .done): take(report, inventory)
+        // Every creditor must still be the same.
+        case (.archiveEvent, _), (.erasePersonalData, _):
+            for refund in refunds.values where refund.row.status == .due {
+                touch(refund.debt.order)
+            }
+        case (_, _): break
+        }
+    }
+
+    mutating func touch(_ order: OrderID) {
+        if let chain = accounts[order]?.chain { changed.insert(chain) }
+    }
+
+    // MARK: people
+
+    /// Another user or another name is another person. So is any name after an erasure.
+    private mutating func handOver(_ order: OrderView, _ change: GiveOrder) {
+        guard var account = accounts[order.id] else { return }
+        let (old, new) = (order.terms?.annotations.holder, change.annotations?.holder?.name)
+        let isRenamed = new != nil && new != old?.name && (old != nil || account.wasErased)
+        if isRenamed || change.user ?? account.user != account.user {
+            account.formerHolders.append(Person(user: account.user, holder: old))
+        }
+        account.user = change.user ?? account.user
+        accounts[order.id] = account
+        touch(order.id)
+    }
+
+    private mutating func erase(
+        _ erasure: ErasePersonalData, in shard: ShardID, _ inventory: Inventory
+    ) {
+        for id in holds[erasure, default: []]
+        where id.shard == shard && inventory.hold(id)?.terms?.annotations.holder != nil {
+            erasedHolds.insert(id)
+        }
+        for (id, var account) in accounts where id.shard == shard {
+            for place in account.formerHolders.indices
+            where ErasePersonalData(user: account.formerHolders[place].user) == erasure {
+                account.formerHolders[place].holder = nil
+            }
+            if ErasePersonalData(user: account.user) == erasure,
+                inventory.order(id)?.terms?.annotations.holder != nil
+            {
+                account.wasErased = true
+            }
+            accounts[id] = account
+        }
+    }
+
+    // MARK: money that comes in
+
+    private mutating func check(_ report: SettlePayment, for order: OrderView) {
+        guard let payment = order.payments.first(where: { $0.id == report.payment }) else { return }
+        expect(
+            report.expectedAmount ?? payment.amount == payment.amount, .chargedAsShown,
+            "\(order.user) has paid \(report), which is booked as \(payment.amount)")
+        expect(
+            !payment.isReservation || order.event.content.status != .cancelled, .termsOfSale,
+            "\(order.user) has paid \(report) for a cancelled show")
+    }
+
+    /// Books the order's new payments, and the change in what its seats are worth.
+    /// - Parameters:
+    ///   - refund: the amount that a seller has chosen to give back.
+    ///   - credit: the amount that stays for seats of another event.
+    private mutating func settle(
+        _ id: OrderID, _ inventory: Inventory, refunding refund: Int64? = nil, till: String? = nil,
+        keeping credit: Int64 = 0
+    ) {
+        guard let order = inventory.order(id) else { return }
+        open(order)
+        let paid = receivePayments(of: order, till: till)
+        let isBooking = order.confirmedAt != nil && accounts[id]?.isBooked == false
+        let spare = paid + revalue(order) - credit
+        guard isBooking, let former = order.terms?.formerOrder.flatMap({ inventory.order($0) })
+        else {
+            let isSurplus = paid > 0 && order.status != .cancelled
+            // The old seats' event may be forgotten by now.
+            if isBooking, order.terms?.move != nil { return }
+            return owe(refund ?? spare, for: id, isSurplus: isSurplus)
+        }
+        violations += addresses.flaws(of: order, replacing: former)
+        expect(
+            order.event.organization == former.event.organization, .keysBind,
+            "\(id.text) is paid for with another organization's money")
+        expect(
+            !order.payments.contains(where: \.isReservation), .termsOfSale,
+            "\(id.text) is an exchange, and was reserved")
+        if order.terms?.move == nil {
+            owe(spare + revalue(former), for: former.id)
+        } else {
+            credits[order.hold] = -spare
+        }
+    }
+
+    private mutating func open(_ order: OrderView) {
+        defer { touch(order.id) }
+        guard accounts[order.id] == nil else { return }
+        let chain = order.terms?.formerOrder.flatMap { accounts[$0]?.chain } ?? order.id
+        accounts[order.id] = Account(
+            chain: chain, user: order.user, wasErased: erasedHolds.remove(order.hold) != nil)
+        holds[ErasePersonalData(user: order.user)]?.remove(order.hold)
+        chains[chain, default: Chain()].orders.append(order.id)
+        ordersByEvent[order.event.content.event.event, default: []].append(order.id)
+    }
+
+    private mutating func receivePayments(of order: OrderView, till: String?) -> Int64 {
+        let new = order.payments.filter {
+            $0.status == .succeeded && payments[$0.id] == nil && $0.provider != PaymentRow.moved
+        }
+        for payment in new {
+            payments[payment.id] = Payment(
+                payer: order.user, amount: payment.amount, till: payment.isReservation ? till : nil)
+            chains[accounts[order.id]?.chain ?? order.id]?.payments.append(payment.id)
+        }
+        return new.reduce(0) { $0 + $1.amount }
+    }
+
+    /// - Returns: how much less the order is worth than before.
+    private mutating func revalue(_ order: OrderView) -> Int64 {
+        let rebate = order.terms?.rebates.price(of: order.seats) ?? 0
+        let worth = order.status == .confirmed ? order.amount - rebate : 0
+        let before = accounts[order.id]?.worth ?? 0
+        accounts[order.id]?.worth = worth
+        accounts[order.id]?.isBooked = order.confirmedAt != nil
+        return before - worth
+    }
+
+    // MARK: money that goes back
+
+    private mutating func owe(_ amount: Int64, for order: OrderID, isSurplus: Bool = false) {
+        guard let account = accounts[order], amount != 0 else { return }
+        chains[account.chain]?.debts.append(
+            Debt(
+                order: order, user: account.user, tenure: account.formerHolders.count,
+                amount: amount, isSurplus: isSurplus, shard: order.shard))
+    }
+
+    private mutating func settleCancelledShows(in shard: ShardID, _ inventory: Inventory) {
+        let orders = ordersByEvent.filter {
+            $0.key.shard == shard && inventory.event($0.key)?.content.status == .cancelled
+        }
+        .values.joined().filter { accounts[$0]?.worth != 0 }.compactMap { inventory.order($0) }
+        for order in orders.sorted(by: { $0.number < $1.number }) { settle(order.id, inventory) }
+    }
+
+    private mutating func take(_ step: MoveStep, _ inventory: Inventory) {
+        switch step.action {
+        case .finish:
+            settle(step.order, inventory, keeping: credits.removeValue(forKey: step.hold) ?? 0)
+        case .refund(let number, _) where step.hasBounced == nil:
+            guard let id = refundIDs[step.hold.shard]?[number], let refund = refunds[id],
+                !refund.isPassedOn, let chain = accounts[step.order]?.chain
+            else { return }
+            refunds[id]?.isPassedOn = true
+            var debt = refund.debt
+            (debt.amount, debt.shard, debt.request) = (refund.row.amount, step.order.shard, id)
+            chains[chain]?.debts.append(debt)
+            touch(step.order)
+        case .pledge, .release, .refund: break
+        }
+    }
+
+    /// - Parameter owed: the amount that a till was told to pay out.
+    private mutating func take(
+        _ report: ObserveRefund, by till: String?, _ owed: Int64?, in entry: LogIndex
+    ) {
+        guard var refund = refunds[report.refund] else { return }
+        switch (report.word, refund.payout) {
+        case (.succeeded, _): refund.isMade = true
+        case (.failed, _): refund.hasFailed = true
+        case (.paidOut, let first?):
+            expect(
+                till.map { first.differs(from: report.reference, by: $0) } != true, .paidOnce,
+                "\(refund.debt.user) has got \(report) after \(first)")
+        case (.paidOut, nil) where refund.received == 0:
+            refund.payout = Payout(
+                report: report, till: till, amount: owed ?? refund.row.amount, entry: entry)
+        case (.paidOut, nil), (.delayed, _): break
+        }
+        refunds[report.refund] = refund
+        touch(refund.debt.order)
+    }
+
+    private mutating func take(_ report: ObserveDispute, _ inventory: Inventory) {
+        let (id, dispute) = (report.payment, report.dispute)
+        if let order = inventory.payment(id)?.order { touch(order) }
+        guard dispute.status != .open, disputes[id]?[dispute.reference]?.status != .won else {
+            return
+        }
+        disputes[id, default: [:]][dispute.reference] = dispute
+    }
+
+    func chargedBack(of payment: PaymentID) -> Int64 {
+        disputes[payment, default: [:]].values.reduce(0) {
+            $0 + ($1.status == .lost ? $1.amount : 0)
+        }
+    }
+}
+
+extension HoldTermsView {
+    /// The order whose seats the hold replaces, in any event.
+    var formerOrder: OrderID? { exchange?.order ?? move?.order }
+}
+
+extension EventView {
+    var organization: String? { Owner(content.event.owner).organization }
+}

@@ -1,0 +1,182 @@
+import Inventory
+import NodeCore
+import Primitives
+
+// The agency's work at a theatre's tills, and in its own checkout. Cashiers act on the last answers
+// that they have seen, so they often race each other.
+extension Agency {
+    static let organization = "theatre"
+    /// A free type for sellers only.
+    static let guestType = "guest"
+    static let addresses = ["ann@example.org", "anne@example.org", "an@example.org"]
+    static let shop = Requester(
+        name: "shop", organization: organization, maySell: true, mayOrganize: false)
+    static let rival = Requester(
+        name: "director", organization: "circus", maySell: true, mayOrganize: true)
+
+    /// Every fifth show is the rival's, and every third begins without ticket types.
+    static func prepare(_ event: inout CreateEvent, number: Int) {
+        event.owner = number % 5 == 4 ? rival.owner : shop.owner
+        guard number % 3 != 2 else { return }
+        event.ticketTypes = types.map { TicketType(id: $0, name: $0) } + [freeType]
+        event.sellersTypes = [guestType]
+    }
+
+    static var freeType: TicketType {
+        TicketType(id: guestType, name: guestType, prices: [SectionPrice(section: "*", amount: 0)])
+    }
+
+    mutating func workAtTills(_ sales: ArraySlice<NodeSale>, _ log: CommittedSale) -> [Operation] {
+        let sale = sales.suffix(Self.salesMax).pick(&random)
+        let sold = any(of: inbox.orders.filter { $0.status == .confirmed }.suffix(3))
+        let unpaid = any(of: inbox.unpaidOrders.suffix(3))
+        let writes: [WriteOperation]
+        switch (random.next(below: 40), inbox.holds.last, sold, unpaid) {
+        case (0...1, let hold?, _, _): writes = [checkout(of: hold)]
+        case (2...9, _, _, let order?): writes = [change(of: order.hold, with: order.seats)]
+        case (10, let hold?, _, _): writes = [change(of: hold.id, with: hold.seats)]
+        case (11...14, _, _, let order?):
+            writes = (0..<random.next(in: 1...2)).compactMap { _ in report(on: order) }
+        case (15...16, _, let order?, _): writes = [repricing(of: order)]
+        case (17...19, let hold?, _, _):
+            guard let order = inbox.orders.last(where: { $0.id == hold.terms?.formerOrder })
+            else { return [] }
+            writes = [newAddress(for: order), payment(for: hold)]
+        case (20...22, _, let order?, _):
+            let owing = any(of: inbox.owed[...])?.creditor?.order
+            writes = [handover(of: [owing, nil].pick(&random) ?? order.id)]
+        case (23, _, _, _):
+            guard let order = any(of: inbox.orders[...]) else { return [] }
+            writes = [newAddress(for: order)]
+        case (24...26, _, _, _):
+            guard let order = inbox.orders.last(where: { $0.terms?.move != nil }) else { return [] }
+            let rebate = OrderCorrection(order: order.id, key: "a\(step)", .refund(200))
+            writes = [.correctOrder(rebate)]
+        case (27...29, _, _, _):
+            guard let refund = any(of: inbox.owed.filter { $0.wait == .payout }[...]),
+                !log.bouncedRefunds.contains(refund.id)
+            else { return [] }
+            writes = (0..<random.next(in: 1...2)).map { _ in payout(of: refund.id) }
+        case (30...33, _, _, _): return [read()]
+        case (34, _, _, _) where sales.count > 2 && random.next(below: 5) == 0:
+            var change = AmendEvent(event: sales.dropFirst().dropLast().last?.event ?? sale.event)
+            change.status = .cancelled
+            return [.write(.amendEvent(change))]
+        case (35, _, _, _):
+            var hold = pricedHold(at: sale)
+            (hold.isBySeller, hold.amounts) = (false, nil)
+            let buyer = Requester(name: "site", maySell: false, mayOrganize: false)
+            return [.write(.by(buyer, .hold(hold)))]
+        case (_, _, _, _): writes = [.hold(pricedHold(at: sale))]
+        }
+        return writes.map { .write(signed($0)) }
+    }
+
+    private mutating func any<Thing>(of things: ArraySlice<Thing>) -> Thing? {
+        things.isEmpty ? nil : things.pick(&random)
+    }
+
+    /// With the cashier's own prices, or a type that buyers can't have.
+    private mutating func pricedHold(at sale: NodeSale) -> NewHold {
+        let seats = seats(count: random.next(in: 1...3))
+        var hold = hold(seats, at: sale, for: anyUser(), nil, guest())
+        price(&hold)
+        return hold
+    }
+
+    private mutating func price(_ hold: inout NewHold) {
+        guard random.next(below: 2) == 0 else {
+            hold.amounts = Dictionary(uniqueKeysWithValues: hold.seats.map { ($0, anyPrice()) })
+            return
+        }
+        var options = hold.options ?? NewHoldOptions()
+        options.tickets[hold.seats[0]] = Self.guestType
+        hold.options = options
+    }
+
+    private mutating func anyPrice() -> Int64 { [0, 1_200, 3_100].pick(&random) }
+
+    /// Exchanges a seat for itself, which could refund its whole price.
+    private mutating func repricing(of order: OrderView) -> WriteOperation {
+        let seats = order.seats.prefix(1).map(NodeSale.name)
+        var options = NewHoldOptions()
+        options.exchange = (order.id, seats)
+        var hold = hold(
+            seats, at: NodeSale(order.event.content.event.event), for: order.user, options)
+        price(&hold)
+        return .hold(hold)
+    }
+
+    mutating func checkout(of hold: HoldView) -> WriteOperation {
+        let forms: [PurchaseForm] = [
+            .paying(seconds: 1, isReservation: true), .paying(seconds: 9_000, isReservation: true),
+            .paying(seconds: 9_000, isReservation: true), .paying(seconds: nil),
+            .paid(method: "card", reference: "a", amount: hold.amount, currency: "EUR"),
+        ]
+        return .purchase(
+            NewPayment(
+                hold: hold.id, key: "a\(step)", forms.pick(&random), paymentBits: bits,
+                orderBits: bits))
+    }
+
+    private mutating func change(of hold: HoldID, with seats: [SeatIndex]) -> WriteOperation {
+        let seat = any(of: seats[...]).map(NodeSale.name) ?? NodeSale.seat(0)
+        var change = HoldAmendment(
+            hold: hold, extendSeconds: nil, releaseSeats: [], seatsMax: 6, key: nil)
+        change.isBySeller = true
+        switch random.next(below: 6) {
+        case 0: change.releaseSeats = [seat]
+        case 1: change.addSeats = self.seats(count: 1)
+        case 2: (change.releaseSeats, change.addSeats) = ([seat], self.seats(count: 2))
+        case 3: change.amounts[seat] = anyPrice()
+        default: change.tickets[seat] = (Self.types + [Self.guestType]).pick(&random)
+        }
+        return .amendHold(change)
+    }
+
+    private mutating func report(on order: OrderView) -> WriteOperation? {
+        guard let payment = order.payments.last else { return nil }
+        var report = SettlePayment(
+            payment: payment.id, isPaid: random.next(below: 4) > 0,
+            reference: "receipt \(random.next(below: 2))", method: ["cash", "card"].pick(&random))
+        report.expectedAmount = [nil, payment.amount].pick(&random)
+        return .settlePayment(report)
+    }
+
+    private mutating func newAddress(for order: OrderView) -> WriteOperation {
+        let holder = TicketHolder(
+            name: order.terms?.annotations.holder?.name ?? "Guest \(step)",
+            email: Self.addresses.pick(&random))
+        return .giveOrder(
+            GiveOrder(order: order.id, user: nil, annotations: Annotations(holder: holder)))
+    }
+
+    /// To another name, and often to another user. Some get new tickets.
+    private mutating func handover(of order: OrderID) -> WriteOperation {
+        let user = random.next(below: 3) == 0 ? nil : anyUser()
+        guard random.next(below: 3) == 0 else {
+            return .giveOrder(GiveOrder(order: order, user: user, annotations: guest()))
+        }
+        let reissue = Reissue(
+            order: OrderID(beside: order, bits: bits), hold: HoldID(beside: order, bits: bits),
+            user: user, annotations: guest())
+        return .correctOrder(OrderCorrection(order: order, key: "a\(step)", .reissue(reissue)))
+    }
+
+    private mutating func payout(of refund: RefundID) -> WriteOperation {
+        .payOutRefund(
+            refund, reference: ["", "slip 1", "slip 2"].pick(&random),
+            method: [nil, "cash", "transfer"].pick(&random))
+    }
+
+    /// The list of debts, or an order in it.
+    private mutating func read() -> Operation {
+        let key = anyKey()
+        if random.next(below: 3) == 0, let order = any(of: inbox.owed[...])?.creditor?.order {
+            return .read(.by(key, .order(order)), .linearizable)
+        }
+        let query = OpenRefundQuery(
+            after: nil, limit: OpenRefundPage.countMax, seller: key.mayOrganize ? nil : key.owner)
+        return .read(.by(key, .feature(.openRefunds(query))), .linearizable)
+    }
+}

@@ -1,0 +1,31 @@
+import Inventory
+import NodeCore
+import Primitives
+
+extension NodeCluster {
+    /// After the sale, staff refund by hand what the provider can't. They also release the seats
+    /// that would otherwise wait for a report, or for hours.
+    mutating func closeTills() {
+        let (inventory, node) = (safety.sale.inventory, leader ?? NodeID(1))
+        let bounced = safety.sale.bouncedRefunds
+        for refund in inventory.dueRefunds() where !bounced.contains(refund.id) {
+            // A forgotten event's dispute is an unmatched webhook, which a person has to settle.
+            let isUnmatched =
+                inventory.openRefund(refund.id)?.wait == .dispute
+                && inventory.payment(refund.payment).flatMap { inventory.order($0.order) } == nil
+            // The provider also refuses the refunds that a chargeback doesn't cover.
+            let isRefused =
+                provider.hasPartialDisputes
+                && provider.payments[refund.payment]?.chargedBack ?? 0 > 0
+            guard refund.isByHand || isUnmatched || isRefused else { continue }
+            submit(.payOutRefund(refund.id, reference: "by hand"), to: node)
+        }
+        for payment in inventory.openPayments() where payment.provider == PaymentRow.external {
+            let lapses =
+                payment.deadlineRule == .free && payment.deadline - payment.createdAt < .seconds(10)
+            if lapses { continue }
+            let report = SettlePayment(payment: payment.id, isPaid: false, reference: "")
+            submit(.settlePayment(report), to: node)
+        }
+    }
+}
