@@ -244,22 +244,25 @@ struct RazorpayTests {
         }
     }
 
-    @Test(arguments: [("won", ProviderDispute.Status.won), ("lost", .lost)])
+    @Test(arguments: [
+        ("won", [ProviderDispute.Status.won]), ("lost", [.lost]), ("closed", [.won]),
+        ("lost won", [.lost, .won]), ("lost closed", [.lost, .lost]),
+    ])
     mutating func razorpaysDisputesAreReportedWithTheirPayment(
-        word: String, end: ProviderDispute.Status
+        word: String, ends: [ProviderDispute.Status]
     ) throws {
         let order = try order()
         let more = #","dispute":"\#(word)""#
         _ = Self.pay(&driver.standIn, order: order, "success", more, at: driver.now)
         _ = driver.ask(.confirm(PaymentConfirmation(reference: order, id: "pay_1")))
         var told: [ProviderDispute] = []
-        for _ in 1...2 {
+        for _ in 0...ends.count {
             driver.now = driver.now + .seconds(5)
             for webhook in driver.standIn.takeWebhooks(at: driver.now) {
                 if case .dispute(let dispute)? = driver.read(webhook) { told.append(dispute) }
             }
         }
-        #expect(told.map(\.status) == [.open, end])
+        #expect(told.map(\.status) == [.open] + ends)
         #expect(told.allSatisfy { $0.payment == "pay_1" && $0.paymentReference == order })
         #expect(told.allSatisfy { $0.amount == 450_000 && $0.currency == "INR" })
     }

@@ -186,6 +186,32 @@ struct StripeRefundTests {
         #expect(driver.requests.allSatisfy { !$0.target.hasPrefix("/v1/payment_intents?") })
     }
 
+    @Test(arguments: [
+        (["resolution"], [ProviderDispute.Status.lost]), (["block"], [.won]),
+        (["losing_evidence", "winning_evidence"], [.lost, .won]),
+    ])
+    mutating func stripesDisputeIsLostWhileTheBuyerHasTheMoney(
+        evidence: [String], ends: [ProviderDispute.Status]
+    ) throws {
+        func news() -> [ProviderDispute] {
+            driver.standIn.takeWebhooks(at: driver.now).compactMap {
+                if case .dispute(let dispute)? = driver.read($0) { dispute } else { nil }
+            }
+        }
+        _ = driver.pay(token: "pm_card_createDispute")
+        driver.now = driver.now + .seconds(5)
+        let dispute = try #require(news().last)
+        for (text, end) in zip(evidence, ends) {
+            let request = WebRequest(
+                "POST", "/v1/disputes/\(dispute.reference)",
+                headers: ["authorization": "Bearer sk_test_1"],
+                body: Array("evidence[uncategorized_text]=\(text)".utf8))
+            #expect(driver.standIn.respond(to: request, at: driver.now).status == 200)
+            let told = news()
+            #expect(told.map(\.status) == [end])
+        }
+    }
+
     @Test mutating func onlyStripesWebhooksAreRead() throws {
         _ = driver.pay(token: "pm_card_visa")
         let webhook = try #require(driver.standIn.takeWebhooks(at: driver.now).last)

@@ -57,13 +57,15 @@ struct RazorpayDispute: Conversation {
             .dispute(
                 ProviderDispute(
                     reference: dispute, payment: order?.ourID ?? "",
-                    paymentReference: order?.id ?? "", status: Self.status(status),
+                    paymentReference: order?.id ?? "", status: Self.status(status, of: value),
                     amount: MinorUnits.razorpay.received(amount, currency), currency: currency)))
     }
 
-    /// razorpay.com/docs/api/disputes/entity. A closed dispute was settled without the bank.
-    private static func status(_ word: String) -> ProviderDispute.Status {
+    /// razorpay.com/docs/api/disputes/entity. A closed dispute was settled without the bank. A win
+    /// reverses a loss, so a closed dispute doesn't count as won if it has cost money.
+    private static func status(_ word: String, of dispute: JSONValue) -> ProviderDispute.Status {
         switch word {
+        case "closed" where dispute["amount_deducted"]?.integer ?? 0 > 0: .lost
         case "won", "closed": .won
         case "lost": .lost
         default: .open

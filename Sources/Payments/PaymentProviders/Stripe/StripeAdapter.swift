@@ -197,10 +197,11 @@ extension StripeAdapter: ProviderAdapter {
         return ReviewPage(items: items, next: hasMore ? events.last?["id"]?.text : nil)
     }
 
+    /// A lost dispute can be won later, when it is already closed. Its funds are then reinstated.
     private static let eventTypes = [
         "payment_intent.succeeded", "payment_intent.payment_failed", "payment_intent.canceled",
         "refund.created", "refund.updated", "refund.failed", "charge.dispute.created",
-        "charge.dispute.closed",
+        "charge.dispute.updated", "charge.dispute.closed", "charge.dispute.funds_reinstated",
     ]
 
     /// The conversation that fetches the current state of the event's subject. Nil if nodes needn't

@@ -26,14 +26,17 @@ struct StripeDisputeLookup: Conversation {
             .dispute(
                 ProviderDispute(
                     reference: dispute, payment: intent?.ourID ?? "",
-                    paymentReference: intent?.id ?? "", status: Self.status(status),
+                    paymentReference: intent?.id ?? "", status: Self.status(status, of: value),
                     amount: MinorUnits.stripe.received(amount, currency),
                     currency: currency.uppercased())))
     }
 
-    /// docs.stripe.com/api/disputes/object. A closed inquiry has cost nothing.
-    private static func status(_ word: String) -> ProviderDispute.Status {
-        switch word {
+    /// docs.stripe.com/api/disputes/object. A closed inquiry has cost nothing. A dispute is
+    /// prevented by a `block`, or by a `resolution`, in which Stripe refunds the buyer.
+    private static func status(_ word: String, of dispute: JSONValue) -> ProviderDispute.Status {
+        let caseType = dispute["payment_method_details"]?["card"]?["case_type"]?.text
+        return switch word {
+        case "prevented" where caseType == "resolution": .lost
         case "won", "warning_closed", "prevented": .won
         case "lost": .lost
         default: .open

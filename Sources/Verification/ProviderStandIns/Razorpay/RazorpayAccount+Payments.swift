@@ -43,8 +43,8 @@ extension RazorpayAccount {
             throw RazorpayProblem(field: "discount", "An offer lowers the amount, a fee raises it.")
         }
         let disputeEnd = try fields.text("dispute")
-        guard disputeEnd.map({ ["won", "lost"].contains($0) }) ?? true else {
-            throw RazorpayProblem(field: "dispute", "A dispute is won or lost.")
+        guard disputeEnd.map({ RazorpayDispute.courses.contains($0) }) ?? true else {
+            throw RazorpayProblem(field: "dispute", "This is not how a dispute ends.")
         }
         orders[slot].attempts += 1
         let payment = RazorpayPayment(

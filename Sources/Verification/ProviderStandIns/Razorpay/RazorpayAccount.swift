@@ -216,7 +216,7 @@ package struct RazorpayAccount: ProviderAccount {
             Charge(
                 attempt: orders[payment.order]?.receipt, payment: payment.id,
                 amount: payment.amount, refunded: payment.refunded, currency: payment.currency,
-                lost: disputes.rows.first { $0.payment == payment.id && $0.status == "lost" }?
+                lost: disputes.rows.first { $0.payment == payment.id && $0.isDeducted }?
                     .amount ?? 0)
         }
     }

@@ -8,8 +8,11 @@ struct RazorpayDispute: Identifiable, Hashable, Sendable {
     let amount: Int64
     let currency: String
     let createdAt: WallTime
-    /// `open`, then `won` or `lost`.
     var status = "open"
+    var isDeducted = false
+
+    /// The statuses that can follow `open`, one after the other.
+    static let courses = ["won", "lost", "closed", "lost won", "lost closed"]
 
     /// The entity as it appears in responses and events.
     var json: JSONFragment {
@@ -20,7 +23,7 @@ struct RazorpayDispute: Identifiable, Hashable, Sendable {
             dispute.field("payment_id", payment)
             dispute.field("amount", amount)
             dispute.field("currency", currency)
-            dispute.field("amount_deducted", status == "lost" ? amount : 0)
+            dispute.field("amount_deducted", isDeducted ? amount : 0)
             dispute.field("reason_code", "chargeback")
             dispute.field("status", status)
             dispute.field("phase", "chargeback")
@@ -51,9 +54,17 @@ extension RazorpayAccount {
     mutating func closeDispute(_ id: String, end: String, at now: WallTime) {
         guard let slot = disputes.slot(of: id), let payment = payments[disputes[slot].payment]
         else { return }
-        disputes[slot].status = end
-        tell(
-            end == "won" ? "payment.dispute.won" : "payment.dispute.lost",
-            [("payment", payment.json), ("dispute", disputes[slot].json)], at: now)
+        let status = String(end.prefix { $0 != " " })
+        disputes[slot].status = status
+        if status != "closed" { disputes[slot].isDeducted = status == "lost" }
+        let event: StaticString =
+            switch status {
+            case "won": "payment.dispute.won"
+            case "lost": "payment.dispute.lost"
+            default: "payment.dispute.closed"
+            }
+        tell(event, [("payment", payment.json), ("dispute", disputes[slot].json)], at: now)
+        let rest = String(end.dropFirst(status.count + 1))
+        if !rest.isEmpty { schedule.add(.closeDispute(id, end: rest), at: now + Self.slowness) }
     }
 }

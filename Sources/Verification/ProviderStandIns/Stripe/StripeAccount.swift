@@ -247,7 +247,7 @@ package struct StripeAccount: ProviderAccount {
                 attempt: intent.metadata["holdfast_attempt"], payment: intent.id,
                 amount: intent.received, refunded: intent.refunded,
                 currency: intent.currency.uppercased(),
-                lost: disputes.rows.first { $0.intent == intent.id && $0.state == .lost }?.amount
+                lost: disputes.rows.first { $0.intent == intent.id && $0.hasTakenMoney }?.amount
                     ?? 0)
         }
     }

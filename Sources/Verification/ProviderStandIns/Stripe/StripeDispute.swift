@@ -4,10 +4,12 @@ import Primitives
 /// A cardholder's dispute of a payment (docs.stripe.com/disputes).
 struct StripeDispute: Identifiable, Hashable, Sendable {
     enum State: String, Hashable, Sendable {
-        /// → won, lost
+        /// → won, lost, prevented
         case needsResponse = "needs_response"
         case won
+        /// → won
         case lost
+        case prevented
     }
 
     let id: String
@@ -17,9 +19,12 @@ struct StripeDispute: Identifiable, Hashable, Sendable {
     let currency: String
     let createdAt: WallTime
     var state = State.needsResponse
+    var caseType = "chargeback"
+
+    var hasTakenMoney: Bool { state == .lost || caseType == "resolution" }
 
     /// Whether the bank holds the money, or has already returned it to the cardholder.
-    var isRefundBarred: Bool { state != .won }
+    var isRefundBarred: Bool { state == .needsResponse || hasTakenMoney }
 
     /// - Parameter intent: the expanded object, if it was requested instead of its id.
     func json(_ intent: JSONFragment? = nil) -> JSONFragment {
@@ -36,6 +41,10 @@ struct StripeDispute: Identifiable, Hashable, Sendable {
                 dispute.field("payment_intent", intent)
             } else {
                 dispute.field("payment_intent", self.intent)
+            }
+            dispute.object("payment_method_details") { details in
+                details.field("type", "card")
+                details.object("card") { $0.field("case_type", caseType) }
             }
             dispute.field("created", createdAt.rawValue / 1_000)
         }
@@ -68,18 +77,22 @@ extension StripeAccount {
     }
 
     /// Submits the shop's evidence. Stripe's test strings determine the bank's decision
-    /// (docs.stripe.com/testing, "Evidence").
+    /// (docs.stripe.com/testing, "Evidence"). Stripe has none for a prevention or a late win.
     mutating func defend(_ id: String, _ call: StripeCall) throws(StripeProblem) -> JSONFragment {
         let dispute = try dispute(id)
         let ends: [String: StripeDispute.State] = [
-            "winning_evidence": .won, "losing_evidence": .lost,
+            "winning_evidence": .won, "losing_evidence": .lost, "block": .prevented,
+            "resolution": .prevented,
         ]
         let evidence = call.parameters["evidence"]?["uncategorized_text"]?.text ?? ""
         guard let end = ends[evidence], let slot = disputes.slot(of: id),
-            dispute.state == .needsResponse
+            dispute.state == .needsResponse || dispute.state == .lost && end == .won
         else { return json(of: dispute, call) }
         disputes[slot].state = end
-        tell(.disputeClosed, disputes[slot].json(), because: call.cause, at: call.time)
+        if end == .prevented { disputes[slot].caseType = evidence }
+        // Stripe doesn't promise to close a dispute a second time.
+        let kind: StripeEvent.Kind = dispute.state == .lost ? .disputeReinstated : .disputeClosed
+        tell(kind, disputes[slot].json(), because: call.cause, at: call.time)
         return json(of: disputes[slot], call)
     }
 }

@@ -15,6 +15,7 @@ struct StripeEvent: Identifiable, Hashable, Sendable {
         case refundFailed = "refund.failed"
         case disputeCreated = "charge.dispute.created"
         case disputeClosed = "charge.dispute.closed"
+        case disputeReinstated = "charge.dispute.funds_reinstated"
 
         /// Whether the shop's endpoint subscribes to this kind of event.
         var isWanted: Bool {
@@ -22,7 +23,7 @@ struct StripeEvent: Identifiable, Hashable, Sendable {
             case .intentCreated: false
             case .intentSucceeded, .intentFailed, .intentCanceled, .intentProcessing,
                 .intentRequiresAction, .refundCreated, .refundUpdated, .refundFailed,
-                .disputeCreated, .disputeClosed:
+                .disputeCreated, .disputeClosed, .disputeReinstated:
                 true
             }
         }
