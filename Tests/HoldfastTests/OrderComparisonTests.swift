@@ -1,6 +1,9 @@
+import API
 import CommandSupport
-import HTTPProtocol
 import HTTPConnections
+import HTTPProtocol
+import Inventory
+import Primitives
 import SystemIO
 import TestSupport
 import Testing
@@ -325,6 +328,33 @@ struct OrderComparisonTests {
         let change = #"null,"event":{"event_id":"evt_1","status":"\#(status)"}"#
         let lines = try advice([], changes: [change], in: try shell())
         #expect(lines.count == 1 && lines[0].hasSuffix("holdfast event \(verb) evt_1"))
+    }
+
+    @Test(arguments: FeedKind.allCases)
+    func comparisonKnowsEveryKindOfChange(_ kind: FeedKind) throws {
+        let change = FeedChange(position: .end(of: .zero), at: .zero, kind: kind)
+        let json = try JSONValue(parsing: change.json(in: .none, of: .first))
+        #expect(ChangeType(of: json) != nil, "\(json)")
+    }
+
+    /// The refund of a lost order was covered by a dispute, and became due again after a late win.
+    @Test(arguments: [("lost", []), ("won", ["refund 4.00 EUR: it was still due"])])
+    func moneyThatABankHasReturnedIsNotRefunded(end: String, refunds: [String]) throws {
+        func order(_ status: String) -> String {
+            let disputes = #""disputes":[{"reference":"dp_1","status":"\#(status)","amount":900}],"#
+            return Self.order(3, ["D-1"], 900, refunded: 400, status: "cancelled")
+                .replacing(#""provider""#, with: disputes + #""provider""#)
+        }
+        let closed = #","type":"payment.dispute_closed","payment_id":"pay_3","outcome":"#
+        let renewal = Self.refund(400, of: 3).replacing("ref_3", with: "ref_4")
+        let changes = [
+            order("lost") + closed + #""lost","at":"1""#,
+            order("lost") + Self.refund(400, of: 3, "succeeded") + #","at":"2""#,
+            order("won") + closed + #""won","at":"3""#, order("won") + renewal + #","at":"3""#,
+        ]
+        let lines = try advice(
+            [Self.charge(3)], changes: Array(changes.prefix(end == "won" ? 4 : 2)), in: shell())
+        #expect(lines.filter { $0.hasPrefix("refund") } == refunds)
     }
 
     @Test func aLostHandoverIsReported() throws {

@@ -15,6 +15,11 @@ package enum OrderCommand {
           give ID USER       transfer the order to another user
           reissue ID [USER]  replace the order with one that has a new link and new ticket codes
           refund ID AMOUNT   give money back, such as 5.00, without cancelling a seat
+          change ID JSON     change an order or a reservation, with the fields of its PATCH
+          paid ID AMOUNT     record that a seller was paid for a reservation or an open payment
+          release ID         free the seats of such an order, which wasn't paid
+          dispute ID PAYMENT DISPUTE STATUS AMOUNT
+                             record a dispute that is open, lost or won, as the provider would
           erase USER         erase the user's names, email addresses and metadata, in all groups
           compare CHARGES    after a restore, find lost orders, and orders that were cancelled or
                              refunded since the backup. CHARGES is the payments export from
@@ -28,12 +33,15 @@ package enum OrderCommand {
           --key WORD         `refund`: the same command pays only once. To pay again, add a word
           --refund AMOUNT    `cancel`: refund only this much, such as 8.00, and keep the rest
           --yes              `cancel`, `erase`: don't ask for confirmation
+          --method WORD      `paid`: how the seller was paid, such as cash
+          --reference TEXT   `paid`: the seller's own id for the payment
+          --secret-file FILE `dispute`: the nodes' `webhook_secret_file`
           --changes FILE     `compare`: the shop's copy of `GET /changes`, a JSON document or one
                              per line. It adds buyers, seats, and orders that no payment provider
                              knows
           --keep-for NAME    `compare`: keep the seats of lost orders in an allotment with a code,
                              so that nobody else gets them, and report seats that are taken
-          --honour           `compare`: sell the kept seats to their buyers again, and list whom to
+          --honour           `compare`: sell or reserve the kept seats again, and list whom to
                              send new tickets. The events must be on sale
           --event ID         `compare`: include an event that isn't listed
 
@@ -70,7 +78,7 @@ package enum OrderCommand {
                 .init("refund", ["ID", "AMOUNT"], options: ["--key"], refund),
                 .init("erase", ["USER"], flags: ["--yes"], erase),
                 OrderComparison.verb,
-            ])
+            ] + OrderRepairs.verbs)
     }
 
     private static func list(_ arguments: ParsedArguments) throws {
@@ -159,7 +167,7 @@ package enum OrderCommand {
     }
 
     /// Shows an order as it is now.
-    private static func printOrder(_ answer: ClusterClient.Answer, _ arguments: ParsedArguments) {
+    static func printOrder(_ answer: ClusterClient.Answer, _ arguments: ParsedArguments) {
         guard arguments.form == .text, let order = answer.document else {
             return writeToStandardOutput(json: answer.bytes)
         }

@@ -49,9 +49,12 @@ struct OrganizerClient {
     }
 
     func sendWrite(
-        _ method: HTTPMethod, _ path: String, _ body: [UInt8] = []
+        _ method: HTTPMethod, _ path: String, _ body: [UInt8] = [],
+        headers: [(name: StaticString, value: String)] = []
     ) throws(CommandFailure) -> ClusterClient.Answer {
-        try client.answerOfAnyNode(to: call(method, path, body))
+        var call = call(method, path, body)
+        call.headers += headers
+        return try client.answerOfAnyNode(to: call)
     }
 
     /// Writes only if the resource hasn't changed since it was read. Returns nil if it has.

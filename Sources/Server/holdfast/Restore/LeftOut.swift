@@ -21,6 +21,7 @@ final class LeftOut {
     /// How often each command occurs, so that those without a line of their own are named too.
     private var commands: [String: Int] = [:]
     private var erasures: Set<ErasePersonalData> = []
+    private var advice: Set<String> = []
 
     /// Gets the changes, one on each line.
     private let path: String
@@ -66,14 +67,15 @@ final class LeftOut {
         if commands.isEmpty { writeToStandardOutput("Left out:\n") }
         for command in batch.commands {
             commands[command.word, default: 0] += 1
-            switch command.unsigned {
-            case .shard(_, .erasePersonalData(let erasure)): erasures.insert(erasure)
-            case .system(.keys(.revoke(let revocation))):
+            switch command.trace {
+            case .erasure(let erasure): erasures.insert(erasure)
+            case .advice(let line): advice.insert(line.lineForTerminal)
+            case .revocation(let revocation):
                 guard let key = keys[revocation.key]?.content else { continue }
                 say(
                     ["key revoked", key.name, "REVOKE IT AGAIN: DELETE /keys/\(key.id.text)"], entry
                 )
-            default: break
+            case .feed, .count: break
             }
         }
         try noteChanges(of: entry)
@@ -89,14 +91,7 @@ final class LeftOut {
                 try disk.write(file, at: bytes, json + [0x0A])
                 bytes += json.count + 1
                 let document = try JSONValue(parsing: json)
-                let subject = document["order"] ?? document["event"] ?? .null
-                let names = [
-                    document["type"], document["outcome"],
-                    subject["order_id"] ?? subject["event_id"],
-                    subject["user_id"] ?? subject["name"],
-                    subject["holder"]?["name"], subject["holder"]?["email"],
-                ]
-                say((names + subject.list("seat_ids")).compactMap { $0?.text }, entry)
+                say([document["type"]?.text ?? ""] + change.kind.words(of: document), entry)
             }
         }
     }
@@ -116,7 +111,8 @@ final class LeftOut {
         }
         let counts = commands.sorted { $0.key < $1.key }.map { "\($1) \($0)" }
         let lines =
-            erased.sorted() + money.summary + ["commands: \(counts.joined(separator: ", "))"]
+            advice.sorted() + erased.sorted() + money.summary
+            + ["commands: \(counts.joined(separator: ", "))"]
         writeToStandardOutput(
             commands.isEmpty
                 ? "The source ends there. Any later sale is missing, and can't be listed.\n"

@@ -10,7 +10,9 @@ struct LeftOutMoney {
     private var since: WallTime?
     private var listed: Set<String> = []
     private var totals: [String: (paid: Int64, refunded: Int64)] = [:]
-    /// The lines for payments whose outcome only the provider knows.
+    /// The refunds that are listed, by shard and number.
+    private var refunds: [ShardID: Set<UInt64>] = [:]
+    /// The lines for payments that the feed doesn't report.
     private var unsettled: [PaymentID: String] = [:]
 
     /// - Parameter inventory: has just applied the entry.
@@ -26,11 +28,9 @@ struct LeftOutMoney {
             where row.createdAt >= since
                 || row.provider == PaymentRow.external && row.settledAt ?? .zero >= since
             {
-                unsettled[row.id] =
-                    row.status.isOpen && row.provider != PaymentRow.external
-                    ? line(
-                        "MAY HAVE PAID", row.amount, row.id.text, of: row.id, in: entry, inventory)
-                    : nil
+                unsettled[row.id] = Self.fate(of: row, since: since).flatMap {
+                    line($0, row.amount, row.id.text, of: row.id, in: entry, inventory)
+                }
                 guard row.status == .succeeded else { continue }
                 note("paid", row.amount, row.id.text, of: row.id, in: entry, inventory) {
                     $0.paid += $1
@@ -38,12 +38,23 @@ struct LeftOutMoney {
             }
             // A refund that is due may have reached the provider, whatever the log says later.
             for row in changes.refunds where row.createdAt >= since {
-                guard let payment = inventory.refund(row.id)?.payment else { continue }
+                refunds[shard, default: []].insert(row.number)
+                // After a dispute is won, a new refund repeats the part that it had covered.
+                guard let payment = inventory.refund(row.id)?.payment,
+                    refunds[shard]?.contains(row.original ?? 0) != true
+                else { continue }
                 note("refunded", row.amount, row.id.text, of: payment, in: entry, inventory) {
                     $0.refunded += $1
                 }
             }
         }
+    }
+
+    /// Nil if the payment has succeeded, or has left nothing to settle.
+    private static func fate(of row: PaymentRow, since: WallTime) -> String? {
+        if row.status.isOpen { return row.reservedUntil == nil ? "MAY HAVE PAID" : "reserved" }
+        return row.status != .succeeded && row.createdAt < since
+            ? "ENDED UNPAID, so run `holdfast order release`:" : nil
     }
 
     private mutating func note(

@@ -8,14 +8,27 @@ struct ClusterBooks {
         var order: String
         /// Whether a seller took the money.
         var isExternal: Bool
+        var hasFailed: Bool
+        /// Their statuses, by the provider's ids.
+        var disputes: [String: String] = [:]
         var refunded: Int64 = 0
         /// The refunds that have succeeded, by their ids.
         var settledRefunds: [String: (reference: String, amount: Int64)] = [:]
     }
 
+    /// A reservation, or another payment that a seller has yet to report.
+    struct OpenPayment {
+        var seats: [String]
+        var isReservation: Bool
+        var beganAt: String
+    }
+
     struct Order {
+        let document: JSONValue
         var id: String
-        var user: String
+        var holder: ShopRecords.Holder
+        var user: String { holder.user }
+        var open: OpenPayment?
         /// The seats that its buyer has now.
         var seats: [String]
         var amount: Int64
@@ -29,7 +42,7 @@ struct ClusterBooks {
 
         fileprivate init(_ order: JSONValue) {
             id = order["order_id"]?.text ?? ""
-            user = order["user_id"]?.text ?? ""
+            (document, holder) = (order, ShopRecords.Holder(order))
             let isConfirmed = order["status"]?.text == "confirmed"
             seats = isConfirmed ? order.list("seat_ids").compactMap(\.text) : []
             (amount, refunded) = (order.money("amount") ?? 0, order.money("refunded") ?? 0)
@@ -37,6 +50,12 @@ struct ClusterBooks {
             origin = ShopRecords.Exchange(order)?.order
             let paid = order.list("payments").count { $0["status"]?.text == "succeeded" }
             hasOnePayment = paid == 1 && origin == nil
+            guard order["status"]?.text == "pending", let last = order.list("payments").last,
+                last["provider"]?.text == "external"
+            else { return }
+            open = OpenPayment(
+                seats: order.list("seat_ids").compactMap(\.text),
+                isReservation: last["reservation"] != nil, beganAt: last["created_at"]?.text ?? "")
         }
     }
 
@@ -44,19 +63,47 @@ struct ClusterBooks {
     struct Sale {
         private var orders: [String: Order] = [:]
         private var owners: [String: String] = [:]
+        /// The orders that began as reservations, and those that have failed.
+        private var reserved: [JSONValue]
+        private var failed: [String: JSONValue] = [:]
         /// For each order, the orders that its seats were exchanged for.
         fileprivate var successors: [String: [String]] = [:]
 
         fileprivate init(_ list: [JSONValue]) {
+            reserved = list.filter { $0.list("payments").contains { $0["reservation"] != nil } }
+            for order in list where order["status"]?.text == "failed" {
+                failed[order["order_id"]?.text ?? ""] = order
+            }
             // A failed order may have been paid at the second try, after the backup.
             for order in list.filter({ $0["status"]?.text != "failed" }).map(Order.init) {
                 orders[order.id] = order
                 for seat in order.seats { owners[seat] = order.id }
+                for seat in order.open?.seats ?? [] where owners[seat] == nil {
+                    owners[seat] = order.id
+                }
                 if let origin = order.origin { successors[origin, default: []].append(order.id) }
             }
         }
 
         subscript(order: String) -> Order? { orders[order] }
+
+        /// The seats that a failed order had.
+        func lastSeats(of order: String) -> [String] {
+            failed[order]?.list("seat_ids").compactMap(\.text) ?? []
+        }
+
+        /// The order that has repeated a lost reservation, even if it has ended since.
+        func repetition(of lost: ShopRecords.Order) -> String? {
+            reserved.first { order in
+                let seats = order.list("seat_ids").compactMap(\.text)
+                let isLater =
+                    order.list("payments").first?["created_at"]?.text ?? "" > lost.changedAt
+                // A restore may set the clock back, so the time alone can't decide.
+                let isSame = order["status"]?.text == "pending" && seats == lost.seats
+                return (isSame || isLater && seats.contains(where: lost.seats.contains))
+                    && !ShopRecords.Holder(lost.document).differs(from: ShopRecords.Holder(order))
+            }?["order_id"]?.text
+        }
 
         func owners(of seats: [String]) -> [Order] {
             Set(seats.compactMap { owners[$0] }).sorted().compactMap { orders[$0] }
@@ -99,7 +146,12 @@ struct ClusterBooks {
             } else {
                 payments[id] = Payment(
                     event: event, order: row["order_id"]?.text ?? "",
-                    isExternal: row["provider"]?.text == "external")
+                    isExternal: row["provider"]?.text == "external",
+                    hasFailed: ["declined", "cancelled"].contains(row["status"]?.text))
+                for dispute in row.list("disputes") {
+                    payments[id]?.disputes[dispute["reference"]?.text ?? ""] =
+                        dispute["status"]?.text
+                }
             }
         }
         for row in rows where row["type"]?.text == "payment" {
@@ -154,9 +206,13 @@ struct ClusterBooks {
     }
 
     /// Nil if the cluster doesn't have the event.
-    mutating func status(of event: String) throws(CommandFailure) -> String? {
+    mutating func document(of event: String) throws(CommandFailure) -> JSONValue? {
         guard try sale(of: event) != nil else { return nil }
-        return try client.read(path("/events", event)).document?["status"]?.text
+        return try client.read(path("/events", event)).document
+    }
+
+    func log(of event: String) throws(CommandFailure) -> [JSONValue] {
+        try client.list(path("/events", event, "/log"))
     }
 
     /// Drops the cached sale, because seats have been bought since.

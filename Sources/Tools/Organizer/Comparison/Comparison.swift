@@ -22,21 +22,23 @@ struct Comparison {
         }
     }
 
-    private let shop: ShopRecords
-    private var books: ClusterBooks
+    let shop: ShopRecords
+    var books: ClusterBooks
     private let charges: [Charge]
     /// Nil if the comparison only reads.
     private var keeper: SeatKeeper?
-    /// Seats to free come first, then the orders that should get them.
+    /// In the order in which to follow them. Seats are freed before other orders get them.
     private(set) var findings: [Finding] = []
     /// The lost orders that have been sold again. Their buyers need the new tickets.
     private(set) var honoured: [Finding] = []
     /// Whether this run has booked seats, which may have freed others.
     private(set) var hasBooked = false
     /// The cluster's orders that must lose seats, or may have to.
-    private var unsettled: Set<String> = []
+    var unsettled: Set<String> = []
     /// Those among them that must lose seats by a cancellation.
-    private var uncancelled: Set<String> = []
+    var uncancelled: Set<String> = []
+    /// The lost orders that repeat an exchange, and must wait for earlier lines of the old order.
+    var postponed: Set<String> = []
 
     init(
         _ shop: ShopRecords, _ books: ClusterBooks, _ charges: [Charge], keeper: SeatKeeper?
@@ -49,8 +51,17 @@ struct Comparison {
 
     mutating func run() throws(CommandFailure) {
         let events = shop.events.sorted { $0.key < $1.key }
-        for order in events.flatMap(\.value) { try repeatChanges(of: order) }
-        for refund in shop.refunds where refund.isByHand { judgePayout(refund) }
+        // A lost dispute covers the refunds that the next lines make due.
+        for dispute in shop.disputes { judgeDispute(dispute) }
+        for order in events.flatMap(\.value) {
+            guard let known = try books.sale(of: order.event)?[order.id] else { continue }
+            if known.open == nil {
+                try repeatChanges(of: order, at: known)
+            } else {
+                repeatSettlement(of: order, at: known)
+            }
+        }
+        for order in events.flatMap(\.value) { judgePayouts(of: order) }
         let lost = charges.filter { charge in
             books.payment(of: charge).map { $0.isExternal && shop.order(paidBy: charge) != nil }
                 ?? true
@@ -61,8 +72,8 @@ struct Comparison {
             lost.compactMap { charge in shop.order(paidBy: charge).map { ($0.id, charge) } }
         ) { first, _ in first }
         for (event, orders) in events {
-            let paid = orders.filter { $0.isConfirmed && !$0.seats.isEmpty }
-            guard !paid.isEmpty else { continue }
+            let paid = orders.filter { $0.isConfirmed && !$0.seats.isEmpty || shop.isReserved($0) }
+            guard !paid.isEmpty || shop.eventChanges[event] != nil else { continue }
             let present = try presentID(of: event, with: paid.count)
             for var order in paid {
                 order.event = present ?? event
@@ -70,154 +81,16 @@ struct Comparison {
             }
         }
         for charge in lost { judgeUnknown(charge) }
-        for (id, event) in shop.eventDocuments.sorted(by: { $0.key < $1.key }) {
-            try judgeEnd(of: id, event)
+        for (id, changes) in shop.eventChanges.sorted(by: { $0.key < $1.key }) {
+            try repeatChanges(changes, ofEvent: id)
         }
     }
 
-    /// A restore only pauses a show that was cancelled or ended later, so it would be sold again.
-    /// This comes last, because cancelling the show refunds the fees that other lines keep.
-    private mutating func judgeEnd(of id: String, _ event: JSONValue) throws(CommandFailure) {
-        guard let was = event["status"]?.text,
-            let verb = ["cancelled": "cancel", "ended": "end"][was],
-            let status = try books.status(of: id), status != was, status != "cancelled"
-        else { return }
-        add(
-            id,
-            "this event was \(was) after the backup. Unless that was a mistake, settle its other "
-                + "lines, then run: holdfast event \(verb) \(id)")
-    }
-
-    /// Nil if the event was lost, and nobody has created it again.
-    private mutating func presentID(
-        of event: String, with count: Int
-    ) throws(CommandFailure) -> String? {
-        if try books.sale(of: event) != nil { return event }
-        guard let lost = shop.eventDocuments[event] else {
-            add(event, "create this event again, and sell its \(count) lost orders there")
-            return nil
-        }
-        if let id = try books.replacement(of: lost) { return id }
-        let ids = lost.list("ticket_types").compactMap { $0["id"]?.text }
-        let types = ids.isEmpty ? "" : " and the ticket types \(ids.joined(separator: " "))"
-        add(
-            event,
-            "create this event again as a draft, with the name \"\(lost["name"]?.text ?? "")\" and "
-                + "the start \(lost["starts_at"]?.text ?? "")\(types), then compare again; "
-                + "\(count) orders were lost with it")
-        return nil
-    }
-
-    private mutating func add(
+    mutating func add(
         _ id: String, _ advice: String, _ charge: Charge? = nil, _ order: ShopRecords.Order? = nil
     ) {
         let code = order.flatMap { keeper?.codes[$0.event] }
         findings.append(Finding(id: id, charge: charge, order: order, advice: advice, code: code))
-    }
-
-    // MARK: orders that the cluster has
-
-    /// Repeats the handovers and returns that came after the backup. Seats that buyers got in
-    /// exchange count as a lost order, which repeats the exchange. If that order has lost seats
-    /// too, the old seats are cancelled instead, for the money that has gone back since.
-    private mutating func repeatChanges(of order: ShopRecords.Order) throws(CommandFailure) {
-        guard let known = try books.sale(of: order.event)?[order.id] else { return }
-        if !order.seats.isEmpty, !known.seats.isEmpty, order.user != known.user {
-            add(order.id, "give \(order.id) to \(order.user) again", nil, order)
-        }
-        let losses = shop.losses(of: known)
-        if losses.isEmpty { repeatGoodwill(of: order, at: known) }
-        var steps: [String] = []
-        for var loss in losses {
-            unsettled.insert(order.id)
-            if let next = shop.successor(of: loss.seats, in: order.id) {
-                guard !next.isIntact, try books.sale(of: next.event)?[next.id] == nil else {
-                    continue
-                }
-                loss.refunded = (loss.refunded ?? 0) &+ shop.creditRefunded(since: next)
-            }
-            let seats = loss.seats.joined(separator: " ")
-            var step = "cancel \(loss.seats == known.seats ? "" : "\(seats) of ")\(order.id) again"
-            if let refunded = loss.refunded, refunded < loss.worth {
-                step += " with --refund \(order.currency.text(max(0, refunded)))"
-            }
-            steps.append(step)
-        }
-        guard !steps.isEmpty else { return }
-        uncancelled.insert(order.id)
-        add(order.id, steps.joined(separator: ", then "), nil, order)
-    }
-
-    /// Cancellations come first, because they may cover a part of it.
-    private mutating func repeatGoodwill(of order: ShopRecords.Order, at known: ClusterBooks.Order)
-    {
-        let lost = (order.refunded ?? 0) - known.refunded
-        guard order.hasGoodwill, lost > 0 else { return }
-        unsettled.insert(known.id)
-        add(
-            order.id,
-            "record again what was given back; run: holdfast order refund \(known.id) "
-                + "\(order.currency.text(lost)) --key \(known.refunded)", nil, order)
-    }
-
-    /// No provider remembers the refunds that a person pays out.
-    private mutating func judgePayout(_ refund: ShopRecords.Refund) {
-        guard let settled = books.payment(refund.payment)?.settledRefunds,
-            let order = shop.orders[refund.order]
-        else { return }
-        // A repeated cancellation may give the refund another id, or merge it with others.
-        let paidOut = shop.refunds(of: order.id).filter {
-            $0.payment == refund.payment && $0.isByHand && $0.status == "succeeded"
-        }
-        let repeats = settled.filter { id, known in
-            !shop.refunds(of: order.id).contains { $0.id == id }
-                && paidOut.contains { $0.reference == known.reference }
-        }
-        let lost = paidOut.filter { settled[$0.id] == nil }.reduce(0) { $0 &+ $1.amount }
-        let isRepeated =
-            repeats.values.contains { $0.reference == refund.reference }
-            || repeats.values.reduce(0) { $0 &+ $1.amount } >= lost
-        let sum = "\(order.currency.text(refund.amount)) \(order.currency.code)"
-        if refund.status == "failed", settled[refund.id] != nil {
-            add(refund.id, "unclear: this refund of \(sum) failed. Was it paid out?", nil, order)
-        } else if refund.status == "succeeded", settled[refund.id] == nil, !isRepeated {
-            add(
-                refund.id,
-                "confirm the refund of \(sum) for \(order.id) with the reference "
-                    + "\"\(refund.reference)\" once it is due. It was paid out, so don't pay again",
-                nil, order)
-        }
-    }
-
-    /// Handles a refund for which neither the cluster nor the shop's records show a returned seat.
-    private mutating func judgeRefundedCharge(_ charge: Charge) throws(CommandFailure) {
-        guard let payment = books.payment(of: charge), charge.refunded > payment.refunded else {
-            return
-        }
-        // Another line repeats money that was given back without a seat.
-        let lost = shop.refunds(of: charge).filter { payment.settledRefunds[$0.id] == nil }
-        if lost.allSatisfy(\.isGoodwill),
-            lost.reduce(0, { $0 &+ $1.amount }) >= charge.refunded - payment.refunded
-        {
-            return
-        }
-        let orders = try books.orders(from: payment.order)
-        let holders = orders.filter { !$0.seats.isEmpty }
-        guard let holder = holders.first, unsettled.isDisjoint(with: orders.map(\.id)) else {
-            return
-        }
-        unsettled.formUnion(holders.map(\.id))
-        if charge.refunded == charge.amount, holders.count == 1, holder.id == payment.order,
-            holder.hasOnePayment, shop.orders[holder.id] == nil
-        {
-            return add(charge.id, "cancel \(holder.id); its money was refunded", charge)
-        }
-        let sum = charge.currency.text(charge.refunded - payment.refunded)
-        add(
-            charge.id,
-            "unclear: \(sum) \(charge.currency.code) of \(holder.id) was refunded. For which "
-                + "seats, if any? If Holdfast refunded them, cancel them with --refund \(sum)",
-            charge)
     }
 
     // MARK: orders that the cluster has lost
@@ -230,6 +103,12 @@ struct Comparison {
         let id = charge?.id ?? order.id
         let hasMoney = order.exchange != nil || charge.map { $0.amount > $0.refunded } ?? true
         guard sale?[order.id] == nil, hasMoney else { return }
+        // The cluster has had this reservation, and it has ended there.
+        if order.isReservation, books.payment(order.paymentID) != nil,
+            Set(order.seats).isSubset(of: sale?.lastSeats(of: order.id) ?? [])
+        {
+            return
+        }
         var finding = Finding(id: id, charge: charge, order: order, advice: "")
         let receipt = [id, order.id].compactMap(books.payment).first(where: \.isExternal)
         // The repair after an earlier restore has replaced this order, so its replacement counts.
@@ -240,8 +119,8 @@ struct Comparison {
             switch verdict {
             case .open(let advice): add(id, advice, charge, order)
             case .honoured(let new):
-                if order.exchange?.isReissue == true, let known = sale?[new] {
-                    repeatGoodwill(of: order, at: known)
+                if order.isPaidByExchange, let known = sale?[new], known.origin != nil {
+                    try repeatChanges(of: order, at: known)
                 }
                 finding.newOrder = new
                 finding.advice = "tell the buyer: only /#order/\(new) and its ticket codes work"
@@ -260,18 +139,25 @@ struct Comparison {
         case open(advice: String)
         /// The buyer has their seats in this order.
         case honoured(String)
+
+        static func waiting(for order: String) -> Verdict {
+            .open(advice: "unclear: settle \(order) first, then compare again")
+        }
     }
 
     /// - Parameter sale: nil if the event was lost.
     private mutating func judge(
         _ order: ShopRecords.Order, _ id: String, in sale: ClusterBooks.Sale?
     ) throws(CommandFailure) -> Verdict {
+        if order.isReservation, let new = sale?.repetition(of: order), !unsettled.contains(new) {
+            return .honoured(new)
+        }
         let former = try formerOrder(of: order)
+        if let former, former.open != nil { return .waiting(for: former.id) }
         let exchange = order.isIntact && order.exchange?.order == former?.id ? order.exchange : nil
         if let exchange, exchange.isReissue, Set(exchange.seats) == Set(former?.seats ?? []) {
-            let user = order.user == former?.user ? "" : " \(order.user)"
             return .open(
-                advice: "reissue again; run: holdfast order reissue \(exchange.order)\(user)")
+                advice: "reissue again" + command("order reissue", [exchange.order, order.user]))
         }
         // Seats on both sides of an exchange stay with the old order until it is repeated.
         var order = order
@@ -283,6 +169,7 @@ struct Comparison {
         if let verdict = sale.flatMap({ claim(on: order, in: $0) }) { return verdict }
         let waits = exchange == nil && former.map { uncancelled.contains($0.id) } ?? false
         var terms = waits ? ", after the cancellation of \(former?.id ?? "")" : ""
+        if order.isReservation { terms = ", as a reservation" }
         if let exchange {
             let seats = "\(exchange.seats.joined(separator: " ")) of \(exchange.order)"
             guard Set(exchange.seats).isSubset(of: former?.seats ?? []) else {
@@ -291,10 +178,14 @@ struct Comparison {
             terms = ", in exchange for \(seats)"
         }
         guard sale != nil else { return .open(advice: "honour once the event exists\(terms)") }
-        guard keeper != nil else { return .open(advice: "honour or refund\(terms)") }
+        guard keeper != nil else {
+            return .open(advice: "honour\(order.isReservation ? "" : " or refund")\(terms)")
+        }
         if let verdict = try keep(order) { return verdict }
         let advice = "honour: the seats are kept\(terms)"
-        guard let keeper, keeper.books, !waits else { return .open(advice: advice) }
+        guard let keeper, keeper.books, !waits, !postponed.contains(order.id) else {
+            return .open(advice: advice)
+        }
         do throws(CommandFailure) {
             let new = try keeper.book(order, for: exchange, reference: id)
             hasBooked = true
@@ -342,11 +233,19 @@ struct Comparison {
         let wanted = Set(order.seats)
         let owners = sale.owners(of: order.seatsToKeep)
         if let former = owners.first(where: { unsettled.contains($0.id) }) {
-            return .open(advice: "unclear: settle \(former.id) first, then compare again")
+            return .waiting(for: former.id)
         }
+        // No change reports that a seller's payment has failed, nor did one for a reservation
+        // before level 12. But its seats were sold again, so it has ended.
+        let ended = owners.first { $0.open.map { $0.beganAt < order.changedAt } ?? false }
+        if let ended { return .open(advice: Self.release(ended.id)) }
+        let taken = order.isReservation ? "tell the guest" : "refund"
         // Money that a seller took may be this order's, regardless of who has the seats now.
-        guard let owner = owners.first(where: { $0.isExternal || $0.user == order.user }) else {
-            return owners.isEmpty ? nil : .open(advice: "refund: somebody else has the seats")
+        let buyers = owners.filter { $0.open == nil && !order.isReservation }
+        guard let owner = buyers.first(where: { $0.isExternal || $0.user == order.user }) else {
+            // Any other payment ends soon, and may fail.
+            return owners.allSatisfy { $0.open?.isReservation == false }
+                ? nil : .open(advice: "\(taken): somebody else has the seats")
         }
         let isExchanged = owner.origin != nil && owner.origin == order.exchange?.order
         if owner.user == order.user, owner.isExternal || order.amount == 0 || isExchanged,
@@ -359,33 +258,13 @@ struct Comparison {
             advice: "unclear: \(owner.user) has \(seats) from \(owner.id). Does that honour this "
                 + "order?")
     }
+}
 
-    // MARK: money without an order
-
-    private mutating func judgeUnknown(_ charge: Charge) {
-        guard charge.amount > charge.refunded else { return }
-        guard let order = shop.order(paidBy: charge) else {
-            return add(
-                charge.id,
-                charge.isOurs
-                    ? "unclear: no order is known. Ask the buyer for the seats"
-                    : "unclear: is it for an order in this list, or another shop's?", charge)
-        }
-        let refunds = shop.refunds(of: charge)
-        let owed = refunds.filter { !$0.isByHand || $0.status != "succeeded" }
-            .reduce(0) { min(charge.amount, $0 + $1.amount) }
-        if owed > charge.refunded {
-            let sum = "\(charge.currency.text(owed - charge.refunded)) \(charge.currency.code)"
-            return add(charge.id, "refund \(sum): it was still due", charge, order)
-        }
-        // The seller may have kept all of the money as a fee.
-        guard order.seats.isEmpty, refunds.isEmpty, order.hasFailed || order.refunded != 0 else {
-            return
-        }
-        let advice =
-            order.amount == charge.amount
-            ? "refund: the order was cancelled"
-            : "unclear: the order was cancelled. Should all of the money be refunded?"
-        add(charge.id, advice, charge, order)
+/// The end of a line that names a command of `holdfast`, for pasting into a shell.
+func command(_ verb: String, _ words: [String]) -> String {
+    let quoted = words.map { word in
+        let isPlain = word.allSatisfy { $0.isLetter || $0.isNumber || "_-.".contains($0) }
+        return isPlain && !word.isEmpty ? word : "'\(word.replacing("'", with: #"'\''"#))'"
     }
+    return "; run: holdfast \(verb) \(quoted.joined(separator: " "))"
 }

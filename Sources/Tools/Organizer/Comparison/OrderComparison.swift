@@ -77,13 +77,14 @@ enum OrderComparison {
         guard keeper != nil || !arguments.has("--honour") else {
             throw CommandFailure.misused("--honour needs --keep-for")
         }
-        // An exchange frees seats that another lost order may wait for.
+        // An exchange frees seats that another lost order may wait for, and its order may have
+        // later changes.
         while true {
             let books = try ClusterBooks(
                 client, named: arguments.values("--event"), others: Set(shop.events.keys))
             var comparison = Comparison(shop, books, charges, keeper: keeper)
             try comparison.run()
-            if !comparison.hasBooked || comparison.findings.isEmpty { return comparison }
+            if !comparison.hasBooked { return comparison }
         }
     }
 

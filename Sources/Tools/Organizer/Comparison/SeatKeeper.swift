@@ -73,7 +73,7 @@ struct SeatKeeper {
         return hasEnded
     }
 
-    /// Sells kept seats with the prices, ticket types and names of the lost order.
+    /// Sells or reserves kept seats with the prices, ticket types and names of the lost order.
     /// - Parameter reference: lets the next comparison see that the order was honoured.
     /// - Returns: the new order's id.
     func book(
@@ -85,6 +85,9 @@ struct SeatKeeper {
         let id = hold?["hold_id"]?.text ?? ""
         let body = jsonBody { object in
             object.field("idempotency_key", id)
+            guard !order.isReservation else {
+                return object.object("paying") { $0.field("reservation", true) }
+            }
             object.object("paid") { paid in
                 paid.field("method", order.document["payment"]?["method"]?.text ?? "card")
                 paid.field("reference", reference)
@@ -108,10 +111,12 @@ struct SeatKeeper {
             let seats = order.document.list("seats").map {
                 (id: $0["seat_id"]?.text ?? "", fare: $0)
             }
-            // Money that was given back for a seat must not be refunded a second time.
+            // Money that was given back for a seat must not be refunded a second time. If it came
+            // from the old order's payments, the next comparison has it recorded again instead.
+            let isRepeated = exchange != nil && order.isPaidByExchange
             let amounts = seats.compactMap { id, fare in
                 fare.money("amount").map {
-                    (id, JSONValue.integer($0 - (fare.money("refunded") ?? 0)))
+                    (id, JSONValue.integer($0 - (isRepeated ? 0 : fare.money("refunded") ?? 0)))
                 }
             }
             let types = seats.compactMap { id, fare in

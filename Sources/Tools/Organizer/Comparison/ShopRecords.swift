@@ -5,104 +5,15 @@ import SystemIO
 /// The shop's copy of `GET /changes`. It has the orders that a restored cluster has lost, and the
 /// later changes to the others.
 struct ShopRecords {
-    /// An order as of its last change.
-    struct Order {
-        let id: String
-        var event: String
-        var document = JSONValue.null
-        /// The seats that the buyer has now. Empty after a cancellation.
-        var seats: [String] = []
-        /// The seats that were exchanged for these.
-        var exchange: Exchange?
-        /// Those among them that the restored cluster's old order has, and this order, too.
-        var kept: [String] = []
-        /// Each set of seats is smaller than the one before.
-        fileprivate var holdings: [Holding] = []
-
-        var seatsToKeep: [String] { seats.filter { !kept.contains($0) } }
-        var user: String { document["user_id"]?.text ?? "" }
-        var isConfirmed: Bool { document["status"]?.text == "confirmed" }
-        var hasFailed: Bool { document["status"]?.text == "failed" }
-        var amount: Int64 { document.money("amount") ?? 0 }
-        var refunded: Int64? { document.money("refunded") }
-        var currency: Currency { Currency(document["currency"]?.text ?? "") }
-        /// Such as `cash R-17`.
-        var payment: String { document.words(["method", "reference"], of: "payment") }
-        /// The holder's name and email address.
-        var contact: String { document.words(["name", "email"], of: "holder") }
-        /// Whether money was given back for its seats, or from the fees of its cancelled seats.
-        var hasGoodwill = false
-        /// Whether it has all the seats that it was booked with.
-        var isIntact: Bool { isConfirmed && holdings.count == 1 }
-
-        /// - Parameter isFinal: false for the changes that report a refund, because they can come
-        ///   before the order loses the seats.
-        fileprivate mutating func note(_ order: JSONValue, isFinal: Bool) {
-            document = order
-            exchange = Exchange(order)
-            if order.list("seats").contains(where: { $0["refunded"] != nil }) { hasGoodwill = true }
-            let isOver = order["status"]?.text == "cancelled" || hasFailed
-            seats = isOver ? [] : order.list("seat_ids").compactMap(\.text)
-            // A late payment may have brought them back.
-            if let last = holdings.last, !last.seats.isSuperset(of: seats) { holdings = [] }
-            if holdings.last?.seats != Set(seats) {
-                holdings.append(Holding(seats: Set(seats), amount: isOver ? 0 : amount))
-            }
-            if isFinal, holdings.last?.refunded == nil {
-                holdings[holdings.count - 1].refunded = refunded
-            }
-        }
-    }
-
-    /// An order between two losses of seats.
-    fileprivate struct Holding {
-        var seats: Set<String>
-        var amount: Int64
-        var refunded: Int64?
-    }
-
-    /// Seats that a buyer returned in one step.
-    struct Loss {
-        var seats: [String]
-        var worth: Int64
-        /// Nil if the records don't say.
-        var refunded: Int64?
-    }
-
-    /// An order's seats that were exchanged for others.
-    struct Exchange {
-        let order: String
-        let seats: [String]
-        let isReissue: Bool
-
-        init?(_ order: JSONValue) {
-            guard let exchange = order["exchange"], let former = exchange["order_id"]?.text else {
-                return nil
-            }
-            self.order = former
-            seats = exchange.list("seat_ids").compactMap(\.text)
-            isReissue = exchange["reissued"] != nil
-        }
-    }
-
-    /// A refund as of its last change.
-    struct Refund {
-        var id: String
-        var payment: String
-        /// The order that the payment was made for.
-        var order: String
-        var amount: Int64
-        var status: String
-        var reference: String
-        var isForSeats: Bool
-        var isGoodwill: Bool
-        /// Whether a person has to return the money, because no provider can.
-        var isByHand: Bool
-    }
-
     private(set) var orders: [String: Order] = [:]
-    /// The events that were created or changed, as `GET /events/{id}` shows them.
-    private(set) var eventDocuments: [String: JSONValue] = [:]
+    private(set) var eventChanges: [String: EventChanges] = [:]
+    private(set) var disputes: [Dispute] = []
+    /// When a dispute was last won, by payment.
+    private var wins: [String: String] = [:]
+    /// The last order that has booked or reserved a seat, by event and seat.
+    private var takers: [[String]: String] = [:]
+    /// Whom refunds became due to, by the order whose seats they are for, and the time.
+    private var creditors: [String: [String: Holder]] = [:]
     /// The references of the payments that sellers took.
     private(set) var receipts: Set<String> = []
     /// By the order that the payment was made for.
@@ -141,14 +52,69 @@ struct ShopRecords {
     }
 
     private mutating func note(_ change: JSONValue) {
+        let at = change["at"]?.text ?? ""
         if let event = change["event"], let id = event["event_id"]?.text {
-            eventDocuments[id] = event
+            eventChanges[id, default: EventChanges()].document = event
         }
-        guard let document = change["order"], let id = document["order_id"]?.text,
-            let event = document["event_id"]?.text
-        else { return }
-        orders[id, default: Order(id: id, event: event)]
-            .note(document, isFinal: change["refund"] == nil)
+        // A shop's own records may have no types, and a later version may have new ones.
+        let type = ChangeType(of: change) ?? (change["refund"] == nil ? .orderChanged : .refundDue)
+        switch type {
+        case .orderConfirmed:
+            guard let id = note(order: change["order"], isFinal: true, at: at) else { return }
+            orders[id]?.booking = change["order"]
+            noteTaker(id)
+        case .orderCancelled, .orderChanged:
+            note(order: change["order"], isFinal: true, at: at)
+        case .orderReserved, .orderReleased:
+            guard let document = change["order"], let order = Order(document) else { return }
+            orders[order.id, default: order].note(unpaid: document, at: at)
+            noteTaker(order.id)
+        case .refundDue, .refundSucceeded, .refundFailed:
+            guard let id = note(order: change["order"], isFinal: false, at: at) else { return }
+            note(refundIn: change, of: id, at: at)
+        case .paymentDisputed, .disputeClosed:
+            guard let id = note(order: change["order"], isFinal: true, at: at) else { return }
+            note(disputeIn: change, of: id, at: at)
+        case .seatsBlocked, .allotmentChanged, .queueChanged:
+            eventChanges[change["event"]?["event_id"]?.text ?? ""]?.note(type, change, at: at)
+        case .eventCreated, .eventChanged:
+            // The event's document says it all.
+            break
+        case .ticketsRequested:
+            // It moves nothing, but a copy of the feed that begins late may have no other change.
+            note(order: change["order"], isFinal: true, at: at)
+        case .paymentOverdue, .wishOffered:
+            // The restored cluster finds an overdue payment, and makes an offer, by itself.
+            break
+        }
+    }
+
+    private mutating func noteTaker(_ id: String) {
+        guard let order = orders[id] else { return }
+        for seat in order.seats {
+            takers[[order.event, seat]] = id
+            eventChanges[order.event]?.blocks[seat] = nil
+        }
+    }
+
+    private mutating func note(disputeIn change: JSONValue, of order: String, at: String) {
+        let id = change["payment_id"]?.text ?? ""
+        if change["outcome"]?.text == "won" { wins[id] = at }
+        let payment = change["order"]?.list("payments").first { $0["payment_id"]?.text == id }
+        disputes.removeAll { $0.payment == id }
+        disputes += (payment?.list("disputes") ?? []).map {
+            Dispute(
+                id: $0["reference"]?.text ?? "", payment: id, order: order,
+                status: $0["status"]?.text ?? "", amount: $0.money("amount") ?? 0)
+        }
+    }
+
+    /// - Returns: the order's id.
+    @discardableResult
+    private mutating func note(order document: JSONValue?, isFinal: Bool, at: String) -> String? {
+        guard let document, let new = Order(document) else { return nil }
+        let id = new.id
+        orders[id, default: new].note(document, isFinal: isFinal, at: at)
         if let order = orders[id], order.isConfirmed, let former = order.exchange?.order,
             successors[former]?.contains(id) != true
         {
@@ -163,34 +129,51 @@ struct ShopRecords {
                 payments[name] = (payment["payment_id"]?.text ?? "", id)
             }
         }
-        guard let refund = change["refund"] else { return }
-        note(refund: refund, of: id)
-        if refund["reason"]?.text == "goodwill" { orders[id]?.hasGoodwill = true }
+        return id
     }
 
-    private mutating func note(refund: JSONValue, of order: String) {
-        guard let id = refund["refund_id"]?.text, let status = refund["status"]?.text else {
-            return
-        }
-        let wasByHand = refundsByOrder[order]?.contains { $0.id == id && $0.isByHand } ?? false
+    private mutating func note(refundIn change: JSONValue, of order: String, at: String) {
+        guard let refund = change["refund"], let id = refund["refund_id"]?.text,
+            let status = refund["status"]?.text
+        else { return }
+        let former = refundsByOrder[order]?.first { $0.id == id }
+        let (payment, creditor) = (refund["payment_id"]?.text ?? "", change["creditor"])
+        let isSellers = refund["provider"]?.text == "external"
+        let dueAt = refund["created_at"]?.text ?? at
+        let beneficiary = change["refunded_order_id"]?.text ?? order
+        if refund["reason"]?.text == "goodwill" { orders[beneficiary]?.hasGoodwill = true }
+        creditors[beneficiary, default: [:]][dueAt] = creditor.map(Holder.init)
         refundsByOrder[order]?.removeAll { $0.id == id }
         refundsByOrder[order, default: []].append(
             Refund(
-                id: id, payment: refund["payment_id"]?.text ?? "", order: order,
+                id: id, payment: payment, order: order,
                 amount: refund.money("amount") ?? 0, status: status,
                 reference: refund["reference"]?.text ?? "",
                 isForSeats: ["order_cancelled", "goodwill"].contains(refund["reason"]?.text),
                 isGoodwill: refund["reason"]?.text == "goodwill",
-                isByHand: wasByHand || status == "failed" || refund["provider"]?.text == "external")
-        )
+                isByHand: former?.isByHand == true || status == "failed" || isSellers,
+                isSellers: isSellers, isRenewed: former?.isRenewed ?? (wins[payment] == dueAt),
+                creditor: creditor.map(Holder.init), beneficiary: beneficiary, dueAt: dueAt))
     }
 
-    /// The orders of each event, in the order of their ids.
+    /// Every event that the records name, with its orders in the order of their ids.
     var events: [String: [Order]] {
         Dictionary(grouping: orders.values.sorted { $0.id < $1.id }, by: \.event)
+            .merging(eventChanges.mapValues { _ in [] }) { orders, _ in orders }
     }
 
-    var refunds: [Refund] { refundsByOrder.sorted { $0.key < $1.key }.flatMap(\.value) }
+    /// Whether the order is a reservation that still has its seats. The repair after an earlier
+    /// restore may have replaced it.
+    func isReserved(_ order: Order) -> Bool {
+        order.isReservation && order.seats.allSatisfy { takers[[order.event, $0]] == order.id }
+    }
+
+    /// What the buyer has got back through lost disputes.
+    func chargedBack(of charge: Charge) -> Int64 {
+        let id = payment(of: charge)?.id
+        return disputes.filter { $0.payment == id && $0.status == "lost" }
+            .reduce(0) { min(charge.amount, $0 + $1.amount) }
+    }
 
     func refunds(of order: String) -> [Refund] { refundsByOrder[order] ?? [] }
 
@@ -216,23 +199,45 @@ struct ShopRecords {
         return orders[id]
     }
 
-    /// The seats that the buyer has returned and the cluster's order still has, step by step. The
-    /// same steps give refunds the same ids, which even an older payment program recognizes.
-    func losses(of order: ClusterBooks.Order) -> [Loss] {
-        var left = order.seats
-        let now = Holding(seats: Set(left), amount: order.amount, refunded: order.refunded)
-        var previous = now
-        return (orders[order.id]?.holdings ?? []).compactMap { held in
-            defer { previous = held }
+    /// The seats and the money that have gone back and the cluster's order still has, step by step.
+    /// The same steps give refunds the same ids, which even an older payment program recognizes.
+    func losses(of record: Order, since order: ClusterBooks.Order) -> [Loss] {
+        let now = Holding(seats: Set(order.seats), amount: order.amount)
+        var (left, previous, total) = (order.seats, now, order.refunded)
+        var losses: [Loss] = []
+        for held in record.holdings {
+            var totals = held.totals[...]
             let lost = left.filter { !held.seats.contains($0) }
-            guard !lost.isEmpty else { return nil }
-            left.removeAll { !held.seats.contains($0) }
-            let isOneStep = previous.seats.subtracting(held.seats) == Set(lost)
-            let before = isOneStep && previous.refunded != nil ? previous : now
-            return Loss(
-                seats: lost, worth: before.amount - held.amount,
-                refunded: held.refunded.map { $0 - (before.refunded ?? 0) })
+            if !lost.isEmpty {
+                left.removeAll { !held.seats.contains($0) }
+                let isOneStep = previous.seats.subtracting(held.seats) == Set(lost)
+                let last = isOneStep ? previous.totals.last?.refunded : nil
+                let (before, after) = (last ?? order.refunded, totals.popFirst())
+                losses.append(
+                    Loss(
+                        seats: lost, worth: (last == nil ? now : previous).amount - held.amount,
+                        isLast: left.isEmpty, refunded: after.map { $0.refunded - before },
+                        creditor: after.flatMap {
+                            $0.refunded > before ? creditor(of: record.id, at: $0.at) : nil
+                        }))
+                total = after?.refunded ?? total
+            }
+            previous = held
+            guard record.hasGoodwill, held.seats == Set(left) else { continue }
+            for (refunded, at) in totals where refunded > total {
+                losses.append(
+                    Loss(
+                        refunded: refunded - total, key: "\(total)",
+                        creditor: creditor(of: record.id, at: at)))
+                total = refunded
+            }
         }
+        return losses
+    }
+
+    /// If another event's payment has the money, the refund becomes due there a moment later.
+    private func creditor(of order: String, at: String) -> Holder? {
+        creditors[order]?.filter { $0.key >= at }.min { $0.key < $1.key }?.value
     }
 
     /// The order that these seats were exchanged for. If a repair has repeated the exchange, its
@@ -242,27 +247,38 @@ struct ShopRecords {
             .first { $0.exchange.map { Set($0.seats) } == Set(seats) }
     }
 
-    /// How much of the money that an exchange brought to the order has been refunded since, by the
-    /// order or by its successors.
-    func creditRefunded(since first: Order) -> Int64 {
-        var (open, seen) = ([first.id], Set([first.id]))
-        var sum: Int64 = 0
+    /// The steps that replace an exchange which can't be repeated: the old seats are cancelled, and
+    /// the money that they brought to `next` goes back as far as it has since. Each refund that a
+    /// seller pays out is a step of its own, because it has its own creditor and its own payout.
+    func steps(for loss: Loss, _ next: Order) -> [Loss] {
+        let heirs = withSuccessors(next.id)
+        var total = loss.refunded ?? 0
+        for id in heirs {
+            let own = refunds(of: id).filter { $0.isForSeats && !$0.isRenewed }
+            total &+= own.reduce(orders[id]?.refunded ?? 0) { $0 &- $1.amount }
+        }
+        let later = refundsByOrder.filter { !heirs.contains($0.key) }.flatMap(\.value)
+            .filter { $0.isSellers && heirs.contains($0.beneficiary) }
+            .sorted { ($0.dueAt, $0.id) < ($1.dueAt, $1.id) }
+        var steps = later.map { Loss(refunded: $0.amount, key: $0.id, creditor: $0.creditor) }
+        let rest = later.reduce(total) { $0 &- $1.amount }
+        if rest < 0 { steps = [] }
+        if rest > 0 || steps.isEmpty {
+            let amount = steps.isEmpty ? total : rest
+            steps.insert(Loss(refunded: amount, key: next.id, creditor: loss.creditor), at: 0)
+        }
+        // Money comes from a cancellation's fee first, so other seats keep their value. But an
+        // order without seats can't be handed over.
+        let place = loss.isLast ? steps.count - 1 : 0
+        (steps[place].seats, steps[place].worth) = (loss.seats, loss.worth)
+        return steps
+    }
+
+    private func withSuccessors(_ first: String) -> Set<String> {
+        var (open, seen) = ([first], Set([first]))
         while let id = open.popLast() {
-            let own = refundsByOrder[id]?.filter(\.isForSeats).reduce(0) { $0 &+ $1.amount } ?? 0
-            sum &+= (orders[id]?.refunded ?? 0) &- own
             open += (successors[id] ?? []).filter { seen.insert($0).inserted }
         }
-        return sum
-    }
-}
-
-extension JSONValue {
-    /// A member that is an amount. Nil if it is missing, or beyond what a cluster can take.
-    func money(_ key: String) -> Int64? {
-        self[key]?.integer.flatMap { 0...100_000_000_000_000 ~= $0 ? $0 : nil }
-    }
-
-    fileprivate func words(_ keys: [String], of member: String) -> String {
-        keys.compactMap { self[member]?[$0]?.text }.joined(separator: " ")
+        return seen
     }
 }

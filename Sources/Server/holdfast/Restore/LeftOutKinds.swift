@@ -1,0 +1,104 @@
+import CommandSupport
+import HTTPProtocol
+import Inventory
+
+// Neither switch has a default, so that a new command or change can't go missing in a restore.
+
+extension Command {
+    /// How a restore names a command that it leaves out.
+    enum Trace {
+        /// By its changes in the feed, which `holdfast order compare` reads too. If a payment
+        /// begins or fails without such a change, `LeftOutMoney` names it.
+        case feed
+        case erasure(ErasePersonalData)
+        case revocation(RevokeKey)
+        /// By one line for all commands of its kind.
+        case advice(String)
+        /// Only by its count, because nobody loses a seat or money with it.
+        case count
+    }
+
+    var trace: Trace {
+        switch self {
+        case .system(let command): command.trace
+        case .shard(_, let command), .signed(_, _, let command): command.trace
+        }
+    }
+}
+
+extension SystemCommand {
+    fileprivate var trace: Command.Trace {
+        switch self {
+        case .keys(.revoke(let revocation)): .revocation(revocation)
+        case .keys(.issue(let key)): .advice("key created  \(key.name)  it no longer works")
+        case .publishVenue, .amendVenue, .drawingPart:
+            .advice("venues were created or changed  repeat that before you create their events")
+        case .setShop: .advice("the shop's details were changed  set them again")
+        case .importVenuePart, .keepWebhook, .expireDue: .count
+        }
+    }
+}
+
+extension ShardCommand {
+    fileprivate var trace: Command.Trace {
+        switch self {
+        case .createEvent, .amendEvent, .setBlocked, .giveOrder, .feature(.allotments),
+            .feature(.resend), .feature(.waitingRoom(.set)), .amendHold, .beginPayment, .bookPaid,
+            .observePayment, .observeDispute, .settlePayment, .cancelOrder, .cancelSeats,
+            .correctOrder, .moveStep, .observeRefund, .expireDue:
+            .feed
+        case .erasePersonalData(let erasure): .erasure(erasure)
+        case .feature(.door):
+            .advice("guests were let in or out  the door has forgotten that")
+        case .feature(.wishes(.make)), .feature(.wishes(.withdraw)):
+            .advice("wishes were made or withdrawn  their buyers must do that again")
+        case .feature(.wishes(.set)):
+            .advice("a waiting list or ballot was changed  set it again")
+        case .hold, .releaseHold, .trackPayment, .archiveEvent, .purgeEvent,
+            .feature(.certificate), .feature(.waitingRoom(.join)), .feature(.waitingRoom(.admit)):
+            .count
+        }
+    }
+}
+
+extension FeedKind {
+    /// The words that follow the type in a change's line.
+    /// - Parameter change: as `GET /changes` shows it.
+    func words(of change: JSONValue) -> [String] {
+        let (order, event) = (change["order"] ?? .null, change["event"] ?? .null)
+        let currency = Currency(order["currency"]?.text ?? "")
+        func sum(_ owner: JSONValue?) -> JSONValue? {
+            owner?["amount"]?.integer.map { .string("\(currency.text($0)) \(currency.code)") }
+        }
+        func person(_ owner: JSONValue?) -> [JSONValue?] {
+            [owner?["user_id"], owner?["holder"]?["name"], owner?["holder"]?["email"]]
+        }
+        let ofOrder: [JSONValue?] = [order["order_id"]] + person(order) + order.list("seat_ids")
+        let ofEvent = [event["event_id"], event["name"]]
+        let words: [JSONValue?]
+        switch self {
+        case .orderConfirmed, .orderReserved, .orderReleased, .paymentOverdue:
+            words = ofOrder + [sum(order)]
+        case .orderCancelled, .orderChanged, .ticketsRequested:
+            words = ofOrder + [change["reason"], change["moved_to"]]
+        case .refundDue, .refundSucceeded, .refundFailed:
+            let refund = change["refund"]
+            words =
+                [order["order_id"]] + person(change["creditor"] ?? order)
+                + [sum(refund), refund?["refund_id"], refund?["reference"]]
+        case .paymentDisputed, .disputeWon, .disputeLost:
+            let payment = order.list("payments").first { $0["payment_id"] == change["payment_id"] }
+            let disputes = (payment?.list("disputes") ?? []).flatMap { [sum($0), $0["reference"]] }
+            words = [change["outcome"]] + ofOrder + disputes
+        case .eventCreated, .eventChanged, .queueChanged:
+            words = ofEvent + [event["starts_at"], event["status"]]
+        case .seatsBlocked, .allotmentChanged:
+            words = ofEvent + [change["allotment"]] + change.list("seat_ids")
+        case .seatsUnblocked:
+            words = ofEvent + [.string("back on sale")] + change.list("seat_ids")
+        case .wishOffered:
+            words = ofEvent + person(change["wish"]) + (change["wish"]?.list("seat_ids") ?? [])
+        }
+        return words.compactMap { $0?.text }
+    }
+}

@@ -1,0 +1,104 @@
+import CommandSupport
+import HTTPProtocol
+import PaymentProtocol
+import Primitives
+import SystemIO
+
+/// The verbs of `holdfast order` that repeat what a till or a provider has reported.
+enum OrderRepairs {
+    static var verbs: [Subcommand.Verb] {
+        [
+            verb("change", ["JSON"], [], change),
+            verb("paid", ["AMOUNT"], ["--method", "--reference"], reportPayment),
+            verb("release", [], [], release),
+            verb(
+                "dispute", ["PAYMENT", "DISPUTE", "STATUS", "AMOUNT"], ["--secret-file"],
+                reportDispute),
+        ]
+    }
+
+    /// A verb that acts on an order, and then shows it.
+    private static func verb(
+        _ name: String, _ words: [String], _ options: Set<String>,
+        _ act: @escaping (JSONValue, OrganizerClient, ParsedArguments) throws -> Void
+    ) -> Subcommand.Verb {
+        .init(name, ["ID"] + words, options: options) { arguments in
+            let client = try OrganizerClient(arguments)
+            let order = path("/orders", arguments.words[0])
+            try act(try client.read(order).document ?? .null, client, arguments)
+            OrderCommand.printOrder(try client.read(order), arguments)
+        }
+    }
+
+    private static func change(
+        _ order: JSONValue, _ client: OrganizerClient, _ arguments: ParsedArguments
+    ) throws {
+        let isReservation = order["status"]?.text == "pending"
+        let target = isReservation ? hold(of: order) : path("/orders", arguments.words[0])
+        _ = try client.sendWrite(.patch, target, Array(arguments.words[1].utf8))
+    }
+
+    private static func reportPayment(
+        _ order: JSONValue, _ client: OrganizerClient, _ arguments: ParsedArguments
+    ) throws {
+        let amount = try currency(of: order).minorUnits(of: arguments.words[1])
+        let body = jsonBody { object in
+            object.field("status", "succeeded")
+            object.field("expected_amount", amount)
+            if let method = arguments.value("--method") { object.field("method", method) }
+            if let text = arguments.value("--reference") { object.field("reference", text) }
+        }
+        _ = try client.sendWrite(.post, payment(of: order), body)
+    }
+
+    /// A failed payment gives the hold back to its buyer, so the hold is released as well.
+    private static func release(
+        _ order: JSONValue, _ client: OrganizerClient, _: ParsedArguments
+    ) throws {
+        let body = jsonBody { $0.field("status", "failed") }
+        _ = try client.sendWrite(.post, payment(of: order), body)
+        do throws(CommandFailure) {
+            _ = try client.sendWrite(.delete, hold(of: order))
+        } catch {
+            guard error.problem == "hold_expired" else { throw error }
+        }
+    }
+
+    /// Only a payment program can report a dispute, so this signs the notice as one does.
+    private static func reportDispute(
+        _ order: JSONValue, _ client: OrganizerClient, _ arguments: ParsedArguments
+    ) throws {
+        let words = arguments.words
+        guard let status = ProviderDispute.Status(rawValue: words[3]) else {
+            throw CommandFailure.misused("STATUS must be open, lost or won")
+        }
+        guard let paid = order.list("payments").first(where: { $0["payment_id"]?.text == words[1] })
+        else { throw CommandFailure("\(words[0]) has no payment \(words[1])") }
+        let dispute = ProviderDispute(
+            reference: words[2], payment: words[1], paymentReference: paid["reference"]?.text ?? "",
+            status: status, amount: try currency(of: order).minorUnits(of: words[4]),
+            currency: currency(of: order).code)
+        let secret = SavedSecret(file: try readFile(try arguments.needed("--secret-file")))
+        let now = SystemClock.wallNow()
+        let body = PaymentEvent.dispute(dispute).body(id: "evt_repeated", at: now)
+        let signature = WebhookSignature(body, secret: secret, at: now)
+        let parts =
+            ["t=" + String(decoding: signature.timestamp, as: UTF8.self)]
+            + signature.codes.map { "v1=" + Hex.encode($0) }
+        _ = try client.sendWrite(
+            .post, path("/payments/webhooks", paid["provider"]?.text ?? ""), body,
+            headers: [("Stripe-Signature", parts.joined(separator: ","))])
+    }
+
+    private static func currency(of order: JSONValue) -> Currency {
+        Currency(order["currency"]?.text ?? "")
+    }
+
+    private static func hold(of order: JSONValue) -> String {
+        path("/reservations", order["hold_id"]?.text ?? "")
+    }
+
+    private static func payment(of order: JSONValue) -> String {
+        path("/payments", order.list("payments").last?["payment_id"]?.text ?? "")
+    }
+}

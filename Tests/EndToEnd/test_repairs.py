@@ -1,0 +1,333 @@
+"""After a restore, an operator who only follows `holdfast order compare` puts everything right."""
+
+import contextlib
+import hmac
+import itertools
+import json
+import random
+import re
+import shlex
+import time
+from collections import Counter
+from urllib.request import Request, urlopen
+
+import pytest
+from calls import rows
+from cluster import Cluster, wait_until
+from commands import run
+from holdfast import Problem
+from test_restore import HOLDFAST, await_backup, following, restore_cluster, state
+
+SEATS = [f"S-A-{number}" for number in range(1, 41)]
+HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 40}}]}]
+TYPES = [{"id": "adult", "name": "Adult"}, {"id": "child", "name": "Child", "prices": {"S": 1500}}]
+
+
+class Theatre:
+    """Sells two shows online and at the till. Each method takes an order as it is now."""
+
+    def __init__(self, cluster):
+        self.cluster, self.ask, self.numbers = cluster, cluster.ask, itertools.count(1)
+        self.shows = [cluster.make_event(name, HALL, {"S": 4000}, ticket_types=TYPES)
+                      for name in ("Hamlet", "Macbeth")]
+
+    def orders(self):
+        return [order for show in self.shows
+                for order in self.ask("GET", f"/events/{show}/orders")["data"]]
+
+    def guest(self):
+        number = next(self.numbers)
+        return {"user_id": f"u{number}", "holder": {"name": f"Guest O'{number}"}}
+
+    def sell(self, way, show, seats, **fields):
+        body = {"client_reservation_id": f"h{next(self.numbers)}", "seat_ids": seats}
+        hold = self.ask("POST", f"/events/{show}/reservations", body | (fields or self.guest()))
+        cash = {"method": "cash", "reference": f"R{next(self.numbers)}", "amount": hold["amount"],
+                "currency": "EUR"}
+        payment = {"card": {"payment_token": "tok_visa"}, "cash": {"paid": cash},
+                   "reservation": {"paying": {"reservation": True}}, "checkout": {"paying": {}}}
+        path, key = f"/reservations/{hold['hold_id']}/commit", {"idempotency_key": hold["hold_id"]}
+        order = self.ask("POST", path, key | (payment[way] if hold["amount"] > 0 else {}))
+        wait_until(lambda: "paying" in payment[way] or self.read(order)["status"] == "confirmed")
+        if old := fields.get("exchange"):
+            wait_until(lambda: self.read(old).get("moved_to") == order["order_id"])
+        return self.read(order)
+
+    def read(self, order):
+        return self.ask("GET", f"/orders/{order['order_id']}")
+
+    def amend(self, order, **change):
+        self.ask("PATCH", f"/reservations/{order['hold_id']}", change)
+
+    def take_money(self, order):
+        body = {"status": "succeeded", "method": "cash", "reference": f"R{next(self.numbers)}"}
+        return self.ask("POST", f"/payments/{order['payment']['payment_id']}", body)
+
+    def release(self, order):
+        self.ask("POST", f"/payments/{order['payment']['payment_id']}", {"status": "failed"})
+        self.cluster.client().call("DELETE", f"/reservations/{order['hold_id']}")
+
+    def act(self, order, verb, **body):
+        return self.ask("POST", f"/orders/{order['order_id']}/{verb}", body)
+
+    def hand_over(self, order, **person):
+        self.ask("PATCH", f"/orders/{order['order_id']}", person or self.guest())
+
+    def pay_out(self, refund, reference=None):
+        self.ask("POST", f"/payments/{refund['refund_id']}/refunded",
+                 {"reference": reference or f"P{next(self.numbers)}"})
+
+    def dispute(self, order, status):
+        """Sends the payment program's notice, once no refund can race with it."""
+        self.owed()
+        payment = order["payments"][0]
+        data = {"object": "dispute", "dispute_id": f"dp_{payment['reference']}", "status": status,
+                "payment_id": payment["reference"], "attempt_id": payment["payment_id"],
+                "amount": payment["amount"], "currency": "EUR"}
+        body, now = json.dumps({"data": data}), int(time.time())
+        secret = (self.cluster.folder / "webhook-secret").read_bytes().strip()
+        code = hmac.digest(secret, f"{now}.{body}".encode(), "sha256").hex()
+        urlopen(Request(f"{self.cluster.url}/payments/webhooks/simulated", body.encode(),
+                        {"Stripe-Signature": f"t={now},v1={code}"}), timeout=120).close()
+
+    def owed(self):
+        """Returns the cash that is owed, once the provider has made all its refunds."""
+        def settled():
+            found = self.ask("GET", "/ledger/owed")["data"]
+            return all(refund["provider"] == "external" for refund in found) and [found]
+
+        return wait_until(settled, "the provider's refunds")[0]
+
+    def books(self):
+        """What each person has: seats with their value, cash that is owed, and card refunds."""
+        owed = Counter()
+        for refund in self.owed():
+            owed[person(refund)] += refund["amount"]
+        seats = {(order["event_id"], seat["seat_id"], person(order), order["status"],
+                  seat["ticket_type"], seat["amount"] - seat.get("refunded", 0))
+                 for order in self.orders() if order["status"] in ("confirmed", "pending")
+                 for seat in order["seats"]}
+        charges = self.cluster.provider.call("GET", "/charges").json["data"]
+        return seats, owed, {one["payment_id"]: one["amount_refunded"] for one in charges}
+
+    def disputes(self):
+        return {dispute["reference"]: dispute["status"] for order in self.orders()
+                for payment in order["payments"] for dispute in payment.get("disputes", [])}
+
+
+def person(document):
+    return " ".join([document["user_id"], *document.get("holder", {}).values()])
+
+
+class Operator:
+    """Knows nothing but the manual's table, and what the command prints."""
+
+    def __init__(self, theatre, changes):
+        self.theatre, self.changes, self.folder = theatre, changes, theatre.cluster.folder
+        charges = theatre.cluster.provider.call("GET", "/charges").json
+        (self.folder / "charges").write_text(json.dumps(charges))
+        self.followed = []
+
+    def holdfast(self, *words):
+        return run(HOLDFAST, *words, "--url", self.theatre.cluster.url, "--key-file", "admin-key",
+                   cwd=self.folder)
+
+    def repair(self):
+        """Returns the lines that remain."""
+        self.follow_all()
+        for show in self.theatre.shows:
+            self.holdfast("event", "resume", show)
+        return [line for line in self.follow_all("--honour") if not line["new_order_id"]]
+
+    def follow_all(self, *options):
+        for _ in range(10):
+            self.theatre.owed()
+            output = self.holdfast("order", "compare", "charges", "--changes", self.changes,
+                                   "--keep-for", "paid", "--json", *options)
+            lines = json.loads(output)["data"]
+            followed = [line["advice"] for line in lines if self.follow(line)]
+            print(*(f"{line['order_id']} {line['advice']}" for line in lines), sep="\n", end="\n\n")
+            self.followed += followed
+            if not followed:
+                return lines
+        raise AssertionError(f"these lines come again and again: {followed}")
+
+    def follow(self, line):
+        advice = line["advice"]
+        if command := re.search(r"run: holdfast (.*)", advice):
+            self.holdfast(*shlex.split(command[1]))
+        elif call := re.search(r"send: (\w+) (\S+) (.*)", advice):
+            self.theatre.ask(call[1], call[2], json.loads(call[3]))
+        elif handover := re.fullmatch(r"give (\S+) to (\S+) again", advice):
+            self.holdfast("order", "give", *handover.groups())
+        elif advice.startswith("cancel "):
+            steps = r"cancel (?:([^,]+) of )?(\S+) again(?: with (--refund [\d.]+))?"
+            for seats, order, refund in re.findall(steps, advice):
+                self.holdfast("order", "cancel", order, *seats.split(), *refund.split(), "--yes")
+        elif payout := re.match(r'confirm the refund of (\S+) EUR for (\S+) .*"(.*)"', advice):
+            due = [row for row in rows(self.theatre.cluster.client(),
+                                       f"/events/{line['event_id']}/payments")
+                   if (row["order_id"], row["status"]) == (payout[2], "due")
+                   and row["amount"] == cents(payout[1])]
+            due.sort(key=lambda row: row["refund_id"] != line["reference"])
+            if due:
+                self.theatre.pay_out(due[0], payout[3])
+            return bool(due)
+        else:
+            return False
+        return True
+
+
+def cents(text):
+    return int(text.replace(".", ""))
+
+
+def lose_and_repair(theatre, play, from_feed=False):
+    """Restores to before `play`, repairs, and checks. Returns the restore's list and the lines."""
+    cluster, folder = theatre.cluster, theatre.cluster.folder.parent / "backup"
+    theatre.owed()
+    with following(cluster, folder):
+        await_backup(cluster, folder)
+        kept = state(cluster)[0]
+        play()
+        (seats, owed, refunded), disputes = theatre.books(), theatre.disputes()
+        (cluster.folder / "feed").write_text(json.dumps(cluster.ask("GET", "/changes?limit=1000")))
+        await_backup(cluster, folder)
+    listed = restore_cluster(cluster, folder, "--before", kept + 1)
+    cluster.await_ready(1)
+    operator = Operator(theatre, "feed" if from_feed else re.search(r"--changes (\S+)", listed)[1])
+    remaining, told = operator.repair(), {}
+    for line in remaining:
+        if debt := re.fullmatch(r"pay out (\S+) EUR to (.*): it was still due", line["advice"]):
+            owed[debt[2]] -= cents(debt[1])
+        elif bank := re.match(r"note that the buyer's bank (has|may)", line["advice"]):
+            told[line["reference"]] = {"has": "lost", "may": "open"}[bank[1]]
+        else:
+            assert line["advice"].startswith("set "), line
+    found = theatre.books()
+    assert (found[0] - seats, seats - found[0]) == (set(), set())
+    assert (found[1] - owed, owed - found[1], -owed) == ({}, {}, {})
+    assert found[2] == refunded
+    found = theatre.disputes() | told
+    assert {name: found.get(name, "won") for name in disputes} == disputes
+    return listed, operator.followed + [line["advice"] for line in remaining]
+
+
+@pytest.fixture
+def theatre(tmp_path):
+    with Cluster(tmp_path / "cluster", 1) as cluster:
+        yield Theatre(cluster)
+
+
+def test_restore_and_comparison_name_reservations_disputes_payouts_and_blocks(theatre):
+    show, seats, tickets = theatre.shows[0], iter(SEATS), []
+
+    def sell(way, count=2):
+        return theatre.sell(way, show, list(itertools.islice(seats, count)))
+
+    paid, shrunk, grown, released = (sell("reservation") for _ in range(4))
+    abandoned, lost, won, handed = sell("checkout"), sell("card"), sell("card"), sell("cash")
+    theatre.dispute(won, "lost")
+    theatre.act(won, "cancel")
+
+    def play():
+        theatre.amend(shrunk, release_seat_ids=shrunk["seat_ids"][:1], holder={"name": "Three"},
+                      tickets={shrunk["seat_ids"][1]: "child"})
+        for order in (paid, shrunk):
+            tickets.extend(theatre.take_money(order)["tickets"])
+        theatre.amend(grown, add_seat_ids=[next(seats)])
+        for order in (released, abandoned):
+            theatre.release(order)
+            theatre.sell("card", show, order["seat_ids"])
+        sell("reservation")
+        theatre.dispute(won, "won")
+        for order in (lost, sell("card")):
+            theatre.dispute(order, "lost")
+            theatre.act(order, "cancel")
+        theatre.pay_out(theatre.act(handed, "refunds", amount=500)["open_refunds"][0])
+        theatre.act(handed, "cancel", seat_ids=handed["seat_ids"][:1])
+        theatre.hand_over(handed)
+        theatre.act(sell("cash"), "cancel")
+        theatre.ask("POST", f"/events/{show}/blocks", {"seat_ids": SEATS[-2:], "blocked": True})
+        theatre.ask("PUT", f"/events/{show}/allotments/fans", {"code": "SNOW"})
+        theatre.ask("PATCH", f"/events/{show}", {"prices": {"S": 4500}, "name": "Hamlet II"})
+
+    listed, lines = lose_and_repair(theatre, play)
+    for words in [
+        rf"order.confirmed  {paid['order_id']} .*80.00 EUR",
+        rf"order.reserved  {grown['order_id']}",
+        rf"order.released  {released['order_id']}", rf"ENDED UNPAID.*{abandoned['order_id']}",
+        rf"lost  {lost['order_id']} .*80.00 EUR  dp_", rf"won  {won['order_id']}",
+        rf"refund.succeeded  {handed['order_id']}  {handed['user_id']} .*5.00 EUR .* P\d+",
+    ]:
+        assert re.search(words, listed), words
+    for ticket in tickets:
+        theatre.ask("POST", f"/events/{show}/admissions", {"code": ticket["code"]})
+    assert theatre.ask("GET", f"/events/{show}")["prices"] == {"S": 4500}
+    counts = theatre.ask("GET", f"/events/{show}/seatmap")["availability"]["counts"]
+    assert counts["blocked"] == 2
+    assert any(line.startswith("set the allotment fans again") for line in lines)
+
+
+def play_step(theatre, chance):
+    orders = theatre.orders()
+    live = [order for order in orders if order["status"] in ("confirmed", "pending")]
+    taken = {(order["event_id"], seat) for order in live for seat in order["seat_ids"]}
+
+    def free(show, count):
+        """Prefers the first seats, so that returned ones are sold again."""
+        return chance.sample([seat for seat in SEATS if (show, seat) not in taken][:5], count)
+
+    show, way = chance.choice(theatre.shows), chance.choice(["card", "cash", "reservation"])
+    roll = chance.random()
+    cards = [order for order in orders if "exchange" not in order
+             and (order.get("payment") or {}).get("provider") == "simulated"]
+    if len(live) < 4 or roll < 0.2 and len(live) < 12:
+        return theatre.sell(way, show, free(show, chance.randint(1, 3)))
+    if roll > 0.9 and (owed := theatre.owed()):
+        ids = [order["order_id"] for order in orders]
+        owed.sort(key=lambda refund: (ids.index(refund["order_id"]), refund["amount"]))
+        return theatre.pay_out(chance.choice(owed))
+    if roll > 0.83 and cards:
+        return theatre.dispute(chance.choice(cards), chance.choice(["open", "lost", "lost", "won"]))
+    order = chance.choice(live)
+    seat, own = chance.choice(order["seat_ids"]), order["event_id"]
+    name = {"holder": theatre.guest()["holder"]}
+    exchange = {"exchange": {"order_id": order["order_id"], "seat_ids": [seat]},
+                "user_id": order["user_id"]}
+    (new,) = free(show, 1)
+    steps = {
+        "pending": [
+            lambda: theatre.take_money(order), lambda: theatre.take_money(order),
+            lambda: theatre.release(order), lambda: theatre.amend(order, **name),
+            lambda: theatre.amend(order, release_seat_ids=[seat]),
+            lambda: theatre.amend(order, add_seat_ids=free(own, 1)),
+            lambda: theatre.amend(order, tickets={seat: "child"}),
+        ],
+        "confirmed": [
+            lambda: theatre.act(order, "cancel"),
+            lambda: theatre.act(order, "cancel", seat_ids=[seat]),
+            lambda: theatre.act(order, "cancel", seat_ids=[seat], refund=700),
+            lambda: theatre.act(order, "refunds", amount=chance.choice([300, 500])),
+            lambda: theatre.hand_over(order), lambda: theatre.hand_over(order, **name),
+            lambda: theatre.act(order, "reissue", **chance.choice([{}, theatre.guest()])),
+            lambda: theatre.sell(chance.choice(["card", "cash"]), show, [new], **exchange,
+                                 tickets={new: chance.choice(["adult", "child"])}),
+        ],
+    }
+    return chance.choice(steps[order["status"]])()
+
+
+@pytest.mark.parametrize(
+    "seed", [1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 41))])
+def test_everybody_has_their_seats_or_their_money_after_a_random_restore(theatre, seed):
+    chance = random.Random(seed)
+
+    def play():
+        for _ in range(chance.randint(20, 40 if seed == 1 else 100)):
+            with contextlib.suppress(Problem):
+                play_step(theatre, chance)
+
+    play()
+    _, lines = lose_and_repair(theatre, play, from_feed=seed % 2 == 0)
+    assert lines
