@@ -36,20 +36,62 @@ extension ClusterTests {
             try expectBalancedLedger(cluster)
         }
 
+        @Test(arguments: KeptRelease.all)
+        func releasedRefundsKeepTheirCreditorsWhenArchived(_ release: KeptRelease) throws {
+            let (files, _) = try release.unpacked()
+            let cluster = try TestCluster(files, .byOrder)
+            try cluster.startProvider()
+            try cluster.startAll()
+            try cluster.awaitFeatureLevel(try cluster.programLevel())
+            let events = try cluster.rows(Self.allEvents).compactMap { $0["event_id"]?.text }
+            let first = try cluster.creditors(at: events)
+            for event in events { try cluster.windUp(event) }
+            let owed = try cluster.rows("/ledger/owed")
+            let before = try cluster.creditors(at: events)
+            #expect(!first.isEmpty)
+            for (id, was) in first {
+                #expect(before[id]?.order == was.order, "\(id)")
+                #expect(before[id]?.creditor["user_id"] == was.creditor["user_id"], "\(id)")
+            }
+            // The first release had no cash, and could only cancel whole orders.
+            let hasFormerHolders = before.values.contains { $0.creditor["former_holder"] != nil }
+            #expect(release.name == "bb6ec39" || hasFormerHolders && !owed.isEmpty)
+            for row in owed {
+                let id = try #require(row["refund_id"]?.text)
+                #expect(before[id]?.order == row["order_id"]?.text)
+                #expect(before[id]?.creditor["user_id"] == row["user_id"])
+                try cluster.persist(Call.post("/payments/\(id)/refunded", "{}").asAdmin).expect(200)
+            }
+
+            let archiving = try files.variant(of: 1, settings: ["archive_after_days": "0"])
+            // A start trusts only the time in the files. The second start reads shelved orders.
+            for _ in 1...2 {
+                try cluster.persist(Call.post("/cluster/flush").asAdmin).expect(204)
+                try cluster.kill([1])
+                try cluster.start(1, with: archiving)
+                for event in Set(before.values.map(\.event)) {
+                    _ = try eventually("\(event) is archived") {
+                        let map = try cluster.persist(Call.get("/events/\(event)/seatmap").asAdmin)
+                        return map.status == 410 ? true : nil
+                    }
+                }
+                #expect(try cluster.creditors(at: events) == before)
+                try expectBalancedLedger(cluster)
+            }
+        }
+
+        private static let allEvents = "/events?listed=any&limit=200&consistency=linearizable"
+
         /// Compares each payment's sum with the released list of its event's payments.
         private func expectBalancedLedger(_ cluster: TestCluster) throws {
-            func rows(_ path: String) throws -> [JSONValue] {
-                let page = try cluster.persist(Call.get(path).asAdmin)
-                #expect(page["has_more"] == .boolean(false))
-                if case .array(let rows)? = page["data"] { return rows } else { return [] }
-            }
+            let rows = cluster.rows
             // Payments that the release has left open may end between two reads.
             _ = try eventually("the ledger balances") { () -> Bool? in
                 var sums: [JSONValue?: Int64] = [:]
                 for row in try rows("/ledger") where row["type"]?.text != "dispute_lost" {
                     sums[row["payment_id"], default: 0] += row["amount"]?.integer ?? 0
                 }
-                for event in try rows("/events?listed=any&limit=200&consistency=linearizable") {
+                for event in try rows(Self.allEvents) {
                     for row in try rows("/events/\(event["event_id"]?.text ?? "")/payments")
                     where row["status"]?.text == "succeeded" {
                         let sign: Int64 = row["type"]?.text == "payment" ? 1 : -1
