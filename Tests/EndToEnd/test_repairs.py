@@ -269,6 +269,16 @@ def test_restore_and_comparison_name_reservations_disputes_payouts_and_blocks(th
     assert any(line.startswith("set the allotment fans again") for line in lines)
 
 
+def test_comparison_doubts_its_records_once_tills_work_again(theatre):
+    order, folder = theatre.sell("reservation", theatre.shows[0], SEATS[:2]), theatre.cluster.folder
+    (folder / "feed").write_text(json.dumps(theatre.ask("GET", "/changes")))
+    theatre.amend(order, add_seat_ids=SEATS[2:3])
+    output = Operator(theatre, "feed").holdfast(
+        "order", "compare", "charges", "--changes", "feed", "--json")
+    (line,) = json.loads(output)["data"]
+    assert line["advice"].startswith("unclear: has a till changed it")
+
+
 def play_step(theatre, chance):
     orders = theatre.orders()
     live = [order for order in orders if order["status"] in ("confirmed", "pending")]

@@ -131,7 +131,11 @@ extension Comparison {
         let owed = paidOut.reduce(due - shop.chargedBack(of: charge)) { max(0, $0 - $1.amount) }
         if owed > charge.refunded {
             let sum = "\(charge.currency.text(owed - charge.refunded)) \(charge.currency.code)"
-            return add(charge.id, "refund \(sum): it was still due", charge, order)
+            let advice =
+                shop.isDisputed(charge)
+                ? "unclear: \(sum) is due only if you win the dispute"
+                : "refund \(sum): it was still due"
+            return add(charge.id, advice, charge, order)
         }
         // The seller may have kept all of the money as a fee.
         guard order.seats.isEmpty, refunds.isEmpty, order.hasFailed || order.refunded != 0,

@@ -55,11 +55,13 @@ struct Comparison {
         for dispute in shop.disputes { judgeDispute(dispute) }
         for order in events.flatMap(\.value) {
             guard let known = try books.sale(of: order.event)?[order.id] else { continue }
+            let first = findings.count
             if known.open == nil {
                 try repeatChanges(of: order, at: known)
             } else {
                 repeatSettlement(of: order, at: known)
             }
+            try doubtOverwrites(from: first, at: order.event)
         }
         for order in events.flatMap(\.value) { judgePayouts(of: order) }
         let lost = charges.filter { charge in
@@ -83,6 +85,22 @@ struct Comparison {
         for charge in lost { judgeUnknown(charge) }
         for (id, changes) in shop.eventChanges.sorted(by: { $0.key < $1.key }) {
             try repeatChanges(changes, ofEvent: id)
+        }
+    }
+
+    /// Once the sale runs again, a till's change may be newer than the records. Lines that would
+    /// overwrite it then need a person's check.
+    private mutating func doubtOverwrites(from first: Int, at event: String) throws(CommandFailure)
+    {
+        let overwrites = findings.indices[first...].filter { place in
+            ["order change ", "order release "].contains { findings[place].advice.contains($0) }
+        }
+        guard !overwrites.isEmpty, try books.document(of: event)?["status"]?.text == "on_sale"
+        else { return }
+        for place in overwrites {
+            findings[place].advice =
+                "unclear: has a till changed it since the restore? If not, "
+                + findings[place].advice
         }
     }
 

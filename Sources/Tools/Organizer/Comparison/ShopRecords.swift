@@ -175,6 +175,11 @@ struct ShopRecords {
             .reduce(0) { min(charge.amount, $0 + $1.amount) }
     }
 
+    func isDisputed(_ charge: Charge) -> Bool {
+        let id = payment(of: charge)?.id
+        return disputes.contains { $0.payment == id && $0.status == "open" }
+    }
+
     func refunds(of order: String) -> [Refund] { refundsByOrder[order] ?? [] }
 
     func refunds(of charge: Charge) -> [Refund] {
