@@ -48,8 +48,7 @@ extension Incoming {
         case .holdReleased: Problem(.holdReleased, "The hold was released.")
         case .eventArchived:
             Problem(.eventArchived, "The event is archived, so you can't change it or sell seats.")
-        case .notOnSale(let opensAt):
-            Problem(.notOnSale, "Sales open at \(opensAt.text).")
+        case .notOnSale(let opensAt): Problem(.notOnSale, "Sales open at \(opensAt.text).")
         case .saleClosed(.paused): Problem(.notOnSale, "The sale is paused.")
         case .saleClosed(.cancelled): Problem(.notOnSale, "The event is cancelled.")
         case .saleClosed: Problem(.notOnSale, "The sale is over.")
@@ -64,8 +63,7 @@ extension Incoming {
         case .amountMismatch(let amount, let currency):
             Problem(.amountMismatch, "The hold costs \(amount) \(currency) (in minor units).")
         case .noProvider: .noProvider
-        case .refundPaid:
-            Problem(.refundPaid, "This refund was already paid out. Don't pay it again.")
+        case .refundPaid: Problem(.refundPaid, "This refund was already paid out. Pay nothing.")
         case .amountChanged(let amount, let currency): .amountChanged(to: amount, currency)
         case .eventInvalid(let fault): fault.problem
         case .tooFewSeats(let available):

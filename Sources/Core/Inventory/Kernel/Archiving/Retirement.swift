@@ -64,7 +64,8 @@ extension Inventory {
         else { return nil }
         let command = Command.shard(
             event.shard, isArchived ? .purgeEvent(step) : .archiveEvent(step))
-        return judge(command, at: now, by: .second) == nil ? command : nil
+        guard judge(command, at: now, by: .second) == nil else { return nil }
+        return isArchived && isAskedForRefund(event: index, in: place) ? nil : command
     }
 }
 

@@ -40,7 +40,8 @@ extension EventShard {
         var change = command.annotations
         let row = orders[index].row
         keepCreditor(ofOrder: index, before: command, at: now)
-        if command.user == nil, change?.holder?.namesSomebody == false,
+        if command.user?.hasSameUTF8(as: row.holder) != false,
+            change?.holder?.namesSomebody == false,
             holdTerms[forRules: row.holdNumber]?.formerHolders.isEmpty == false
         {
             // A till's buyers may share one user, so only this can erase a single order's names.

@@ -152,6 +152,23 @@ extension Inventory {
         return isKnown && eventShards[other].decideMoveStep(step).answer != nil ? nil : step.command
     }
 
+    /// Whether another event has yet to learn how this one's refund for it has ended. After a
+    /// purge, it would take a refund that has succeeded for a failed one, and owe the money again.
+    func isAskedForRefund(event: EventIndex, in place: Int) -> Bool {
+        shards.dropLast().contains { id in
+            read(id) { shard in
+                shard.refundsToPassOn.numbers.contains { index in
+                    let payer = shard.orderIndex(ofPayment: shard.refunds[index].row.paymentIndex)
+                    let source = shard.moveSource(ofHold: shard.orders[payer].row.holdNumber)?.order
+                    guard let source, source.id.shard == eventShards[place].id else { return false }
+                    // A shelved order has no due refund, so the wait for it is short.
+                    guard let order = eventShards[place].place(of: source.id) else { return true }
+                    return eventShards[place].orders[order].row.eventIndex == event
+                }
+            } == true
+        }
+    }
+
     /// The step to propose in place of one that had to wait for a shelved order. The next search
     /// would be too late, because the order may have left memory again by then.
     package func moveStep(afterLoadingFor command: Command) -> Command? {

@@ -55,10 +55,6 @@ extension Inventory {
         }
     }
 
-    package func creditor(of id: RefundID) -> Creditor? {
-        read(id.shard) { $0.refundIndex(id) }.flatMap { creditor(ofRefund: $0, in: id.shard) }
-    }
-
     func queries(forCreditorOf index: RefundIndex, in id: ShardID) -> [PastQuery] {
         guard let (move, refund) = read(id, { $0.request(behind: index) }),
             let order = move.successor?.id

@@ -17,7 +17,7 @@ extension EventShard {
         return payments[last].row.reservedUntil == nil ? nil : last
     }
 
-    /// Called when a seller has changed the reservation's hold. Without seats, the reservation ends.
+    /// Called when a seller has changed the hold. Without seats, the reservation ends.
     mutating func followHold(ofReservation index: PaymentIndex, at now: WallTime) {
         let order = orderIndex(ofPayment: index)
         let hold = holds[holdSlot(ofOrder: order)].row
