@@ -170,12 +170,20 @@ class Operator:
                    if (row["order_id"], row["status"]) == (payout[2], "due")
                    and row["amount"] == cents(payout[1])]
             due.sort(key=lambda row: row["refund_id"] != line["reference"])
-            if due:
-                self.theatre.pay_out(due[0], payout[3])
-            return bool(due)
+            parts = due[:1] or self.parts_of(cents(payout[1]))
+            for refund in parts:
+                self.theatre.pay_out(refund, payout[3])
+            return bool(parts)
         else:
             return False
         return True
+
+    def parts_of(self, amount):
+        """The refunds of one order that several payments make."""
+        owed = self.theatre.owed()
+        groups = ([one for one in owed if one["order_id"] == some["order_id"]] for some in owed)
+        return next((parts for parts in groups
+                     if len(parts) > 1 and sum(one["amount"] for one in parts) == amount), [])
 
 
 def cents(text):
@@ -329,12 +337,8 @@ def play_step(theatre, chance, moves):
     return chance.choice(steps[order["status"]])()
 
 
-SPLIT = pytest.mark.xfail(reason="the operator finds no due refund with a payout's amount")
-
-
-@pytest.mark.parametrize("seed", [
-    1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 34)),
-    pytest.param(34, marks=[pytest.mark.slow, SPLIT])])
+@pytest.mark.parametrize(
+    "seed", [1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 41))])
 def test_everybody_has_their_seats_or_their_money_after_a_random_restore(theatre, seed):
     chance = random.Random(seed)
 
