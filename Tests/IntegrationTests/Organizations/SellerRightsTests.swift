@@ -14,8 +14,9 @@ extension ClusterTests {
                 for key in [shop, namesake] { try globe.ask(cancel, as: key).expect(403) }
                 for _ in 1...2 { try globe.ask(cancel, as: till).expect(200) }
                 let payout = Call.post("/payments/\(try globe.lastRefund())/refunded", "{}")
-                try globe.ask(payout, as: shop).expect(403)
-                try globe.ask(payout, as: till).expect(200)
+                // Any seller may pay out cash, but only one of them.
+                try globe.ask(payout, as: shop).expect(200)
+                try globe.ask(payout, as: till).expect(409)
 
                 let sold = try globe.sell(2, as: till)
                 let moved = try globe.sell(3, exchanging: (sold, 2), as: shop)
