@@ -18,8 +18,9 @@ import { nameAndDate } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").OwedRefund} OwedRefund
- * @typedef {Record<"id" | "order" | "reference" | "method" | "what", string>} Payout `what` has the
- *   amount and the creditor
+ * @typedef {import("./types.js").Order} Order
+ * @typedef {Record<"id" | "order" | "reference" | "method" | "what" | "wait", string>
+ *   & {amount: number}} Payout `what` has the amount and the creditor, in words
  */
 
 /** A cancelled show can owe thousands. */
@@ -123,11 +124,19 @@ const store = (id, ...replacement) =>
 const told = new Set();
 
 /**
- * @param {string} id of a refund @param {string} order
- * @returns {Promise<import("./types.js").OpenRefund | undefined>}
+ * Whether somebody has recorded a payout of the refund, or else whether it is owed as before.
+ * @param {Payout} payout
  */
-const stillOpen = async (id, order) => (await read(`/orders/${order}`)).open_refunds
-  ?.find((/** @type {{refund_id: string}} */ one) => one.refund_id === id);
+async function stateOf({ id, order, amount, wait }) {
+  /** @type {{refunds?: {refund_id: string, movements: {type: string}[]}[]} & Order} */
+  const now = await read(`/orders/${order}`, undefined, { expand: "history" });
+  const open = now.open_refunds?.find((one) => one.refund_id === id);
+  if (open) return open.amount === amount && open.waits_for === wait ? "owed" : "changed";
+  const movements = now.refunds?.find((one) => one.refund_id === id)?.movements;
+  return movements?.some(({ type }) => type === "payout") ? "recorded" : "changed";
+}
+
+const changedNews = "Pay nothing. This refund was paid out or has changed in the meantime.";
 
 /**
  * The reference tells a repetition from another till's payout, so it stays until there is an
@@ -155,19 +164,21 @@ async function record(payout) {
 
 /**
  * A payout that was recorded can't be taken back. Repeating it then only tells whose it was.
- * @param {Payout} payout
+ * @param {Payout} payout @param {boolean} isWanted false to discard it
  */
-async function discard(payout) {
-  if (!await stillOpen(payout.id, payout.order)) return record(payout);
+async function resume(payout, isWanted) {
+  const state = await stateOf(payout);
+  if (state === "recorded" || state === "owed" && isWanted) return record(payout);
   store(payout.id);
-  return tell("Nothing was recorded, so pay nothing. The refund is still owed.");
+  return tell(state === "owed"
+    ? "Nothing was recorded, so pay nothing. The refund is still owed." : changedNews);
 }
 
 /** A refund that was recorded is in no list any more, although its creditor has no money yet. */
 export const unfinishedPayouts = () => unanswered().map((payout) => card("Unfinished payout",
   note(`Holdfast didn’t answer, so don’t pay ${payout.what} yet.`),
-  make("div.actions", {}, button("Try again", () => record(payout), ".primary"),
-    button("Discard", () => discard(payout)))));
+  make("div.actions", {}, button("Try again", () => resume(payout, true), ".primary"),
+    button("Discard", () => resume(payout, false)))));
 
 /**
  * A payout is recorded before it is made, because another till may have been faster.
@@ -181,14 +192,13 @@ function askToPay(refund) {
     name || (refund.former_holder ? "the former holder" : "the buyer")}`;
   async function work() {
     const earlier = unanswered().find((one) => one.id === id);
-    if (earlier) return record(earlier);
-    // An older node accepts a second payout.
-    const now = await stillOpen(id, order);
-    if (now?.amount !== amount || now.waits_for !== refund.waits_for) {
-      throw new Mistake("Pay nothing. This refund was paid out or has changed in the meantime.");
-    }
+    if (earlier) return resume(earlier, true);
     const reference = `payout ${newKey().slice(0, 13)}`;
-    return record({ id, order, reference, method: way.value, what });
+    const { waits_for: wait } = refund;
+    const payout = { id, order, reference, method: way.value, what, amount, wait };
+    // An older node accepts a second payout.
+    if (await stateOf(payout) !== "owed") throw new Mistake(changedNews);
+    return record(payout);
   }
   question(`Pay ${what}?`, [
     make("p", {}, "Record the payout first, and pay only when this page says so."),

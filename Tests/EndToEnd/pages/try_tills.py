@@ -204,6 +204,21 @@ def test_an_unfinished_payout_is_discarded_only_if_it_is_not_recorded(till, thea
     assert sum(row[2] for row in ledger(theatre)) == (0 if arrives else 2400)
 
 
+@pytest.mark.parametrize("action", ["Try again", "Discard"])
+def test_an_unfinished_payout_ends_if_a_dispute_has_settled_its_refund(till, theatre, action):
+    page, order = begin_payout(till, theatre)
+    with outage(page, "**/refunded", False):
+        press(page, "Record the payout")
+        see(page, "Holdfast isn’t answering")
+    page.reload()
+    page.get_by_text("Unfinished payout").wait_for()
+    settled = now(theatre, order) | {"open_refunds": []}
+    page.route("**/orders/*", lambda route: route.fulfill(json=settled))
+    press(page, action)
+    see(page, "Pay nothing. This refund was paid out or has changed")
+    assert len(ledger(theatre)) == 1
+
+
 def test_a_late_answer_does_not_tell_a_cashier_to_pay_again(till, theatre):
     page, _ = begin_payout(till, theatre)
     late = []
