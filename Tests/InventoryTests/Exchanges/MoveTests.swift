@@ -75,6 +75,24 @@ struct MoveTests {
         try world.expectSameAfterRestart()
     }
 
+    @Test mutating func oldEventIsPurgedOnlyOnceTheNewOneKnowsOfItsRefund() throws {
+        _ = world.cancel(try move([0]))
+        try settle()
+        _ = world.refund(try #require(world.inventory.dueRefunds().first).id, .succeeded)
+        world.now = world.now + .seconds(100 * 365 * 86_400)
+        let ages = Retirement(archiveAge: .zero, purgeAge: .zero, stepMax: 9)
+        for stage in [.archived, nil] as [EventStage?] {
+            var place = 0
+            for _ in 0..<20 {
+                let step = world.inventory.nextRetirement(ages, from: &place, at: world.now)
+                if let step { world.apply(step) }
+            }
+            #expect(world.inventory.stage(of: events[0]) == stage)
+            try settle()
+            #expect(refunds.isEmpty)
+        }
+    }
+
     @Test(arguments: [1, 2])
     func moveChargesTheDifference(event: Int) throws {
         var test = self
