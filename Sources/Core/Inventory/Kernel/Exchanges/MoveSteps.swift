@@ -145,6 +145,9 @@ extension Inventory {
             let (move, refund) = eventShards[place].request(behind: index),
             let order = move.successor?.id, let other = self.place(order.shard)
         else { return nil }
+        // Asked about a forgotten event, `step(forRefund:)` would owe the money a second time.
+        let own = eventShards[place].orders[eventShards[place].beneficiary(ofRefund: index)].row
+        guard eventShards[place].isKnown(event: own.eventIndex) else { return nil }
         var step = MoveStep(
             order: order, hold: move.hold.id, .refund(number: refund.number, amount: 0))
         step.hasBounced = true
