@@ -43,8 +43,11 @@ extension TestCluster {
             return try persist(call.asAdmin.with("Idempotency-Key", "wind-up-\(path)"))
         }
         let past = #"{"status":"ended","starts_at":"2020-01-01T20:00:00Z","ends_at":null}"#
-        // An event that is archived or cancelled refuses this.
-        guard try send(.patch, "/events/\(event)", past).status == 200 else { return }
+        // These events can't get another date.
+        let status = try send(.get, "/events/\(event)")["status"]?.text
+        let isArchived = try send(.get, "/events/\(event)/seatmap").status == 410
+        if status == "ended" || status == "cancelled" || isArchived { return }
+        try send(.patch, "/events/\(event)", past).expect(200)
         for order in try rows("/events/\(event)/orders") {
             let (path, payment) = ("/orders/\(order["order_id"]?.text ?? "")", order["payment"])
             if order["status"]?.text == "pending", payment?["reservation"] != nil {

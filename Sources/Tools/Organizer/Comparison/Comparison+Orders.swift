@@ -108,7 +108,7 @@ extension Comparison {
 private struct OrderRepair {
     private let order: ClusterBooks.Order
     private let currency: Currency
-    /// Who has the order after these lines.
+    /// The order's holder after these lines.
     private var holder: ShopRecords.Holder
     private(set) var lines: [String] = []
 
