@@ -114,6 +114,7 @@ extension NodeConfiguration {
         var provider = try root.object("payment_provider")
         payments.provider = try provider.requiredChoice("kind")
         try root.read("commit_patience_ms", 0...30_000, .milliseconds, into: &core.purchaseTimeout)
+        try root.read("payment_calls_max", 1...16_384, into: &payments.callsMax)
         try root.read("payment_deadline_seconds", 1...3_600, .seconds, into: &core.paymentDeadline)
         try root.read(
             "payment_action_seconds", 60...3_600, .seconds, into: &core.paymentActionTimeout)
@@ -157,6 +158,9 @@ extension NodeConfiguration {
     ) throws(ConfigurationError) {
         try root.read("http_loops", 0...64, into: &httpLoops)
         try root.read("http_connections_max", 16...1_000_000, into: &server.connectionsMax)
+        try root.read(
+            "stream_bytes_per_second_max", 65_536...10_737_418_240,
+            into: &streamBytesPerSecondMax)
         try root.read("header_bytes_max", 1_024...65_535, into: &server.http.headBytesMax)
         try root.read("url_bytes_max", 256...65_535, into: &server.http.targetBytesMax)
         try root.read("body_bytes_max", 1_024...16_777_216, into: &api.bodyBytesMax)

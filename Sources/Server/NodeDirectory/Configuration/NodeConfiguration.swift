@@ -41,6 +41,8 @@ package struct NodeConfiguration: Equatable, Sendable {
     /// own seat maps. The leader's own thread decodes what followers forward, so threads help most
     /// when clients call the leader directly, as with `redirect`.
     package var httpLoops = 0
+    /// The budget that all streams of seats share.
+    package var streamBytesPerSecondMax = 20_000_000
     /// How long a node keeps serving after it is told to stop.
     package var shutdownDelay = Milliseconds.seconds(7)
     package var logLevel = LogLevel.info
@@ -138,6 +140,8 @@ package struct PaymentSettings: Hashable, Sendable {
     package var url: String?
     /// Signs the provider's webhooks. If nil, no webhook is accepted.
     package var webhookSecret: ConfiguredSecret?
+    /// The limit on calls to the payment program that are under way.
+    package var callsMax = 4_096
 }
 
 /// The provider behind the payment program that nodes talk to.

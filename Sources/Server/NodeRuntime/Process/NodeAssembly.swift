@@ -101,7 +101,9 @@ struct NodeAssembly {
         let host = url.host.contains(":") ? "[\(url.host)]" : url.host
         return ProviderLink(
             address: "\(host):\(url.port)", kind: configuration.payments.provider.rawValue,
-            client: PaymentClient(loop: loop, addresses: [], host: url.authority))
+            client: PaymentClient(
+                loop: loop, addresses: [], host: url.authority,
+                connectionsMax: configuration.payments.callsMax))
     }
 
     private func listen(_ key: String, _ value: String) throws(StartError) -> ListeningSocket {
