@@ -4,6 +4,7 @@ import HTTPConnections
 import Inventory
 import NodeCore
 import Primitives
+import SystemIO
 import Telemetry
 import Testing
 
@@ -231,4 +232,12 @@ import Testing
         #expect(configuration.warnings.count == 1)
         #expect(configuration.warnings.first?.contains("organizer") == true)
     }
+}
+
+@Test func httpThreadsFollowTheProcessorsUnlessTheyAreSet() throws {
+    #expect(
+        [1, 2, 3, 4, 8, 96].map(NodeConfiguration.httpLoops(forProcessors:)) == [0, 0, 1, 2, 4, 4])
+    #expect(
+        try load().httpLoops == NodeConfiguration.httpLoops(forProcessors: usableProcessorCount))
+    #expect(try load(["http_loops": "0"]).httpLoops == 0)
 }

@@ -6,9 +6,13 @@ from cluster import ROOT
 from commands import PROGRAMS, run_script
 from ports import reserve_base_port
 
+# Larger machines have HTTP threads by default, and nodes behind an edge forward all writes.
+SETTINGS = '"http_loops": 2, "leader_routing": "forward"'
+
 
 def test_a_sale_stays_linearizable_while_leaders_are_killed(tmp_path):
     with reserve_base_port() as port:
         run_script(ROOT / "chaos/kill-leader", "--seconds", 15, "--base-port", port,
                    "--dir", tmp_path / "cluster",
-                   env=os.environ | {"HOLDFAST_SIM_BINARY": str(PROGRAMS / "holdfast-sim")})
+                   env=os.environ | {"HOLDFAST_SIM_BINARY": str(PROGRAMS / "holdfast-sim"),
+                                     "HOLDFAST_SETTINGS": SETTINGS})

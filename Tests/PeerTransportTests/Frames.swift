@@ -29,13 +29,13 @@ func request(_ id: UInt64, bytes: Int) -> PeerFrame {
     return .forwardRequest(
         ForwardRequest(
             id: id, method: "PUT", target: "/v1/venues/v",
-            headers: [ForwardHeader(name: "x-a", value: "b")], body: body))
+            headers: ["x-a": "b"], body: body))
 }
 
 func response(_ id: UInt64, bytes: Int) -> PeerFrame {
     .forwardResponse(
         ForwardResponse(
-            id: id, status: 200, headers: [], body: [UInt8](repeating: 9, count: bytes)))
+            id: id, status: 200, headers: [:], body: [UInt8](repeating: 9, count: bytes)))
 }
 
 func digest(_ index: UInt64) -> PeerFrame {

@@ -14,11 +14,11 @@ import Testing
             "/sys/fs/cgroup/memory/memory.limit_in_bytes": "500\n",
         ],
     ]) func theLowestLimitOfACgroupAndItsParentsCounts(files: [String: String]) {
-        #expect(MemoryLimits.ofCgroup { files[$0] } == 500)
+        #expect(ControlGroups { files[$0] }.memoryBytesMax == 500)
     }
 
     @Test func aProcessWithoutACgroupHasNoSuchLimit() {
-        #expect(MemoryLimits.ofCgroup { _ in nil } == .max)
+        #expect(ControlGroups { _ in nil }.memoryBytesMax == .max)
     }
 
     @Test func aReservationEndsWithItsOwner() {

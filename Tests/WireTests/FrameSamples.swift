@@ -70,15 +70,15 @@ struct FrameSamples {
         ForwardRequest(
             id: random.next(), method: "POST", target: "/v1/holds?name=\u{e9}t\u{e9}",
             headers: [
-                ForwardHeader(name: "content-type", value: "application/json"),
-                ForwardHeader(name: "x-empty", value: ""),
+                "content-type": "application/json",
+                "x-empty": "",
             ], body: [UInt8](repeating: UInt8(truncatingIfNeeded: random.next()), count: bodyBytes))
     }
 
     mutating func response(bodyBytes: Int) -> ForwardResponse {
         ForwardResponse(
             id: random.next(), status: 201,
-            headers: [ForwardHeader(name: "retry-after", value: "1")],
+            headers: ["retry-after": "1"],
             body: [UInt8](repeating: UInt8(truncatingIfNeeded: random.next()), count: bodyBytes))
     }
 

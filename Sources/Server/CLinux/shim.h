@@ -17,6 +17,8 @@ struct holdfast_heap {
     unsigned long arena, ordblks, smblks, hblks, hblkhd, usmblks, fsmblks, uordblks, fordblks, keepcost;
 };
 extern struct holdfast_heap holdfast_heap_now(void) __asm__("mallinfo2");
+// sched_getaffinity(2), with the set of processors as plain words.
+extern int holdfast_affinity(int, unsigned long, unsigned long *) __asm__("sched_getaffinity");
 extern char *secure_getenv(const char *);
 extern int pthread_setname_np(unsigned long, const char *);
 // Swift can't call a variadic function, such as curl_easy_setopt(3).

@@ -14,9 +14,7 @@ package struct MemoryLimits: Hashable, Sendable {
     /// - Parameter configured: a further limit on resident memory.
     package init(configured: Int?) {
         let machine = sysconf(Int32(_SC_PHYS_PAGES)) * sysconf(Int32(_SC_PAGESIZE))
-        let group = Self.ofCgroup { path in
-            (try? readFile(path)).map { String(decoding: $0, as: UTF8.self) }
-        }
+        let group = ControlGroups().memoryBytesMax
         residentBytes = min(machine > 0 ? machine : .max, group, configured ?? .max)
         dataBytes = Self.limit(RLIMIT_DATA)
         mappedBytes = Self.limit(RLIMIT_AS)
@@ -26,29 +24,5 @@ package struct MemoryLimits: Hashable, Sendable {
         var limit = rlimit()
         let isKnown = getrlimit(__rlimit_resource_t(resource.rawValue), &limit) == 0
         return isKnown ? Int(clamping: limit.rlim_cur) : .max
-    }
-
-    /// For both versions of cgroups(7). A container sees its own group at the root.
-    /// - Parameter contents: returns a file's text, or nil if there is no such file.
-    package static func ofCgroup(_ contents: (String) -> String?) -> Int {
-        var lowest = Int.max
-        for line in contents("/proc/self/cgroup")?.split(separator: "\n") ?? [] {
-            let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
-            guard fields.count == 3,
-                fields[1].isEmpty || fields[1].split(separator: ",").contains("memory")
-            else { continue }
-            let (root, files) =
-                fields[1].isEmpty
-                ? ("/sys/fs/cgroup", ["memory.max", "memory.high"])
-                : ("/sys/fs/cgroup/memory", ["memory.limit_in_bytes"])
-            let names = fields[2].split(separator: "/").map(String.init)
-            for depth in 0...names.count {
-                for file in files {
-                    let text = contents(([root] + names[..<depth] + [file]).joined(separator: "/"))
-                    lowest = min(lowest, text.flatMap { Int($0.prefix { $0 != "\n" }) } ?? .max)
-                }
-            }
-        }
-        return lowest
     }
 }

@@ -136,3 +136,13 @@ extension ArraySlice<UInt8> {
         return framesMessage || name == "connection" || name == "date"
     }
 }
+
+extension HeaderBlock {
+    var lines: [(name: String, value: String)] {
+        var lines: [(name: String, value: String)] = []
+        forEachLine {
+            lines.append((String(decoding: $0, as: UTF8.self), String(decoding: $1, as: UTF8.self)))
+        }
+        return lines
+    }
+}

@@ -72,11 +72,11 @@ enum PeerSeeds {
         let request = ForwardRequest(
             id: 4, method: "POST", target: "/events/e/reservations?x=y",
             headers: [
-                ForwardHeader(name: "host", value: "a"), ForwardHeader(name: "x", value: ""),
+                "host": "a", "x": "",
             ], body: Array("{}".utf8))
         let responses = [(201, "retry-after"), (204, "x"), (200, "content-length")].map {
             ForwardResponse(
-                id: 4, status: $0, headers: [ForwardHeader(name: $1, value: "1")],
+                id: 4, status: $0, headers: [$1: "1"],
                 body: Array("{}".utf8))
         }
         let encoder = FrameEncoder(seed: FrameProperties.seed)

@@ -106,7 +106,7 @@ private func hold(for user: String) -> String {
             stage.receive(
                 ForwardRequest(
                     id: id, method: "POST", target: String(parts[0].dropFirst(5)),
-                    headers: [ForwardHeader(name: "host", value: "a")], body: Array(parts[1].utf8)),
+                    headers: ["host": "a"], body: Array(parts[1].utf8)),
                 from: NodeID(id == 1 ? 1 : 3))
         }
         #expect(stage.node.submitted.count == 1)

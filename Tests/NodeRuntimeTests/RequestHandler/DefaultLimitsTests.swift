@@ -52,7 +52,7 @@ private final class OpenSale {
         stage.answer(asked, .notLeader(LeaderHint(leader: NodeID(1), term: Term(1))))
         let id = try #require(stage.node.forwarded.last).request.id
         stage.handlers[0].receiveForwardResponse(
-            ForwardResponse(id: id, status: status, headers: [], body: Array("{}".utf8)))
+            ForwardResponse(id: id, status: status, headers: [:], body: Array("{}".utf8)))
         client.await(answered + 1)
         return true
     }

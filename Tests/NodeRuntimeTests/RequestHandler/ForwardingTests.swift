@@ -37,7 +37,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         #expect(request.method == "DELETE")
         #expect(request.target == "\(path)?x=1")
         let response = ForwardResponse(
-            id: request.id, status: 410, headers: [ForwardHeader(name: "Request-Id", value: "r0")],
+            id: request.id, status: 410, headers: ["Request-Id": "r0"],
             body: Array(#"{"code":"hold_expired"}"#.utf8))
         handler(of: stage).receiveForwardResponse(response)
         // A second answer is ignored.
@@ -74,20 +74,53 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         #expect(answer.body?["code"]?.text == "outcome_unknown")
     }
 
-    /// One hop at most: a former leader does not forward a peer's request again.
-    @Test(arguments: HTTPThreads.allCases)
-    func forwardedRequestsAreServedOnTheNodesThread(_ threads: HTTPThreads) throws {
-        let stage = try HandlerStage(threads, ["leader_routing": #""forward""#])
-        for id in [5, 6] as [UInt64] {
-            stage.receive(
-                ForwardRequest(
-                    id: id, method: "DELETE", target: path,
-                    headers: [ForwardHeader(name: "host", value: "a")], body: []),
-                from: NodeID(3))
+    private func forward(_ id: UInt64, padding: Int = 0, to stage: HandlerStage) {
+        let headers: ForwardHeaders = ["host": "a", "x": String(repeating: "x", count: padding)]
+        stage.receive(
+            ForwardRequest(id: id, method: "DELETE", target: path, headers: headers, body: []),
+            from: NodeID(3))
+    }
+
+    @Test func forwardedRequestsAreSpreadOverTheHTTPThreads() throws {
+        let stage = try HandlerStage(.onTwoLoops)
+        for id in 0..<64 as Range<UInt64> { forward(id, to: stage) }
+        stage.turn { stage.node.submitted.count == 64 }
+        let handlers = stage.node.submitted.map(\.id.handler)
+        #expect((0...2).map { number in handlers.count { $0 == number } } == [0, 32, 32])
+    }
+
+    @Test func forwardedRequestsCannotFillAnHTTPThreadsMailbox() throws {
+        let stage = try HandlerStage(.onTwoLoops)
+        forward(1, padding: 9_000, to: stage)
+        for link in stage.handlers.dropFirst() {
+            for _ in 0..<ForwardRouter.waitingMessagesMax { link.lost(NodeID(1)) }
         }
+        forward(2, to: stage)
         #expect(stage.node.submitted.map(\.id.handler) == [0, 0])
+    }
+
+    @Test(arguments: HTTPThreads.allCases)
+    func aStoppingNodeWaitsForItsAnswersToPeers(_ threads: HTTPThreads) throws {
+        let stage = try HandlerStage(threads)
+        forward(1, to: stage)
+        for handler in stage.handlers { handler.drain() }
+        stage.turn {
+            stage.node.submitted.count == 1 && stage.node.drained == stage.handlers.count - 1
+        }
+        stage.answer(0, .outcome(.released))
+        stage.turn { stage.node.drained == stage.handlers.count }
+        #expect(stage.node.answered.map(\.response.status) == [204])
+    }
+
+    @Test(arguments: HTTPThreads.allCases)
+    func aFormerLeaderDoesNotForwardAPeersRequestAgain(_ threads: HTTPThreads) throws {
+        let stage = try HandlerStage(threads, ["leader_routing": #""forward""#])
+        forward(5, to: stage)
+        forward(6, to: stage)
+        stage.turn { stage.node.submitted.count == 2 }
         stage.answer(1, .outcome(.released))
         stage.answer(0, .notLeader(leader))
+        stage.turn { stage.node.answered.count == 2 }
         #expect(stage.node.answered.map(\.response.id) == [6, 5])
         #expect(stage.node.answered.map(\.response.status) == [204, 503])
         #expect(stage.node.answered.map(\.peer) == [NodeID(3), NodeID(3)])

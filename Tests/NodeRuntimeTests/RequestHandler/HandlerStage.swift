@@ -38,6 +38,7 @@ final class HandlerStage {
     /// As in `Node`: the one on this thread first, then those of the loops.
     private(set) var handlers: [any HandlerInterface] = []
     private let handler: RequestHandler
+    private var forwards = ForwardRouter([])
     private var loopThreads: [Thread] = []
     private var messages: [NodeMessage] = []
     private var arrivals: [NodeRequest] = []
@@ -57,9 +58,9 @@ final class HandlerStage {
         let listener = try ListeningSocket(at: .ipv4(0x7F00_0001, port: 0))
         address = listener.address
         let limiter = CallLimiter(configuration.callRules, metrics)
+        let fixed = settings.isEmpty ? try Self.documents.get() : FixedDocuments(configuration)
         handler = RequestHandler(
-            number: 0, loop: loop, configuration: configuration,
-            fixed: settings.isEmpty ? try Self.documents.get() : nil, metrics: metrics,
+            number: 0, loop: loop, configuration: configuration, fixed: fixed, metrics: metrics,
             limiter: limiter, memory: mailboxes.memory, node: node)
         handler.serve(node)
         handlers = [handler]
@@ -70,10 +71,12 @@ final class HandlerStage {
                     loop: loop, listener: listener, limits: configuration.server,
                     service: handler))
         case .onTwoLoops:
-            handlers += mailboxes.loops.map { HandlerLink($0.inbox) }
+            let links = mailboxes.loops.map { HandlerLink($0.inbox) }
+            handlers += links as [any HandlerInterface]
+            forwards = ForwardRouter(links)
             let loops = try HTTPLoop.all(
                 of: configuration, mailboxes, listener: listener, metrics: metrics,
-                limiter: limiter)
+                limiter: limiter, fixed: fixed)
             for (place, loop) in loops.enumerated() {
                 loopThreads.append(try HTTPLoop.start(place + 1, loop))
             }
@@ -96,6 +99,7 @@ final class HandlerStage {
         loop.turn(waitingAtMost: Milliseconds(1))
         mailboxes.node.drain(into: &messages)
         mailboxes.requests.drain(into: &arrivals)
+        for case .answer(let response, let peer) in messages { node.answer(response, to: peer) }
         for case .handlerDrained in messages { node.handlerDrained() }
         for arrival in arrivals {
             switch arrival {
@@ -127,7 +131,8 @@ final class HandlerStage {
 
     /// Delivers a client's request that a peer has forwarded to the node.
     func receive(_ forward: ForwardRequest, from peer: NodeID) {
-        handler.receiveForward(forward, from: peer)
+        let link: (any HandlerInterface)? = forwards.link(for: forward)
+        (link ?? handler).receiveForward(forward, from: peer, at: loop.now)
     }
 }
 

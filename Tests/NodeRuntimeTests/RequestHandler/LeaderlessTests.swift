@@ -44,8 +44,8 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
             let answer =
                 leader == NodeID(1)
                 ? ForwardResponse(
-                    id: id, status: 503, headers: [], body: Array(#"{"code":"no_leader"}"#.utf8))
-                : ForwardResponse(id: id, status: 204, headers: [], body: [])
+                    id: id, status: 503, headers: [:], body: Array(#"{"code":"no_leader"}"#.utf8))
+                : ForwardResponse(id: id, status: 204, headers: [:], body: [])
             let asked = stage.node.submitted.count
             stage.handlers[RequestID(id).handler].receiveForwardResponse(answer)
             if leader == NodeID(1) { stage.turn { stage.node.submitted.count > asked } }

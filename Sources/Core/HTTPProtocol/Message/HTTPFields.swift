@@ -1,3 +1,8 @@
+import Primitives
+
+/// A header's name or value. It is valid only during the call that passes it on.
+package typealias HeaderText = UnsafeBufferPointer<UInt8>
+
 /// The field lines of a received head: one copy of the head's bytes, and the position of each field
 /// in it. The parser has validated names and values.
 package struct HTTPFields: Hashable, Sendable {
@@ -34,18 +39,15 @@ package struct HTTPFields: Hashable, Sendable {
         lines.map { (bytes[Int($0.nameStart)..<Int($0.nameEnd)], value($0)) }
     }
 
-    /// Passes on the other fields whose values are UTF-8, in order, with names in lower case.
-    package func forEachText(except names: [StaticString], _ use: (String, String) -> Void) {
-        for line in lines where !names.contains(where: { isNamed(line, $0) }) {
-            guard let text = Self.text(value(line)) else { continue }
-            let name = bytes[Int(line.nameStart)..<Int(line.nameEnd)]
-            let lowercase = String(unsafeUninitializedCapacity: name.count) { room in
-                for (place, byte) in name.enumerated() {
-                    room[place] = byte &- UInt8(ascii: "A") < 26 ? byte | 0x20 : byte
-                }
-                return name.count
+    /// Passes on the names and values of the other fields whose values are UTF-8, in order.
+    package func forEachText(except names: [StaticString], _ use: (HeaderText, HeaderText) -> Void)
+    {
+        bytes.withUnsafeBufferPointer { all in
+            for line in lines where !names.contains(where: { isNamed(line, $0) }) {
+                let text = HeaderText(rebasing: all[Int(line.valueStart)..<Int(line.valueEnd)])
+                guard text.isPrintableASCII || Self.text(value(line)) != nil else { continue }
+                use(HeaderText(rebasing: all[Int(line.nameStart)..<Int(line.nameEnd)]), text)
             }
-            use(lowercase, text)
         }
     }
 

@@ -42,7 +42,7 @@ extension UnsafeBufferPointer<UInt8> {
 package struct HeaderBlock: Hashable, Sendable {
     var bytes: [UInt8] = []
 
-    package init() { bytes.reserveCapacity(256) }
+    package init(capacity: Int = 256) { bytes.reserveCapacity(capacity) }
 
     /// Removes all lines, and keeps their storage.
     package mutating func clear() { bytes.clear() }
@@ -97,23 +97,18 @@ package struct HeaderBlock: Hashable, Sendable {
 
 /// Headers that pass through other nodes of the cluster, for example those of forwarded requests.
 extension HeaderBlock {
-    /// The lines as names and values, in order.
-    package var lines: [(name: String, value: String)] {
-        var text = bytes[...]
-        var lines: [(name: String, value: String)] = []
-        lines.reserveCapacity(8)
-        while let end = text.firstIndex(of: ASCII.carriageReturn) {
-            let line = text[..<end]
-            if let colon = line.firstIndex(of: ASCII.colon) {
-                lines.append(
-                    (
-                        String(decoding: line[..<colon], as: UTF8.self),
-                        String(decoding: line[(colon + 2)...], as: UTF8.self)
-                    ))
+    /// Passes on the lines' names and values, in order.
+    package func forEachLine(_ use: (HeaderText, HeaderText) -> Void) {
+        bytes.withUnsafeBufferPointer { all in
+            var start = 0
+            while let colon = all[start...].firstIndex(of: ASCII.colon),
+                let end = all[colon...].firstIndex(of: ASCII.carriageReturn)
+            {
+                let value = HeaderText(rebasing: all[colon + 2..<end])
+                use(HeaderText(rebasing: all[start..<colon]), value)
+                start = end + 2
             }
-            text = text[end...].dropFirst(2)
         }
-        return lines
     }
 
     /// Appends the lines in wire form.
@@ -121,19 +116,23 @@ extension HeaderBlock {
 
     /// Appends a line that another process sent. Returns false, and appends nothing, if the name
     /// isn't a token, the value has a control character, or the line would frame the message.
-    package mutating func add(received name: String, _ value: String) -> Bool {
-        var name = name
-        let isAllowed = name.withUTF8 {
-            !$0.isEmpty && $0.allSatisfy(ASCIISet.token.contains)
-                && !equalsIgnoringCase($0, "content-length")
-                && !equalsIgnoringCase($0, "transfer-encoding")
+    package mutating func add(received name: HeaderText, _ value: HeaderText) -> Bool {
+        guard !name.isEmpty, name.allSatisfy(ASCIISet.token.contains), value.isFieldContent,
+            !equalsIgnoringCase(name, "content-length"),
+            !equalsIgnoringCase(name, "transfer-encoding")
+        else { return false }
+        bytes.appendText(countMax: name.count + value.count + 4) { line in
+            line.put(name)
+            line.put(": ")
+            line.put(value)
+            line.put("\r\n")
         }
-        guard isAllowed, value.isFieldContent else { return false }
-        bytes.appendUTF8(of: name)
-        bytes.append(": ")
-        bytes.appendUTF8(of: value)
-        bytes.appendLineEnd()
         return true
+    }
+
+    package mutating func add(received name: String, _ value: String) -> Bool {
+        var (name, value) = (name, value)
+        return name.withUTF8 { name in value.withUTF8 { add(received: name, $0) } }
     }
 }
 

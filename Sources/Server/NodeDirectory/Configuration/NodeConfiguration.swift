@@ -37,10 +37,8 @@ package struct NodeConfiguration: Equatable, Sendable {
     package var memoryBytesMax: Int?
     /// The rate limit for creating or downloading a snapshot.
     package var snapshotBytesPerSecondMax = 64 << 20
-    /// Threads that only serve clients. With 0, the node's own thread serves them. Each renders its
-    /// own seat maps. The leader's own thread decodes what followers forward, so threads help most
-    /// when clients call the leader directly, as with `redirect`.
-    package var httpLoops = 0
+    /// Threads that parse and answer requests. With 0, the node's own thread does that.
+    package var httpLoops = NodeConfiguration.httpLoops(forProcessors: usableProcessorCount)
     /// The budget that all streams of seats share.
     package var streamBytesPerSecondMax = 20_000_000
     /// How long a node keeps serving after it is told to stop.
@@ -60,6 +58,12 @@ package struct NodeConfiguration: Equatable, Sendable {
     package var group: GroupID { api.group }
     /// The number of inventory shards, excluding the system shard.
     package var shardCount: Int { api.shardCount }
+
+    /// The node's thread needs one processor, and its log and files need another. Four HTTP threads
+    /// bring it more writes than it can decide, and each keeps its own rendered seat maps.
+    package static func httpLoops(forProcessors count: Int) -> Int {
+        count <= 2 ? 0 : min(count / 2, 4)
+    }
 
     /// The peer protocol versions of the release that this node acts as.
     package var peerVersions: ProtocolVersionRange {

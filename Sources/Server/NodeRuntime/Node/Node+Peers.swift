@@ -53,7 +53,9 @@ extension Node: PeerReceiver {
         case .snapshotPiece(let piece):
             _ = snapshotInbox.offer(.take(piece))
         case .forwardRequest(let request):
-            handler?.receiveForward(request, from: peer.node)
+            // A node that is ending may not wait for another thread's answer.
+            let link: (any HandlerInterface)? = isRunning ? forwards.link(for: request) : nil
+            (link ?? handler)?.receiveForward(request, from: peer.node, at: loop.now)
         case .forwardResponse(let response):
             handler(of: RequestID(response.id))?.receiveForwardResponse(response)
         }

@@ -9,10 +9,15 @@ import Telemetry
 
 /// The payment provider, and its configured `host:port`.
 struct ProviderLink {
+    enum Client {
+        case onThisThread(PaymentClient)
+        case onHTTPThread(Mailbox<PaymentTask>)
+    }
+
     let address: String
     /// As in the configuration.
     let kind: String
-    let client: PaymentClient
+    let client: Client
 }
 
 extension NodeConfiguration {
@@ -36,7 +41,7 @@ extension Node {
     func findProvider() {
         guard let provider else { return }
         let (text, inbox) = (provider.address, inbox)
-        if let address = SocketAddress(text) { return provider.client.call(at: [address]) }
+        if let address = SocketAddress(text) { return post([.useAddresses([address])]) }
         _ = try? Thread.start(name: "holdfast-names") {
             let found = Result { () throws(AddressError) in try SocketAddress.resolve(text) }
             _ = inbox.offer(.providerFound(found))
@@ -46,54 +51,74 @@ extension Node {
 
     func callProvider(at addresses: Result<[SocketAddress], AddressError>) {
         switch addresses {
-        case .success(let addresses): provider?.client.call(at: addresses)
+        case .success(let addresses): post([.useAddresses(addresses)])
         case .failure(let error):
             logger.warn("payment provider's address can't be resolved", ["reason": "\(error)"])
+        }
+    }
+
+    func callProvider(_ calls: [ProviderCall]) {
+        guard provider != nil else { return }
+        metrics.queueDepth[.payments].add(Int64(calls.count))
+        post(calls.map { .call($0) })
+    }
+
+    func receive(_ result: ProviderResult, of call: ProviderCallID) {
+        metrics.queueDepth[.payments].add(-1)
+        metrics.paymentCalls[result.isUsable ? .answered : .unanswered].add()
+        handle(.provider(call, result))
+    }
+
+    private func post(_ tasks: [PaymentTask]) {
+        switch provider?.client {
+        case nil: break
+        case .onThisThread(let client):
+            for task in tasks { client.take(task) { [unowned self] in take($0) } }
+        case .onHTTPThread(let mailbox):
+            guard !mailbox.offer(contentsOf: tasks) else { return }
+            // Every call must be answered, so the tasks wait until there is room.
+            loop.schedule(after: NodeCoreConfiguration.tick) { [weak self] in self?.post(tasks) }
         }
     }
 
     /// Periodically asks the payment program how pages should show its provider's form. Without an
     /// answer, pages keep the last one.
     func learnPaymentForm() {
-        guard !core.takesOwnPayments else { return watchFormerProvider() }
-        provider?.client.askForForm(of: provider?.kind ?? "") { [weak self] form, problem in
-            guard let self else { return }
-            checks.paymentProblem =
-                problem.map { "Payments fail: \($0)" }
-                ?? (form == nil ? WatchedProgram.payments.silence : nil)
-            if let form {
-                for handler in handlers { handler.learn(form) }
-            } else {
-                metrics.paymentCalls[.unanswered].add()
-            }
-            loop.schedule(after: form == nil ? Self.formRetryInterval : Self.formInterval) {
-                [weak self] in self?.learnPaymentForm()
-            }
-        }
-    }
-}
-
-extension Node {
-    /// With `own`, a payment program is missed only while a former provider has work left.
-    private func watchFormerProvider() {
-        func note(_ problem: String?) {
-            checks.paymentProblem = problem
-            loop.schedule(after: Self.formRetryInterval) { [weak self] in
-                self?.watchFormerProvider()
-            }
-        }
-        let work = core.inventory.workOfProvider
+        // With `own`, a payment program is missed only while a former provider has work left.
         // Without a program, refunds are a problem of their own, because a person can pay them.
-        guard work.payments > 0 || work.refunds > 0 && provider != nil else { return note(nil) }
-        guard let provider else {
-            return note(
-                "Payments are still open at the former provider, and their seats stay locked. "
-                    + "Follow \"Change the provider\" in the runbook.")
+        if core.takesOwnPayments {
+            let work = core.inventory.workOfProvider
+            guard work.payments > 0 || work.refunds > 0 && provider != nil else {
+                return notePaymentProblem(nil)
+            }
+            guard provider != nil else {
+                return notePaymentProblem(
+                    "Payments are still open at the former provider, and their seats stay locked. "
+                        + "Follow \"Change the provider\" in the runbook.")
+            }
         }
-        provider.client.askForForm(of: provider.kind) { form, problem in
-            note(
+        if let provider { post([.askForForm(provider: provider.kind)]) }
+    }
+
+    func receive(_ form: PaymentForm?, problem: String?) {
+        guard !core.takesOwnPayments else {
+            return notePaymentProblem(
                 problem.map { "The former provider's payments and refunds fail: \($0)" }
                     ?? (form == nil ? HealthChecks.formerProgramSilence : nil))
         }
+        let failure = problem.map { "Payments fail: \($0)" }
+        guard let form else {
+            metrics.paymentCalls[.unanswered].add()
+            return notePaymentProblem(failure ?? WatchedProgram.payments.silence)
+        }
+        for handler in handlers { handler.learn(form) }
+        notePaymentProblem(failure, askAgainIn: Self.formInterval)
+    }
+
+    private func notePaymentProblem(
+        _ problem: String?, askAgainIn delay: Milliseconds = Node.formRetryInterval
+    ) {
+        checks.paymentProblem = problem
+        loop.schedule(after: delay) { [weak self] in self?.learnPaymentForm() }
     }
 }

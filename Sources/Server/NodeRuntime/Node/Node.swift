@@ -96,10 +96,11 @@ final class Node {
     /// The members that this node dials, and the number of earlier memberships.
     var membership = ClusterMembership.unknown
     var membershipNumber = 0
-    /// The handler on this thread. It serves peers, and also clients if there are no HTTP loops.
+    /// The handler on this thread. If there are HTTP loops, it gets only a few forwarded requests.
     private(set) var handler: RequestHandler?
     /// By number: first `handler`, then those of the loops.
     private(set) var handlers: [any HandlerInterface] = []
+    @exclusivity(unchecked) var forwards = ForwardRouter([])
     /// The number of draining handlers that still owe answers.
     var handlersToDrain = 0
     /// If nil, payments stay as they are.
@@ -139,6 +140,7 @@ final class Node {
         self.mesh = mesh
         self.handler = handler
         handlers = [handler] + loops
+        forwards = ForwardRouter(loops)
         dial(core.raft.membership)
         findProvider()
         learnPaymentForm()
@@ -250,7 +252,7 @@ final class Node {
 
     // MARK: inputs
 
-    private func take(_ message: NodeMessage) {
+    func take(_ message: NodeMessage) {
         switch message {
         case .durable(let report):
             handle(.durable(report))
@@ -302,6 +304,12 @@ final class Node {
             take(endpoints, of: number)
         case .providerFound(let address):
             callProvider(at: address)
+        case .providerAnswered(let call, let result):
+            receive(result, of: call)
+        case .paymentForm(let form, let problem):
+            receive(form, problem: problem)
+        case .answer(let response, let peer):
+            answer(response, to: peer)
         case .handlerDrained:
             handlerDrained()
         }
@@ -356,16 +364,7 @@ final class Node {
         if let leader = effects.snapshotSource, isRunning {
             _ = snapshotInbox.offer(.need(core.raft.commitIndex, from: leader))
         }
-        if let provider {
-            for call in effects.providerCalls {
-                metrics.queueDepth[.payments].add(1)
-                provider.client.perform(call) { [unowned self] id, result in
-                    metrics.queueDepth[.payments].add(-1)
-                    metrics.paymentCalls[result.isUsable ? .answered : .unanswered].add()
-                    handle(.provider(id, result))
-                }
-            }
-        }
+        if !effects.providerCalls.isEmpty { callProvider(effects.providerCalls) }
         note(effects.events)
         if let halt = effects.halt { self.halt(halt) }
         if replies.isEmpty {

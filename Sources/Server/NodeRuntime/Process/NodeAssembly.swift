@@ -63,8 +63,9 @@ struct NodeAssembly {
         let http = try listen("http_listen", configuration.httpListen)
         let addresses = (http: http.addresses, raft: raft.addresses)
         let limiter = CallLimiter(configuration.callRules, metrics)
+        let fixed = FixedDocuments(configuration)
         let handler = RequestHandler(
-            number: 0, loop: loop, configuration: configuration, metrics: metrics,
+            number: 0, loop: loop, configuration: configuration, fixed: fixed, metrics: metrics,
             limiter: limiter, memory: mailboxes.memory, health: mailboxes.health, logger: logger,
             node: node)
         handler.serve(node)
@@ -78,7 +79,7 @@ struct NodeAssembly {
             } else {
                 loops = try HTTPLoop.all(
                     of: configuration, mailboxes, listener: http, metrics: metrics,
-                    limiter: limiter, logger: logger)
+                    limiter: limiter, fixed: fixed, logger: logger)
             }
             let mesh = try PeerMesh(
                 loop: loop, configuration: peers, listener: raft, random: random, receiver: node)
@@ -95,15 +96,16 @@ struct NodeAssembly {
     private func provider(_ loop: EventLoop) throws(StartError) -> ProviderLink? {
         guard let text = configuration.payments.url else { return nil }
         let key = "payment_provider.url"
-        guard let url = HTTPURL(text), url.scheme == .http else {
+        let client: ProviderLink.Client? =
+            mailboxes.payments.map { .onHTTPThread($0) }
+            ?? PaymentClient(configuration.payments, on: loop).map { .onThisThread($0) }
+        guard let url = HTTPURL(text), url.scheme == .http, let client else {
             throw configuration.unusable(key, text, "is not an address that this node can reach")
         }
         let host = url.host.contains(":") ? "[\(url.host)]" : url.host
         return ProviderLink(
             address: "\(host):\(url.port)", kind: configuration.payments.provider.rawValue,
-            client: PaymentClient(
-                loop: loop, addresses: [], host: url.authority,
-                connectionsMax: configuration.payments.callsMax))
+            client: client)
     }
 
     private func listen(_ key: String, _ value: String) throws(StartError) -> ListeningSocket {

@@ -1,21 +1,17 @@
 package import HTTPProtocol
+import Primitives
 package import Wire
 
 extension ForwardRequest {
     /// Converts a client's request for the leader. Drops values that aren't UTF-8, which mean
     /// nothing to the API.
     package init(_ head: RequestHead, body: [UInt8], id: UInt64) {
-        var headers: [ForwardHeader] = []
-        headers.reserveCapacity(12)
-        head.fields.forEachText(except: Self.droppedHeaders) {
-            headers.append(ForwardHeader(name: $0, value: $1))
-        }
+        var headers = ForwardHeaders(capacity: 768)
+        head.fields.forEachText(except: Self.droppedHeaders) { headers.append($0, $1) }
         // The leader parses HTTP/1.1, which requires this header.
-        if head.fields.first("host") == nil {
-            headers.append(ForwardHeader(name: "host", value: ""))
-        }
+        if head.fields.first("host") == nil { headers.append("host", "") }
         self.init(
-            id: id, method: "\(head.method.name)",
+            id: id, method: head.method.name.description,
             target: String(decoding: head.pathAndQuery, as: UTF8.self), headers: headers,
             body: body)
     }
@@ -25,8 +21,7 @@ extension ForwardRequest {
     /// Tells the leader the other end of the client's connection.
     mutating func name(sender: IPAddress?) {
         guard let sender else { return }
-        headers.append(
-            ForwardHeader(name: "\(Self.senderHeader)", value: "\(sender.high) \(sender.low)"))
+        headers.append(Self.senderHeader.description, "\(sender.high) \(sender.low)")
     }
 
     private static let droppedHeaders: [StaticString] = [
@@ -42,14 +37,19 @@ extension ForwardRequest {
     /// Runs the request through this node's own parser, which rejects what it would reject from a
     /// client. The forwarder has already checked the head's size against its own configuration.
     package func parsed() -> (head: RequestHead, body: [UInt8])? {
-        var bytes = Array("\(method) \(target) HTTP/1.1\r\n".utf8)
-        var block = HeaderBlock()
-        for header in headers {
-            guard block.add(received: header.name, header.value) else { return nil }
-        }
+        guard let block = headers.block else { return nil }
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(payloadBytes - body.count + 2 * headers.count + 64)
+        bytes.appendUTF8(of: method)
+        bytes.append(" ")
+        bytes.appendUTF8(of: target)
+        bytes.append(" HTTP/1.1\r\n")
         block.append(to: &bytes)
-        bytes.append(contentsOf: "Content-Length: \(body.count)\r\n\r\n".utf8)
-        bytes.append(contentsOf: body)
+        bytes.appendText(countMax: 20 + TextCursor.decimalLengthMax) {
+            $0.put("Content-Length: ")
+            $0.put(decimal: body.count)
+            $0.put("\r\n\r\n")
+        }
         var parser = RequestParser(
             limits: HTTPLimits(
                 headBytesMax: Int(UInt16.max), targetBytesMax: Int(UInt16.max),
@@ -59,8 +59,6 @@ extension ForwardRequest {
         guard case .head(let head) = parser.next(), head.method.name.description == method,
             head.pathAndQuery.elementsEqual(target.utf8)
         else { return nil }
-        parser.bodyBytesMax = body.count
-        guard case .body(let body) = parser.next() else { return nil }
         return (head, body)
     }
 }
@@ -76,14 +74,24 @@ extension RequestHead {
 }
 
 extension ForwardResponse {
+    init(_ response: HTTPResponse, id: UInt64) {
+        var headers = ForwardHeaders(capacity: 256)
+        response.headers.forEachLine { headers.append($0, $1) }
+        self.init(id: id, status: response.status.rawValue, headers: headers, body: response.body)
+    }
+
     /// Nil if this version can't pass on the leader's answer.
     package var response: HTTPResponse? {
         guard let status = HTTPStatus(rawValue: status), body.isEmpty || !status.forbidsBody
         else { return nil }
-        var block = HeaderBlock()
-        for header in headers {
-            guard block.add(received: header.name, header.value) else { return nil }
-        }
-        return HTTPResponse(status, headers: block, body: body)
+        return headers.block.map { HTTPResponse(status, headers: $0, body: body) }
+    }
+}
+
+extension ForwardHeaders {
+    /// Nil if a header is malformed, or would frame the message.
+    fileprivate var block: HeaderBlock? {
+        var block = HeaderBlock(capacity: wireBytes + 2 * count)
+        return allSatisfy { block.add(received: $0, $1) } ? block : nil
     }
 }

@@ -8,6 +8,7 @@ import Wire
 /// The calls of `HandlerInterface`, as messages to a request handler on another thread.
 enum HandlerMessage: Sendable {
     case reply(Reply)
+    case forward(ForwardRequest, from: NodeID, at: MonotonicTime)
     case forwardAnswered(ForwardResponse)
     case notForwarded(RequestID)
     case lost(NodeID)
@@ -24,10 +25,17 @@ enum HandlerMessage: Sendable {
 final class HandlerLink: HandlerInterface {
     private let inbox: Mailbox<HandlerMessage>
     private var outgoing: [HandlerMessage] = []
+    private var countAtFlush = 0
 
     init(_ inbox: Mailbox<HandlerMessage>) { self.inbox = inbox }
 
+    /// About how many messages the request handler has yet to take.
+    var waitingCount: Int { countAtFlush + outgoing.count }
+
     func receiveReply(_ reply: Reply) { outgoing.append(.reply(reply)) }
+    func receiveForward(_ forward: ForwardRequest, from peer: NodeID, at arrival: MonotonicTime) {
+        outgoing.append(.forward(forward, from: peer, at: arrival))
+    }
     func receiveForwardResponse(_ response: ForwardResponse) {
         outgoing.append(.forwardAnswered(response))
     }
@@ -48,6 +56,7 @@ final class HandlerLink: HandlerInterface {
         } else {
             outgoing.removeFirst(outgoing.prefix { inbox.offer($0) }.count)
         }
+        countAtFlush = inbox.count
     }
 }
 
@@ -56,6 +65,8 @@ extension RequestHandler {
     func take(_ message: HandlerMessage) {
         switch message {
         case .reply(let reply): receiveReply(reply)
+        case .forward(let request, let peer, let arrival):
+            receiveForward(request, from: peer, at: arrival)
         case .forwardAnswered(let response): receiveForwardResponse(response)
         case .notForwarded(let request): notForwarded(request)
         case .lost(let peer): lost(peer)

@@ -27,6 +27,8 @@ package protocol NodeInterface: AnyObject {
 protocol HandlerInterface: AnyObject {
     /// The core's answer to a request.
     func receiveReply(_ reply: Reply)
+    /// A client's request that a peer has forwarded to this node.
+    func receiveForward(_ forward: ForwardRequest, from peer: NodeID, at arrival: MonotonicTime)
     /// The leader's answer to a forwarded request.
     func receiveForwardResponse(_ response: ForwardResponse)
     /// The request wasn't forwarded, because there is no connection to the leader.

@@ -22,10 +22,11 @@ enum NodeRequest: Sendable {
 
 /// The node's proxy for a request handler on another thread. The requests from one turn of the
 /// handler's loop are sent with one `post`.
-final class NodeLink: NodeInterface {
+final class NodeLink: NodeInterface, ForwardingPeers {
     private let mailboxes: NodeMailboxes
     private var outgoing: [NodeRequest] = []
-    private var mustReportDrained = false
+    /// Unlike requests, these are never refused.
+    private var reports: [NodeMessage] = []
 
     init(_ mailboxes: NodeMailboxes) { self.mailboxes = mailboxes }
 
@@ -37,10 +38,16 @@ final class NodeLink: NodeInterface {
 
     func backUp(_ order: BackupOrder) { outgoing.append(.backUp(order)) }
 
-    func handlerDrained() { mustReportDrained = true }
+    func handlerDrained() { report(.handlerDrained) }
+
+    func answer(_ response: ForwardResponse, to peer: NodeID) {
+        report(.answer(response, to: peer))
+    }
+
+    func report(_ message: NodeMessage) { reports.append(message) }
 
     /// Whether nothing waits for the next `post`.
-    var isEmpty: Bool { outgoing.isEmpty && !mustReportDrained }
+    var isEmpty: Bool { outgoing.isEmpty && reports.isEmpty }
 
     /// Sends everything to the node. Requests that don't fit are refused at once, without effect.
     func post(for handler: RequestHandler) {
@@ -59,9 +66,7 @@ final class NodeLink: NodeInterface {
                 }
             }
         }
-        guard mustReportDrained else { return }
-        mustReportDrained = false
-        _ = mailboxes.node.offer(.handlerDrained)
+        if mailboxes.node.offer(contentsOf: reports) { reports.removeAll(keepingCapacity: true) }
     }
 
     private func refuse(_ request: NodeRequest, _ handler: RequestHandler) {

@@ -28,8 +28,9 @@ extension RequestHandler {
         }
     }
 
-    /// Handles a client's request that a peer has forwarded to this node.
-    func receiveForward(_ forward: ForwardRequest, from peer: NodeID) {
+    func receiveForward(_ forward: ForwardRequest, from peer: NodeID, at arrival: MonotonicTime) {
+        // This thread's turn may have begun before the request arrived.
+        let start = min(arrival, loop.now)
         let origin = Origin.peer(peer, forward: forward.id)
         guard let (head, body) = forward.parsed() else {
             let refusal = decoder.problemResponse(
@@ -42,9 +43,9 @@ extension RequestHandler {
         case .refused(let response): give(counted(response, of: head), to: origin)
         case .admitted(let incoming, _):
             if let refusal = limiter?.refusal(of: incoming, from: nil, at: loop.now) {
-                return finish(refusal, incoming, origin, since: loop.now)
+                return finish(refusal, incoming, origin, since: start)
             }
-            take(incoming, body, from: origin, since: loop.now)
+            take(incoming, body, from: origin, since: start)
         }
     }
 

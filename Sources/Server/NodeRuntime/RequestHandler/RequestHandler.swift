@@ -282,12 +282,7 @@ package final class RequestHandler {
         case .client(let place):
             server?.respond(at: place, with: response)
         case .peer(let peer, let forward):
-            let headers = response.headers.lines.map { ForwardHeader(name: $0, value: $1) }
-            peers?.answer(
-                ForwardResponse(
-                    id: forward, status: UInt16(response.status.rawValue), headers: headers,
-                    body: response.body),
-                to: peer)
+            peers?.answer(ForwardResponse(response, id: forward), to: peer)
         case .followers(let event):
             // Without a leader nothing changes, and usually there is a new one soon.
             if response.status == .serviceUnavailable {

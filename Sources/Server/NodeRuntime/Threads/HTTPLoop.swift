@@ -7,13 +7,15 @@ import Telemetry
 
 /// A thread for clients, with its own event loop, server and request handler. It shares its port
 /// with the other loops, and reaches the node through mailboxes. One thread creates it, and another
-/// runs it.
+/// runs it. The first loop also makes the calls to the payment program.
 final class HTTPLoop {
     private let loop: EventLoop
     private let inbox: Mailbox<HandlerMessage>
     private let node: NodeLink
     private let handler: RequestHandler
     private var messages: [HandlerMessage] = []
+    private var payments: (inbox: Mailbox<PaymentTask>, client: PaymentClient)?
+    private var paymentTasks: [PaymentTask] = []
 
     /// Timers and mailboxes end a wait before this.
     private static let waitMax = Milliseconds.seconds(1)
@@ -22,7 +24,7 @@ final class HTTPLoop {
     static func all(
         of configuration: NodeConfiguration, _ mailboxes: NodeMailboxes,
         listener: consuming ListeningSocket, metrics: NodeMetrics, limiter: CallLimiter?,
-        logger: Logger? = nil
+        fixed: FixedDocuments, logger: Logger? = nil
     ) throws(SystemError) -> [HandOver<HTTPLoop>] {
         let allowance = ConnectionAllowance(connectionsMax: configuration.server.connectionsMax)
         var loops: [HandOver<HTTPLoop>] = []
@@ -31,7 +33,8 @@ final class HTTPLoop {
                 HandOver(
                     try HTTPLoop(
                         loops.count + 1, configuration, mailboxes, listener: listener,
-                        allowance: allowance, metrics: metrics, limiter: limiter, logger: logger)))
+                        allowance: allowance, metrics: metrics, limiter: limiter, fixed: fixed,
+                        logger: logger)))
         }
         for _ in 1..<mailboxes.loops.count { try add(try listener.sibling()) }
         try add(listener)
@@ -42,16 +45,20 @@ final class HTTPLoop {
     private init(
         _ number: Int, _ configuration: NodeConfiguration, _ mailboxes: NodeMailboxes,
         listener: consuming ListeningSocket, allowance: ConnectionAllowance,
-        metrics: NodeMetrics, limiter: CallLimiter?, logger: Logger?
+        metrics: NodeMetrics, limiter: CallLimiter?, fixed: FixedDocuments, logger: Logger?
     ) throws(SystemError) {
         let mailbox = mailboxes.loops[number - 1]
         loop = try EventLoop(wakeup: mailbox.wakeup)
         inbox = mailbox.inbox
         node = NodeLink(mailboxes)
         handler = RequestHandler(
-            number: number, loop: loop, configuration: configuration, metrics: metrics,
-            limiter: limiter, memory: mailboxes.memory, health: mailboxes.health, logger: logger,
-            node: node)
+            number: number, loop: loop, configuration: configuration, fixed: fixed,
+            metrics: metrics, limiter: limiter, memory: mailboxes.memory, health: mailboxes.health,
+            logger: logger, node: node)
+        if number == 1, let inbox = mailboxes.payments {
+            payments = PaymentClient(configuration.payments, on: loop).map { (inbox, $0) }
+        }
+        handler.serve(node)
         handler.serve(
             try HTTPServer(
                 loop: loop, listener: listener, limits: configuration.server,
@@ -70,8 +77,11 @@ final class HTTPLoop {
         loop.turn(waitingAtMost: node.isEmpty ? Self.waitMax : .zero)
         // First, so that the node works while this thread writes.
         node.post(for: handler)
+        payments?.inbox.drain(into: &paymentTasks)
+        for task in paymentTasks { payments?.client.take(task, report: node.report) }
         let prospect = inbox.drain(into: &messages)
         for message in messages { handler.take(message) }
+        node.post(for: handler)
         handler.flush()
         return prospect
     }

@@ -21,6 +21,8 @@ struct NodeMailboxes {
     let snapshots: Mailbox<SnapshotTask>
     let shelf: Mailbox<ShelfTask>
     let loops: [Loop]
+    /// Read by the first HTTP loop. Nil if there is none.
+    let payments: Mailbox<PaymentTask>?
     /// The node updates it, and every thread takes from it.
     let memory = MemoryBudget()
     let health: SharedHealth
@@ -49,6 +51,7 @@ struct NodeMailboxes {
                 Loop(wakeup: wakeup, inbox: Mailbox(capacity: Self.capacity, wakeup: wakeup)))
         }
         self.loops = loops
+        payments = loops.first.map { Mailbox(capacity: Self.capacity, wakeup: $0.wakeup) }
     }
 
     /// Ends the other threads, each after it has handled its messages.

@@ -1,10 +1,12 @@
 import Inventory
 import NodeCore
+import PaymentProtocol
 import Primitives
 import Raft
 import Storage
 import SystemIO
 import Telemetry
+import Wire
 
 /// A message to the node's thread from its other threads.
 enum NodeMessage: Sendable {
@@ -38,6 +40,11 @@ enum NodeMessage: Sendable {
     /// The members' addresses, for the membership with this number.
     case resolved(MemberAddresses.Endpoints, membership: Int)
     case providerFound(Result<[SocketAddress], AddressError>)
+    case providerAnswered(ProviderCallID, ProviderResult)
+    /// The form is nil if the payment program gave no usable answer.
+    case paymentForm(PaymentForm?, problem: String?)
+    /// An HTTP loop's answer to a request that the peer forwarded.
+    case answer(ForwardResponse, to: NodeID)
     /// An HTTP loop has finished draining, and owes no more answers.
     case handlerDrained
 }
