@@ -22,8 +22,8 @@ final class PeakTrafficTests {
         let browsers = Browsers(secret: [1], run: "r", now: WallTime(0))
         let holds = HoldWorkload(LoadOptions(), eventIDs: ["evt_1"], run: "r", browsers: browsers)
         let traffic = PeakTraffic(
-            loop: loop, nodes: ClusterNodes([node.address]), workload: holds, browsers: browsers,
-            connections: 1, now: { [unowned self] in now })
+            loop: loop, nodes: ClusterNodes([node.address]), workload: holds, smallHall: holds,
+            browsers: browsers, connections: 1, now: { [unowned self] in now })
         for _ in 0..<buyers { traffic.addBuyer(dueAt: .zero) }
         return traffic
     }
@@ -43,6 +43,15 @@ final class PeakTrafficTests {
         turn { traffic.isCalling }
         #expect(counts == ["reservations": 10, "commit": 4, "events": 3, "seatmap": 3])
         #expect(traffic.figures.checkouts.good == 4 && traffic.figures.reads.good == 6)
+    }
+
+    @Test func aLatecomerWhoseSeatsAreTakenLoadsTheMap() {
+        node.reply = { .answer($0.pathText.hasSuffix("/seatmap") ? .ok : .conflict) }
+        let traffic = traffic(buyers: 0)
+        traffic.addLatecomer(dueAt: .zero)
+        turn { traffic.isCalling }
+        #expect(traffic.figures.soldOut == 1 && traffic.figures.latecomers.good == 1)
+        #expect(node.requestCount == 2 && traffic.figures.reads.good == 0)
     }
 
     @Test func aPaymentDoesNotWaitBehindOtherBuyersHolds() {

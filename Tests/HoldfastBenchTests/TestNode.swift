@@ -10,6 +10,8 @@ final class TestNode: HTTPService {
     enum Reply {
         case answer(HTTPStatus, body: String = "{}", location: String? = nil)
         case bytes(HTTPStatus, [UInt8])
+        /// A 200 with this `ETag`.
+        case tagged(HTTPHeaderValue)
         /// Closes the connection without an answer.
         case hangUp
         /// Never answers.
@@ -54,6 +56,10 @@ final class TestNode: HTTPService {
             send(HTTPResponse(status, headers: headers, body: Array(body.utf8)), place)
         case .bytes(let status, let body):
             send(HTTPResponse(status, body: body), place)
+        case .tagged(let tag):
+            var headers = HeaderBlock()
+            headers.add("ETag", tag)
+            send(HTTPResponse(.ok, headers: headers, body: []), place)
         case .hangUp: server?.abandon(place)
         case .silence: return
         }

@@ -52,6 +52,8 @@ final class Caller {
     var handler: Handler = { _, _ in }
     /// If false, the handler also gets the answers of an overloaded cluster.
     var retriesWhenBusy = true
+    /// The `ETag` of the last definite answer, or an empty string.
+    private(set) var answerTag = ""
     /// When the call began.
     private(set) var startedAt = MonotonicTime.zero
 
@@ -227,6 +229,10 @@ final class Caller {
         }
         let bytes = connection.input
         let start = connection.unread.lowerBound
+        func text(_ field: Range<Int>) -> String {
+            let value = bytes[(start + field.lowerBound)..<(start + field.upperBound)]
+            return String(decoding: value, as: UTF8.self)
+        }
         connection.drop(response.byteCount)
         switch response.ending {
         case .keepAlive: break
@@ -237,10 +243,7 @@ final class Caller {
         switch outcome {
         case .definite, .again: break
         case .redirected:
-            if let location = response.location {
-                let text = bytes[(start + location.lowerBound)..<(start + location.upperBound)]
-                nodes.follow(location: String(decoding: text, as: UTF8.self))
-            }
+            if let location = response.location { nodes.follow(location: text(location)) }
         case .elsewhere: nodes.suspect(connection.node)
         }
         guard outcome == .definite else {
@@ -251,6 +254,7 @@ final class Caller {
         unansweredFrom = ends.removeFirst()
         if ends.isEmpty { phase = .idle }
         let body = (start + response.headBytes)..<(start + response.byteCount)
+        answerTag = response.tag.map(text) ?? ""
         handler(response.status, bytes.span.extracting(body))
         // A node that closes midway hasn't read the remaining requests.
         if !ends.isEmpty, case .none = link { tryOnce() }

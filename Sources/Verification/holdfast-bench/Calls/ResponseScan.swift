@@ -62,6 +62,8 @@ struct ScannedResponse: Hashable {
     private var isChunked = false
     /// The value of `Location`, if there is one.
     var location: Range<Int>?
+    /// The same for `ETag`.
+    var tag: Range<Int>?
     var ending = Ending.keepAlive
 
     /// Whether the server closes the connection after this response.
@@ -105,6 +107,8 @@ struct ScannedResponse: Hashable {
             {
                 ending = .close
             }
+        case UInt8(ascii: "e"):
+            tag = fieldValue(line, of: bytes, named: "etag") ?? tag
         case UInt8(ascii: "l"):
             location = fieldValue(line, of: bytes, named: "location") ?? location
         case UInt8(ascii: "t"):

@@ -11,7 +11,8 @@ enum PeakCommand {
         At the peak, 100,000 people each send a request every five seconds. Each second, 5,000 new
         buyers hold two seats, and 2,000 of them pay by card at once. The other 13,000 requests
         read the list of events or a whole seat map of 80,000 seats, in equal parts and without a
-        token. Writes go to the leader, and reads to all nodes.
+        token. Writes go to the leader, and reads to all nodes. Everybody has their own address in
+        X-Forwarded-For. `scripts/bench peak` adds --visitors, --bank-ms, --ttl and --sell-out.
 
         A checkout lasts from when its hold is due until its order arrives, including any wait for
         a connection. A hold or read that gets 429, 503 or 504 counts as refused. An unfinished
@@ -28,8 +29,24 @@ enum PeakCommand {
           --key-file FILE   file with an organizer's key; default .holdfast/admin-key
           --share N         percent of the peak to send, 1…2000; default 100
           --reads N         reads a second at 100 %, 0…100000; default 13000
-          --connections N   most connections for each of holds, payments and reads, 1…10000;
-                            default 2000
+          --visitors N      people with the map open, 0…1000000; default 0. Like the buyer's page,
+                            they load the map, follow its stream, and poll if they get none. They
+                            replace the other reads of maps, and the warm-up lasts until all have
+                            a map. The hall grows if the run needs more seats. A map's age is the
+                            time since the answer to the first hold that it lacks
+          --streams N       most streams at once, 0…60000; default 6000. Further visitors poll, as
+                            they would behind a full edge
+          --bank-ms N       time that the simulated provider takes for a payment, 1…60000
+          --ttl N           seconds that a hold lasts, 1…900; default 600
+          --sell-out        add a latecomer for every ten buyers. Their hall sells out in a second,
+                            and again when holds expire. After a refusal, they load the newest map
+          --unpaid          nobody pays
+          --at-once         instead of fixed rates: one second's buyers hold, and then pay at the
+                            same moment. Measures the time until all have their orders, and gives
+                            up after --seconds
+          --slowdown N      divide all rates by N, for a leader that is slowed down, 1…1000
+          --connections N   most connections for each of holds, payments, reads and polls,
+                            1…10000; default 2000
           --seconds N       time to measure, after two seconds of warm-up, 1…600; default 10
           --watch LIST      process ids, separated by commas, whose CPU time is measured
           --json            print the report as one line of JSON, and text to standard error
@@ -38,40 +55,34 @@ enum PeakCommand {
 
     static func run(_ arguments: ArraySlice<String>) throws(BenchError) -> Bool {
         var arguments = Arguments(arguments)
-        var (options, mix, form) = (LoadOptions(), PeakMix(), ReportForm.text)
-        var (connections, seconds) = (2_000, 10)
+        var (setup, form) = (PeakSetup(), ReportForm.text)
         while let option = try arguments.next() {
             switch option {
-            case "--browser": options.tokenSecretFile = try arguments.value()
-            case "--nodes": options.nodes = try arguments.addresses()
-            case "--key-file": options.keyFile = try arguments.value()
-            case "--share": mix.percent = try arguments.integer(in: 1...2_000)
-            case "--reads": mix.wholeReadsPerSecond = try arguments.integer(in: 0...100_000)
-            case "--connections": connections = try arguments.integer(in: 1...10_000)
-            case "--seconds": seconds = try arguments.integer(in: 1...600)
-            case "--watch": options.watched = try arguments.processes()
+            case "--browser": setup.options.tokenSecretFile = try arguments.value()
+            case "--nodes": setup.options.nodes = try arguments.addresses()
+            case "--key-file": setup.options.keyFile = try arguments.value()
+            case "--share": setup.mix.percent = try arguments.integer(in: 1...2_000)
+            case "--reads": setup.mix.wholeReadsPerSecond = try arguments.integer(in: 0...100_000)
+            case "--visitors": setup.mix.visitors = try arguments.integer(in: 0...1_000_000)
+            case "--streams": setup.streamsMax = try arguments.integer(in: 0...60_000)
+            case "--bank-ms": setup.bankMilliseconds = try arguments.integer(in: 1...60_000)
+            case "--ttl": setup.options.ttlSeconds = try arguments.integer(in: 1...900)
+            case "--sell-out": setup.mix.sellsOut = true
+            case "--unpaid": setup.mix.isPaid = false
+            case "--at-once": setup.isAtOnce = true
+            case "--slowdown": setup.mix.slowdown = try arguments.integer(in: 1...1_000)
+            case "--connections": setup.connections = try arguments.integer(in: 1...10_000)
+            case "--seconds": setup.seconds = try arguments.integer(in: 1...600)
+            case "--watch": setup.options.watched = try arguments.processes()
             case "--json": form = .json
             default: throw .usage("unknown option '\(option)'")
             }
         }
-        let run = BenchProgram.drawRunName()
-        guard let browsers = try options.browsers(run: run) else {
-            throw .usage("--browser is required")
-        }
-        options.length = .count(mix.holdsPerSecond * (PeakRun.warmUpSeconds + seconds))
-        let (loop, nodes) = (try BenchProgram.loop(), ClusterNodes(options.nodes))
-        let setup = LoadSetup(
-            loop: loop, nodes: nodes, options: options, key: try AdminKey.read(options.keyFile),
-            run: run, progress: Progress())
-        let holds = HoldWorkload(
-            options, eventIDs: try setup.createEvents(), run: run, browsers: browsers)
-        try setup.flush()
-        let traffic = PeakTraffic(
-            loop: loop, nodes: nodes, workload: holds, browsers: browsers, connections: connections)
-        let report = PeakRun(
-            loop: loop, traffic: traffic, mix: mix, seconds: seconds, watched: options.watched
-        ).run()
-        BenchProgram.print(form, text: report.text, json: report.json)
+        let (run, isAtOnce) = (try setup.prepareRun(), setup.isAtOnce)
+        let report = isAtOnce ? run.runAtOnce() : run.run()
+        let booked = grouped(report.figures.checkouts.good)
+        let text = isAtOnce ? "\(booked) booked in \(report.span.secondsText) s\n" : report.text
+        BenchProgram.print(form, text: text, json: report.json)
         return report.isClean
     }
 }

@@ -1,8 +1,8 @@
 import HTTPProtocol
 import SystemIO
 
-/// Connections that follow one event. They use HTTP/1.0, so the stream arrives without chunked
-/// encoding.
+/// Connections that follow one event. By default they use HTTP/1.0, so the stream arrives without
+/// chunked encoding.
 final class EventStreams {
     private final class Connection {
         let socket: StreamSocket
@@ -32,20 +32,36 @@ final class EventStreams {
     var openCount: Int { connections.count { $0 != nil } }
 
     func open(_ follower: Int, at server: SocketAddress) throws(SystemError) {
+        try connect(follower, to: server, sending: request)
+    }
+
+    /// Sends another request than the default, on the follower's open connection or on a new one.
+    func send(_ request: [UInt8], for follower: Int, to server: SocketAddress) {
+        if let connection = connections[follower] { return write(request, follower, connection) }
+        do { try connect(follower, to: server, sending: request) } catch { lose(follower) }
+    }
+
+    private func connect(
+        _ follower: Int, to server: SocketAddress, sending request: [UInt8]
+    ) throws(SystemError) {
         let connection = Connection(try .connect(to: server))
         connections[follower] = connection
         connection.registration = try loop.register(
             connection.socket.descriptor, for: .write
         ) { [unowned self, unowned connection] readiness in
             guard readiness.intersects(.write) else { return readStream(follower, connection) }
-            var output = OutputBuffer(byteLimit: 1 << 16)
-            output.append(request)
-            // A request this short always fits in a new connection's buffer.
-            guard (try? output.flush(to: connection.socket)) == .everything,
-                let registration = connection.registration
-            else { return lose(follower) }
-            loop.modify(registration, for: .read)
+            write(request, follower, connection)
         }
+    }
+
+    private func write(_ request: [UInt8], _ follower: Int, _ connection: Connection) {
+        var output = OutputBuffer(byteLimit: 1 << 16)
+        output.append(request)
+        // A request this short always fits in an idle connection's buffer.
+        guard (try? output.flush(to: connection.socket)) == .everything,
+            let registration = connection.registration
+        else { return lose(follower) }
+        loop.modify(registration, for: .read)
     }
 
     func close(_ follower: Int) {

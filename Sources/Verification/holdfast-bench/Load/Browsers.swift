@@ -6,6 +6,23 @@ import Primitives
 /// Every hold comes from a new buyer with their own token, which they send again only to pay. So a
 /// node has to verify a token for every hold, however large its cache is.
 struct Browsers {
+    /// The things that the page reads.
+    enum Resource {
+        case list
+        case event
+        case cachedEvent
+        /// With the `ETag` of the map that the browser has, or an empty string.
+        case map(unless: String)
+        /// The leader's map, which no cache may answer.
+        case newestMap
+        case stream(after: String)
+    }
+
+    /// By default, the kind of token that Stripe's form returns. An older `tok_` would cost one
+    /// more call to Stripe.
+    var paymentToken = "ctoken_visa"
+    /// Whether writes name the buyer's address, as reads always do.
+    var namesAddresses = false
     private let signer: HMACSHA256
     private let seed: UInt64
     private let issuedAtSeconds: Int64
@@ -47,23 +64,52 @@ struct Browsers {
         """
     }
 
-    static func appendListRead(to bytes: inout [UInt8]) {
-        bytes.append("GET /events?limit=20")
-        finishRead(accepting: "*/*", in: &bytes)
-    }
-
-    static func appendSeatMapRead(of eventID: String, to bytes: inout [UInt8]) {
-        bytes.append("GET /events/")
-        bytes.append(contentsOf: eventID.utf8)
-        bytes.append("/seatmap?include=availability")
-        finishRead(accepting: "application/octet-stream", in: &bytes)
-    }
-
-    private static func finishRead(accepting type: StaticString, in bytes: inout [UInt8]) {
-        bytes.append(" HTTP/1.1\r\nHost: tickets.example.com\r\nAccept: ")
-        bytes.append(type)
-        bytes.append("\r\n")
+    static func appendRead(
+        _ resource: Resource, of eventID: String, by person: Int, to bytes: inout [UInt8]
+    ) {
+        func start(_ suffix: StaticString, accepting type: StaticString = "*/*") {
+            bytes.append(suffix)
+            bytes.append(" HTTP/1.1\r\nHost: tickets.example.com\r\nAccept: ")
+            bytes.append(type)
+            bytes.append("\r\n")
+        }
+        func startAtEvent(_ suffix: StaticString, accepting type: StaticString = "*/*") {
+            bytes.append("GET /events/")
+            bytes.append(contentsOf: eventID.utf8)
+            start(suffix, accepting: type)
+        }
+        func field(_ name: StaticString, _ value: String) {
+            guard !value.isEmpty else { return }
+            bytes.append(name)
+            bytes.append(contentsOf: value.utf8)
+            bytes.append("\r\n")
+        }
+        let map: StaticString = "application/octet-stream"
+        switch resource {
+        case .list: start("GET /events?limit=20")
+        case .event: startAtEvent("")
+        case .cachedEvent: startAtEvent("?cached=true")
+        case .map(let tag):
+            startAtEvent("/seatmap?include=availability", accepting: map)
+            field("If-None-Match: ", tag)
+        case .newestMap:
+            startAtEvent("/seatmap?include=availability&consistency=linearizable", accepting: map)
+        case .stream(let place):
+            startAtEvent("/stream")
+            field("Last-Event-ID: ", place)
+        }
+        appendAddress(of: person, to: &bytes)
         bytes.append(commonFields)
+        bytes.append("\r\n")
+    }
+
+    /// Without an address for each person, they would all share the limits of one caller.
+    private static func appendAddress(of person: Int, to bytes: inout [UInt8]) {
+        bytes.append("X-Forwarded-For: 10")
+        for shift in stride(from: 16, through: 0, by: -8) {
+            bytes.append(".")
+            bytes.appendDecimal(person >> shift & 255)
+        }
         bytes.append("\r\n")
     }
 
@@ -76,15 +122,15 @@ struct Browsers {
         appendToken(of: buyer, to: &bytes)
         bytes.append("\r\nContent-Type: application/json\r\nPrefer: handling=strict\r\n")
         bytes.append("Accept: */*\r\nOrigin: https://tickets.example.com\r\n")
+        if namesAddresses { Self.appendAddress(of: buyer, to: &bytes) }
         bytes.append(Self.commonFields)
         bytes.append("\r\n")
         bytes.append(contentsOf: body)
     }
 
-    /// Appends a payment by card, with the kind of token that Stripe's form returns. An older
-    /// `tok_` would cost one more call to Stripe.
+    /// Appends a payment by card.
     func appendCommit(of holdID: String, buyer: Int, to bytes: inout [UInt8]) {
-        let body = #"{"payment_token":"ctoken_visa","idempotency_key":"pay-\#(holdID)-0"}"#
+        let body = #"{"payment_token":"\#(paymentToken)","idempotency_key":"pay-\#(holdID)-0"}"#
         appendPost(
             "/reservations/\(holdID)/commit", buyer: buyer, body: Array(body.utf8), to: &bytes)
     }

@@ -1,8 +1,9 @@
-/// The fields of a new hold, or of its pending order, that its payment needs. They are found
+/// The fields of a new hold, or of its pending order, that the load needs. They are found
 /// without building a tree of JSON, because the load shares the processor with the nodes.
 struct HoldAnswer: Hashable {
     private(set) var id = ""
     private(set) var amount: Int64 = 0
+    private(set) var revision = 0
     private(set) var payment: String?
 
     /// Reads JSON without white space, as nodes write it. Nil if it has no `hold_id`.
@@ -29,6 +30,9 @@ struct HoldAnswer: Hashable {
                 payment = payment ?? value(after: #""payment_id":""#, while: { $0 != quote })
                 if let text = value(after: #""amount":"#, while: { 0x30...0x39 ~= $0 }) {
                     amount = Int64(text) ?? 0
+                }
+                if let text = value(after: #""revision":"#, while: { 0x30...0x39 ~= $0 }) {
+                    revision = Int(text) ?? 0
                 }
                 index += 1
                 while index < bytes.count, bytes[index] != quote {

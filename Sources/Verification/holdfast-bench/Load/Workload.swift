@@ -36,6 +36,11 @@ enum Judgement: Hashable, Sendable {
     /// The answer to a preparatory request. It isn't measured, and the connection continues at
     /// once.
     case preparation
+
+    /// For a load that an overloaded cluster may refuse.
+    init(_ status: UInt16, isGood: Bool) {
+        self = isGood ? .good : TryResult.status(status).isBusy ? .refused : .wrong
+    }
 }
 
 /// Holds of free seats.

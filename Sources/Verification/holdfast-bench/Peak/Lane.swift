@@ -10,6 +10,8 @@ final class Lane<Job> {
     /// The last one is used first, so a connection opens only when all open ones are busy.
     private var idle: [Int]
     private var waiting: ArraySlice<Job> = []
+    /// The `ETag` of the answer that is being handled.
+    private(set) var answerTag = ""
     private let send: (Job, Caller) -> Void
 
     /// - Parameters:
@@ -29,6 +31,7 @@ final class Lane<Job> {
             caller.handler = { [unowned self] status, body in
                 guard let job = jobs[number].take() else { return }
                 idle.append(number)
+                answerTag = callers[number].answerTag
                 answered(job, status, body)
                 sendWaiting()
             }
@@ -37,6 +40,7 @@ final class Lane<Job> {
     }
 
     var isIdle: Bool { idle.count == callers.count }
+    var unanswered: [Job] { jobs.compactMap { $0 } + waiting }
 
     func add(_ job: Job) {
         waiting.append(job)
@@ -46,7 +50,7 @@ final class Lane<Job> {
     /// Closes the connections, and returns the jobs that have no answer.
     func abandon() -> [Job] {
         for caller in callers { caller.abandon() }
-        return jobs.compactMap { $0 } + waiting
+        return unanswered
     }
 
     private func sendWaiting() {

@@ -9,6 +9,11 @@ struct PeakFigures: Sendable {
     /// The same purchases, timed from when the hold was due to the order.
     var checkouts = LoadFigures()
     var reads = LoadFigures()
+    /// Timed until they have a hold, or else a refusal and the newest map.
+    var latecomers = LoadFigures()
+    /// The latecomers whose seats were taken.
+    var soldOut = 0
+    var audience = Audience.Figures()
 }
 
 /// The report that `holdfast-bench peak` prints.
@@ -29,6 +34,10 @@ struct PeakReport: Sendable {
             ("checkouts", mix.purchasesPerSecond, figures.checkouts),
             ("payments", mix.purchasesPerSecond, figures.payments),
             ("reads", mix.readsPerSecond, figures.reads),
+            // Too few for a steady rate.
+            ("latecomers", 0, figures.latecomers),
+            // Their rate depends on how many visitors get a stream.
+            ("polls", 0, figures.audience.polls),
         ]
     }
 
@@ -54,15 +63,29 @@ struct PeakReport: Sendable {
         rate(time.microseconds, in: span) / 1_000
     }
 
+    /// From the node or edge that sends the most.
+    private var streamBytesPerSecond: Int {
+        rate(figures.audience.streamBytesByNode.max() ?? 0, in: span)
+    }
+
     /// For people.
     var text: String {
         var text = "\(mix.percent) % of the peak for \(span.secondsText) s: \(verdict)\n"
-        for (name, offered, figures) in kinds {
+        for (name, offered, figures) in kinds where offered + figures.answers > 0 {
+            let goal = offered > 0 ? " of \(grouped(offered))" : ""
             text += """
-                \(name.padded(to: 16)) \(grouped(rate(figures.good, in: span))) of \
-                \(grouped(offered)) a second; refused \(grouped(figures.refused)), \
+                \(name.padded(to: 16)) \(grouped(rate(figures.good, in: span)))\(goal) \
+                a second; refused \(grouped(figures.refused)), \
                 unanswered \(grouped(figures.unanswered)), errors \(figures.errorsText)
                   latency (ms)   \(LatencySummary(figures.latency).text)
+
+                """
+        }
+        if mix.visitors > 0 {
+            text += """
+                visitors         \(grouped(mix.visitors)), \(grouped(figures.audience.streams)) \
+                with a stream; oldest map \(figures.audience.oldestMap.secondsText) s
+                streams          at most \(grouped(streamBytesPerSecond)) bytes a second from a node
 
                 """
         }
@@ -78,6 +101,14 @@ struct PeakReport: Sendable {
         bytes.appendJSONObject { report in
             report.field("percent", mix.percent)
             report.field("verdict", verdict)
+            report.field("duration_us", span.microseconds)
+            report.field("booked", figures.checkouts.good)
+            report.field("sold_out_per_second", rate(figures.soldOut, in: span))
+            report.field("visitors", mix.visitors)
+            report.field("oldest_map_us", figures.audience.oldestMap.microseconds)
+            report.field("streams", figures.audience.streams)
+            report.field("streams_refused", figures.audience.streamsRefused)
+            report.field("stream_bytes_per_second", streamBytesPerSecond)
             for (name, _, figures) in kinds {
                 let p99 = figures.latency.quantile(perMille: 990)
                 report.field(key: "\(name)_per_second", rate(figures.good, in: span))

@@ -5,16 +5,21 @@ import SystemIO
 struct PeakRun {
     let loop: EventLoop
     let traffic: PeakTraffic
+    let audience: Audience?
     let mix: PeakMix
     let seconds: Int
     let watched: [ProcessNumber]
 
-    static var warmUpSeconds: Int { 2 }
+    /// Long enough for all visitors to load their maps.
+    static func warmUpSeconds(for mix: PeakMix) -> Int {
+        mix.visitors > 0 ? Int(Audience.pollEvery.rawValue / 1_000) : 2
+    }
 
     func run() -> PeakReport {
         let start = SystemClock.monotonicNow()
         var buyers = ArrivalSchedule(perSecond: mix.holdsPerSecond, from: start)
         var readers = ArrivalSchedule(perSecond: mix.readsPerSecond, from: start)
+        var latecomers = ArrivalSchedule(perSecond: mix.latecomersPerSecond, from: start)
         func arrive(untilSecond second: Int) {
             let end = start + .seconds(Int64(second))
             var now = start
@@ -23,13 +28,17 @@ struct PeakRun {
                 now = min(SystemClock.monotonicNow(), end)
                 while let dueAt = buyers.next(at: now) { traffic.addBuyer(dueAt: dueAt) }
                 while let dueAt = readers.next(at: now) { traffic.addReader(dueAt: dueAt) }
+                while let dueAt = latecomers.next(at: now) { traffic.addLatecomer(dueAt: dueAt) }
+                audience?.sendDueRequests()
             }
         }
-        arrive(untilSecond: Self.warmUpSeconds)
+        arrive(untilSecond: Self.warmUpSeconds(for: mix))
         traffic.figures = PeakFigures()
+        audience?.startMeasuring()
         let (startedAt, before) = (SystemClock.monotonicNow(), processorTimes())
-        arrive(untilSecond: Self.warmUpSeconds + seconds)
+        arrive(untilSecond: Self.warmUpSeconds(for: mix) + seconds)
         let (endedAt, after) = (SystemClock.monotonicNow(), processorTimes())
+        if let audience { traffic.figures.audience = audience.measure() }
 
         // A request that is still unanswered after this has missed the limit.
         traffic.isLate = true
@@ -41,6 +50,21 @@ struct PeakRun {
                 guard let start = before.time, let end = after.time else { return nil }
                 return (after.name, Nanoseconds(end.rawValue - start.rawValue))
             })
+    }
+
+    /// One second's buyers hold their seats. Then all pay at once, and only that is timed.
+    func runAtOnce() -> PeakReport {
+        let deadline = SystemClock.monotonicNow() + .seconds(Int64(seconds))
+        traffic.defersPayments = true
+        // With the page's pause, the result would be rounded up by as much as a second.
+        traffic.paymentPause = Milliseconds(200)
+        for _ in 0..<mix.holdsPerSecond { traffic.addBuyer(dueAt: loop.now) }
+        while traffic.isCalling, loop.now < deadline { loop.turn(waitingAtMost: Milliseconds(10)) }
+        let startedAt = SystemClock.monotonicNow()
+        while !traffic.isFinished, loop.now < deadline { turn() }
+        let span = Nanoseconds(from: startedAt, to: SystemClock.monotonicNow())
+        traffic.abandon()
+        return PeakReport(mix: mix, figures: traffic.figures, span: span)
     }
 
     private func turn() {

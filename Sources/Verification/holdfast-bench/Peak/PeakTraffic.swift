@@ -1,8 +1,8 @@
 import Primitives
 import SystemIO
 
-/// The people of a peak: it sends their requests, and counts the answers. `PeakRun` decides when
-/// they arrive.
+/// The buyers and readers of a peak: it sends their requests, and counts the answers. `PeakRun`
+/// decides when they arrive.
 final class PeakTraffic {
     private struct Hold {
         let dueAt: MonotonicTime
@@ -17,25 +17,36 @@ final class PeakTraffic {
 
     private struct Read {
         let dueAt: MonotonicTime
-        let isList: Bool
+        let reader: Int
+        let resource: Browsers.Resource
+        let event: String
+
+        var kind: WritableKeyPath<PeakFigures, LoadFigures> {
+            if case .newestMap = resource { \.latecomers } else { \.reads }
+        }
     }
 
     var figures = PeakFigures()
     /// Whether the measurement is over. Later answers count, except towards the rates.
     var isLate = false
+    /// Whether buyers pay only when `repeatDuePayments` is called.
+    var defersPayments = false
+    /// The buyer's page waits this long before it repeats a commit.
+    var paymentPause = Milliseconds.seconds(1)
+    /// Called with the event's revision after each hold.
+    var changeHandler: ((_ revision: Int) -> Void)?
 
     private let loop: EventLoop
     private let nodes: ClusterNodes
+    private let mix: PeakMix
     private let workload: HoldWorkload
+    private let smallHall: HoldWorkload?
     private let browsers: Browsers
     private let connections: Int
     private let now: () -> MonotonicTime
     private var (buyerCount, readCount) = (0, 0)
     /// Payments that will be sent again, earliest first.
     private var pausing: ArraySlice<(payment: Payment, until: MonotonicTime)> = []
-
-    /// The buyer's page waits this long before it repeats a commit.
-    private static var paymentPause: Milliseconds { .seconds(1) }
 
     private lazy var holds = Lane<Hold>(loop: loop, nodes: nodes, connections: connections) {
         [unowned self] hold, caller in
@@ -54,21 +65,34 @@ final class PeakTraffic {
         paymentAnswered(payment, status)
     }
 
+    private lazy var latecomers = Lane<MonotonicTime>(
+        loop: loop, nodes: nodes, connections: max(connections / 10, 1)
+    ) { [smallHall] _, caller in
+        caller.call(.leader) { _ = smallHall?.next(on: 0, to: &$0) }
+    } answered: { [unowned self] dueAt, status, _ in
+        latecomerAnswered(dueAt: dueAt, status)
+    }
+
     /// One lane for each node.
     private lazy var reads = nodes.places.map(readLane)
 
     /// - Parameters:
     ///   - workload: must have seats for every buyer.
+    ///   - smallHall: the holds of latecomers.
     ///   - connections: the most for each of holds, payments and reads.
     init(
-        loop: EventLoop, nodes: ClusterNodes, workload: HoldWorkload, browsers: Browsers,
-        connections: Int, now: @escaping () -> MonotonicTime = SystemClock.monotonicNow
+        loop: EventLoop, nodes: ClusterNodes, mix: PeakMix = PeakMix(), workload: HoldWorkload,
+        smallHall: HoldWorkload? = nil, browsers: Browsers, connections: Int,
+        now: @escaping () -> MonotonicTime = SystemClock.monotonicNow
     ) {
         (self.loop, self.nodes, self.workload) = (loop, nodes, workload)
+        (self.mix, self.smallHall) = (mix, smallHall)
         (self.browsers, self.connections, self.now) = (browsers, connections, now)
     }
 
-    var isCalling: Bool { !(holds.isIdle && payments.isIdle && reads.allSatisfy(\.isIdle)) }
+    var isCalling: Bool {
+        !(holds.isIdle && payments.isIdle && latecomers.isIdle && reads.allSatisfy(\.isIdle))
+    }
     var isFinished: Bool { !isCalling && pausing.isEmpty }
 
     func addBuyer(dueAt: MonotonicTime) {
@@ -76,10 +100,17 @@ final class PeakTraffic {
         buyerCount += 1
     }
 
-    /// Each node gets a list of events and a seat map in turn.
+    func addLatecomer(dueAt: MonotonicTime) { latecomers.add(dueAt) }
+
+    /// Each node gets a list of events and a seat map in turn, unless visitors read the maps.
     func addReader(dueAt: MonotonicTime) {
-        let (round, node) = readCount.quotientAndRemainder(dividingBy: reads.count)
-        reads[node].add(Read(dueAt: dueAt, isList: round % 2 == 0))
+        let isList = mix.visitors > 0 || readCount / reads.count % 2 == 0
+        addRead(isList ? .list : .map(unless: ""), of: workload.eventOnSale, dueAt: dueAt)
+    }
+
+    private func addRead(_ resource: Browsers.Resource, of event: String, dueAt: MonotonicTime) {
+        reads[readCount % reads.count].add(
+            Read(dueAt: dueAt, reader: readCount, resource: resource, event: event))
         readCount += 1
     }
 
@@ -93,43 +124,59 @@ final class PeakTraffic {
     func abandon() {
         for hold in holds.abandon() {
             figures.holds.recordUnanswered(time(since: hold.dueAt))
-            guard PeakMix.pays(buyer: hold.buyer) else { continue }
+            guard mix.pays(buyer: hold.buyer) else { continue }
             figures.checkouts.recordUnanswered(time(since: hold.dueAt))
         }
         for payment in payments.abandon() + pausing.map(\.payment) {
             figures.payments.recordUnanswered(time(since: payment.heldAt))
             figures.checkouts.recordUnanswered(time(since: payment.hold.dueAt))
         }
+        for dueAt in latecomers.abandon() {
+            figures.latecomers.recordUnanswered(time(since: dueAt))
+        }
         for read in reads.flatMap({ $0.abandon() }) {
-            figures.reads.recordUnanswered(time(since: read.dueAt))
+            figures[keyPath: read.kind].recordUnanswered(time(since: read.dueAt))
         }
     }
 
     private func readLane(to node: NodePlace) -> Lane<Read> {
         Lane(loop: loop, nodes: nodes, connections: max(connections / nodes.places.count, 1)) {
-            [workload] read, caller in
+            read, caller in
             caller.call(.node(node)) {
-                if read.isList { return Browsers.appendListRead(to: &$0) }
-                Browsers.appendSeatMapRead(of: workload.eventOnSale, to: &$0)
+                Browsers.appendRead(read.resource, of: read.event, by: read.reader, to: &$0)
             }
         } answered: { [unowned self] read, status, _ in
-            record(status, isGood: status == 200, since: read.dueAt, in: &figures.reads)
+            let kind = read.kind
+            record(status, isGood: status == 200, since: read.dueAt, in: &figures[keyPath: kind])
         }
     }
 
     private func holdAnswered(_ hold: Hold, _ status: UInt16, _ body: Span<UInt8>) {
         record(status, isGood: status == 201, since: hold.dueAt, in: &figures.holds)
-        guard status == 201, PeakMix.pays(buyer: hold.buyer) else { return }
+        let pays = mix.pays(buyer: hold.buyer)
+        guard status == 201, pays || changeHandler != nil else { return }
         guard let answer = HoldAnswer(body) else {
             return record(status, isGood: false, since: hold.dueAt, in: &figures.checkouts)
         }
-        payments.add(Payment(hold: hold, holdID: answer.id, heldAt: now()))
+        changeHandler?(answer.revision)
+        guard pays else { return }
+        let payment = Payment(hold: hold, holdID: answer.id, heldAt: now())
+        if defersPayments { pausing.append((payment, now())) } else { payments.add(payment) }
+    }
+
+    /// If the seats are taken, the page loads the newest map to offer others.
+    private func latecomerAnswered(dueAt: MonotonicTime, _ status: UInt16) {
+        guard status == 409, let smallHall else {
+            return record(status, isGood: status == 201, since: dueAt, in: &figures.latecomers)
+        }
+        if !isLate { figures.soldOut += 1 }
+        addRead(.newestMap, of: smallHall.eventOnSale, dueAt: dueAt)
     }
 
     private func paymentAnswered(_ payment: Payment, _ status: UInt16) {
         // 202 and 409 say that the payment is still in progress.
         if status == 202 || status == 409 || TryResult.status(status).isBusy {
-            return pausing.append((payment, now() + Self.paymentPause))
+            return pausing.append((payment, now() + paymentPause))
         }
         record(status, isGood: status == 200, since: payment.heldAt, in: &figures.payments)
         record(status, isGood: status == 200, since: payment.hold.dueAt, in: &figures.checkouts)
@@ -138,8 +185,8 @@ final class PeakTraffic {
     private func record(
         _ status: UInt16, isGood: Bool, since start: MonotonicTime, in kind: inout LoadFigures
     ) {
-        let judgement: Judgement =
-            isGood ? .good : TryResult.status(status).isBusy ? .refused : .wrong
+        // 410: the cluster was so slow that the hold expired before its payment began.
+        let judgement = status == 410 ? .refused : Judgement(status, isGood: isGood)
         if isLate { return kind.recordLate(judgement, status, time(since: start)) }
         kind.record(judgement, status, time(since: start))
     }

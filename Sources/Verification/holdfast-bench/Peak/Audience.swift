@@ -1,0 +1,199 @@
+import Primitives
+import SystemIO
+
+/// The visitors who have an event's map open. Each does what `Web/buyer/seats.js` does: they load
+/// the map, follow its stream, and poll while they get no stream.
+final class Audience {
+    struct Figures: Sendable {
+        var polls = LoadFigures()
+        /// The greatest age that any visitor's map has reached.
+        var oldestMap = Nanoseconds.zero
+        var streams = 0
+        var streamsRefused = 0
+        var streamBytesByNode: [Int] = []
+    }
+
+    private struct Visitor {
+        /// The last map's `ETag`.
+        var tag = ""
+        /// Where a stream would go on.
+        var place = ""
+        var revision: Int?
+        var pollAt: MonotonicTime
+        var streamAt: MonotonicTime
+        var polls: Int
+        var refusals = 0
+        var mayHaveMissedEvent = false
+    }
+
+    private struct Read {
+        let visitor: Int
+        let resource: Browsers.Resource
+        let dueAt: MonotonicTime
+    }
+
+    static var pollEvery: Milliseconds { Milliseconds(6_000) }
+    static var pollsPerEvent: Int { 5 }
+    /// The least time until the next attempt at a stream, after one, two, and more refusals.
+    static let backoffMilliseconds: [Int64] = [30_000, 60_000, 120_000]
+    private static var tickNanoseconds: UInt64 { 4_000_000 }
+
+    var history = MapHistory()
+    private var figures = Figures()
+    private var visitors: [Visitor] = []
+    /// By tick: the visitors who have something to do then.
+    private var agenda: [UInt64: [Int]] = [:]
+    private var nextTick: UInt64
+    private var draws: UInt64 = 0
+    private var lanes: [Lane<Read>] = []
+    private let streams: VisitorStreams
+    private let event: String
+    private let now: () -> MonotonicTime
+
+    /// The visitors load their maps within `pollEvery`. A real crowd takes longer to gather, so
+    /// only `streamsMax` of them ask for a stream at once. The others begin as if they had been
+    /// refused a while ago.
+    init(
+        loop: EventLoop, nodes: ClusterNodes, event: String, count: Int, streamsMax: Int,
+        connections: Int, now: @escaping () -> MonotonicTime = SystemClock.monotonicNow
+    ) {
+        let start = now()
+        (self.event, self.now, nextTick) = (event, now, start.nanoseconds / Self.tickNanoseconds)
+        streams = VisitorStreams(
+            loop: loop, nodes: nodes.addresses, event: event, connections: streamsMax)
+        streams.handler = { [unowned self] in hear($1, for: $0) }
+        lanes = nodes.places.map { node in
+            Lane(loop: loop, nodes: nodes, connections: max(connections / nodes.places.count, 1)) {
+                read, caller in
+                caller.call(.node(node)) {
+                    Browsers.appendRead(read.resource, of: event, by: read.visitor, to: &$0)
+                }
+            } answered: { [unowned self] read, status, _ in
+                readAnswered(read, status, tag: lanes[node.rawValue].answerTag)
+            }
+        }
+        for number in 0..<count {
+            let delay = Self.pollEvery.rawValue * Int64(number) / Int64(count)
+            let arrival = start + Milliseconds(delay)
+            var visitor = Visitor(pollAt: arrival, streamAt: arrival, polls: number)
+            if number * streamsMax % count >= streamsMax {
+                visitor.refusals = 1
+                visitor.streamAt = arrival + draw(0..<Self.backoffMilliseconds[0] * 3 / 2)
+            }
+            visitors.append(visitor)
+            wake(number, at: arrival)
+        }
+    }
+
+    var isCalling: Bool { !lanes.allSatisfy(\.isIdle) }
+
+    func sendDueRequests() {
+        let time = now()
+        while nextTick * Self.tickNanoseconds <= time.nanoseconds {
+            let due = agenda.removeValue(forKey: nextTick) ?? []
+            nextTick += 1
+            for number in due { act(number, at: time) }
+        }
+    }
+
+    func startMeasuring() {
+        figures = Figures()
+        streams.bytesByNode = streams.bytesByNode.map { _ in 0 }
+    }
+
+    /// The figures until now. Unanswered requests count with the time that they have waited.
+    func measure() -> Figures {
+        let time = now()
+        for number in visitors.indices { noteAge(of: number, at: time) }
+        var all = figures
+        (all.streams, all.streamBytesByNode) = (streams.followingCount, streams.bytesByNode)
+        for read in lanes.flatMap(\.unanswered) {
+            all.polls.recordUnanswered(Nanoseconds(from: read.dueAt, to: time))
+        }
+        return all
+    }
+
+    private func act(_ number: Int, at time: MonotonicTime) {
+        let visitor = visitors[number]
+        guard visitor.revision != nil, visitor.streamAt <= time else {
+            visitors[number].pollAt = time + Self.pollEvery
+            return send(.map(unless: visitor.tag), for: number, dueAt: visitor.pollAt)
+        }
+        var request: [UInt8] = []
+        Browsers.appendRead(.stream(after: visitor.place), of: event, by: number, to: &request)
+        if !streams.ask(for: number, request: request) { backOff(number) }
+    }
+
+    private func readAnswered(_ read: Read, _ status: UInt16, tag: String) {
+        let (number, time) = (read.visitor, now())
+        let judgement = Judgement(status, isGood: status == 200 || status == 304)
+        figures.polls.record(judgement, status, Nanoseconds(from: read.dueAt, to: time))
+        guard case .map = read.resource else { return }
+        guard judgement == .good else {
+            visitors[number].pollAt = time + Milliseconds(500)
+            return wake(number, at: visitors[number].pollAt)
+        }
+        show(tag, to: number)
+        visitors[number].tag = tag
+        visitors[number].polls += 1
+        let visitor = visitors[number]
+        if visitor.polls % Self.pollsPerEvent == 0 { send(.cachedEvent, for: number, dueAt: time) }
+        wake(number, at: min(visitor.pollAt, visitor.streamAt))
+    }
+
+    private func hear(_ news: VisitorStreams.News, for number: Int) {
+        switch news {
+        case .opened:
+            let visitor = visitors[number]
+            if visitor.mayHaveMissedEvent || visitor.refusals > 0 {
+                send(.event, for: number, dueAt: now())
+            }
+            visitors[number].refusals = 0
+        case .reached(let id): show(id, to: number)
+        case .refused(let status):
+            if !TryResult.status(status).isBusy { figures.polls.record(.wrong, status, .zero) }
+            figures.streamsRefused += 1
+            backOff(number)
+        case .ended:
+            let interval = Self.pollEvery.rawValue
+            visitors[number].mayHaveMissedEvent = true
+            visitors[number].pollAt = now() + draw(interval / 2..<interval)
+            wake(number, at: now() + draw(500..<2_000))
+        }
+    }
+
+    private func backOff(_ number: Int) {
+        let steps = Self.backoffMilliseconds
+        let least = steps[min(visitors[number].refusals, steps.count - 1)]
+        visitors[number].refusals += 1
+        visitors[number].streamAt = now() + draw(least..<2 * least)
+        wake(number, at: visitors[number].pollAt)
+    }
+
+    /// - Parameter place: a map's tag or a message's id. The first number in both is the revision.
+    private func show(_ place: String, to number: Int) {
+        noteAge(of: number, at: now())
+        let digits = place.utf8.drop { !(0x30...0x39 ~= $0) }.prefix { 0x30...0x39 ~= $0 }
+        visitors[number].revision = Int(Substring(digits)) ?? 0
+        visitors[number].place = place
+    }
+
+    private func noteAge(of number: Int, at time: MonotonicTime) {
+        guard let revision = visitors[number].revision else { return }
+        figures.oldestMap = max(figures.oldestMap, history.age(of: revision, at: time))
+    }
+
+    private func send(_ resource: Browsers.Resource, for number: Int, dueAt: MonotonicTime) {
+        lanes[number % lanes.count].add(Read(visitor: number, resource: resource, dueAt: dueAt))
+    }
+
+    private func wake(_ number: Int, at time: MonotonicTime) {
+        let tick = (time.nanoseconds + Self.tickNanoseconds - 1) / Self.tickNanoseconds
+        agenda[max(tick, nextTick), default: []].append(number)
+    }
+
+    private func draw(_ range: Range<Int64>) -> Milliseconds {
+        draws += 1
+        return Milliseconds(range.lowerBound + Int64(mix64(draws) % UInt64(range.count)))
+    }
+}
