@@ -11,6 +11,8 @@ final class Audience {
         var streams = 0
         var streamsRefused = 0
         var streamBytesByNode: [Int] = []
+        /// Includes the warm-up, because nodes may have ended all streams by its end.
+        var busiestSecondBytes = 0
     }
 
     private struct Visitor {
@@ -107,6 +109,7 @@ final class Audience {
         for number in visitors.indices { noteAge(of: number, at: time) }
         var all = figures
         (all.streams, all.streamBytesByNode) = (streams.followingCount, streams.bytesByNode)
+        all.busiestSecondBytes = streams.busiestSecondBytes
         for read in lanes.flatMap(\.unanswered) {
             all.polls.recordUnanswered(Nanoseconds(from: read.dueAt, to: time))
         }

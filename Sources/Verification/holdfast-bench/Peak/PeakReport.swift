@@ -109,6 +109,7 @@ struct PeakReport: Sendable {
             report.field("streams", figures.audience.streams)
             report.field("streams_refused", figures.audience.streamsRefused)
             report.field("stream_bytes_per_second", streamBytesPerSecond)
+            report.field("stream_bytes_busiest_second", figures.audience.busiestSecondBytes)
             for (name, _, figures) in kinds {
                 let p99 = figures.latency.quantile(perMille: 990)
                 report.field(key: "\(name)_per_second", rate(figures.good, in: span))

@@ -1,4 +1,5 @@
 import Glibc
+import Primitives
 import SystemIO
 
 /// A limited number of connections on which visitors ask for streams. After a refusal, the next
@@ -20,6 +21,10 @@ final class VisitorStreams {
 
     var handler: (_ visitor: Int, News) -> Void = { _, _ in }
     var bytesByNode: [Int]
+    /// The most that one node has sent within a second of the clock.
+    private(set) var busiestSecondBytes = 0
+    private var recentByNode: [(second: UInt64, bytes: Int)]
+    private let loop: EventLoop
     private let streams: EventStreams
     private let nodes: [SocketAddress]
     private var uses: [Use]
@@ -28,7 +33,8 @@ final class VisitorStreams {
     private var askCount = 0
 
     init(loop: EventLoop, nodes: [SocketAddress], event: String, connections: Int) {
-        self.nodes = nodes
+        (self.loop, self.nodes) = (loop, nodes)
+        recentByNode = nodes.map { _ in (0, 0) }
         streams = EventStreams(loop: loop, event: event, followers: connections)
         uses = Array(repeating: .free, count: connections)
         free = nodes.indices.map { Array(stride(from: $0, to: connections, by: nodes.count)) }
@@ -65,7 +71,7 @@ final class VisitorStreams {
                 uses[connection] = .asking(visitor: visitor, answer: answer)
             }
         case .following(let visitor):
-            bytesByNode[connection % nodes.count] += bytes.count
+            countBytes(bytes.count, from: connection % nodes.count)
             let (id, isLastChunk) = bytes.withUnsafeBytes {
                 (Self.lastID(in: $0), $0.suffix(5).elementsEqual("0\r\n\r\n".utf8))
             }
@@ -74,6 +80,14 @@ final class VisitorStreams {
             streams.close(connection)
             release(connection, telling: .ended)
         }
+    }
+
+    private func countBytes(_ count: Int, from node: Int) {
+        let second = loop.now.nanoseconds / 1_000_000_000
+        if recentByNode[node].second != second { recentByNode[node] = (second, 0) }
+        recentByNode[node].bytes += count
+        busiestSecondBytes = max(busiestSecondBytes, recentByNode[node].bytes)
+        bytesByNode[node] += count
     }
 
     private func release(_ connection: Int, telling news: News) {
