@@ -1,6 +1,7 @@
 import HTTPConnections
 import HTTPProtocol
 import Primitives
+import SystemIO
 import Testing
 
 /// The options with which a client copes with other people's servers and networks.
@@ -46,6 +47,15 @@ struct ClientToleranceTests {
         }
         try server.turn { server.outcomes.count == 2 }
         #expect(server.labels == ["204 ", "unanswered"])
+    }
+
+    @Test func idleConnectionIsClosedWithoutAFurtherRequest() throws {
+        server.client?.idleMax = Milliseconds(10)
+        try server.send()
+        try exchange(on: 0)
+        #expect(server.loop.registrationCount == 1)
+        try server.pass(Milliseconds(60))
+        #expect(server.loop.registrationCount == 0)
     }
 
     @Test func connectionThatWasIdleForTooLongIsNotUsed() throws {

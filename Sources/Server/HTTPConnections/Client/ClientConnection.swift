@@ -19,6 +19,10 @@ final class ClientConnection {
     /// The server's addresses that are tried next if this one fails.
     let others: ArraySlice<SocketAddress>
     let socket: StreamSocket
+    /// Ends with the socket, which stays open for as long as this object lives.
+    var loan: ConnectionAllowance.Loan?
+    /// Its index among its client's connections.
+    var slot = 0
     var registration: Registration?
     var phase: Phase
     var parser: ResponseParser
@@ -44,6 +48,14 @@ final class ClientConnection {
         self.socket = socket
         parser = ResponseParser(limits: limits)
         phase = .connecting(until: connectUntil)
+    }
+
+    func isOverdue(at now: MonotonicTime) -> Bool {
+        switch phase {
+        case .connecting(let deadline): deadline <= now
+        case .exchanging(let trip): trip.deadline <= now
+        case .idle, .closed: false
+        }
     }
 
     /// Replaces a malformed response with its status alone. It does so only once per response.

@@ -20,8 +20,10 @@ package final class HTTPClient {
     package var resendsOnStaleConnection = false
     /// Whether a response that is malformed after its status line counts as one without a body.
     package var trustsStatusLine = false
-    /// A connection that was idle for longer isn't used again.
+    /// A connection that was idle for longer is closed.
     package var idleMax: Milliseconds?
+    /// If set, each connection borrows its descriptor here. Requests wait while none can be spared.
+    package var allowance: ConnectionAllowance?
     /// Fails all requests early if the server falls silent. Set this only for idempotent requests.
     package var silenceWatch: SilenceWatch?
     private let limits: HTTPLimits
@@ -40,12 +42,19 @@ package final class HTTPClient {
     /// How often deadlines are checked.
     private static var sweepInterval: Milliseconds { Milliseconds(50) }
 
+    /// Hundreds of connects in one turn would hold up the loop's other work, such as heartbeats.
+    /// And if the server is fast, the first connections can take the waiting requests.
+    private static var connectingMax: Int { 64 }
+
     /// A tunnel also has to resolve a name and to make a TLS handshake.
     private static var tunnelTimeout: Milliseconds { .seconds(15) }
 
     /// A handshake takes several milliseconds of processor time. If hundreds share the processor,
-    /// none ends soon, and they slow down the connections that could do the work.
-    private static var tunnelsOpeningMax: Int { 8 }
+    /// none ends soon, and they slow down the connections that could do the work. But a large pool
+    /// in which every connection is busy has a slow server, and has to grow in larger steps.
+    private var tunnelsOpeningMax: Int {
+        max(8, (connections.count - connectingCount) / 16)
+    }
 
     /// A handshake that takes longer waits for the network, and must not hold up new ones.
     private static var handshakeTime: Milliseconds { Milliseconds(500) }
@@ -119,11 +128,13 @@ package final class HTTPClient {
                 if let trip = waiting.popFirst() { start(trip, on: connection) }
                 continue
             }
-            guard connections.count < connectionsMax, connectingCount < waiting.count else {
-                return
-            }
+            guard connections.count < connectionsMax,
+                connectingCount < min(waiting.count, Self.connectingMax)
+            else { return }
             if case .tunnel? = route, !mayOpenTunnel { return }
-            if let reason = beginConnection() { return failWaiting(reason) }
+            let loan = allowance?.borrow()
+            guard allowance == nil || loan != nil else { return }
+            if let reason = beginConnection(on: loan) { return failWaiting(reason) }
         }
     }
 
@@ -132,22 +143,22 @@ package final class HTTPClient {
         let opening = connections.count {
             if case .connecting(let until) = $0.phase { until > stalledUntil } else { false }
         }
-        return opening < Self.tunnelsOpeningMax
+        return opening < tunnelsOpeningMax
     }
 
     /// - Returns: the reason, if that is impossible.
-    private func beginConnection() -> String? {
+    private func beginConnection(on loan: ConnectionAllowance.Loan?) -> String? {
         do {
             switch route {
             case nil: break
             case .addresses(let known): addresses = known.latest(at: loop.now)
             case .name(let name): addresses = try SocketAddress.resolve(name)
             case .tunnel(let origin):
-                try openTunnel(to: origin)
+                try openTunnel(to: origin).loan = loan
                 return nil
             }
             guard !addresses.isEmpty else { return "the server's address isn't known" }
-            try connect(to: addresses.preferring(lastAddress)[...])
+            try connect(to: addresses.preferring(lastAddress)[...])?.loan = loan
             return nil
         } catch {
             return "\(error)"
@@ -164,7 +175,7 @@ package final class HTTPClient {
     /// Takes the most recently used connection. A server may close an idle connection before the
     /// loop reports it, so each one is checked to avoid losing a request.
     private func takeIdle() -> ClientConnection? {
-        if let idleMax { closeIdle(for: idleMax) }
+        closeSurplus()
         while let connection = idle.popLast() {
             if case .wouldBlock? = try? connection.socket.receiveBytes(into: &receiveBuffer) {
                 return connection
@@ -176,7 +187,9 @@ package final class HTTPClient {
 
     /// Begins to connect to the first address that has a route. If that fails, the later addresses
     /// are tried.
-    private func connect(to addresses: ArraySlice<SocketAddress>) throws(SystemError) {
+    private func connect(
+        to addresses: ArraySlice<SocketAddress>
+    ) throws(SystemError) -> ClientConnection? {
         var others = addresses
         while let address = others.popFirst() {
             do {
@@ -185,23 +198,26 @@ package final class HTTPClient {
                 guard !others.isEmpty else { throw error }
             }
         }
+        return nil
     }
 
     private func connect(
         to address: SocketAddress, else others: ArraySlice<SocketAddress>
-    ) throws(SystemError) {
+    ) throws(SystemError) -> ClientConnection {
         let timeout = Milliseconds(connectTimeout.rawValue / Int64(min(addresses.count, 3)))
         let connection = ClientConnection(
             to: address, else: others, socket: try .connect(to: address), limits: limits,
             connectUntil: loop.now + timeout)
         try watch(connection, for: .write)
+        return connection
     }
 
-    private func openTunnel(to origin: String) throws(SystemError) {
+    private func openTunnel(to origin: String) throws(SystemError) -> ClientConnection {
         let connection = ClientConnection(
             to: nil, else: [], socket: try Tunnel.open(to: origin, timeout: Self.tunnelTimeout),
             limits: limits, connectUntil: loop.now + Self.tunnelTimeout)
         try watch(connection, for: .read)
+        return connection
     }
 
     private func watch(_ connection: ClientConnection, for interest: Interest) throws(SystemError) {
@@ -210,6 +226,7 @@ package final class HTTPClient {
         ) { [unowned self, unowned connection] readiness in
             handle(readiness, connection)
         }
+        connection.slot = connections.count
         connections.append(connection)
         connectingCount += 1
     }
@@ -220,7 +237,7 @@ package final class HTTPClient {
             connected(connection)
         case .idle:
             // The server has closed it, or sent bytes without a request.
-            idle.removeAll { $0 === connection }
+            if let place = idle.firstIndex(where: { $0 === connection }) { idle.remove(at: place) }
             close(connection)
         case .exchanging:
             if readiness.intersects(.write) { flush(connection) }
@@ -243,7 +260,7 @@ package final class HTTPClient {
     /// Tries the next address after this one didn't accept the connection.
     private func giveUp(_ connection: ClientConnection, reason: String) {
         close(connection)
-        if !connection.others.isEmpty, (try? connect(to: connection.others)) != nil { return }
+        if let next = try? connect(to: connection.others) { return next.loan = connection.loan }
         guard connections.isEmpty else { return }
         for trip in waiting.removeAll() { trip.fail(.notSent(reason: reason)) }
     }
@@ -264,7 +281,9 @@ package final class HTTPClient {
         }
         connection.phase = .closed
         if let registration = connection.registration { loop.deregister(registration) }
-        connections.removeAll { $0 === connection }
+        connections.swapAt(connection.slot, connections.count - 1)
+        connections[connection.slot].slot = connection.slot
+        connections.removeLast()
     }
 
     private func setInterest(_ connection: ClientConnection) {
@@ -416,6 +435,13 @@ package final class HTTPClient {
         }
     }
 
+    /// Closes the idle connections that are too old, or whose descriptors the lender needs back.
+    private func closeSurplus() {
+        if let idleMax { closeIdle(for: idleMax) }
+        let owed = -(allowance?.lendableCount ?? 0)
+        for _ in 0..<max(0, min(owed, idle.count)) { close(idle.removeFirst()) }
+    }
+
     /// Closes everything before the first completion, which may send again.
     private func abandonAll(reason: String) {
         var sent: [RoundTrip] = []
@@ -433,14 +459,18 @@ package final class HTTPClient {
         if silenceWatch?.givesUp(isWaiting: requestsUnderWay > 0) == true {
             abandonAll(reason: "it is silent")
         }
-        for connection in connections {
+        closeSurplus()
+        // Taken one by one, so that each socket is closed before many others have replaced it.
+        let now = loop.now
+        var overdue = Array(connections.filter { $0.isOverdue(at: now) }.reversed())
+        while let connection = overdue.popLast() {
             switch connection.phase {
-            case .connecting(let deadline) where deadline <= loop.now:
+            case .connecting:
                 giveUp(connection, reason: "no connection in time")
-            case .exchanging(let trip) where trip.deadline <= loop.now:
+            case .exchanging(let trip):
                 closeIdle(for: trip.timeout)
                 fail(connection, .timedOut)
-            case .connecting, .idle, .exchanging, .closed:
+            case .idle, .closed:
                 break
             }
         }

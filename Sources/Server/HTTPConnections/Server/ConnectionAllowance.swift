@@ -2,26 +2,58 @@ import Primitives
 import Synchronization
 
 /// A limit on the open connections of all servers that share it. Thread-safe.
+///
+/// An `HTTPClient` may borrow the descriptors that the servers aren't using. A fixed split would
+/// have to turn clients away for the sake of calls that only a leader makes, and only in a rush.
 package final class ConnectionAllowance: Sendable {
     private let connections: Places
     /// Slots for live responses. A quarter of the connections is reserved, so that ordinary
     /// requests find room however many subscribers there are.
     private let live: Places
+    /// The servers' connections and the borrowed descriptors together.
+    private let descriptors: Places
     /// Whether a server had no connection of its own to close for a new one.
     private let isRoomWanted = Atomic(false)
 
-    package init(connectionsMax: Int) {
+    /// Descriptors that aren't lent, so that new clients needn't wait for a call to end.
+    private static let headroom = 256
+
+    package init(connectionsMax: Int, descriptorsMax: Int = .max) {
         invariant(connectionsMax > 0, "an allowance of \(connectionsMax) connections")
         connections = Places(max: connectionsMax)
         live = Places(max: connectionsMax - connectionsMax / 4)
+        descriptors = Places(max: descriptorsMax)
     }
 
     var isExhausted: Bool { connections.areTaken }
 
     /// Reserves room for one connection. Returns false if there is none.
-    func take() -> Bool { connections.take() }
+    func take() -> Bool {
+        guard connections.take() else { return false }
+        if descriptors.take() { return true }
+        connections.giveBack()
+        return false
+    }
 
-    func giveBack() { connections.giveBack() }
+    func giveBack() {
+        descriptors.giveBack()
+        connections.giveBack()
+    }
+
+    /// How many more descriptors may be borrowed. It is negative if the servers need some back.
+    var lendableCount: Int { descriptors.freeCount - min(Self.headroom, connections.freeCount) }
+
+    /// Returns nil if no descriptor can be spared.
+    func borrow() -> Loan? { lendableCount > 0 && descriptors.take() ? Loan(from: self) : nil }
+
+    /// The right to one descriptor, for as long as this object lives.
+    final class Loan {
+        private let lender: ConnectionAllowance
+
+        fileprivate init(from lender: ConnectionAllowance) { self.lender = lender }
+
+        deinit { lender.descriptors.giveBack() }
+    }
 
     /// Asks another server to close a connection that it can spare.
     func askForRoom() { isRoomWanted.store(true, ordering: .relaxed) }
@@ -41,7 +73,8 @@ private struct Places: ~Copyable, Sendable {
 
     init(max: Int) { self.max = max }
 
-    var areTaken: Bool { taken.load(ordering: .relaxed) >= max }
+    var freeCount: Int { Swift.max(0, max - taken.load(ordering: .relaxed)) }
+    var areTaken: Bool { freeCount == 0 }
 
     func take() -> Bool {
         if taken.add(1, ordering: .relaxed).newValue <= max { return true }

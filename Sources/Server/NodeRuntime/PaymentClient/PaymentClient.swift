@@ -1,4 +1,4 @@
-import HTTPConnections
+package import HTTPConnections
 package import HTTPProtocol
 import Inventory
 package import NodeCore
@@ -24,16 +24,21 @@ package final class PaymentClient {
     ///   - addresses: empty until they are known. Meanwhile, calls are `notTaken`.
     ///   - host: the provider's `host:port`, for the `Host` header.
     ///   - connectionsMax: the limit on concurrent calls, excluding a few for refunds.
+    ///   - allowance: lends the descriptors for these calls.
     ///   - waitingMax: calls that may wait for a connection. Any more are `notTaken`.
     ///   - timeout: for a connection, and again for the answer. The outcome of a call whose answer
     ///     was lost must be known within 10 s.
     package init(
-        loop: EventLoop, addresses: [SocketAddress], host: HTTPHost, connectionsMax: Int = 256,
-        waitingMax: Int = 16_384, timeout: Milliseconds = .seconds(3)
+        loop: EventLoop, addresses: [SocketAddress], host: HTTPHost, connectionsMax: Int,
+        allowance: ConnectionAllowance? = nil, waitingMax: Int = 16_384,
+        timeout: Milliseconds = .seconds(3)
     ) {
         payments = HTTPClient(
             loop: loop, addresses: addresses, connectionsMax: connectionsMax,
             waitingMax: waitingMax)
+        payments.allowance = allowance
+        // Otherwise each former leader would keep thousands of the program's connections.
+        payments.idleMax = .seconds(30)
         refunds = HTTPClient(
             loop: loop, addresses: addresses, connectionsMax: RefundShare.callsMax,
             waitingMax: RefundShare.callsMax)

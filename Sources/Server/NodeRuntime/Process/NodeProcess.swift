@@ -82,24 +82,18 @@ package final class NodeProcess {
         }
     }
 
-    /// The descriptors that the node itself may need: connections to the payment provider and to
-    /// peers, the log, each shard's files and their copies, and those of each HTTP loop.
-    private static func ownFilesMax(_ configuration: NodeConfiguration) -> Int {
-        256 + 64 + 10 * (configuration.shardCount + 1) + 3 * configuration.httpLoops
-    }
-
     /// The configured number of connections, or fewer if the limit on open files requires it.
     private static func connectionsMax(_ configuration: NodeConfiguration, _ logger: Logger) -> Int
     {
         let wanted = configuration.server.connectionsMax
         guard let limit = try? ProcessUsage.raiseDescriptorLimit() else { return wanted }
-        let room = max(16, limit - ownFilesMax(configuration))
+        let room = DescriptorBudget(configuration, limit: limit).clientsMax
         if room < wanted {
             logger.warn(
                 "the open file limit allows fewer connections than http_connections_max",
                 ["open_files_max": "\(limit)", "http_connections_max": "\(room)"])
         }
-        return min(wanted, room)
+        return room
     }
 
     private static func list(_ addresses: [SocketAddress]) -> String {
