@@ -104,6 +104,8 @@ struct CallQueueTests {
         #expect(limits.connectionsMax == 50)
         #expect(CallLimits(adapter, operationsPerSecond: 5).connectionsMax == 50)
         #expect(CallLimits(adapter, operationsPerSecond: 100).connectionsMax == 200)
+        #expect(CallLimits(adapter, operationsPerSecond: 2_000).connectionsMax == 4_000)
+        #expect(CallLimits(adapter, callsAtOnce: 10_000).underWayMax > 10_000)
         #expect(CallLimits(adapter, callsAtOnce: 20).connectionsMax == 20)
         #expect(CallLimits(adapter, callsAtOnce: 20).refundCallsMax == 2)
     }

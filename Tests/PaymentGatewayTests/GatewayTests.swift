@@ -91,6 +91,25 @@ struct GatewayTests {
         #expect(fixture.nodes[0].requests[0].json?["data"]?["status"]?.text == "succeeded")
     }
 
+    @Test func pollsDuringASlowConfirmReachTheProviderOnlyEveryFiveSeconds() throws {
+        let clock = ManualClock()
+        let loop = try makeLoop(.manual(clock))
+        let provider = try StubServer(loop: loop) {
+            $0.path.hasSuffix("confirm") ? .silence : StubServer.intent("requires_payment_method")
+        }
+        let fixture = try GatewayFixture(provider: provider.address, loop: loop) { _ in }
+        _ = try fixture.create()
+        let confirm = #"{"attempt_id":"pay_1","token":"pm_card_visa"}"#
+        try fixture.send(.post, "/v1/payments/pi_1/confirm", confirm) { _ in }
+        try fixture.turn { provider.requests.contains { $0.path.hasSuffix("confirm") } }
+        for _ in 1...9 {
+            clock.advance(by: .seconds(1))
+            let look = try fixture.call(.get, "/v1/payments?attempt_id=pay_1&payment_id=pi_1")
+            #expect(look.body?["status"]?.text == "processing")
+        }
+        #expect(provider.requests.count { $0.path == "/v1/payment_intents/pi_1" } == 1)
+    }
+
     /// Nobody asks again soon, so the nodes are notified when the refund is made.
     @Test func nodesAreNotifiedOfASlowRefund() throws {
         let fixture = try fixture()

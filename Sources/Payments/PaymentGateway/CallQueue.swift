@@ -99,7 +99,7 @@ package struct CallLimits: Hashable, Sendable {
     package var operationsPerSecond: Int
     package var callsPerSecond: Int
     /// The limit on concurrent conversations. Further ones are refused.
-    package var underWayMax = 4_096
+    package var underWayMax: Int
     /// The limits on calls in flight, and on refunds' calls among them.
     package var connectionsMax: Int
     package var refundCallsMax: Int
@@ -122,7 +122,9 @@ package struct CallLimits: Hashable, Sendable {
         let usual = adapter.operationsPerSecond
         self.operationsPerSecond = operationsPerSecond ?? usual
         callsPerSecond = self.operationsPerSecond * adapter.callsPerSecond / usual
-        connectionsMax = callsAtOnce ?? min(256, max(50, 50 * self.operationsPerSecond / usual))
+        let scaled = max(50, 50 * self.operationsPerSecond / usual)
+        connectionsMax = callsAtOnce ?? min(Self.range.upperBound, scaled)
+        underWayMax = connectionsMax + 4_096
         refundCallsMax = max(1, connectionsMax / 8)
     }
 

@@ -1,5 +1,6 @@
 import HTTPConnections
 import HTTPProtocol
+import PaymentPrograms
 import PaymentProtocol
 import PaymentProviders
 import Primitives
@@ -14,7 +15,7 @@ extension PaymentGateway {
         let isFirst = !creates.isUnderWay(terms.id)
         joinCall(terms.id, in: \.creates, place)
         guard isFirst else { return }
-        let deadline = loop.now + Self.answerTimeout
+        let deadline = loop.now + .paymentAnswerTimeout
         runner.begin(adapter.conversation(for: .create(terms), key: key, at: loop.instant.wall)) {
             [weak self] finding in
             guard let self else { return }

@@ -52,7 +52,7 @@ package final class PaymentGateway {
     private(set) var refunds = OpenCalls<ResponsePlace>()
     /// Webhooks that have overtaken the answer to a confirm, by the provider's id.
     var earlyNews = OpenCalls<() -> Void>()
-    var recent = RecentPayments()
+    var recent: RecentPayments
     private(set) var served = ServedGroups()
     private var refundPauses = RefundPauses()
     var receipts = ReceiptAddresses()
@@ -60,8 +60,6 @@ package final class PaymentGateway {
     /// Nil until it is known whether the provider is a stand-in.
     private var form: PaymentForm?
 
-    /// A node waits for three seconds.
-    static let answerTimeout = Milliseconds(2_500)
     /// A provider's event embeds a whole object.
     private static let webhookBytesMax = 512 * 1_024
 
@@ -74,6 +72,7 @@ package final class PaymentGateway {
         adapter = configuration.adapter
         providerURL = configuration.providerURL
         form = providerURL == adapter.url ? adapter.form(from: nil) : nil
+        recent = RecentPayments(callsAtOnce: configuration.limits.connectionsMax)
         errorLog = ThrottledErrorLog(logger: logger)
         var random = SecureRandom()
         runner = ConversationRunner(
@@ -132,7 +131,7 @@ package final class PaymentGateway {
             let known = reference ?? recent.reference(of: id)
             look(at: known, .fetch(id: id, reference: known), key, place)
         case .confirm(let confirmation):
-            confirm(confirmation, key, ConfirmWaiter(place: place), within: Self.answerTimeout)
+            confirm(confirmation, key, ConfirmWaiter(place: place), within: .paymentAnswerTimeout)
         case .cancel(_, let reference)
         where confirms.isUnderWay(reference) && !adapter.canCancelDuringConfirm:
             respond(
@@ -152,7 +151,10 @@ package final class PaymentGateway {
     private func look(
         at reference: String?, _ request: PaymentRequest, _ key: String, _ place: ResponsePlace
     ) {
-        if let payment = reference.flatMap({ recent.resting($0, at: loop.now) }) {
+        if let reference,
+            let payment = recent.resting(
+                reference, isBeingConfirmed: confirms.isUnderWay(reference), at: loop.now)
+        {
             return respond(awaitingConfirm(.payment(payment)), at: place)
         }
         hold(request, key, place)
@@ -160,7 +162,7 @@ package final class PaymentGateway {
 
     /// Runs a conversation for a waiting node.
     private func hold(_ request: PaymentRequest, _ key: String, _ place: ResponsePlace) {
-        let reply = Reply(loop, timeout: Self.answerTimeout) { [weak self] in
+        let reply = Reply(loop, timeout: .paymentAnswerTimeout) { [weak self] in
             self?.respond(.problem(Self.isSlow), at: place)
         }
         let conversation = adapter.conversation(for: request, key: key, at: loop.instant.wall)
@@ -199,7 +201,7 @@ package final class PaymentGateway {
         _ place: ResponsePlace
     ) {
         let ticket = self[keyPath: calls].add(place, for: id)
-        loop.schedule(after: Self.answerTimeout) { [weak self] in
+        loop.schedule(after: .paymentAnswerTimeout) { [weak self] in
             guard let self, let place = self[keyPath: calls].remove(ticket) else { return }
             respond(.problem(Self.isSlow), at: place)
         }

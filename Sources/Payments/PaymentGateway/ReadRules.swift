@@ -101,7 +101,8 @@ struct ReceiptAddresses {
     private var addresses: [String: String] = [:]
     /// The tokens whose addresses are being fetched.
     var pending: Set<String> = []
-    private static let countMax = 8_192
+    /// More than the conversations that can be under way.
+    private static let countMax = 16_384
 
     mutating func add(_ address: String, for token: String) {
         if addresses.count >= Self.countMax { addresses = [:] }

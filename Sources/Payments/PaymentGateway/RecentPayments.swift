@@ -25,10 +25,15 @@ struct RecentPayments {
     private var former = Generation()
 
     /// The limit for each of the two generations.
-    private static let countMax = 8_192
+    private let countMax: Int
     /// Longer than the pause between two reviews. Later events are passed on again, because the
     /// cluster may have been restored from a backup that lacks the payment.
     private static let resultLifetime = Milliseconds.seconds(120)
+    /// The answer to a confirm brings the result, so a lookup only helps if that answer is lost.
+    private static let confirmLookupPause = Milliseconds.seconds(5)
+
+    /// - Parameter callsAtOnce: a payment must stay here for longer than its calls take.
+    init(callsAtOnce: Int = 0) { countMax = max(8_192, 4 * callsAtOnce) }
 
     /// Only `processing` needs the cached terms, because a node accepts that status only with the
     /// right amount.
@@ -39,11 +44,16 @@ struct RecentPayments {
     }
 
     /// The cached payment, if it is too soon to look it up again.
-    func resting(_ reference: String, at now: MonotonicTime) -> ProviderPayment? {
+    func resting(
+        _ reference: String, isBeingConfirmed: Bool = false, at now: MonotonicTime
+    ) -> ProviderPayment? {
         guard let entry = entry(reference) else { return nil }
         let age = entry.seenAt.milliseconds(since: entry.since)
-        let isResting = now < entry.seenAt + entry.payment.cacheDuration(age: age)
-        return isResting ? entry.payment : nil
+        var pause = entry.payment.cacheDuration(age: age)
+        if isBeingConfirmed, [.requiresConfirmation, .processing].contains(entry.payment.status) {
+            pause = max(pause, Self.confirmLookupPause)
+        }
+        return now < entry.seenAt + pause ? entry.payment : nil
     }
 
     /// The provider's id of a payment. Searching by our id makes a provider read long lists.
@@ -67,7 +77,7 @@ struct RecentPayments {
         }
         let last = reference(of: payment.id).flatMap(entry)
         let hadEnded = last.map { $0.isRevised || $0.payment.status.isFinal } ?? false
-        if current.payments.count >= Self.countMax {
+        if current.payments.count >= countMax {
             former = current
             current = Generation()
         }

@@ -30,12 +30,22 @@ struct ProviderWebhookTests {
 
     private var types: [String?] { node.requests.map { $0.json?["type"]?.text } }
 
-    /// Makes a payment that succeeds after its call has been read.
+    /// Makes a payment that succeeds after its call has been answered.
     private func payLate(_ id: String) throws {
-        _ = try provider.confirm(try provider.createID(id, token: "tok_slow_0"))
+        let reference = try provider.createID(id, token: "tok_slow_2501")
+        var reply: Reply?
+        try provider.send(.post, "/v1/payments/\(reference)/confirm") { reply = $0 }
+        try provider.turn { (try? provider.fetch(id))?["status"]?.text == "processing" }
+        provider.clock.advance(by: Milliseconds(2_500))
+        _ = try provider.fetch(id)
+        provider.clock.advance(by: Milliseconds(1))
+        #expect(try provider.fetch(id).status == 200)
+        try provider.turn { reply != nil }
+        #expect(reply?["status"]?.text == "processing", "a node waits for only three seconds")
     }
 
-    @Test func onlyALatePaymentSendsAWebhook() throws {
+    @Test func onlyAPaymentThatOutlastsItsCallSendsAWebhook() throws {
+        _ = try provider.confirm(try provider.createID("pay_0", token: "tok_slow_0"))
         _ = try provider.confirm(try provider.createID("pay_1"))
         _ = try provider.confirm(try provider.createID("pay_2", token: "tok_declined"))
         _ = try provider.cancel(try provider.createID("pay_3"))
@@ -50,6 +60,7 @@ struct ProviderWebhookTests {
         let id = try provider.createID("pay_1")
         _ = try provider.confirm(id)
         for _ in 0..<3 { _ = try provider.refund("ref_1", of: id, amount: 1) }
+        try hear(1)
         try payLate("pay_2")
         try hear(2)
         #expect(types == ["refund.succeeded", "payment.succeeded"])
@@ -57,7 +68,11 @@ struct ProviderWebhookTests {
 
     /// The node's loop is stalled, so it accepts connections and never answers.
     @Test func aNodeThatHangsDoesNotHoldUpPayments() throws {
-        for number in 1...50 { try payLate("pay_\(number)") }
+        for number in 1...50 {
+            let id = try provider.createID("pay_\(number)")
+            _ = try provider.confirm(id)
+            _ = try provider.refund("ref_\(number)", of: id, amount: 1)
+        }
         #expect(try provider.charges().count == 50)
         #expect(node.requests.isEmpty)
         try hear(50)

@@ -32,7 +32,8 @@ package final class ProviderService {
     private var server: HTTPServer<ProviderService>?
     private var random = SecureRandom()
     private var answers: [(ResponsePlace, ProviderAnswer)] = []
-    private var waiting = PendingConfirms(countMax: 4_096)
+    /// As many as the highest `payment_calls_max`.
+    private var waiting = PendingConfirms(countMax: 16_384)
 
     /// Locks the directory, reads the ledger, resumes late payments, and listens.
     package init(
@@ -77,12 +78,16 @@ package final class ProviderService {
     package func turn() throws(ProviderError) {
         loop.turn(waitingAtMost: timeout)
         provider.settleDue(at: loop.instant)
-        let events = try provider.commit()
+        var events = try provider.commit()
         let turnAnswers = answers
         answers.removeAll(keepingCapacity: true)
         for (place, answer) in turnAnswers { give(answer, at: place) }
-        for case .payment(let payment) in events {
-            for place in waiting.take(payment.reference) { give(.payment(payment), at: place) }
+        // A result that is given as an answer needs no notice, because a node asks until it has it.
+        events.removeAll { event in
+            guard case .payment(let payment) = event else { return false }
+            let places = waiting.take(payment.reference)
+            for place in places { give(.payment(payment), at: place) }
+            return !places.isEmpty
         }
         // Sending makes room for more requests, whose answers belong to the next turn.
         server?.flush()
@@ -93,7 +98,7 @@ package final class ProviderService {
     /// for a late payment are told that it is in progress. Keep turning until `hasNoConnections`.
     package func stop() {
         for (reference, places) in waiting.takeAll() {
-            for place in places { giveStatus(of: reference, at: place) }
+            for place in places { give(status(of: reference), at: place) }
         }
         waiting = PendingConfirms(countMax: 0)
         server?.drain()
@@ -115,18 +120,22 @@ package final class ProviderService {
         case .never: server?.abandon(place)
         case .onceSettled(let reference):
             if waiting.isFull {
-                giveStatus(of: reference, at: place)
+                give(status(of: reference), at: place)
             } else {
                 waiting.add(place, for: reference)
+                loop.schedule(after: .paymentAnswerTimeout) { [weak self] in
+                    guard let self else { return }
+                    answers += waiting.take(reference).map { ($0, self.status(of: reference)) }
+                }
             }
         }
     }
 
-    private func giveStatus(of reference: String, at place: ResponsePlace) {
+    private func status(of reference: String) -> ProviderAnswer {
         guard let payment = provider.book.payment(reference: reference) else {
             invariantFailure("INV-60: somebody waits for unknown payment \(reference)")
         }
-        give(.payment(payment.shown), at: place)
+        return .payment(payment.shown)
     }
 
     private func answer(_ request: IncomingRequest) throws(ProviderProblem) -> ProviderAnswer {

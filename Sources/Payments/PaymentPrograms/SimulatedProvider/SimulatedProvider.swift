@@ -269,7 +269,7 @@ struct SimulatedProvider<Store: Disk> {
 /// How the provider answers a request.
 enum ProviderAnswer: Hashable {
     case now(HTTPResponse)
-    /// When the payment's status is final.
+    /// When the payment's status is final, or the caller can't wait any longer.
     case onceSettled(reference: String)
     /// The answer is lost.
     case never
@@ -284,7 +284,7 @@ enum ProviderAnswer: Hashable {
 enum PaymentToken: Hashable {
     case succeeds
     case declines
-    /// Succeeds after this delay, and only then answers `confirm`.
+    /// Succeeds after this delay, for which `confirm` waits.
     case succeedsLate(Milliseconds)
     /// Succeeds silently. The answer to `confirm` is lost, and there is no webhook.
     case succeedsSilently
