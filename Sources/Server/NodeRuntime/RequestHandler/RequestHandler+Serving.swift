@@ -55,10 +55,8 @@ extension RequestHandler {
 
     /// This comes before a hold's token and body are read, so that a refusal costs little.
     func refusalUnderOverload(of head: RequestHead) -> HTTPResponse? {
-        let calls = Int(metrics.queueDepth[.payments].value)
-        guard
-            gate.isClosed(requests: pending.count + loop.backlog.count, calls: calls, at: loop.now),
-            decoder.endpoint(of: head) == .hold
+        let requests = pending.count + loop.backlog.count
+        guard gate.isClosed(requests: requests, at: loop.now), decoder.endpoint(of: head) == .hold
         else { return nil }
         metrics.holds[.unavailable].add()
         let response = decoder.problemResponse(
@@ -68,11 +66,8 @@ extension RequestHandler {
     }
 
     func noteDelay(of endpoint: Endpoint, _ status: HTTPStatus, since start: MonotonicTime) {
-        var delay: Milliseconds { loop.now.milliseconds(since: start) + loop.backlog.wait }
-        if endpoint == .hold, status == .created || status == .conflict {
-            gate.noteHoldAnswered(after: delay, at: loop.now)
-        } else if endpoint == .purchase, status == .ok {
-            gate.notePurchaseConfirmed(after: delay, at: loop.now)
-        }
+        guard endpoint == .hold, status == .created || status == .conflict else { return }
+        let delay = loop.now.milliseconds(since: start) + loop.backlog.wait
+        gate.noteHoldAnswered(after: delay, at: loop.now)
     }
 }
