@@ -23,6 +23,8 @@ import { clockTime, saleState, words } from "./words.js";
 
 /** The server's word that a turn is over has to be there when it is asked for. */
 const turnGraceMs = 2_000;
+/** Longer than the time between two polls of the event. */
+const turnCheckMs = 40_000;
 
 /** The view again, from what is remembered: as after a reload. */
 const reopen = () => dispatchEvent(new HashChangeEvent("hashchange"));
@@ -149,13 +151,13 @@ export class Sale {
     for (const { request, error } of this.#refusals) {
       await this.#refused(request, error).catch(() => this.#tell(explain(error)));
     }
-    seats.follow((what, data) => {
+    seats.follow((what, data, isPolled) => {
       if (what === "seats") {
         view.update();
         this.picker.update();
         this.choice.offerShift();
       }
-      if (what === "event") this.#eventChanged(data).catch(() => {});
+      if (what === "event") this.#eventChanged(data, isPolled).catch(() => {});
       // A waiting room was opened meanwhile. It has to wait for those who are about to pay.
       const isNewLine = what === "queue" && data.state !== "off" && until === undefined;
       if (isNewLine && !this.#baskets.size && !this.#isDraft) reopen();
@@ -178,16 +180,19 @@ export class Sale {
     return note;
   }
 
-  async #eventChanged(event) {
+  async #eventChanged(event, isPolled = false) {
     const prices = (one) => JSON.stringify([one.prices, one.ticket_types ?? []]);
     const needsView = prices(event) !== prices(this.event) || (this.#isDraft && event.waiting_room);
+    // No cache knows a buyer's turn, so polls ask for it only if that may matter.
+    const asksForTurn = this.#until && (!isPolled || event.status !== this.event.status
+      || Math.abs(Date.parse(this.#until) - serverTime()) < turnCheckMs);
     this.event = event;
     if (needsView) reopen();
     // The server is releasing their holds. A payment shows its own end.
     for (const basket of this.#baskets.values()) {
       if (event.status === "cancelled" && basket.canChange) this.#end(basket);
     }
-    if (this.#until) this.#until = await endOfTurn(event.event_id, this.#until);
+    if (asksForTurn) this.#until = await endOfTurn(event.event_id, this.#until);
   }
 
   /** Takes up what is remembered: baskets of earlier visits and of other tabs. */

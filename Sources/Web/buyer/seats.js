@@ -3,9 +3,13 @@ import { call, fetchAnywhere, pause, Refusal } from "../common/api.js";
 
 export const free = 0, held = 1, booked = 2, blocked = 3;
 const letters = "AHBX";
-const pollEveryMs = 10_000;
-/** An edge keeps a map for this long. */
-const mapLifeMs = 5_000;
+/** A map from an edge is less than four seconds old, so the page's is less than ten. */
+const pollEveryMs = 6_000;
+/** In a crowd, only every fifth poll reads the event too, because it rarely changes. */
+const pollsPerEvent = 5;
+/** The least time until the next attempt at a stream, after one, two, and more refusals. */
+const backoffMs = [30_000, 60_000, 120_000];
+const lastingStatuses = [401, 403, 404, 410];
 
 export class Seats {
   /** The state of each seat, by its number. */
@@ -17,6 +21,10 @@ export class Seats {
   /** Whether to read the event once a stream is open. Streams repeat only the seats' changes. */
   mayHaveMissedEvent = document.hidden;
   #eventsTold = 0;
+  #refusals = 0;
+  #polls = 0;
+  /** When the map has to be read again if there is no stream, by `performance.now()`. */
+  #pollAt = performance.now() + pollEveryMs;
 
   /** @param {string} [key] for staff, whose pages also work where sales aren't open */
   constructor(event, venue, key) {
@@ -56,6 +64,7 @@ export class Seats {
   /**
    * Calls `tell(what, data)` until the signal comes: `seats` with the numbers of those that have
    * changed, or with null when any may have; `event` and `queue` with what the API sends.
+   * A polled `event` may be unchanged, and comes with `true` as a third argument.
    * `refused` comes with a `Refusal` if the map may no longer be read. While `mayStream` returns
    * false, this polls.
    */
@@ -63,10 +72,10 @@ export class Seats {
     while (!signal.aborted) {
       const visit = await whileVisible(signal);
       try {
-        while (!mayStream()) await pause(mapLifeMs).then(() => this.#poll(tell, visit));
+        while (!mayStream()) await this.#poll(tell, visit, true);
         await this.#stream(tell, visit);
       } catch (error) {
-        if ([401, 403, 404, 410].includes(error.status)) tell("refused", error);
+        if (lastingStatuses.includes(error.status)) tell("refused", error);
         // The tab is hidden, the node has ended, or the network: what was missed is told later.
       }
       this.mayHaveMissedEvent = true;
@@ -85,13 +94,30 @@ export class Seats {
     });
     const { ok, status, headers } = response;
     if (ok && this.mayHaveMissedEvent) this.#catchUp(tell, signal).catch(() => {});
-    if (ok) return this.#read(response.body, tell);
+    if (ok) {
+      this.#refusals = 0;
+      return this.#read(response.body, tell).finally(() => {
+        // A crowd's streams end together, but its polls shouldn't come together.
+        this.#pollAt = performance.now() + pollEveryMs * (1 - Math.random() / 2);
+      });
+    }
     if (![429, 503].includes(status)) throw new Refusal(status, await response.json());
-    // As many follow events as may at this node: look now and then, and try again.
-    await this.#poll(tell, signal).catch(() => {});
-    // A node that is only starting names a shorter time. So does a 429, but that lasts.
-    const named = status === 503 && Number(headers.get("Retry-After"));
-    return pause(named * 1_000 || pollEveryMs);
+    // A node that is only starting names a short time. So does a 429, but that lasts.
+    const namedMs = status === 503 ? Number(headers.get("Retry-After")) * 1_000 : 0;
+    if (namedMs > 0 && namedMs < pollEveryMs) {
+      if (this.#pollAt < performance.now() + namedMs + 2_000) await this.#poll(tell, signal, true);
+      return pause(namedMs);
+    }
+    const leastMs = backoffMs[Math.min(this.#refusals, backoffMs.length - 1)];
+    this.#refusals += 1;
+    const until = performance.now() + leastMs * (1 + Math.random());
+    while (performance.now() < until) {
+      this.#polls += 1;
+      await this.#poll(tell, signal, this.#polls % pollsPerEvent === 0).catch((error) => {
+        if (signal.aborted || lastingStatuses.includes(error.status)) throw error;
+      });
+    }
+    return undefined;
   }
 
   /** @param {(what: string, data: unknown) => void} tell @param {AbortSignal} signal */
@@ -101,14 +127,18 @@ export class Seats {
     if (told === this.#eventsTold) tell("event", body);
   }
 
-  /** Reads all that a stream would have sent. */
-  async #poll(tell, signal) {
+  /** Waits until it is time, and reads what a stream would have sent. An edge caches all of it. */
+  async #poll(tell, signal, readsEvent = false) {
+    await pause(this.#pollAt - performance.now());
+    signal.throwIfAborted();
+    this.#pollAt = performance.now() + pollEveryMs;
     const read = async (path) =>
       (await call("GET", path, { headers: this.authorization, signal, patienceMs: 0 })).body;
     await this.load(signal);
     tell("seats", null);
-    const event = await read(`/events/${this.event}`);
-    tell("event", event);
+    if (!readsEvent) return;
+    const event = await read(`/events/${this.event}?cached=true`);
+    tell("event", event, true);
     if (event.waiting_room) tell("queue", await read(`/events/${this.event}/queue`));
   }
 
