@@ -2,6 +2,8 @@ import HTTPProtocol
 import Inventory
 import NodeCore
 import Primitives
+import SystemIO
+import Telemetry
 import Testing
 
 @testable import NodeRuntime
@@ -10,14 +12,10 @@ private func event(_ number: Int) -> EventID {
     EventID(group: .first, shard: ShardID(1), bits: UInt128(number))
 }
 
-private let layout = Layout(
-    sections: [
-        LayoutSection(
-            id: "S", name: "S", color: nil,
-            rows: [LayoutRow(id: "A", seats: .range(first: 1, last: 3))])
-    ], hash: 1)
-
-private func seats(of event: EventID) -> Answer {
+private func seats(of event: EventID, count: Int, revision: UInt32) -> Answer {
+    let row = LayoutRow(id: "A", seats: .range(first: 1, last: .init(count)))
+    let layout = Layout(
+        sections: [LayoutSection(id: "S", name: "S", color: nil, rows: [row])], hash: 1)
     let content = CreateEvent(
         event: event, owner: "o", bodyHash: 0, name: "N",
         venue: VenueID(group: .first, shard: .system, bits: 1),
@@ -25,25 +23,30 @@ private func seats(of event: EventID) -> Answer {
         prices: [SectionPrice(section: "*", amount: 1)],
         ttl: HoldTTL(minSeconds: 1, defaultSeconds: 1, maxSeconds: 1), maxSeatsPerUser: nil)
     let view = EventView(
-        content: EventContent(event: content, layout: layout, createdAt: .zero), revision: .zero)
-    return .seatMap(
-        SeatMapView(event: view, asOf: .zero, states: [.available, .held, .available]))
+        content: EventContent(event: content, layout: layout, createdAt: .zero),
+        revision: Revision(.init(revision)))
+    let state: SeatState = revision % 2 == 0 ? .available : .held
+    var map = SeatMapView(event: view, asOf: .zero, states: Array(repeating: state, count: count))
+    map.versions = Array(repeating: revision, count: count)
+    return .seatMap(map)
 }
 
 extension HandlerStage {
     /// Answers every request for seats, starting with the request at this index.
-    fileprivate func tellSeats(from start: Int = 0) {
+    fileprivate func tellSeats(from start: Int = 0, count: Int = 3, revision: UInt32 = 0) {
         for number in start..<node.submitted.count {
             switch node.submitted[number].operation {
             case .read(.seatMap(let event, _), _), .read(.followedSeats(let event), _):
-                answer(number, seats(of: event))
+                answer(number, seats(of: event, count: count, revision: revision))
             default: continue
             }
         }
     }
 
     /// Opens streams of events, as many as there are connections for, and keeps them open.
-    fileprivate func follow(_ count: Int, _ event: (Int) -> EventID) throws -> [WireClient] {
+    fileprivate func follow(
+        _ count: Int, seats: Int = 3, _ event: (Int) -> EventID
+    ) throws -> [WireClient] {
         let clients = try (0..<count).map { number in
             let client = try WireClient(self)
             try client.send(["GET /events/\(event(number).text)/stream"])
@@ -51,7 +54,7 @@ extension HandlerStage {
         }
         var told = node.submitted.count
         turn {
-            tellSeats(from: told)
+            tellSeats(from: told, count: seats)
             told = node.submitted.count
             for client in clients { client.receive() }
             return clients.allSatisfy { $0.status != nil }
@@ -81,6 +84,33 @@ extension HandlerStage {
             }
             #expect(other.responses.map(\.status) == [200])
         }
+    }
+
+    /// The first snapshot takes the budget of fifteen seconds.
+    @Test func httpThreadsShareOneStreamBudget() throws {
+        let stage = try HandlerStage(.onTwoLoops, ["stream_bytes_per_second_max": "65536"])
+        let first = try stage.follow(1, seats: 1_000_000) { _ in event(1) }
+        let others = try stage.follow(12, seats: 1_000_000) { _ in event(1) }
+        #expect(first[0].status == 200 && others.allSatisfy { $0.status == 503 })
+    }
+
+    @Test func aHotEventsStreamsEndAndNewOnesAreRefusedWithoutTheCore() throws {
+        let clock = ManualClock()
+        let stage = try HandlerStage(
+            .onTheNodesThread, ["stream_bytes_per_second_max": "65536"], clock: .manual(clock))
+        let clients = try stage.follow(5, seats: 500) { _ in event(1) }
+        #expect(clients.allSatisfy { $0.status == 200 })
+        for revision in 1...20 as ClosedRange<UInt32> {
+            let told = stage.node.submitted.count
+            clock.advance(by: Milliseconds(150))
+            stage.turn()
+            stage.tellSeats(from: told, count: 500, revision: revision)
+        }
+        try #require(stage.metrics.followers.value == 0)
+        let asked = stage.node.submitted.count
+        #expect(try stage.follow(1) { _ in event(1) }[0].await(1).first?.retryAfter == "10")
+        #expect(stage.node.submitted.count == asked)
+        #expect(try stage.follow(1) { _ in event(2) }[0].status == 200)
     }
 
     /// A chain of theatres has thousands of events, and each has a subscriber.

@@ -1,5 +1,6 @@
 import NodeCore
 import Primitives
+import SystemIO
 import Testing
 
 @testable import NodeRuntime
@@ -39,6 +40,36 @@ import Testing
         #expect(stage.node.submitted.count <= 9)
         // The core answers none of the reads, so the others time out.
         #expect(readers[29].await(1).map(\.status) == [503])
+    }
+
+    /// Sends these requests, and returns when the handler has read them all.
+    private func readers(of paths: [String], at stage: HandlerStage) throws -> [WireClient] {
+        try paths.map { path in
+            let reader = try WireClient(stage)
+            try reader.send(["GET /healthz", "GET \(path)"])
+            reader.await(1)
+            stage.turn()
+            return reader
+        }
+    }
+
+    @Test func equalListsOfEventsShareTheNextQueryOfTheCore() throws {
+        let stage = try HandlerStage(.onTheNodesThread, clock: .manual(ManualClock()))
+        let readers = try readers(of: (0..<60).map { "/events?limit=\(1 + $0 % 2)" }, at: stage)
+        let page = Answer.events(EventPage(events: [], next: nil))
+        for number in 0..<8 { stage.answer(number, page) }
+        stage.turn { stage.node.submitted.count > 8 }
+        try #require(stage.node.submitted.count == 10)
+        stage.answer(8, page)
+        for handler in stage.handlers { handler.abandon() }
+        let expected = (0..<60).map { $0 < 8 || $0 % 2 == 0 ? 200 : 503 }
+        #expect(readers.compactMap { $0.await(2).last?.status } == expected)
+    }
+
+    @Test func aListOfEventsOvertakesWaitingSearches() throws {
+        let stage = try HandlerStage(.onTheNodesThread, clock: .manual(ManualClock()))
+        _ = try readers(of: (0..<20).map { "/events?q=a\($0)" } + ["/events"], at: stage)
+        #expect(stage.node.submitted.count == 9)
     }
 
     @Test func cheapReadsDoNotWaitBehindExpensiveOnes() {

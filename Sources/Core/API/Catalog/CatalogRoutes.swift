@@ -55,6 +55,7 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let query = try request.query()
                 var events = try query.eventQuery()
+                request.incoming.isSearch = !events.words.isEmpty
                 // Releases ignored this parameter, so other values still mean nothing.
                 events.hasUnlisted = (try? query.text("listed")) == "any"
                 guard events.hasUnlisted else { return try request.read(.events(events), query) }
@@ -70,9 +71,14 @@ extension RouteGroup {
             },
             Route(
                 .readEvent, .get, "/events/{id}", for: .buyer, "Read an event",
-                [.read, .long, .tagged, .forDoor], answers: [.json(.ok, .event)]
+                [.read, .long, .tagged, .forDoor],
+                query: [DescribedParameter("cached", .oneOf(["true"]))],
+                answers: [.json(.ok, .event)]
             ) { request, _ throws(Problem) in
-                try request.read(.event(try request.id(.event)))
+                let event: EventID = try request.id(.event)
+                let query = try request.query()
+                request.incoming.acceptsCached = (try? query.text("cached")) == "true"
+                return try request.read(.event(event), query)
             },
             Route(
                 .amendEvent, .patch, "/events/{id}", for: .organizer,

@@ -45,7 +45,8 @@ extension Rendering {
         }
         return conditional(
             tag, revision: event.revision,
-            cacheControl: configuration.cacheControl("no-cache")
+            cacheControl: configuration.cacheControl(
+                incoming.acceptsCached ? "max-age=1, stale-while-revalidate=1" : "no-cache")
         ) { .json(.event, event) }
     }
 

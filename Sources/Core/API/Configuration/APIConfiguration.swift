@@ -53,7 +53,7 @@ package struct APIConfiguration: Equatable, Sendable {
     /// How long caches may keep a seat map: 5…15.
     package var seatMapMaxAgeSeconds: Int = 5
     /// How much longer they may show it while they fetch a newer one.
-    package var seatMapStaleSeconds: Int = 10
+    package var seatMapStaleSeconds: Int = 1
     /// The shortest time between two renderings of an event's map.
     package var seatMapInterval: Milliseconds = Milliseconds(100)
     /// How many events' rendered maps are kept, and how many seats these may have together. A seat

@@ -179,8 +179,11 @@ extension ResponseRenderer {
 }
 
 extension APIConfiguration {
+    /// Shared caches get less time, because the pages' polling adds to a map's age.
     fileprivate var seatMapCacheControl: HTTPHeaderValue {
-        cacheControl(
-            "max-age=\(seatMapMaxAgeSeconds), stale-while-revalidate=\(seatMapStaleSeconds)")
+        let shared = hasPublicCatalog ? "s-maxage=\(seatMapMaxAgeSeconds - 4), " : ""
+        return cacheControl(
+            "max-age=\(seatMapMaxAgeSeconds), \(shared)"
+                + "stale-while-revalidate=\(seatMapStaleSeconds)")
     }
 }

@@ -61,6 +61,10 @@ package struct Incoming: Sendable {
     package internal(set) var event: EventID?
     package internal(set) var consistency = Consistency.local
     var seatMapForm = SeatMapForm.full
+    /// Whether the client accepts an event from a cache.
+    var acceptsCached = false
+    /// Whether a list of events has to compare their names.
+    package internal(set) var isSearch = false
     var wantsOrderHistory = false
     /// How long a reader of the feed waits for the next change. Set by decoding.
     package internal(set) var changesWait = Milliseconds.zero

@@ -17,6 +17,7 @@ package final class ConnectionAllowance: Sendable {
     }
 
     var isExhausted: Bool { connections.areTaken }
+    var hasRoomForLive: Bool { !live.areTaken }
 
     /// Reserves room for one connection. Returns false if there is none.
     func take() -> Bool { connections.take() }

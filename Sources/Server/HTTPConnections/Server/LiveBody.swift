@@ -22,6 +22,8 @@ package struct LivePiece: Sendable {
         self.chunk = chunk
     }
 
+    package var byteCount: Int { plain.count }
+
     fileprivate func bytes(_ framing: StreamFraming) -> [UInt8] {
         framing == .chunked ? chunk : plain
     }
@@ -87,6 +89,8 @@ extension Pipeline {
 }
 
 extension HTTPServer {
+    package var hasRoomForLive: Bool { allowance.hasRoomForLive }
+
     /// Reserves a slot for a live body, which `begin` uses. Returns false if all slots are taken.
     /// The client should then retry later, because ordinary requests need room too.
     package func reserveLive() -> Bool { allowance.takeLive() }

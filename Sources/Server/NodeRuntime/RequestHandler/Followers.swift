@@ -6,7 +6,7 @@ import SystemIO
 
 /// The clients on one loop that follow the seats of events. Changes are batched, encoded once per
 /// event, and sent to a few clients per turn, so that other work doesn't wait. With many followers,
-/// a round takes longer, and the next one carries more changes.
+/// or little `StreamBudget`, a round takes longer, and the next one carries more changes.
 final class Followers {
     private final class Audience {
         let event: EventID
@@ -55,6 +55,7 @@ final class Followers {
 
     private let loop: EventLoop
     private let server: HTTPServer<RequestHandler>
+    private let budget: StreamBudget
     private let ask: (EventID, Incoming) -> Void
     private var audiences: [EventID: Audience] = [:]
     /// The audiences in the order in which the core is queried, and the next one's index. An
@@ -72,6 +73,9 @@ final class Followers {
     private static let silenceMax = Milliseconds.seconds(15)
     /// After this long without contact, another node may know more than this one.
     private static let stalenessLimit = Milliseconds.seconds(10)
+    /// A round that lacks budget looks again after the first time, and ends after the second.
+    private static let budgetInterval = Milliseconds(20)
+    private static let budgetWaitMax = Milliseconds.seconds(1)
     private static let notifiedAtOnceMax = 256
     /// The core is queried for this many events at a time, or a sixteenth of all if that is more.
     private static let queriedAtOnceMax = 256
@@ -80,21 +84,27 @@ final class Followers {
     /// - Parameter ask: queries the core for the event's seats, and leads to `tell` or `end`.
     init(
         _ loop: EventLoop, _ server: HTTPServer<RequestHandler>, bytesMax: Int,
-        ask: @escaping (EventID, Incoming) -> Void
+        budget: StreamBudget, ask: @escaping (EventID, Incoming) -> Void
     ) {
         self.loop = loop
         self.server = server
         self.bytesMax = bytesMax
+        self.budget = budget
         self.ask = ask
     }
 
     /// The seats' states, twice as text for newcomers and once as a map, and the last changes.
     private static func bytes(for view: SeatMapView) -> Int { 4_096 + 6 * view.states.count }
 
+    /// Whether a new client has a chance, so that it is worth querying the core.
+    func mayAdmit(to event: EventID) -> Bool {
+        server.hasRoomForLive && budget.admitsStream(of: event, at: loop.now)
+    }
+
     /// Reserves room for one more client and its event. If it succeeds, you must call `add`.
     func reserveRoom(for event: EventID, _ view: SeatMapView) -> Bool {
         (audiences[event] != nil || bytes + Self.bytes(for: view) <= bytesMax)
-            && server.reserveLive()
+            && mayAdmit(to: event) && server.reserveLive()
     }
 
     /// Sends the seat map to a new subscriber, for which room is reserved.
@@ -102,7 +112,9 @@ final class Followers {
         guard server.begin(at: place, with: incoming.streamResponse) else { return }
         let audience =
             audiences[event] ?? begin(Audience(event, incoming, view, at: loop.now))
-        guard send(audience.beginning(for: incoming), to: place) else { return }
+        let piece = audience.beginning(for: incoming)
+        budget.spend(piece.byteCount, at: loop.now)
+        guard send(piece, to: place) else { return }
         count += 1
         if case .telling = audience.round {
             audience.newcomers.append(place)
@@ -131,6 +143,7 @@ final class Followers {
             return
         }
         audience.toldAt = loop.now
+        budget.demand(piece.count, times: audience.places.count, for: event, at: loop.now)
         audience.round = .telling(LivePiece(piece), count: 0)
         goOn(audience)
     }
@@ -162,7 +175,13 @@ final class Followers {
 
     private func goOn(_ audience: Audience) {
         guard case .telling(let piece, let told) = audience.round else { return }
-        let end = min(told + Self.notifiedAtOnceMax, audience.places.count)
+        let due = min(Self.notifiedAtOnceMax, audience.places.count - told)
+        guard
+            let granted = budget.grant(
+                piece.byteCount, times: due, for: audience.event, at: loop.now),
+            granted == due || loop.now < audience.toldAt + Self.budgetWaitMax
+        else { return self.end(audience.event) }
+        let end = told + granted
         var kept = told
         for place in audience.places[told..<end] where send(piece, to: place) {
             audience.places[kept] = place
@@ -172,7 +191,8 @@ final class Followers {
         count -= end - kept
         if kept < audience.places.count {
             audience.round = .telling(piece, count: kept)
-            loop.schedule(after: .zero) { [weak self] in self?.goOn(audience) }
+            let delay = granted < due ? Self.budgetInterval : .zero
+            loop.schedule(after: delay) { [weak self] in self?.goOn(audience) }
         } else {
             audience.places += audience.newcomers
             audience.newcomers = []

@@ -52,6 +52,12 @@ struct ReadTurns<Read> {
     mutating func spend(from start: MonotonicTime, to end: MonotonicTime, in lane: Int) {
         let span = min(end.nanoseconds - start.nanoseconds, Self.stepNanosecondsMax)
         lanes[lane].nanoseconds = max(span, lanes[lane].nanoseconds / 8 * 7)
+        rest(from: start, to: end, in: lane)
+    }
+
+    /// Records work for a lane that says nothing about the cost of its next read.
+    mutating func rest(from start: MonotonicTime, to end: MonotonicTime, in lane: Int) {
+        let span = min(end.nanoseconds - start.nanoseconds, Self.stepNanosecondsMax)
         guard span >= Self.sliceNanoseconds else { return }
         restsUntil = MonotonicTime(nanoseconds: max(restsUntil, end).nanoseconds + span)
         lanes[lane].restsUntil = restsUntil

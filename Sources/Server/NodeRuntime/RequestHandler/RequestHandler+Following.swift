@@ -64,6 +64,16 @@ extension RequestHandler {
         if let next { ask(next, for: request) } else { finish(request.table, for: request) }
     }
 
+    /// Refuses a new stream for which there is no room, without querying the core.
+    func refusesStream(_ request: PendingRequest) -> Bool {
+        let incoming = request.incoming
+        guard incoming.endpoint == .followEvent, case .client = request.origin,
+            let event = incoming.event, followers?.mayAdmit(to: event) == false
+        else { return false }
+        finish(incoming.streamRefusal, incoming, request.origin, since: request.startedAt)
+        return true
+    }
+
     /// Sends the seat map to a new subscriber, or its changes to all subscribers.
     /// - Returns: false if the reply isn't for a subscription.
     func follows(_ request: PendingRequest, _ reply: Reply) -> Bool {

@@ -10,25 +10,45 @@ struct LongRead {
     /// Nil for metrics, which need no core.
     var operation: Operation?
     var request: PendingRequest
+    var group: SharedLists.Group?
 }
 
 extension ReadTurns {
-    /// Linearizable reads have lanes of their own, because they also wait for a leader.
     static var forEndpoints: ReadTurns {
         ReadTurns(limits: Endpoint.allCases.flatMap { [$0.readsAtOnceMax, $0.readsAtOnceMax] })
     }
 }
 
-extension Incoming {
-    fileprivate var lane: Int { Int(endpoint.rawValue) * 2 + (consistency == .local ? 0 : 1) }
+extension PendingRequest {
+    /// Each endpoint has a second lane for the reads that would hold up its others: linearizable
+    /// ones, which also wait for a leader, searches for events, and new streams.
+    fileprivate var lane: Int {
+        var isSlow = incoming.consistency != .local || incoming.isSearch
+        if incoming.endpoint == .followEvent, case .client = origin { isSlow = true }
+        return Int(incoming.endpoint.rawValue) * 2 + (isSlow ? 1 : 0)
+    }
 }
 
 /// Many large reads at once must not keep the sale waiting.
 extension RequestHandler {
     func takeTurn(_ read: LongRead) {
-        let lane = read.request.incoming.lane
+        if refusesStream(read.request) { return }
+        let lane = read.request.lane
         if turns.begin(in: lane, at: loop.now) { return begin(read) }
         if !turns.wait(read, in: lane, at: loop.now) { refuse(read) }
+    }
+
+    func shareTurn(_ operation: Operation, for request: PendingRequest) {
+        guard let group = sharedLists.join(request) else { return }
+        takeTurn(LongRead(operation: operation, request: request, group: group))
+    }
+
+    /// Answers the requests that have shared this one's turn.
+    func answerGroup(of request: PendingRequest, with reply: Reply) {
+        guard let group = sharedLists.underWay.removeValue(forKey: reply.id) else { return }
+        let start = loop.exactNow
+        for other in group.requests { receiveIfRoom(reply, for: other) }
+        turns.rest(from: start, to: loop.exactNow, in: request.lane)
     }
 
     /// Unread answers to slow clients may take a share of the spare memory. Their arrays may have
@@ -54,12 +74,15 @@ extension RequestHandler {
     /// Refuses the reads that are still waiting.
     func abandonWaitingReads() {
         for read in turns.next(at: MonotonicTime(nanoseconds: .max)).refused { refuse(read) }
+        let requests = sharedLists.underWay.values.flatMap(\.requests)
+        sharedLists.underWay = [:]
+        for request in requests { respond(to: request, with: .unavailable(.noLeader)) }
     }
 
     /// Ends a read's turn with `answer`, which makes the response.
     func endTurn(of request: consuming PendingRequest, _ answer: (PendingRequest) -> Void) {
         request.hasTurn = false
-        let (lane, start) = (request.incoming.lane, loop.exactNow)
+        let (lane, start) = (request.lane, loop.exactNow)
         answer(request)
         turns.spend(from: start, to: loop.exactNow, in: lane)
         turns.end(in: lane)
@@ -68,14 +91,19 @@ extension RequestHandler {
     private func begin(_ read: LongRead) {
         var request = read.request
         guard let operation = read.operation else { return endTurn(of: request, sendMetrics) }
+        if refusesStream(request) { return turns.end(in: request.lane) }
         request.hasTurn = true
-        let (lane, start) = (request.incoming.lane, loop.exactNow)
-        submit(operation, for: request)
+        let (lane, start) = (request.lane, loop.exactNow)
+        if let group = read.group { sharedLists.close(group) }
+        submit(operation, for: request, sharedWith: read.group)
         turns.spend(from: start, to: loop.exactNow, in: lane)
     }
 
     private func refuse(_ read: LongRead) {
-        respond(to: read.request, with: .unavailable(.overloaded))
+        if let group = read.group { sharedLists.close(group) }
+        for request in [read.request] + (read.group?.requests ?? []) {
+            respond(to: request, with: .unavailable(.overloaded))
+        }
     }
 
     private func sendMetrics(to request: PendingRequest) {

@@ -31,6 +31,7 @@ package final class RequestHandler {
     @exclusivity(unchecked) var pending: PendingRequests
     @exclusivity(unchecked) var gate = HoldGate()
     @exclusivity(unchecked) var turns = ReadTurns<LongRead>.forEndpoints
+    var sharedLists = SharedLists()
     /// Whether a timer will end the loop's wait, for the reads in `turns`.
     var isWakeupScheduled = false
     var keys = HandlerKeys()
@@ -49,6 +50,7 @@ package final class RequestHandler {
     var feedReaderCount = 0
     /// The number of clients that are receiving a public list.
     var listReaderCount = 0
+    private let streams: StreamBudget
     private(set) var followers: Followers?
     /// This handler's share of the gauge of followers.
     private var countedFollowers = 0
@@ -84,13 +86,13 @@ package final class RequestHandler {
 
     /// - Parameters:
     ///   - number: this handler's index among its node's handlers.
-    ///   - limiter: shared by all of a node's request handlers.
+    ///   - limiter, streams: shared by all of a node's request handlers.
     ///   - node: not retained. It must live as long as the request handler.
     init(
         number: Int, loop: EventLoop, configuration: NodeConfiguration,
         fixed: FixedDocuments? = nil, metrics: NodeMetrics, limiter: CallLimiter?,
         memory: MemoryBudget = MemoryBudget(), health: SharedHealth = SharedHealth(),
-        logger: Logger? = nil, node: any NodeInterface
+        streams: StreamBudget? = nil, logger: Logger? = nil, node: any NodeInterface
     ) {
         self.loop = loop
         decoder = RequestDecoder(configuration.api)
@@ -102,6 +104,8 @@ package final class RequestHandler {
         self.limiter = limiter
         self.memory = memory
         self.health = health
+        self.streams =
+            streams ?? StreamBudget(bytesPerSecond: configuration.streamBytesPerSecondMax)
         self.logger = logger
         self.node = node
         pending = PendingRequests(handler: number)
@@ -127,7 +131,8 @@ package final class RequestHandler {
     /// Begins to serve clients.
     package func serve(_ server: HTTPServer<RequestHandler>) {
         self.server = server
-        followers = Followers(loop, server, bytesMax: decoder.configuration.followedBytesMax) {
+        let bytesMax = decoder.configuration.followedBytesMax
+        followers = Followers(loop, server, bytesMax: bytesMax, budget: streams) {
             [weak self] event, incoming in
             guard let self else { return }
             ask(
@@ -213,6 +218,7 @@ package final class RequestHandler {
             }
             var request = PendingRequest(
                 incoming: incoming, origin: origin, body: body, startedAt: start, memory: memory)
+            if SharedLists.mayShare(incoming) { return shareTurn(operation, for: request) }
             guard takesSeats(of: operation, for: &request) else { return }
             ask(request.seats?.limiting(operation) ?? operation, for: request)
         }
@@ -227,10 +233,17 @@ package final class RequestHandler {
         submit(operation, for: request)
     }
 
-    func submit(_ operation: Operation, for request: PendingRequest) {
+    func submit(
+        _ operation: Operation, for request: PendingRequest,
+        sharedWith group: SharedLists.Group? = nil
+    ) {
         // The node may end before there is an answer.
-        if case .drained = state { return respond(to: request, with: .unavailable(.noLeader)) }
+        if case .drained = state {
+            for other in group?.requests ?? [] { respond(to: other, with: .unavailable(.noLeader)) }
+            return respond(to: request, with: .unavailable(.noLeader))
+        }
         let id = pending.insert(request)
+        if let group { sharedLists.underWay[id] = group }
         node.submit(ClientRequest(id: id, operation: request.attributed(operation)))
     }
 
@@ -327,10 +340,13 @@ extension RequestHandler: HandlerInterface {
             return
         }
         guard request.hasTurn else { return receive(reply, for: request) }
-        endTurn(of: request) {
-            hasRoomForOutput
-                ? receive(reply, for: $0) : respond(to: $0, with: .unavailable(.overloaded))
-        }
+        endTurn(of: request) { receiveIfRoom(reply, for: $0) }
+        answerGroup(of: request, with: reply)
+    }
+
+    func receiveIfRoom(_ reply: Reply, for request: PendingRequest) {
+        hasRoomForOutput
+            ? receive(reply, for: request) : respond(to: request, with: .unavailable(.overloaded))
     }
 
     private func receive(_ reply: Reply, for request: PendingRequest) {

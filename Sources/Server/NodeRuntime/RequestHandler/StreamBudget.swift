@@ -1,0 +1,98 @@
+import Inventory
+import Primitives
+import Synchronization
+
+/// The bytes that all streams of a node may send. Its threads share it, and supply the time.
+///
+/// A token bucket sets the hard limit. But streams shouldn't stay near that limit, because they
+/// take their time from the sale, and an edge serves a busy event's map for less. So when changes
+/// keep taking more than a quarter of the budget, the most expensive events become *hot*, and have
+/// no streams for a while.
+final class StreamBudget: Sendable {
+    private struct State {
+        /// Negative after a piece that was larger than what was left.
+        var bytes: Int
+        var filledAt = MonotonicTime.zero
+        /// The bytes of each event's recent changes. They are halved every second, so they add up
+        /// to two seconds of a steady flow.
+        var demands: [EventID: Int] = [:]
+        var hotUntil: [EventID: MonotonicTime] = [:]
+        var reviewedAt = MonotonicTime.zero
+    }
+
+    /// Counted for each piece, for the headers of its chunk and its packet.
+    private static let overheadBytes = 128
+    /// Larger pieces leave a quarter of the bucket to quiet events. New streams leave half of it.
+    private static let quietBytesMax = 1_024
+    private static let hotTime = Milliseconds.seconds(30)
+
+    private let bytesPerSecond: Int
+    private let burstBytes: Int
+    private let state: Mutex<State>
+
+    init(bytesPerSecond: Int) {
+        self.bytesPerSecond = bytesPerSecond
+        burstBytes = bytesPerSecond / 5
+        state = Mutex(State(bytes: bytesPerSecond / 5))
+    }
+
+    func admitsStream(of event: EventID, at now: MonotonicTime) -> Bool {
+        use(at: now) { $0.bytes > burstBytes / 2 && $0.hotUntil[event] == nil }
+    }
+
+    /// Pays for the first piece of a stream that was admitted.
+    func spend(_ bytes: Int, at now: MonotonicTime) {
+        use(at: now) { $0.bytes -= bytes + Self.overheadBytes }
+    }
+
+    /// Records that `count` clients are due a piece of this size.
+    func demand(_ bytes: Int, times count: Int, for event: EventID, at now: MonotonicTime) {
+        use(at: now) { $0.demands[event, default: 0] += (bytes + Self.overheadBytes) * count }
+    }
+
+    /// Pays for sending a piece to at most `count` clients.
+    /// - Returns: how many may get it now, or nil if the event is hot.
+    func grant(_ bytes: Int, times count: Int, for event: EventID, at now: MonotonicTime) -> Int? {
+        use(at: now) { state in
+            guard state.hotUntil[event] == nil else { return nil }
+            let spare = state.bytes - (bytes > Self.quietBytesMax ? burstBytes / 4 : 0)
+            let cost = bytes + Self.overheadBytes
+            let granted = spare > 0 ? min(count, max(1, spare / cost)) : 0
+            state.bytes -= granted * cost
+            return granted
+        }
+    }
+
+    private func use<Value: Sendable>(
+        at now: MonotonicTime, _ body: (inout State) -> Value
+    ) -> Value {
+        state.withLock { state in
+            // Another thread's time may be ahead of this one's.
+            if now > state.filledAt {
+                let span = now.milliseconds(since: state.filledAt)
+                let earned = Int(min(span, .seconds(3_600)).rawValue) * bytesPerSecond / 1_000
+                state.bytes = min(burstBytes, state.bytes + earned)
+                state.filledAt = state.filledAt + span
+            }
+            if now >= state.reviewedAt + .seconds(1) { review(&state, at: now) }
+            return body(&state)
+        }
+    }
+
+    private func review(_ state: inout State, at now: MonotonicTime) {
+        let idleSeconds = now.milliseconds(since: state.reviewedAt).rawValue / 1_000 - 1
+        state.reviewedAt = now
+        state.hotUntil = state.hotUntil.filter { $0.value > now }
+        var demands = state.demands.mapValues { $0 >> idleSeconds }
+        for event in state.hotUntil.keys { demands[event] = nil }
+        var excess = demands.values.reduce(0, +) - bytesPerSecond / 2
+        if excess > 0 {
+            let ranked = demands.sorted { ($0.value, $0.key) > ($1.value, $1.key) }
+            for (event, bytes) in ranked where excess > 0 {
+                state.hotUntil[event] = now + Self.hotTime
+                excess -= bytes
+            }
+        }
+        state.demands = demands.compactMapValues { $0 > Self.overheadBytes ? $0 / 2 : nil }
+    }
+}
