@@ -7,9 +7,9 @@ import { formerEvents, keepSession, session, userID } from "./memory.js";
 
 const tokenPlace = "holdfast/token";
 const former = formerEvents();
-/** The paths that the setting `open_reads` opens. */
-const openReads =
-  /^\/(groups|shop|events(\/\w+(\/seatmap|\/stream)?)?|venues\/\w+(\/drawing)?|orders\/\w+)(\?|$)/;
+/** The paths that need no token with the setting `open_reads`. */
+const openReads = new RegExp("^/(groups|shop|events(/\\w+(/(seatmap|stream|queue|wishes))?)?"
+  + "|venues/\\w+(/drawing)?|orders/\\w+)(\\?|$)");
 
 /** Takes a token from the end of the address, so that it isn't shared with the link. */
 export function takeToken() {

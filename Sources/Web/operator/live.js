@@ -4,6 +4,7 @@
 import { call, fetchAnywhere, pause } from "../common/api.js";
 
 const againAfterMs = 2_000;
+const pollEveryMs = 6_000;
 
 /** Calls `heard(name, data)` for each event, until `signal` is aborted. */
 export async function follow(event, key, signal, heard) {
@@ -15,7 +16,7 @@ export async function follow(event, key, signal, heard) {
       // This node has no room for another listener.
       if ([429, 503].includes(response.status)) {
         await poll(event, { headers, signal }, heard).catch(() => {});
-        await pause(10_000);
+        await pause(pollEveryMs - againAfterMs);
       }
     } catch {
       // Its node has ended, or another event was chosen.

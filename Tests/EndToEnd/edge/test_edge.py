@@ -138,15 +138,17 @@ def check_reading(cluster, port, event, revalidates):
     asked = answered(cluster, route, 200) - before
     expect({status for status, _, _ in answers} == {200}, "400 readers have a map")
     # HAProxy asks for each that comes before the first answer is there.
-    limit = (2 + (time.monotonic() - start) / 5) * (1 if revalidates else 20)
+    limit = (2 + time.monotonic() - start) * (1 if revalidates else 20)
     expect(asked <= limit, f"and cost the nodes {asked} requests")
     _, headers, body = answers[0]
     plain = Client(port).call("GET", path)
     expect(
         headers["Content-Encoding"] == "gzip" and not plain[1]["Content-Encoding"]
         and gzip.decompress(body) == plain[2], "a client that accepts gzip gets a compressed map")
-    status = Client(port).call("GET", path, If_None_Match=headers["ETag"])[0]
-    expect(status == 304, "a client that already has the map gets 304")
+    # The reader that refills HAProxy's cache gets the whole map.
+    wait_until(
+        lambda: Client(port).call("GET", path, If_None_Match=headers["ETag"])[0] == 304,
+        "304 for a client that already has the map")
     if revalidates:
         before = answered(cluster, route, 304)
         deadline = time.monotonic() + 120
@@ -430,6 +432,30 @@ def test_seat_maps_with_a_presale_code_are_not_cached(cluster, port, event):
     for _ in range(3):
         assert Client(port, STRANGER).call("GET", path)[0] == 200
     assert answered(cluster, route, 200) == before + 3
+
+
+@pytest.mark.parametrize(("path", "accept", "status"), [
+    ("/seatmap?include=availability", "application/octet-stream", 200),
+    ("/seatmap?include=availability", "application/json", 200),
+    ("?cached=true", "application/json", 200),
+    ("/wishes", "application/problem+json", 404),
+])
+def test_the_edge_answers_what_open_pages_repeat(cluster, port, event, path, accept, status):
+    route, client = "/events/{id}" + path.split("?")[0], Client(port)
+
+    def asked():
+        return answered(cluster, route, status) + answered(cluster, route, 304)
+
+    path, sent = f"/events/{event}{path}", {"Accept": accept, "Cache_Control": "max-age=0"}
+    tag = node(cluster, 1).call("GET", path, **sent)[1]["ETag"] or '"none"'
+    before, start = asked(), time.monotonic()
+    for _ in range(40):
+        assert client.call("GET", path, If_None_Match=tag, **sent)[0] in (status, 304)
+    assert asked() - before <= 2 + time.monotonic() - start
+    answer = client.call("GET", path, **sent)
+    assert (answer[0], answer[1]["Content-Type"]) == (status, accept)
+    if "seatmap" in path:
+        assert "s-maxage=1, stale-while-revalidate=1" in answer[1]["Cache-Control"]
 
 
 def test_event_streams_are_not_buffered(port, event):

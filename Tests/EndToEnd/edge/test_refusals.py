@@ -3,9 +3,11 @@
 import contextlib
 import http.server
 import threading
+import time
 
 import pytest
 from client import STRANGER, Client
+from cluster import wait_until
 from commands import PROGRAMS, run
 from edges import haproxy, nginx
 from ports import free_port
@@ -22,6 +24,8 @@ class Node(http.server.BaseHTTPRequestHandler):
         with contextlib.suppress(ConnectionError):
             self.send_response(503 if is_failing else 200)
             self.send_header("Cache-Control", "public, max-age=600")
+            if is_failing and "evt_hot" in self.path:
+                self.send_header("Retry-After", "10")
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
             self.wfile.write(b"" if self.command == "HEAD" else body)
@@ -79,3 +83,18 @@ def test_a_503_is_not_retried_and_the_node_stays_in_use(client, nodes, path):
     answers = [client.call("GET", path)[::2] for _ in range(9)]
     assert sorted(answers) == [(200, OK)] * 6 + [(503, FAILING)] * 3
     assert [len(node.calls) for node in nodes] == [3, 3, 3]
+
+
+def test_the_edge_repeats_the_refusal_of_a_stream_for_a_moment(client, nodes):
+    path = "/events/evt_hot/stream"
+    for node in nodes:
+        node.failing.add(path)
+    start = time.monotonic()
+    for _ in range(30):
+        status, headers, _ = client.call("GET", path)
+        assert (status, headers["Retry-After"]) == (503, "10")
+    assert sum(len(node.calls) for node in nodes) <= 2 + time.monotonic() - start
+    assert client.call("GET", "/events/evt_quiet/stream")[0] == 200
+    for node in nodes:
+        node.failing.clear()
+    wait_until(lambda: client.call("GET", path)[0] == 200, "a stream")
