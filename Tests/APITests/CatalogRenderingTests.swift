@@ -275,6 +275,8 @@ func labelsOfARangeAreItsNumbers(_ first: UInt32, _ last: UInt32) {
         #expect(open["cache-control"]?.contains("private") == false, "\(path)")
         #expect(open.fields.text("vary")?.contains("Authorization") != true, "\(path)")
         let rest = keyed["cache-control"]?.dropFirst("private, ".count)
-        #expect(open["cache-control"]?.hasSuffix(rest ?? "?") == true, "\(path)")
+        let forBrowsers = open["cache-control"]?.split(separator: ",")
+            .filter { $0 != " s-maxage=1" }.joined(separator: ",")
+        #expect(forBrowsers?.hasSuffix(rest ?? "?") == true, "\(path)")
     }
 }

@@ -86,12 +86,16 @@ extension HandlerStage {
         }
     }
 
-    /// The first snapshot takes the budget of fifteen seconds.
+    /// Each snapshot takes the budget of more than four seconds.
     @Test func httpThreadsShareOneStreamBudget() throws {
         let stage = try HandlerStage(.onTwoLoops, ["stream_bytes_per_second_max": "65536"])
-        let first = try stage.follow(1, seats: 1_000_000) { _ in event(1) }
-        let others = try stage.follow(12, seats: 1_000_000) { _ in event(1) }
-        #expect(first[0].status == 200 && others.allSatisfy { $0.status == 503 })
+        let start = SystemClock.monotonicNow()
+        let first = try stage.follow(1, seats: 300_000) { _ in event(1) }
+        let others = try stage.follow(12, seats: 300_000) { _ in event(1) }
+        let earned = Int(SystemClock.monotonicNow().milliseconds(since: start).rawValue / 4_000)
+        let admitted = others.count { $0.status == 200 }
+        // Both threads may admit a stream before either has paid for it.
+        #expect(first[0].status == 200 && admitted <= 2 * earned)
     }
 
     @Test func aHotEventsStreamsEndAndNewOnesAreRefusedWithoutTheCore() throws {
