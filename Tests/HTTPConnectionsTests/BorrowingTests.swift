@@ -23,6 +23,21 @@ struct BorrowingTests {
         #expect(server.client?.requestsUnderWay == 6)
     }
 
+    @Test func serverWaitsForALentDescriptorAndClosesNoClient() throws {
+        var loan = allowance.borrow()
+        let others = [allowance.borrow(), allowance.borrow()]
+        #expect((0..<255).allSatisfy { _ in allowance.take() })
+        let server = try TestServer(.atOnce, allowance)
+        let clients = try (0..<2).map { _ in try RawClient(server) }
+        server.turn { server.connectionCount == 1 }
+        server.pass(Milliseconds(600))
+        #expect(server.loop.registrationCount == 1, "a ready listener would keep the loop spinning")
+        _ = loan.take()
+        server.pass(Milliseconds(600))
+        server.turn { server.connectionCount == 2 }
+        withExtendedLifetime((others, clients)) {}
+    }
+
     @Test func failedConnectsAndTimeoutsReturnTheirDescriptors() throws {
         let closed = try ListeningSocket(at: .ipv4(0x7F02_0009, port: 0)).address
         let server = try ScriptedServer(after: [closed])

@@ -103,6 +103,17 @@ struct Checkout {
         #expect(checkout.cluster.provider.charges.count == 1)
     }
 
+    @Test func purchasesThatWaitForTheBankDoNotFillTheQueue() {
+        var checkout = Checkout { $0.queueDepthMax = 4 }
+        for _ in 0..<4 {
+            _ = checkout.beginPurchase(token: "tok_slow_6000")
+            checkout.cluster.run(for: Milliseconds(100))
+        }
+        #expect(checkout.cluster.core(checkout.leader).requestsUnderWay == 4)
+        let hold = checkout.sale.hold([2], key: "other", number: 9)
+        #expect(checkout.cluster.answer(to: hold).word == "held")
+    }
+
     @Test func theSameKeyWaitsForItsPayment() {
         var checkout = Checkout()
         let first = checkout.beginPurchase(token: "tok_slow_1000")

@@ -190,9 +190,11 @@ package struct NodeCore: Sendable {
     }
 
     /// Requests that have arrived and are not answered yet.
-    package var requestsUnderWay: Int {
-        proposals.count + reads.count + paymentWaiters.count + members.requestedChanges.count
-            + past.count
+    package var requestsUnderWay: Int { queueDepth + paymentWaiters.count }
+
+    /// The requests that count as load. Purchases that wait for a bank take nothing but memory.
+    package var queueDepth: Int {
+        proposals.count + reads.count + members.requestedChanges.count + past.count
     }
 
     /// How far a quorum's clocks were ahead of this node's at the last tick. Nil if too few were

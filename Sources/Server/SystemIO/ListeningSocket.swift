@@ -17,13 +17,13 @@ package struct ListeningSocket: ~Copyable, Sendable {
     /// Listens at the address, with `SO_REUSEADDR`, so that a restart does not wait for old
     /// connections to time out. Throws errno `EADDRINUSE` when another socket listens there. The
     /// kernel cuts the backlog to `net.core.somaxconn`.
-    package init(at address: SocketAddress, backlog: Int32 = 1_024) throws(SystemError) {
+    package init(at address: SocketAddress, backlog: Int32 = 4_096) throws(SystemError) {
         try self.init(at: [address], backlog: backlog)
     }
 
     /// Listens at all of a name's addresses that this machine has, because clients may try any of
     /// them first. Throws if it has none.
-    package init(at addresses: [SocketAddress], backlog: Int32 = 1_024) throws(SystemError) {
+    package init(at addresses: [SocketAddress], backlog: Int32 = 4_096) throws(SystemError) {
         var sockets: [BoundSocket] = []
         var unavailable: SystemError?
         for address in addresses {
@@ -64,7 +64,7 @@ package struct ListeningSocket: ~Copyable, Sendable {
     /// The first socket is bound without the option, so that a port in use is still an error. The
     /// option is set afterwards, which works because Linux's inet_csk_get_port checks it when the
     /// next socket binds. If the system refuses the option, both accept from one queue.
-    package func sibling(backlog: Int32 = 1_024) throws(SystemError) -> ListeningSocket {
+    package func sibling(backlog: Int32 = 4_096) throws(SystemError) -> ListeningSocket {
         var siblings: [BoundSocket] = []
         for socket in sockets {
             siblings.append(

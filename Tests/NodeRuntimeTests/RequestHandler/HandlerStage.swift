@@ -57,11 +57,11 @@ final class HandlerStage {
         metrics = NodeMetrics(shards: [], program: .running)
         let listener = try ListeningSocket(at: .ipv4(0x7F00_0001, port: 0))
         address = listener.address
-        let limiter = CallLimiter(configuration.callRules, metrics)
         let fixed = settings.isEmpty ? try Self.documents.get() : FixedDocuments(configuration)
+        let shared = SharedResources(
+            configuration, fixed: fixed, metrics: metrics, mailboxes: mailboxes)
         handler = RequestHandler(
-            number: 0, loop: loop, configuration: configuration, fixed: fixed, metrics: metrics,
-            limiter: limiter, memory: mailboxes.memory, node: node)
+            number: 0, loop: loop, configuration: configuration, shared: shared, node: node)
         handler.serve(node)
         handlers = [handler]
         switch threads {
@@ -75,8 +75,7 @@ final class HandlerStage {
             handlers += links as [any HandlerInterface]
             forwards = ForwardRouter(links)
             let loops = try HTTPLoop.all(
-                of: configuration, mailboxes, listener: listener, metrics: metrics,
-                limiter: limiter, fixed: fixed)
+                of: configuration, mailboxes, listener: listener, shared: shared)
             for (place, loop) in loops.enumerated() {
                 loopThreads.append(try HTTPLoop.start(place + 1, loop))
             }

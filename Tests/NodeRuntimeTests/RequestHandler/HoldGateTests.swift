@@ -38,6 +38,14 @@ import Testing
         #expect(!isClosed)
     }
 
+    @Test func slowDiskAndSlowBankTogetherRefuseNoHold() throws {
+        let rush = try Rush()
+        for _ in 0..<2 { try rush.submit(Rush.hold) }
+        for _ in 0..<140 { try rush.submit(Rush.purchase) }
+        try rush.answerTwoHoldsLate()
+        try rush.submit(Rush.hold)
+    }
+
     @Test func overloadedNodeRefusesHoldsButTakesPurchases() throws {
         let rush = try Rush()
         for _ in 0..<140 { try rush.submit(Rush.hold) }

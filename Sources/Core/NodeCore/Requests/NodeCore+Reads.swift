@@ -11,7 +11,7 @@ extension NodeCore {
             answer(request, .unavailable(.stale(staleness, max: max)), &effects)
             return
         }
-        if inventory.hasPast, requestsUnderWay >= configuration.queueDepthMax,
+        if inventory.hasPast, queueDepth >= configuration.queueDepthMax,
             !queries(for: operation).isEmpty
         {
             return answer(request, .unavailable(.overloaded), &effects)
@@ -22,7 +22,7 @@ extension NodeCore {
         // Something that was just created may not have reached this node yet. So the leader
         // confirms that it doesn't exist.
         if case .outcome(.refused(.notFound)) = found {
-            guard requestsUnderWay < configuration.queueDepthMax else {
+            guard queueDepth < configuration.queueDepthMax else {
                 return answer(request, .unavailable(.overloaded), &effects)
             }
             return reads.append(.read(request, operation))

@@ -6,7 +6,7 @@ import Wire
 extension NodeCore {
     /// Buyers' local reads and operators' requests are accepted however long the queue is.
     mutating func submit(_ request: ClientRequest, _ effects: inout Effects) {
-        let depth = requestsUnderWay
+        let depth = queueDepth
         // Below the smallest share, nothing is rejected, so the request's precedence isn't needed.
         let isFull =
             depth >= Precedence.backOffice.share(of: configuration.queueDepthMax)

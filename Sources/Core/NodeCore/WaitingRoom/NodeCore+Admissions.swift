@@ -21,7 +21,7 @@ extension NodeCore {
     /// constant rate, the number of waiting requests is proportional to their latency (Little's
     /// law), so this also reacts to slow disks and networks.
     private var sparePercent: UInt32 {
-        let waiting = requestsUnderWay - proposals.backgroundCount
+        let waiting = queueDepth - proposals.backgroundCount
         let requests = waiting * 100 / max(1, configuration.queueDepthMax / 4)
         let rows = writeBehind.backlogRows * 100 / max(1, configuration.writeBehindRowsMax)
         return UInt32(100 - min(100, max(requests, rows)))

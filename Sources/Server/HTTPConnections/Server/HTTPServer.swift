@@ -251,7 +251,11 @@ package final class HTTPServer<Service: HTTPService> {
 
     /// - Returns: whether another connection may be waiting.
     private func acceptOne() throws(SystemError) -> Bool {
-        guard allowance.take() else { return false }
+        guard allowance.take() else {
+            // The descriptors are lent out. They come back soon, so no client has to make room.
+            if !allowance.isExhausted { pauseAccepting() }
+            return false
+        }
         var isOpen = false
         defer { if !isOpen { allowance.giveBack() } }
         guard let socket = try listener.accept() else { return false }

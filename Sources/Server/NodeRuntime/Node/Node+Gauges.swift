@@ -25,7 +25,7 @@ extension Node {
         let events = core.inventory.eventCounts
         metrics.events[.live].set(Int64(events.live))
         metrics.events[.archived].set(Int64(events.archived))
-        metrics.queueDepth[.nodeMailbox].set(Int64(core.requestsUnderWay))
+        metrics.queueDepth[.nodeMailbox].set(Int64(core.queueDepth))
         metrics.queueDepth[.logWriter].set(Int64(logInbox.count))
         if let mesh { metrics.peers.show(mesh) }
         if isMember {

@@ -1,3 +1,4 @@
+import HTTPConnections
 import HTTPProtocol
 import NodeCore
 import NodeDirectory
@@ -13,10 +14,13 @@ enum PaymentTask: Sendable {
 
 extension PaymentClient {
     /// Nil if there is no payment program.
-    convenience init?(_ settings: PaymentSettings, on loop: EventLoop) {
+    convenience init?(
+        _ settings: PaymentSettings, on loop: EventLoop, _ allowance: ConnectionAllowance
+    ) {
         guard let url = settings.url.flatMap({ HTTPURL($0) }) else { return nil }
         self.init(
-            loop: loop, addresses: [], host: url.authority, connectionsMax: settings.callsMax)
+            loop: loop, addresses: [], host: url.authority, connectionsMax: settings.callsMax,
+            allowance: allowance)
     }
 
     /// - Parameter report: gets the task's result, if it has one, on the client's thread.

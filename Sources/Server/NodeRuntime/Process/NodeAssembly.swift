@@ -14,7 +14,7 @@ struct NodeAssembly {
     private let configuration: NodeConfiguration
     private let mailboxes: NodeMailboxes
     private let logger: Logger
-    private let metrics: NodeMetrics
+    private let shared: SharedResources
     private let random: PRNG
 
     init(
@@ -24,7 +24,9 @@ struct NodeAssembly {
         self.configuration = configuration
         self.mailboxes = mailboxes
         self.logger = logger
-        self.metrics = metrics
+        shared = SharedResources(
+            configuration, fixed: FixedDocuments(configuration), metrics: metrics,
+            mailboxes: mailboxes, logger: logger)
         var random = SecureRandom()
         self.random = PRNG(seed: random.nextUInt64())
     }
@@ -48,8 +50,8 @@ struct NodeAssembly {
             random: PRNG(seed: random.next()),
             at: loop.instant)
         let node = Node(
-            of: configuration.clusterID, loop: loop, core: core, logger: logger, metrics: metrics,
-            mailboxes: mailboxes,
+            of: configuration.clusterID, loop: loop, core: core, logger: logger,
+            metrics: shared.metrics, mailboxes: mailboxes,
             addresses: MemberAddresses(configuration), provider: try provider(loop))
         let peers = PeerMeshConfiguration(
             identity: recovered.identity.node,
@@ -62,12 +64,8 @@ struct NodeAssembly {
         let raft = try listen("raft_listen", configuration.raftListen)
         let http = try listen("http_listen", configuration.httpListen)
         let addresses = (http: http.addresses, raft: raft.addresses)
-        let limiter = CallLimiter(configuration.callRules, metrics)
-        let fixed = FixedDocuments(configuration)
         let handler = RequestHandler(
-            number: 0, loop: loop, configuration: configuration, fixed: fixed, metrics: metrics,
-            limiter: limiter, memory: mailboxes.memory, health: mailboxes.health, logger: logger,
-            node: node)
+            number: 0, loop: loop, configuration: configuration, shared: shared, node: node)
         handler.serve(node)
         var loops: [HandOver<HTTPLoop>] = []
         do throws(SystemError) {
@@ -75,11 +73,10 @@ struct NodeAssembly {
                 handler.serve(
                     try HTTPServer(
                         loop: loop, listener: http, limits: configuration.server,
-                        service: handler))
+                        allowance: shared.connections, service: handler))
             } else {
                 loops = try HTTPLoop.all(
-                    of: configuration, mailboxes, listener: http, metrics: metrics,
-                    limiter: limiter, fixed: fixed, logger: logger)
+                    of: configuration, mailboxes, listener: http, shared: shared)
             }
             let mesh = try PeerMesh(
                 loop: loop, configuration: peers, listener: raft, random: random, receiver: node)
@@ -98,7 +95,8 @@ struct NodeAssembly {
         let key = "payment_provider.url"
         let client: ProviderLink.Client? =
             mailboxes.payments.map { .onHTTPThread($0) }
-            ?? PaymentClient(configuration.payments, on: loop).map { .onThisThread($0) }
+            ?? PaymentClient(configuration.payments, on: loop, shared.connections)
+            .map { .onThisThread($0) }
         guard let url = HTTPURL(text), url.scheme == .http, let client else {
             throw configuration.unusable(key, text, "is not an address that this node can reach")
         }

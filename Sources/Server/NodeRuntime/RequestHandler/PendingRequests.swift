@@ -52,6 +52,7 @@ struct PendingRequests {
     private let firstGeneration = UInt64.random(in: 0..<1 << 31)
     private var slots: [(generation: UInt64, request: PendingRequest?)] = []
     private var free: [Int] = []
+    private(set) var purchaseCount = 0
 
     init(handler: Int) { self.handler = handler }
 
@@ -59,6 +60,7 @@ struct PendingRequests {
     var isEmpty: Bool { count == 0 }
 
     mutating func insert(_ request: PendingRequest) -> RequestID {
+        if request.incoming.endpoint == .purchase { purchaseCount += 1 }
         if let slot = free.popLast() {
             slots[slot].request = request
             return id(slot)
@@ -81,6 +83,7 @@ struct PendingRequests {
         else { return nil }
         slots[slot].generation += 1
         free.append(slot)
+        if request.incoming.endpoint == .purchase { purchaseCount -= 1 }
         return request
     }
 

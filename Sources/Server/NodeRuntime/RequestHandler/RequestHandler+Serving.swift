@@ -55,7 +55,8 @@ extension RequestHandler {
 
     /// This comes before a hold's token and body are read, so that a refusal costs little.
     func refusalUnderOverload(of head: RequestHead) -> HTTPResponse? {
-        let requests = pending.count + loop.backlog.count
+        // Purchases may be waiting for a bank, so they are no sign of a queue.
+        let requests = pending.count - pending.purchaseCount + loop.backlog.count
         guard gate.isClosed(requests: requests, at: loop.now), decoder.endpoint(of: head) == .hold
         else { return nil }
         metrics.holds[.unavailable].add()

@@ -86,27 +86,18 @@ package final class RequestHandler {
 
     /// - Parameters:
     ///   - number: this handler's index among its node's handlers.
-    ///   - limiter, streams: shared by all of a node's request handlers.
     ///   - node: not retained. It must live as long as the request handler.
     init(
-        number: Int, loop: EventLoop, configuration: NodeConfiguration,
-        fixed: FixedDocuments? = nil, metrics: NodeMetrics, limiter: CallLimiter?,
-        memory: MemoryBudget = MemoryBudget(), health: SharedHealth = SharedHealth(),
-        streams: StreamBudget? = nil, logger: Logger? = nil, node: any NodeInterface
+        number: Int, loop: EventLoop, configuration: NodeConfiguration, shared: SharedResources,
+        node: any NodeInterface
     ) {
         self.loop = loop
         decoder = RequestDecoder(configuration.api)
         tokens = TokenVerifier(configuration.api.tokenSecrets)
         renderer = ResponseRenderer(configuration.api)
-        let fixed = fixed ?? FixedDocuments(configuration)
-        (description, pages) = (fixed.description, fixed.pages)
-        self.metrics = metrics
-        self.limiter = limiter
-        self.memory = memory
-        self.health = health
-        self.streams =
-            streams ?? StreamBudget(bytesPerSecond: configuration.streamBytesPerSecondMax)
-        self.logger = logger
+        (description, pages) = (shared.fixed.description, shared.fixed.pages)
+        (metrics, logger, health) = (shared.metrics, shared.logger, shared.health)
+        (limiter, memory, streams) = (shared.limiter, shared.memory, shared.streams)
         self.node = node
         pending = PendingRequests(handler: number)
         forwardTimeout = max(.seconds(10), configuration.core.purchaseTimeout + .seconds(5))
@@ -122,10 +113,8 @@ package final class RequestHandler {
         loop: EventLoop, configuration: NodeConfiguration, fixed: FixedDocuments,
         metrics: NodeMetrics, node: any NodeInterface
     ) {
-        self.init(
-            number: 0, loop: loop, configuration: configuration, fixed: fixed, metrics: metrics,
-            limiter: CallLimiter(configuration.callRules, metrics),
-            node: node)
+        let shared = SharedResources(configuration, fixed: fixed, metrics: metrics)
+        self.init(number: 0, loop: loop, configuration: configuration, shared: shared, node: node)
     }
 
     /// Begins to serve clients.

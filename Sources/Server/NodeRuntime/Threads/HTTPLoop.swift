@@ -3,7 +3,6 @@ import HTTPConnections
 import NodeCore
 import Primitives
 import SystemIO
-import Telemetry
 
 /// A thread for clients, with its own event loop, server and request handler. It shares its port
 /// with the other loops, and reaches the node through mailboxes. One thread creates it, and another
@@ -23,18 +22,15 @@ final class HTTPLoop {
     /// Creates all of a node's loops. They share the listener's port and one connection limit.
     static func all(
         of configuration: NodeConfiguration, _ mailboxes: NodeMailboxes,
-        listener: consuming ListeningSocket, metrics: NodeMetrics, limiter: CallLimiter?,
-        fixed: FixedDocuments, logger: Logger? = nil
+        listener: consuming ListeningSocket, shared: SharedResources
     ) throws(SystemError) -> [HandOver<HTTPLoop>] {
-        let allowance = ConnectionAllowance(connectionsMax: configuration.server.connectionsMax)
         var loops: [HandOver<HTTPLoop>] = []
         func add(_ listener: consuming ListeningSocket) throws(SystemError) {
             loops.append(
                 HandOver(
                     try HTTPLoop(
                         loops.count + 1, configuration, mailboxes, listener: listener,
-                        allowance: allowance, metrics: metrics, limiter: limiter, fixed: fixed,
-                        logger: logger)))
+                        shared: shared)))
         }
         for _ in 1..<mailboxes.loops.count { try add(try listener.sibling()) }
         try add(listener)
@@ -44,25 +40,23 @@ final class HTTPLoop {
     /// - Parameter number: starts at 1, because the node's own request handler is 0.
     private init(
         _ number: Int, _ configuration: NodeConfiguration, _ mailboxes: NodeMailboxes,
-        listener: consuming ListeningSocket, allowance: ConnectionAllowance,
-        metrics: NodeMetrics, limiter: CallLimiter?, fixed: FixedDocuments, logger: Logger?
+        listener: consuming ListeningSocket, shared: SharedResources
     ) throws(SystemError) {
         let mailbox = mailboxes.loops[number - 1]
         loop = try EventLoop(wakeup: mailbox.wakeup)
         inbox = mailbox.inbox
         node = NodeLink(mailboxes)
         handler = RequestHandler(
-            number: number, loop: loop, configuration: configuration, fixed: fixed,
-            metrics: metrics, limiter: limiter, memory: mailboxes.memory, health: mailboxes.health,
-            logger: logger, node: node)
+            number: number, loop: loop, configuration: configuration, shared: shared, node: node)
         if number == 1, let inbox = mailboxes.payments {
-            payments = PaymentClient(configuration.payments, on: loop).map { (inbox, $0) }
+            payments = PaymentClient(configuration.payments, on: loop, shared.connections)
+                .map { (inbox, $0) }
         }
         handler.serve(node)
         handler.serve(
             try HTTPServer(
                 loop: loop, listener: listener, limits: configuration.server,
-                allowance: allowance, service: handler))
+                allowance: shared.connections, service: handler))
     }
 
     /// Starts the thread. When its mailbox is closed, it sends what is left, and then ends.
