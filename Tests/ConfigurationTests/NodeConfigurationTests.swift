@@ -234,10 +234,21 @@ import Testing
     }
 }
 
-@Test func httpThreadsFollowTheProcessorsUnlessTheyAreSet() throws {
-    #expect(
-        [1, 2, 3, 4, 8, 96].map(NodeConfiguration.httpLoops(forProcessors:)) == [0, 0, 1, 2, 4, 4])
-    #expect(
-        try load().httpLoops == NodeConfiguration.httpLoops(forProcessors: usableProcessorCount))
+@Test func httpThreadsFollowProcessorsAndMemoryUnlessTheyAreSet() throws {
+    func loops(_ processors: Int, _ bytes: Int = 8 << 30) -> Int {
+        NodeConfiguration.httpLoops(processors: processors, memoryBytes: bytes)
+    }
+    #expect([1, 2, 3, 4, 8, 96].map { loops($0) } == [0, 0, 1, 2, 4, 4])
+    #expect([loops(8, 900 << 20), loops(8, 2 << 30)] == [0, 2])
+    let usual = try load()
+    #expect(usual.httpLoops == loops(usableProcessorCount, usual.memoryLimit))
     #expect(try load(["http_loops": "0"]).httpLoops == 0)
+}
+
+@Test func theDefaultHTTPThreadsFollowAsManyEventsAsOneThread() throws {
+    for loops in ["0", "4"] {
+        var configuration = try load(["http_loops": loops])
+        configuration.fitBuffers(into: 4 << 30)
+        #expect(configuration.api.followedBytesMax == 128 << 20)
+    }
 }

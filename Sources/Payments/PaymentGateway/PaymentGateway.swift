@@ -86,9 +86,15 @@ package final class PaymentGateway {
         notices = PaymentNotifier(
             loop: loop, secret: configuration.nodeSecret, urls: configuration.nodes,
             eventPrefix: "evt_\(Base32.encode(random.nextUInt128()))", limits: limits)
+        // The nodes' connections must leave descriptors for the calls. With TLS, each takes three.
+        var serverLimits = HTTPServerLimits()
+        let files = (try? ProcessUsage.descriptorsMax()) ?? .max
+        let ownFiles = 64 + limits.connectionsMax + 3 * configuration.limits.connectionsMax
+        serverLimits.connectionsMax = min(
+            serverLimits.connectionsMax, max(files / 3, files - ownFiles))
         server = try HTTPServer(
             loop: loop, listener: try ListeningSocket(at: configuration.listen),
-            limits: HTTPServerLimits(), service: self)
+            limits: serverLimits, service: self)
         reviewer = Reviewer(
             loop: loop, adapter: adapter, runner: runner, nodeCount: configuration.nodes.count
         ) {

@@ -1,4 +1,4 @@
-"""Answers of 503 that an edge must pass on, from three scripted nodes."""
+"""What an edge does with refusals and slow answers, from three scripted nodes."""
 
 import contextlib
 import http.server
@@ -20,10 +20,13 @@ class Node(http.server.BaseHTTPRequestHandler):
         is_failing = self.path in self.server.failing
         if self.path != "/readyz":
             self.server.calls.append((self.command, self.path, self.headers["Authorization"]))
+        is_slow = "evt_slow" in self.path
+        if is_slow:
+            self.server.may_answer.wait(60)
         body = FAILING if is_failing else OK
         with contextlib.suppress(ConnectionError):
             self.send_response(503 if is_failing else 200)
-            self.send_header("Cache-Control", "public, max-age=600")
+            self.send_header("Cache-Control", f"public, max-age={1 if is_slow else 600}")
             if is_failing and "evt_hot" in self.path:
                 self.send_header("Retry-After", "10")
             self.send_header("Content-Length", str(len(body)))
@@ -40,8 +43,9 @@ class Node(http.server.BaseHTTPRequestHandler):
 def nodes():
     with contextlib.ExitStack() as stack:
         nodes = [http.server.ThreadingHTTPServer(("127.0.0.1", free_port()), Node) for _ in "123"]
+        may_answer = threading.Event()
         for node in nodes:
-            node.calls, node.failing = [], set()
+            node.calls, node.failing, node.may_answer = [], set(), may_answer
             threading.Thread(target=node.serve_forever, args=[0.01], daemon=True).start()
             stack.callback(node.shutdown)
         yield nodes
@@ -98,3 +102,24 @@ def test_the_edge_repeats_the_refusal_of_a_stream_for_a_moment(client, nodes):
     for node in nodes:
         node.failing.clear()
     wait_until(lambda: client.call("GET", path)[0] == 200, "a stream")
+
+
+@pytest.mark.parametrize("client", ["nginx"], indirect=True)
+@pytest.mark.parametrize("path", ["/events/evt_slow/seatmap", "/events/evt_slow?cached=true"])
+def test_only_one_poll_waits_for_a_slow_node(client, nodes, path):
+    may_answer = nodes[0].may_answer
+    may_answer.set()
+    assert client.call("GET", path)[0] == 200
+    may_answer.clear()
+
+    def poll():
+        first = Client(client.connection.port, tls=False)
+        while not may_answer.wait(0.05):
+            first.call("GET", path)
+
+    threading.Thread(target=poll, daemon=True).start()
+    try:
+        wait_until(lambda: sum(len(node.calls) for node in nodes) > 1, "a poll at a node")
+        assert client.call("GET", path)[0] == 200
+    finally:
+        may_answer.set()

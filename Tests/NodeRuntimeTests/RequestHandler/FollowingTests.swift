@@ -98,13 +98,30 @@ extension HandlerStage {
         #expect(first[0].status == 200 && admitted <= 2 * earned)
     }
 
+    @Test func newStreamsWaitForTheBudget() throws {
+        let clock = ManualClock()
+        let stage = try HandlerStage(
+            .onTheNodesThread, ["stream_bytes_per_second_max": "65536"], clock: .manual(clock))
+        let first = try stage.follow(1, seats: 30_000) { _ in event(1) }
+        let second = try WireClient(stage)
+        try second.send(["GET /healthz", "GET /events/\(event(1).text)/stream"])
+        second.await(1)
+        for _ in 0..<10 {
+            let told = stage.node.submitted.count
+            clock.advance(by: Milliseconds(100))
+            stage.turn()
+            stage.tellSeats(from: told, count: 30_000)
+        }
+        #expect(first[0].status == 200 && stage.metrics.followers.value == 2)
+    }
+
     @Test func aHotEventsStreamsEndAndNewOnesAreRefusedWithoutTheCore() throws {
         let clock = ManualClock()
         let stage = try HandlerStage(
             .onTheNodesThread, ["stream_bytes_per_second_max": "65536"], clock: .manual(clock))
         let clients = try stage.follow(5, seats: 500) { _ in event(1) }
         #expect(clients.allSatisfy { $0.status == 200 })
-        for revision in 1...20 as ClosedRange<UInt32> {
+        for revision in 1...30 as ClosedRange<UInt32> {
             let told = stage.node.submitted.count
             clock.advance(by: Milliseconds(150))
             stage.turn()

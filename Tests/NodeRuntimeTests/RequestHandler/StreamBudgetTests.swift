@@ -23,7 +23,7 @@ import Testing
     @Test func snapshotsAndChangesTogetherStayWithinTheStreamBudget() {
         var sent = 0
         for time in 0..<1_000 {
-            for _ in 0..<10 where budget.admitsStream(of: event(1), at: at(time)) {
+            for _ in 0..<10 where budget.hasRoomForStream(at: at(time)) {
                 budget.spend(60_000, at: at(time))
                 sent += 60_000
             }
@@ -43,9 +43,16 @@ import Testing
             #expect(round(of: 99, bytes: 80, streams: 1_500, at: time) == 1_500)
         }
         #expect(streams.allSatisfy { $0 == 0 })
-        #expect(!budget.admitsStream(of: event(0), at: at(6_000)))
-        #expect(budget.admitsStream(of: event(99), at: at(6_000)))
-        #expect(budget.admitsStream(of: event(0), at: at(40_000)))
+        #expect(budget.isHot(event(0), at: at(6_000)))
+        #expect(!budget.isHot(event(99), at: at(6_000)))
+        #expect(!budget.isHot(event(0), at: at(40_000)))
+    }
+
+    @Test func oneLargeChangeDoesNotMakeAnEventHot() {
+        _ = round(of: 1, bytes: 20_000, streams: 1_200, at: 0)
+        for time in stride(from: 1_000, to: 5_000, by: 500) {
+            #expect(round(of: 1, bytes: 80, streams: 1_200, at: time) == 1_200)
+        }
     }
 
     @Test func aBusyEventWithFewListenersKeepsItsStreams() {

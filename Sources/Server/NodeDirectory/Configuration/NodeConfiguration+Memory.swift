@@ -19,7 +19,9 @@ extension NodeConfiguration {
         let share = bytesMax / 32 / max(1, httpLoops)
         server.outputBytesTotalMax = min(server.outputBytesTotalMax, 2 * share)
         server.inputBytesTotalMax = max(share, min(bytesMax / 32, 2 * api.venueBodyBytesMax))
-        api.followedBytesMax = min(api.followedBytesMax, share)
+        // All threads follow the same events, so a divided share would allow fewer events.
+        let followedShare = min(bytesMax / 32, share * Self.defaultHTTPLoopsMax)
+        api.followedBytesMax = min(api.followedBytesMax, followedShare)
         api.documentBytesCachedMax = min(api.documentBytesCachedMax, share)
         api.seatMapSeatsCachedMax = min(api.seatMapSeatsCachedMax, share / 16)
     }

@@ -156,6 +156,7 @@ extension NodeConfiguration {
     private mutating func readHTTP(
         _ root: inout ConfigurationObject
     ) throws(ConfigurationError) {
+        httpLoops = Self.httpLoops(processors: usableProcessorCount, memoryBytes: memoryLimit)
         try root.read("http_loops", 0...64, into: &httpLoops)
         try root.read("http_connections_max", 16...1_000_000, into: &server.connectionsMax)
         try root.read(

@@ -38,7 +38,7 @@ package struct NodeConfiguration: Equatable, Sendable {
     /// The rate limit for creating or downloading a snapshot.
     package var snapshotBytesPerSecondMax = 64 << 20
     /// Threads that parse and answer requests. With 0, the node's own thread does that.
-    package var httpLoops = NodeConfiguration.httpLoops(forProcessors: usableProcessorCount)
+    package var httpLoops = 0
     /// The budget that all streams of seats share.
     package var streamBytesPerSecondMax = 20_000_000
     /// How long a node keeps serving after it is told to stop.
@@ -60,10 +60,13 @@ package struct NodeConfiguration: Equatable, Sendable {
     package var shardCount: Int { api.shardCount }
 
     /// The node's thread needs one processor, and its log and files need another. Four HTTP threads
-    /// bring it more writes than it can decide, and each keeps its own rendered seat maps.
-    package static func httpLoops(forProcessors count: Int) -> Int {
-        count <= 2 ? 0 : min(count / 2, 4)
+    /// bring it more writes than it can decide. Each has its own seat maps, and malloc maps 64 MiB
+    /// for it, so a small memory gets fewer.
+    package static func httpLoops(processors: Int, memoryBytes: @autoclosure () -> Int) -> Int {
+        processors <= 2 ? 0 : min(processors / 2, memoryBytes() >> 30, defaultHTTPLoopsMax)
     }
+
+    static let defaultHTTPLoopsMax = 4
 
     /// The peer protocol versions of the release that this node acts as.
     package var peerVersions: ProtocolVersionRange {

@@ -98,7 +98,7 @@ final class Followers {
 
     /// Whether a new client has a chance, so that it is worth querying the core.
     func mayAdmit(to event: EventID) -> Bool {
-        server.hasRoomForLive && budget.admitsStream(of: event, at: loop.now)
+        server.hasRoomForLive && !budget.isHot(event, at: loop.now)
     }
 
     /// Reserves room for one more client and its event. If it succeeds, you must call `add`.

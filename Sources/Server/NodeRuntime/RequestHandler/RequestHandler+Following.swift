@@ -10,6 +10,9 @@ extension RequestHandler {
     /// How often long polls are checked for changes, and how many may wait.
     private static let feedInterval = Milliseconds(100)
     private static let feedReadersMax = 1_000
+    /// The budget for new streams refills in this time.
+    private static let streamRetryInterval = Milliseconds(100)
+    private static let streamWaitMax = Milliseconds.seconds(2)
 
     /// Requests a table's next page, or checks again for the change that a reader awaits.
     /// - Returns: false if the answer is complete.
@@ -64,13 +67,24 @@ extension RequestHandler {
         if let next { ask(next, for: request) } else { finish(request.table, for: request) }
     }
 
-    /// Refuses a new stream for which there is no room, without querying the core.
-    func refusesStream(_ request: PendingRequest) -> Bool {
+    /// Refuses a new stream for which there is no room, without querying the core. If only the
+    /// budget is used up, the stream waits, because thousands reconnect at once after a restart.
+    /// - Returns: false if the request may go on now.
+    func holdsBackStream(_ request: PendingRequest) -> Bool {
         let incoming = request.incoming
         guard incoming.endpoint == .followEvent, case .client = request.origin,
-            let event = incoming.event, followers?.mayAdmit(to: event) == false
+            let event = incoming.event, let followers
         else { return false }
-        finish(incoming.streamRefusal, incoming, request.origin, since: request.startedAt)
+        let hasChance = followers.mayAdmit(to: event)
+        if hasChance, streams.hasRoomForStream(at: loop.now) { return false }
+        guard hasChance, loop.now < request.startedAt + Self.streamWaitMax else {
+            finish(incoming.streamRefusal, incoming, request.origin, since: request.startedAt)
+            return true
+        }
+        loop.schedule(after: Self.streamRetryInterval) { [weak self] in
+            self?.take(
+                incoming, [], from: request.origin, since: request.startedAt, isRepeated: true)
+        }
         return true
     }
 
@@ -89,6 +103,7 @@ extension RequestHandler {
             respond(to: request, with: .unavailable(.noLeader))
             return true
         }
+        if holdsBackStream(request) { return true }
         switch request.origin {
         case .followers: followers.tell(view, of: event)
         case .client(let place) where followers.reserveRoom(for: event, view):

@@ -32,7 +32,7 @@ extension PendingRequest {
 /// Many large reads at once must not keep the sale waiting.
 extension RequestHandler {
     func takeTurn(_ read: LongRead) {
-        if refusesStream(read.request) { return }
+        if holdsBackStream(read.request) { return }
         let lane = read.request.lane
         if turns.begin(in: lane, at: loop.now) { return begin(read) }
         if !turns.wait(read, in: lane, at: loop.now) { refuse(read) }
@@ -91,7 +91,7 @@ extension RequestHandler {
     private func begin(_ read: LongRead) {
         var request = read.request
         guard let operation = read.operation else { return endTurn(of: request, sendMetrics) }
-        if refusesStream(request) { return turns.end(in: request.lane) }
+        if holdsBackStream(request) { return turns.end(in: request.lane) }
         request.hasTurn = true
         let (lane, start) = (request.lane, loop.exactNow)
         if let group = read.group { sharedLists.close(group) }

@@ -50,7 +50,7 @@ package final class RequestHandler {
     var feedReaderCount = 0
     /// The number of clients that are receiving a public list.
     var listReaderCount = 0
-    private let streams: StreamBudget
+    let streams: StreamBudget
     private(set) var followers: Followers?
     /// This handler's share of the gauge of followers.
     private var countedFollowers = 0

@@ -16,6 +16,8 @@ final class StreamBudget: Sendable {
         /// The bytes of each event's recent changes. They are halved every second, so they add up
         /// to two seconds of a steady flow.
         var demands: [EventID: Int] = [:]
+        /// The events that had too large a demand at the last review, and what was left of it.
+        var suspects: [EventID: Int] = [:]
         var hotUntil: [EventID: MonotonicTime] = [:]
         var reviewedAt = MonotonicTime.zero
     }
@@ -36,8 +38,12 @@ final class StreamBudget: Sendable {
         state = Mutex(State(bytes: bytesPerSecond / 5))
     }
 
-    func admitsStream(of event: EventID, at now: MonotonicTime) -> Bool {
-        use(at: now) { $0.bytes > burstBytes / 2 && $0.hotUntil[event] == nil }
+    func isHot(_ event: EventID, at now: MonotonicTime) -> Bool {
+        use(at: now) { $0.hotUntil[event] != nil }
+    }
+
+    func hasRoomForStream(at now: MonotonicTime) -> Bool {
+        use(at: now) { $0.bytes > burstBytes / 2 }
     }
 
     /// Pays for the first piece of a stream that was admitted.
@@ -86,10 +92,15 @@ final class StreamBudget: Sendable {
         var demands = state.demands.mapValues { $0 >> idleSeconds }
         for event in state.hotUntil.keys { demands[event] = nil }
         var excess = demands.values.reduce(0, +) - bytesPerSecond / 2
+        let suspects = exchange(&state.suspects, with: [:])
         if excess > 0 {
             let ranked = demands.sorted { ($0.value, $0.key) > ($1.value, $1.key) }
             for (event, bytes) in ranked where excess > 0 {
-                state.hotUntil[event] = now + Self.hotTime
+                // One large change, such as a block of many seats, doesn't make an event hot.
+                if let rest = suspects[event], bytes > rest + rest / 4 {
+                    state.hotUntil[event] = now + Self.hotTime
+                }
+                state.suspects[event] = bytes / 2
                 excess -= bytes
             }
         }
