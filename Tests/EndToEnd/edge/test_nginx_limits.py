@@ -63,7 +63,7 @@ def test_limits_are_raised_once_however_they_are_written(shop, events):
     done = shop.raise_limits()
     assert done.returncode == 0 and "only 2400 open files" in done.stdout
     assert limits(run(*shop.nginx, "-Tq")) == [2000, 2400, 512, 750]
-    assert "\tmulti_accept on;" in main.read_text()
+    assert "\tmulti_accept on;" in main.read_text() and "\tepoll_events 2000;" in main.read_text()
     before = files(shop)
     assert shop.raise_limits().returncode == 0 and files(shop) == before
 
@@ -71,7 +71,7 @@ def test_limits_are_raised_once_however_they_are_written(shop, events):
 def test_the_owners_higher_limits_stay(shop):
     main = shop.etc / "nginx.conf"
     text = "worker_rlimit_nofile 99999;\n" + main.read_text().replace(" 768;", " 40000;")
-    text = text.replace("events {", "events { multi_accept off;")
+    text = text.replace("events {", "events { multi_accept off; epoll_events 50000;")
     main.write_text(text := text.replace("http {", "http { server_names_hash_bucket_size 1024;"))
     done = shop.raise_limits()
     assert done.returncode == 0 and main.read_text() == text
