@@ -145,6 +145,24 @@
     case bounceNotPassedBack = "bounce-not-passed-back"
     /// An exchange brings back an address that was corrected.
     case correctionLost = "correction-lost"
+    /// An exchange between events misses a correction that comes after its commit.
+    case reportLacksCorrection = "report-lacks-correction"
+    /// No order counts a refund once its creditor's event is forgotten.
+    case forgottenDebtUncounted = "forgotten-debt-uncounted"
+    /// An event owes a refund itself, although a forgotten event is making it.
+    case forgottenRefundFails = "forgotten-refund-fails"
+    /// Removing an order's holder leaves the names of other users who had the order.
+    case creditorNotErased = "creditor-not-erased"
+    /// Seats pay for those of an event with another currency.
+    case currenciesMixed = "currencies-mixed"
+    /// The right amount in the wrong currency pays for seats.
+    case foreignMoneyTaken = "foreign-money-taken"
+    /// A node without the former provider's program declines that provider's open payments.
+    case lostProgramDeclines = "lost-program-declines"
+    /// A restored cluster refunds money that was refunded after its backup.
+    case earlierRefundsIgnored = "earlier-refunds-ignored"
+    /// A wish gets its offer at once, although its sender may hold no more seats.
+    case offerBeyondQuota = "offer-beyond-quota"
     /// A key of one organization acts on another's sales.
     case organizationIgnored = "organization-ignored"
     /// An erasure ends after the first shard.

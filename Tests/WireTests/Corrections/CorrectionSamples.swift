@@ -34,6 +34,8 @@ extension CommandSamples {
         CommandForms("6a18edf", "pledgeForPayment", late, { .moveStep($0) }).with(),
         CommandForms("6a18edf", "observePayment", report, { .observePayment($0) })
             .only(["pledged": { $0.isPledged = true }]),
+        CommandForms("unreleased", "observePayment", report, { .observePayment($0) })
+            .only(["inherited": { $0.inherited = Annotations(reference: "r") }]),
         CommandForms(
             "6a18edf", "refundMove",
             MoveStep(order: id(1), hold: id(2), .refund(number: 3, amount: 4)),

@@ -34,13 +34,22 @@ extension CommandSamples {
             CommandForms("772d743", "beginCheckout", checkout, { .beginPayment($0) })
                 .only(["reservation": { $0.isReservation = true }]),
             CommandForms("unreleased", "beginCheckout", checkout, { .beginPayment($0) })
-                .only(["expected amount": { $0.expectedAmount = -500 }]),
+                .only([
+                    "expected amount": { $0.expectedAmount = -500 },
+                    "inherited": { $0.inherited = Annotations(reference: "r") },
+                ]),
             CommandForms("unreleased", "bookPaid", booking, { .bookPaid($0) })
-                .only(["expected amount": { $0.expectedAmount = 500 }]),
+                .only([
+                    "expected amount": { $0.expectedAmount = 500 },
+                    "inherited": { $0.inherited = Annotations(reference: "r") },
+                ]),
             CommandForms("772d743", "settlePayment", report, { .settlePayment($0) })
                 .only(["method": { $0.method = "cash" }]),
             CommandForms("unreleased", "settlePayment", report, { .settlePayment($0) })
-                .only(["expected amount": { $0.expectedAmount = 500 }]),
+                .only([
+                    "expected amount": { $0.expectedAmount = 500 },
+                    "inherited": { $0.inherited = Annotations(reference: "r") },
+                ]),
             CommandForms(
                 "unreleased", "settleRefund",
                 ObserveRefund(refund: id(2), reference: "r", word: .paidOut), { .observeRefund($0) }

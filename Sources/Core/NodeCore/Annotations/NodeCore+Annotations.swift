@@ -7,6 +7,12 @@ extension NodeCore {
         members.featureLevel.hasAnnotations ? annotations?.readable(at: members.featureLevel) : nil
     }
 
+    /// Nil unless the command pays for an exchange between events.
+    @inline(__always) mutating func inheritance(of command: Command) -> Annotations? {
+        if case .shard(_, .hold) = command { return nil }
+        return inventory.inheritance(of: command, after: proposals.changesOfInheritance)
+    }
+
     /// The command of an exchange between events has a copy of the old order's name. An erasure
     /// that is under way could end before that copy arrives, so its next step has to come first.
     func stepOfErasure(of user: String) -> Command? {

@@ -57,9 +57,6 @@ extension NodeCore {
             let names = [holder, command.annotations?.holder].compactMap { $0?.name?.lowercased() }
             if names.first == names.last { command.annotations?.holder?.email = holder?.email }
         }
-        if isOurs(payment.hold) {
-            command.annotations = inventory.withCorrections(command.annotations, for: payment.hold)
-        }
         switch payment.form {
         case .token(let token):
             if !takesOwnPayments { command.token = token }

@@ -56,6 +56,9 @@ extension NodeCore {
             return reads.append(.plan(request, operation))
         }
         switch plan(operation) {
+        // A former leader may have corrected the old order.
+        case .propose(let command) where !knowsAllCommitted && inheritance(of: command) != nil:
+            reads.append(.plan(request, operation))
         case .propose(let command):
             let waiter = waiter(for: operation, request)
             guard let outcome = knownOutcome(of: command) else {
@@ -141,6 +144,7 @@ extension NodeCore {
     mutating func enqueue(
         _ command: Command, _ waiter: Waiter, _ effects: inout Effects
     ) {
+        let command = inheritance(of: command).map { command.inheriting($0) } ?? command
         let bytes = CommandBatch.encodedBytesMax(of: command)
         guard bytes <= Self.batchBytesMax else {
             // No entry could ever carry this command, however long the client waits.
@@ -249,10 +253,11 @@ extension NodeCore {
 
 extension WriteOperation {
     /// Whether a new leader must first apply what former leaders have committed. They may have
-    /// stored a request under its first idempotency key, revoked the requester's API key, or erased
-    /// a name that an exchange would copy.
+    /// stored a request under its first idempotency key, revoked the requester's API key, erased a
+    /// name that an exchange would copy, or freed seats that a wish would get at once.
     fileprivate var needsAllCommitted: Bool {
         if case .hold(let hold) = self { return hold.options?.exchange != nil }
+        if case .feature(.wishes(.make(let wish))) = self { return wish.isBeyondQuota }
         if case .remembered = self { return true }
         guard case .by(let requester, let operation) = self else { return false }
         return requester.issuedKey != nil || operation.needsAllCommitted

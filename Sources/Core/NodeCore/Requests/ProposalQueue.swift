@@ -18,6 +18,7 @@ package struct ProposalQueue: Sendable {
     private struct Proposal: Sendable {
         var position: LogPosition
         var waiters: [Waiter]
+        var changesOfInheritance: [Command] = []
     }
 
     /// A proposal from a leadership that has ended.
@@ -80,6 +81,13 @@ package struct ProposalQueue: Sendable {
     var hasImports: Bool { !imports.isEmpty }
     /// Commands that have to let the sale go first.
     package var backgroundCount: Int { background.count }
+
+    /// The corrections and erasures that aren't applied yet, in the order of the log.
+    var changesOfInheritance: [Command] {
+        var proposals = proposals
+        return proposals.popAll().flatMap(\.changesOfInheritance)
+            + commands.filter(\.changesInheritance)
+    }
 
     /// - Parameter bytes: at least the command's size in an entry.
     package mutating func append(_ command: Command, _ waiter: Waiter, bytes: Int) {
@@ -146,7 +154,10 @@ package struct ProposalQueue: Sendable {
 
     /// Called when the oldest `count` commands went into the log as one entry.
     package mutating func proposed(at position: LogPosition, count: Int) {
-        proposals.append(Proposal(position: position, waiters: Array(waiters[..<count])))
+        proposals.append(
+            Proposal(
+                position: position, waiters: Array(waiters[..<count]),
+                changesOfInheritance: commands[..<count].filter { $0.changesInheritance }))
         waitersInFlight += count
         hasGatheredBackground = false
         bytesGathered -= bytes[..<count].reduce(0, +)

@@ -21,6 +21,8 @@ package struct BeginPayment: Hashable, Sendable {
     /// The price that the buyer was shown. If the hold has another one, no payment starts.
     package var expectedAmount: Int64?
     @Rare package var annotations: Annotations?
+    /// See `Command.inheriting`.
+    @Rare package var inherited: Annotations?
     package init(
         hold: HoldID, key: String, token: String, provider: String, payment: PaymentID,
         order: OrderID, deadline: Milliseconds, deadlineRule: DeadlineRule = .cancel
@@ -40,6 +42,7 @@ package struct BeginPayment: Hashable, Sendable {
     ) throws(Visitor.Fault) {
         try visitor.added(1, "reservation", &isReservation, since: .eleventh)
         try visitor.added(2, "expected_amount", &expectedAmount, since: .twelfth)
+        try visitor.added(3, "inherited", &inherited, since: .twelfth)
     }
 }
 
@@ -79,6 +82,8 @@ package struct ObservePayment: Hashable, Sendable {
     package var cause: DeclineCause
     /// Whether the seats of another event that the hold replaces were pledged for this payment.
     package var isPledged = false
+    /// See `Command.inheriting`.
+    @Rare package var inherited: Annotations?
     package init(
         payment: PaymentID, status: Status, amount: Int64, currency: String, reference: String,
         refund: RefundID, cause: DeclineCause = .declined
@@ -90,6 +95,12 @@ package struct ObservePayment: Hashable, Sendable {
         self.currency = currency
         self.reference = reference
         self.refund = refund
+    }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.added(1, "inherited", &inherited, since: .twelfth)
     }
 }
 

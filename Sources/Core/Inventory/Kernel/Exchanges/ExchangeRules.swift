@@ -132,7 +132,6 @@ extension EventShard {
         let former = OrderIndex(number: terms.exchangedOrder)
         let share = price(ofExchanged: terms, event: event)
         let slot = holdSlot(ofOrder: order)
-        followCorrections(of: former, into: holds[slot].row)
         let price = price(of: holds[slot].row.seats, ofHold: hold, event: event)
         let returned = ReturnedSeats(
             seats: terms.exchangedSeats, worth: share, others: holds[slot].row.seats)

@@ -31,34 +31,102 @@ extension Annotations {
 }
 
 extension EventShard {
-    /// Called when an exchange within the event is booked.
-    mutating func followCorrections(of former: OrderIndex, into hold: HoldRow) {
-        guard let terms = holdTerms[forRules: hold.number], let marks = terms.inheritedMarks
+    /// Called when a payment begins and when it books its hold. In between, the provider must get
+    /// the same annotations in every attempt.
+    /// - Parameter inherited: the old order's annotations, if that order is of another event.
+    mutating func followCorrections(_ inherited: Annotations?, into slot: HoldSlot) {
+        guard !holdTerms.isEmpty, let terms = holdTerms[forRules: holds[slot].row.number],
+            let marks = terms.inheritedMarks
         else { return }
-        let source = annotations(inheritedFrom: orders[former].row, by: hold.user)
+        let (hold, former) = (holds[slot].row, OrderIndex(number: terms.exchangedOrder))
+        let source =
+            orders.contains(former)
+            ? annotations(inheritedFrom: orders[former].row, by: hold.user) : inherited
+        guard let source, source.marks != marks else { return }
         annotate(hold, with: terms.annotations.corrections(in: source, since: marks))
+        updateTerms(ofHold: hold.number) { $0.inheritedMarks = source.marks }
+    }
+
+    /// The hold that the command pays for.
+    fileprivate func hold(paidBy command: ShardCommand) -> HoldSlot? {
+        if case .beginPayment(let payment) = command { return holdPlace(payment.hold) }
+        if case .bookPaid(let payment) = command { return holdPlace(payment.hold) }
+        if Mutant.reportLacksCorrection.isPlanted { return nil }
+        var id: PaymentID?
+        if case .settlePayment(let report) = command, report.isPaid { id = report.payment }
+        if case .observePayment(let report) = command, report.status == .succeeded {
+            id = report.payment
+        }
+        guard let id, let index = paymentIndex(id) else { return nil }
+        return orders[orderIndex(ofPayment: index)].holdSlot
     }
 }
 
 extension Inventory {
-    /// A commit's annotations, with the corrections of the order in another event that its hold
-    /// replaces. No rule can see that order, so the leader has to look.
-    package func withCorrections(_ change: Annotations?, for id: HoldID) -> Annotations? {
-        let corrections = read(id.shard) { shard -> Annotations? in
-            guard !shard.holdTerms.isEmpty, let slot = shard.holdPlace(id) else { return nil }
+    /// If the command pays for a hold that replaces seats of another event, the annotations that
+    /// the hold inherits from their order.
+    /// - Parameter changes: the commands that aren't applied yet, but will be before this one.
+    package func inheritance(of command: Command, after changes: @autoclosure () -> [Command])
+        -> Annotations?
+    {
+        guard case .shard(let id, let command) = command.unsigned else { return nil }
+        let move = read(id) { shard -> (user: String, order: OrderID)? in
+            guard !shard.holdTerms.isEmpty, let slot = shard.hold(paidBy: command) else {
+                return nil
+            }
             let hold = shard.holds.row(at: slot)
-            guard let terms = shard.holdTerms[forRules: hold.number],
-                let marks = terms.inheritedMarks, let order = terms.moveSource?.order.id,
-                let (place, former) = locate(order)
+            guard let terms = shard.holdTerms[forRules: hold.number], terms.inheritedMarks != nil
             else { return nil }
-            let source = eventShards[place].annotations(
-                inheritedFrom: eventShards[place].orders[former].row, by: hold.user)
-            return terms.annotations.changed(by: change).corrections(in: source, since: marks)
+            return terms.moveSource.map { (hold.user, $0.order.id) }
         }
-        guard let corrections else { return change }
-        return Annotations(
-            reference: corrections.reference ?? change?.reference,
-            metadata: corrections.metadata ?? change?.metadata,
-            holder: corrections.holder ?? change?.holder)
+        guard let move, let (place, index) = locate(move.order) else { return nil }
+        let former = eventShards[place].orders[index].row
+        var all = eventShards[place].annotations(inheritedFrom: former, by: move.user)
+        for case .shard(former.id.shard, let change) in changes().map(\.unsigned) {
+            // An order with pledged seats can't be handed over.
+            if case .giveOrder(let change) = change, change.order == former.id,
+                change.user?.hasSameUTF8(as: former.holder) != false
+            {
+                all = all.changed(by: change.annotations)
+            } else if case .erasePersonalData(let erasure) = change,
+                erasure.user == KeyDigest.of(.holder, move.user),
+                Owner.isVisible(eventShards[place].owner(ofOrder: index), to: erasure.organization)
+            {
+                all = Annotations(reference: all.reference)
+            }
+        }
+        return former.holder.hasSameUTF8(as: move.user)
+            ? all : Annotations(reference: all.reference)
+    }
+}
+
+extension Command {
+    /// Whether `inheritance(of:after:)` has to know of it.
+    @inline(__always) package var changesInheritance: Bool {
+        if case .shard(_, .hold) = self { return false }
+        if case .shard(_, .giveOrder) = unsigned { return true }
+        if case .shard(_, .erasePersonalData) = unsigned { return true }
+        return false
+    }
+
+    /// No rule can see an order of another event. So the leader adds that order's annotations to
+    /// each command that pays for the exchange.
+    package func inheriting(_ annotations: Annotations?) -> Command {
+        guard case .shard(let shard, var command) = unsigned else { return self }
+        if case .beginPayment(var payment) = command {
+            payment.inherited = annotations
+            command = .beginPayment(payment)
+        } else if case .bookPaid(var payment) = command {
+            payment.inherited = annotations
+            command = .bookPaid(payment)
+        } else if case .settlePayment(var report) = command {
+            report.inherited = annotations
+            command = .settlePayment(report)
+        } else if case .observePayment(var report) = command {
+            report.inherited = annotations
+            command = .observePayment(report)
+        }
+        guard case .signed(let key, _, _) = self else { return .shard(shard, command) }
+        return .signed(by: key, shard, command)
     }
 }

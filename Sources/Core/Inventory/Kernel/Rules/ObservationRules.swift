@@ -42,7 +42,8 @@ extension EventShard {
         guard payment.status != .succeeded || Mutant.successAppliedTwice.isPlanted,
             payments[index].refunds.isEmpty
         else { return nil }
-        guard command.amount == payment.amount, command.currency == currency(ofPayment: index)
+        guard command.amount == payment.amount,
+            command.currency == currency(ofPayment: index) || Mutant.foreignMoneyTaken.isPlanted
         else {
             if command.amount > 0 { return .giveBack(index, .amountMismatch) }
             return payment.status.isOpen ? .close(index, .declined) : nil
@@ -92,7 +93,7 @@ extension EventShard {
         case .book(let payment):
             index = payment
             settle(index, as: .succeeded, command, at: now)
-            book(orderIndex(ofPayment: index), at: now)
+            book(orderIndex(ofPayment: index), inheriting: command.inherited, at: now)
         case .close(let payment, let status):
             index = payment
             settle(index, as: status, command, at: now)
@@ -140,9 +141,12 @@ extension EventShard {
 
     /// Gives the order its seats. After a late success, the hold may have ended. It may also have
     /// another payment in progress, which is then cancelled.
-    mutating func book(_ order: OrderIndex, at now: WallTime) {
+    mutating func book(
+        _ order: OrderIndex, inheriting inherited: Annotations? = nil, at now: WallTime
+    ) {
         let slot = holdSlot(ofOrder: order)
         let event = holds[slot].row.eventIndex
+        followCorrections(inherited, into: slot)
         carryOutExchange(for: order, at: now)
         receiveMove(for: order, at: now)
         for seat in holds[slot].row.seats where events[event].claim(of: seat) != slot {

@@ -115,6 +115,7 @@ extension EventShard {
         _ command: BeginPayment, _ plan: PaymentPlan, at now: WallTime
     ) -> Outcome {
         if command.annotations != nil { annotate(holds[plan.slot].row, with: command.annotations) }
+        followCorrections(command.inherited, into: plan.slot)
         let order = openOrder(command.order, ofHold: plan.slot, at: now)
         let isFree = orders[order].row.amount == 0 && level.booksFreeOrders
         let index = addPayment(

@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 
 /// Books a hold's seats in one step, because the seller already has the money.
 package struct BookPaid: Hashable, Sendable {
@@ -16,6 +16,8 @@ package struct BookPaid: Hashable, Sendable {
     package var annotations: Annotations?
     /// As in `BeginPayment`.
     package var expectedAmount: Int64?
+    /// See `Command.inheriting`.
+    @Rare package var inherited: Annotations?
     package init(
         hold: HoldID, key: String, payment: PaymentID, order: OrderID, method: String,
         reference: String, amount: Int64, currency: String
@@ -34,6 +36,7 @@ package struct BookPaid: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.added(1, "expected_amount", &expectedAmount, since: .twelfth)
+        try visitor.added(2, "inherited", &inherited, since: .twelfth)
     }
 }
 
@@ -46,6 +49,8 @@ package struct SettlePayment: Hashable, Sendable {
     package var method: String?
     /// The money that the seller is taking. If the payment has another amount, nothing is booked.
     package var expectedAmount: Int64?
+    /// See `Command.inheriting`.
+    @Rare package var inherited: Annotations?
     package init(payment: PaymentID, isPaid: Bool, reference: String, method: String? = nil) {
         self.payment = payment
         self.isPaid = isPaid
@@ -58,5 +63,6 @@ package struct SettlePayment: Hashable, Sendable {
     ) throws(Visitor.Fault) {
         try visitor.added(1, "method", &method, since: .eleventh)
         try visitor.added(2, "expected_amount", &expectedAmount, since: .twelfth)
+        try visitor.added(3, "inherited", &inherited, since: .twelfth)
     }
 }

@@ -21,7 +21,9 @@ extension EventShard {
         guard case .perform(let plan) = decision else { return decision }
         let hold = holds[plan.slot].row
         let currency = events[hold.eventIndex].row.content.currency
-        guard hold.amountToPay == command.amount, currency == command.currency else {
+        guard hold.amountToPay == command.amount,
+            currency == command.currency || Mutant.foreignMoneyTaken.isPlanted
+        else {
             return .refuse(.amountMismatch(hold.amountToPay, currency))
         }
         return decision
@@ -48,7 +50,7 @@ extension EventShard {
                 reference: command.reference, method: command.method), keyHash: plan.keyHash)
         postCapture(of: command.amount, to: payment, at: now)
         updateHold(plan.slot) { $0.orderNumber = order.number }
-        book(order, at: now)
+        book(order, inheriting: command.inherited, at: now)
         advanceRevisions()
         return .order(view(ofOrder: order), .first)
     }
@@ -130,7 +132,7 @@ extension EventShard {
             noteTill(of: index, method: command.method)
             settle(index, as: .succeeded, command.reference, at: now)
             postCapture(of: payments[index].row.amount, to: index, at: now)
-            book(orderIndex(ofPayment: index), at: now)
+            book(orderIndex(ofPayment: index), inheriting: command.inherited, at: now)
         case .fail(let payment):
             index = payment
             settle(index, as: .declined, command.reference, at: now)
