@@ -4,7 +4,11 @@ import Primitives
 extension EventShard {
     /// The plan has the order's index, and the position among its moves. A new move comes last.
     func decideMoveStep(_ step: MoveStep) -> Decision<(order: OrderIndex, move: Int)> {
-        guard let index = orderIndex(step.order) else { return .refuse(.notFound(.order)) }
+        // A forgotten event still has to pass a bounce on.
+        guard
+            let index = step.hasBounced == true
+                ? self.place(of: step.order) : orderIndex(step.order)
+        else { return .refuse(.notFound(.order)) }
         let row = orders[index].row
         let place = row.moves.firstIndex { $0.hold.id == step.hold }
         switch (step.action, place) {
@@ -57,7 +61,9 @@ extension EventShard {
         case .finish(let successor, let credit):
             finish(plan.move, ofOrder: plan.order, as: successor, credit: credit, at: now)
         case .refund(let number, _) where step.hasBounced == true:
-            updateRefund(RefundIndex(number: number)) { ($0.status, $0.settledAt) = (.due, nil) }
+            updateRefund(RefundIndex(number: number)) {
+                ($0.status, $0.settledAt, $0.wait) = (.due, nil, .payout)
+            }
         case .refund(let number, let amount):
             passRefund(
                 number, amount, isGoodwill: step.isGoodwill, to: plan.move, ofOrder: plan.order,

@@ -25,7 +25,10 @@ extension Inventory {
                 throw eventShards[place].refusal(ifReplaced: index)
                     ?? .optionRefused(.orderNotExchangeable)
             }
-            guard former.event.currency == target.content.event.currency else {
+            guard
+                former.event.currency == target.content.event.currency
+                    || Mutant.currenciesMixed.isPlanted
+            else {
                 throw .optionRefused(.otherCurrency)
             }
             guard row.has(exchange.seats) else { throw .optionRefused(.seatsNotInOrder) }
@@ -129,12 +132,17 @@ extension Inventory {
         else {
             return step.command
         }
-        if eventShards[other].isStillDue(refund.number, passedOnBy: order.hold, to: source) {
+        let others = refunds(making: index, in: refund.id.shard)
+        if others?.contains(where: { eventShards[other].refunds[$1].row.status == .due }) == true {
             return nil
         }
-        // If the other event was forgotten, a person has to return the money.
+        // If the other event was forgotten before it was asked, a person has to return the money.
+        // A refund that has bounced was passed on, and that event's rows only go once it is paid.
+        let wasPassedOn = others != nil || refund.wait == .payout
         var word = ObserveRefund(refund: refund.id, reference: "")
-        if case .refused = outcome { word.word = .failed }
+        if case .refused = outcome, !wasPassedOn || Mutant.forgottenRefundFails.isPlanted {
+            word.word = .failed
+        }
         return .shard(refund.id.shard, .observeRefund(word))
     }
 
@@ -145,9 +153,6 @@ extension Inventory {
             let (move, refund) = eventShards[place].request(behind: index),
             let order = move.successor?.id, let other = self.place(order.shard)
         else { return nil }
-        // Asked about a forgotten event, `step(forRefund:)` would owe the money a second time.
-        let own = eventShards[place].orders[eventShards[place].beneficiary(ofRefund: index)].row
-        guard eventShards[place].isKnown(event: own.eventIndex) else { return nil }
         var step = MoveStep(
             order: order, hold: move.hold.id, .refund(number: refund.number, amount: 0))
         step.hasBounced = true
@@ -271,15 +276,6 @@ extension EventShard {
             refund: freeRefundID(of: late.payment.id.refund))
         report.isPledged = true
         return report
-    }
-
-    /// Whether the order's payments have yet to make a refund that another event has passed on.
-    fileprivate func isStillDue(_ number: UInt64, passedOnBy hold: HoldID, to id: OrderID) -> Bool {
-        let passed = orderIndex(id).flatMap { orders[$0].row.terms?.passedRefunds } ?? []
-        return passed.contains { passed in
-            passed.hold.id == hold && passed.number == number
-                && passed.refunds.contains { refunds[RefundIndex(number: $0)].row.status == .due }
-        }
     }
 
     /// How the move to this hold has ended. Nil if the hold can still be paid for.

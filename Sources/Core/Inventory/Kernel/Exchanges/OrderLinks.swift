@@ -97,7 +97,7 @@ extension EventShard {
 
     /// The order of another event from which the order's seats, or those before them, have moved.
     func moveSource(behind id: OrderID) -> OrderID? {
-        orderIndex(id).flatMap { lineage(ofOrder: $0).last }
+        place(of: id).flatMap { lineage(ofOrder: $0).last }
             .flatMap { moveSource(ofHold: orders[$0].row.holdNumber)?.order.id }
     }
 }

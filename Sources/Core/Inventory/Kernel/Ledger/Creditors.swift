@@ -44,15 +44,36 @@ extension Inventory {
     func creditor(ofRefund index: RefundIndex, in id: ShardID) -> Creditor? {
         read(id) { shard in
             guard shard.refunds.contains(index) else { return nil }
+            let request = shard.request(behind: index)
+            if let (move, refund) = request,
+                let found = creditor(ofRefund: refund, in: move.hold.id.shard)
+            {
+                return found
+            }
             let order = shard.beneficiary(ofRefund: index)
             guard shard.isKnown(event: shard.orders[order].row.eventIndex) else { return nil }
             var own = shard.creditor(ofRefund: index, for: order)
-            guard let (move, refund) = shard.request(behind: index) else { return own }
-            if let found = creditor(ofRefund: refund, in: move.hold.id.shard) { return found }
             // The other event is forgotten, and so is the name of whoever had its seats.
-            if move.taker != KeyDigest.of(.holder, own.user) { own.holder = nil }
+            if let request, request.move.taker != KeyDigest.of(.holder, own.user) {
+                own.holder = nil
+            }
             return own
         }
+    }
+
+    /// The order's own refunds, and those that it still owes for orders of forgotten events.
+    func refunds(countedBy id: OrderID, settledToo: Bool = false) -> [RefundIndex] {
+        read(id.shard) { shard in
+            guard let index = shard.place(of: id) else { return nil }
+            // Below level 12, the other order may stay shelved while its refund is owed.
+            let left = shard.openRefunds(passedOnTo: index).filter {
+                creditor(ofRefund: $0, in: id.shard)?.order == id
+                    && (appliedLevel.keepsCreditors
+                        || queries(forCreditorOf: $0, in: id.shard).isEmpty)
+                    && !Mutant.forgottenDebtUncounted.isPlanted
+            }
+            return shard.refunds(forOrder: index, settledToo: settledToo) + left
+        } ?? []
     }
 
     func queries(forCreditorOf index: RefundIndex, in id: ShardID) -> [PastQuery] {
@@ -145,12 +166,22 @@ extension EventShard {
         return changes.contains(refund.createdAt) ? 1 : 0
     }
 
+    /// The refunds that the order makes for other events, as far as they may still be owed.
+    func openRefunds(passedOnTo index: OrderIndex) -> [RefundIndex] {
+        (orders[index].row.terms?.passedRefunds ?? []).flatMap(\.refunds)
+            .map { RefundIndex(number: $0) }.filter { refunds.contains($0) && mayBeOwed($0) }
+    }
+
+    /// A refund that was passed on may have bounced in the other event.
+    private func mayBeOwed(_ index: RefundIndex) -> Bool {
+        refunds[index].row.status == .due || needsPassingOn(refunds[index].row)
+    }
+
     /// The refunds that are for the order, without those that it makes for other events.
     func refunds(forOrder index: OrderIndex, settledToo: Bool = false) -> [RefundIndex] {
         lineage(ofOrder: index).flatMap { orders[$0].payments }.flatMap { payments[$0].refunds }
             .filter {
-                let row = refunds[$0].row
-                return (settledToo || row.status == .due || needsPassingOn(row))
+                (settledToo || mayBeOwed($0))
                     && beneficiary(ofRefund: $0) == index && request(behind: $0) == nil
             }
     }

@@ -110,7 +110,6 @@ extension Inventory {
                     let payment = shard.payments[shard.refunds[index].row.paymentIndex].row
                     guard
                         Owner.isVisible(shard.owner(ofOrder: payment.orderIndex), to: organization),
-                        shard.isKnown(event: shard.orders[payment.orderIndex].row.eventIndex),
                         query.seller.map(payment.mayBePaidBack) ?? true
                     else { continue }
                     count += 1
@@ -130,10 +129,8 @@ extension Inventory {
     }
 
     func openRefunds(of order: OrderView) -> [OpenRefund] {
-        let own = read(order.id.shard) { shard in
-            shard.place(of: order.id).map { shard.refunds(forOrder: $0) }
-        }
-        var (left, found) = ((own ?? []).map { (order.id.shard, $0) }, [OpenRefund]())
+        var left = refunds(countedBy: order.id).map { (order.id.shard, $0) }
+        var found: [OpenRefund] = []
         while let (shard, index) = left.popLast() {
             if let others = refunds(making: index, in: shard) {
                 left += others
@@ -145,14 +142,14 @@ extension Inventory {
     }
 
     /// The refunds of another event that this one was passed on to. They can still bounce after
-    /// this one is confirmed.
+    /// this one is confirmed, and after their event is forgotten.
     func refunds(making index: RefundIndex, in id: ShardID) -> [(ShardID, RefundIndex)]? {
         read(id) { shard in
             let refund = shard.refunds[index].row
             guard shard.needsPassingOn(refund) else { return nil }
             let order = shard.orders[shard.orderIndex(ofPayment: refund.paymentIndex)].row
             guard let source = shard.moveSource(ofHold: order.holdNumber)?.order.id,
-                let (place, former) = locate(source)
+                let place = place(source.shard), let former = eventShards[place].place(of: source)
             else { return nil }
             return eventShards[place].orders[former].row.terms?.passedRefunds
                 .first { $0.hold.id == order.hold && $0.number == refund.number }?

@@ -41,7 +41,7 @@ extension Inventory {
             let terms = shard.orders[index].row.terms
             return OrderHistory(
                 removals: terms?.removals ?? [],
-                refunds: shard.refunds(forOrder: index, settledToo: true).sorted().flatMap {
+                refunds: refunds(countedBy: order.id, settledToo: true).sorted().flatMap {
                     history(ofRefund: $0, in: shard.id, at: shard.refunds[$0].row.createdAt)
                 }, seller: shard.onlySeller(ofOrder: index),
                 admitted: shard.admittedSeats(ofOrder: index))

@@ -37,7 +37,11 @@ extension Inventory {
         let successor = order(id)?.successor.map { queries(for: $0.order) } ?? []
         var last = id
         while let source = read(last.shard, { $0.moveSource(behind: last) }) { last = source }
+        let passed = read(id.shard) { shard in
+            shard.place(of: id).map { shard.openRefunds(passedOnTo: $0) }
+        }
         return queries(for: last) + successor
+            + (passed ?? []).flatMap { queries(forCreditorOf: $0, in: id.shard) }
     }
 
     /// For `orders(ofUser:in:after:limit:)`.
