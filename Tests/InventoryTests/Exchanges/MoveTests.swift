@@ -93,6 +93,58 @@ struct MoveTests {
         }
     }
 
+    /// The money has passed all three events. After the payout, the feed lets go of the forgotten
+    /// events before the others have learned of it.
+    @Test(arguments: [[0], [1], [2], [0, 1], [1, 2], [0, 2]])
+    mutating func bouncedRefundCountsOnceWhicheverEventsAreForgotten(forgotten: [Int]) throws {
+        let second = try move([2])
+        let orders = [former.id, second, try move([3], at: 2, for: [2], of: second)]
+        _ = world.cancel(orders[2])
+        try settle()
+        let refund = try #require(world.inventory.dueRefunds().first).id
+        _ = world.refund(refund, .succeeded)
+        try settle()
+        world.now = WallTime(20_000_000)
+        for event in forgotten.map({ events[$0] }) {
+            let step = RetireEvent(event: event, ageMinSeconds: 1, limit: 100)
+            world.apply(.shard(event.shard, .archiveEvent(step)))
+            world.apply(.shard(event.shard, .purgeEvent(step)))
+        }
+        _ = world.refund(refund, .failed)
+        try settle()
+        let known = orders.compactMap { world.inventory.order($0) }
+        #expect(known.map(\.refundOwed) == [0, 500].suffix(3 - forgotten.count))
+        let page = world.inventory.openRefunds(OpenRefundQuery(after: nil, limit: 9), in: nil)
+        #expect(page.rows.map(\.refund.creditor?.order) == [known.last?.id])
+        try world.expectSameAfterRestart()
+
+        _ = world.refund(refund, .paidOut)
+        world.now = world.now + .seconds(60)
+        for event in events + events {
+            world.apply(.shard(event.shard, .expireDue(ExpireDue(limit: 100, feedSeconds: 1))))
+        }
+        #expect((world.inventory.refund(refund) == nil) == forgotten.contains(0))
+        try settle()
+        #expect(refunds.isEmpty)
+        #expect(orders.allSatisfy { world.inventory.order($0)?.refundOwed ?? 0 == 0 })
+    }
+
+    @Test mutating func removingTheHolderErasesACreditorOfAnotherUser() throws {
+        _ = world.cancel(former.id, seats: [0])
+        let (ann, nobody) = (TicketHolder(name: "Ann"), TicketHolder())
+        // The handover is sent twice.
+        let changes =
+            [(nil, ann, ann), ("v", nobody, ann), ("v", nobody, ann), (nil, nobody, nil)]
+            as [(String?, TicketHolder, TicketHolder?)]
+        for (user, holder, creditor) in changes {
+            let change = GiveOrder(
+                order: former.id, user: user, annotations: Annotations(holder: holder))
+            world.apply(.shard(former.id.shard, .giveOrder(change)))
+            let refund = try #require(try world.restored().order(former.id)?.openRefunds.first)
+            #expect(refund.creditor?.holder == creditor)
+        }
+    }
+
     @Test(arguments: [1, 2])
     func moveChargesTheDifference(event: Int) throws {
         var test = self

@@ -75,8 +75,10 @@ extension EventShard {
 }
 
 extension HoldTermsRow {
-    mutating func eraseFormerHolders(_ user: UInt128) {
-        for place in formerHolders.indices where formerHolders[place].digest == user {
+    /// - Parameter user: nil for all of them.
+    mutating func eraseFormerHolders(_ user: UInt128?) {
+        for place in formerHolders.indices where user == nil || formerHolders[place].digest == user
+        {
             formerHolders[place].holder = nil
         }
     }

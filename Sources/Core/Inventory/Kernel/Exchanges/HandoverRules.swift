@@ -17,7 +17,10 @@ extension EventShard {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
         let row = orders[index].row
         guard let user = command.user, !row.holder.hasSameUTF8(as: user) else {
-            guard alters(command.annotations, hold: row.holdNumber) else {
+            guard
+                alters(command.annotations, hold: row.holdNumber)
+                    || erasesCreditors(command, of: row)
+            else {
                 return .answer(.order(view(ofOrder: index), .replayed))
             }
             if level.managesReservations, reservation(ofOrder: index) != nil {
@@ -40,14 +43,9 @@ extension EventShard {
         var change = command.annotations
         let row = orders[index].row
         keepCreditor(ofOrder: index, before: command, at: now)
-        if command.user?.hasSameUTF8(as: row.holder) != false,
-            change?.holder?.namesSomebody == false,
-            holdTerms[forRules: row.holdNumber]?.formerHolders.isEmpty == false
-        {
-            // A till's buyers may share one user, so only this can erase a single order's names.
-            updateTerms(ofHold: row.holdNumber) {
-                $0.eraseFormerHolders(KeyDigest.of(.holder, row.holder))
-            }
+        if erasesCreditors(command, of: row) {
+            let only = Mutant.creditorNotErased.isPlanted ? KeyDigest.of(.holder, row.holder) : nil
+            updateTerms(ofHold: row.holdNumber) { $0.eraseFormerHolders(only) }
         }
         if let user = command.user, !row.holder.hasSameUTF8(as: user) {
             handOver(index, to: user, at: now)
@@ -76,6 +74,15 @@ extension EventShard {
         }
         advanceRevisions()
         return .order(view(ofOrder: index), .first)
+    }
+
+    /// Removing the holder also removes the former holders' names. A till's buyers may share one
+    /// user, so nothing else can erase just one of them. A repeated handover erases nobody.
+    private func erasesCreditors(_ command: GiveOrder, of row: OrderRow) -> Bool {
+        guard command.user == nil, command.annotations?.holder?.namesSomebody == false else {
+            return false
+        }
+        return holdTerms[row.holdNumber]?.formerHolders.contains { $0.holder != nil } == true
     }
 
     private mutating func handOver(_ index: OrderIndex, to holder: String, at now: WallTime) {
