@@ -51,8 +51,10 @@ extension NodeCore {
         if !members.featureLevel.hasNamedWishes { command.holder = nil }
         command.isBeyondQuota = false
         let plan = proposal(.feature(.wishes(.make(command))), of: wish.event, .event)
-        guard wish.isBeyondQuota, case .propose(let proposed) = plan, judge(proposed) == nil,
-            inventory.wouldServe(command, at: now.wall, by: members.featureLevel)
+        let stamp = clocks.log?.stamp(at: now.monotonic) ?? now.wall
+        guard wish.isBeyondQuota, !Mutant.offerBeyondQuota.isPlanted,
+            case .propose(let proposed) = plan, judge(proposed, at: stamp) == nil,
+            inventory.wouldServe(command, at: stamp, by: members.featureLevel)
         else { return plan }
         return .refuse(.feature(.wishes(.beyondQuota)))
     }
