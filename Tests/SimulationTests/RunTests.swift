@@ -42,6 +42,14 @@ import Testing
         #expect(refunds > 0)
     }
 
+    @Test func buyersBringProofsFromTheProvidersWindow() {
+        var scenario = Self.scenario(6)
+        (scenario.plan, scenario.clientLoad) = (FaultPlan(), ClientLoad())
+        var run = SimulationRun(scenario)
+        #expect(run.run().violations == [])
+        #expect(run.cluster.provider.log.contains { $0.proof != nil })
+    }
+
     @Test func theSameScenarioIsTheSameRun() {
         for seed in 4...6 as ClosedRange<UInt64> {
             let hashes = (0..<2).map { _ in

@@ -32,6 +32,7 @@ extension NodeCore {
     private func isUnpayable(_ payment: PaymentDetails) -> Bool {
         guard !Mutant.ownPaymentDriven.isPlanted else { return false }
         return payment.provider == PaymentRow.own
-            || payment.provider == "none" && takesOwnPayments && !configuration.hasPaymentProgram
+            || (payment.provider == "none" || Mutant.lostProgramDeclines.isPlanted)
+                && takesOwnPayments && !configuration.hasPaymentProgram
     }
 }

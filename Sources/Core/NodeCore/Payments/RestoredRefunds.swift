@@ -1,5 +1,6 @@
 import Inventory
 import PaymentProtocol
+import Primitives
 
 extension NodeCore {
     /// Whether the provider may have made refunds that this cluster has forgotten.
@@ -14,7 +15,7 @@ extension ProviderCall {
     init?(_ call: ProviderCallID, for id: RefundID, in inventory: Inventory, isRestored: Bool) {
         guard let refund = inventory.refund(id), refund.awaitsProvider else { return nil }
         self.init(id: call, request: .refund(refund))
-        guard isRestored else { return }
+        guard isRestored, !Mutant.earlierRefundsIgnored.isPlanted else { return }
         let all = inventory.refunds(ofPayment: refund.payment)
         guard all.first(where: \.awaitsProvider)?.id == id else { return nil }
         let settled = all.filter { $0.status == .confirmed && !$0.isByHand }

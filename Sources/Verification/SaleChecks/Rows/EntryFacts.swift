@@ -32,9 +32,8 @@ struct EntryFacts {
     var atTills: Set<HoldID> = []
     /// Holds that sellers change, at a level where that includes reservations.
     var changedAtTills: Set<HoldID> = []
-    var tellsOfReservations = false
-    /// Whether a lost dispute can still be won.
-    var reversesDisputes = false
+    /// Whether the feed reports reservations, and a lost dispute can still be won.
+    var hasTillRules = false
     /// Whether seats that are added to a hold need a turn, and a presale's don't.
     var keepsTurns = false
     /// Events that a command cancels at once.
@@ -70,8 +69,7 @@ extension EntryFacts {
         boundsWishes = level >= .tenth
         inheritsTypes = level >= .tenth
         storesDateHistory = level >= .eleventh
-        tellsOfReservations = level >= .twelfth
-        reversesDisputes = level >= .twelfth
+        hasTillRules = level >= .twelfth
         for command in commands {
             switch command.unsigned {
             case .shard(_, .observePayment(let word)): observed.append(word)
@@ -93,7 +91,7 @@ extension EntryFacts {
             case .shard(_, .amendHold(let amendment)):
                 amended.insert(amendment.hold)
                 if amendment.isBySeller { bySellers.insert(amendment.hold) }
-                if amendment.isBySeller, level >= .twelfth { changedAtTills.insert(amendment.hold) }
+                if amendment.isBySeller, hasTillRules { changedAtTills.insert(amendment.hold) }
             case .shard(_, .correctOrder(let correction)):
                 if case .reissue(let reissue) = correction.action { asked.insert(reissue.hold) }
             case .shard(_, .cancelOrder(let word)):

@@ -13,7 +13,7 @@ extension PaymentRow {
         let isKept =
             former.count <= disputes.count
             && zip(former, disputes).allSatisfy { old, new in
-                let isReversed = words.reversesDisputes && (old.status, new.status) == (.lost, .won)
+                let isReversed = words.hasTillRules && (old.status, new.status) == (.lost, .won)
                 return old.reference == new.reference
                     && (old.status == .open || old == new || isReversed)
             }

@@ -35,7 +35,7 @@ struct ReservationAudit {
             let told = changes.feed.filter { $0.orderNumber == row.number }
             let hold = changes.holds.last { $0.number == row.holdNumber }
             return priceFlaws(of: row, hold)
-                + (words.tellsOfReservations ? feedFlaws(row, orders[row.number], own, told) : [])
+                + (words.hasTillRules ? feedFlaws(row, orders[row.number], own, told) : [])
         }
     }
 

@@ -113,6 +113,15 @@ extension Command {
         }
     }
 
+    /// Below level 12, a change of a hold only says that a seller asks for it if it adds seats.
+    func planned(at level: FeatureLevel) -> Command {
+        guard level < .twelfth, case .shard(let shard, .amendHold(var change)) = self,
+            change.addSeats.isEmpty
+        else { return self }
+        change.isBySeller = false
+        return .shard(shard, .amendHold(change))
+    }
+
     /// Two tills' reports differ by their keys.
     func signed(as operation: Operation) -> Command {
         guard case .write(.by(let key, _)) = operation else { return self }
@@ -177,6 +186,8 @@ extension Inventory {
             return judge(command, at: now, by: level) ?? refusal(toPledgeFor: payment.hold, level)
         case .shard(_, .bookPaid(let payment)):
             return judge(command, at: now, by: level) ?? refusal(toPledgeFor: payment.hold, level)
+        // A leader refuses a second payout at every level.
+        case .signed(_, _, .observeRefund): return judge(command, at: now, by: .current)
         case .shard, .system, .signed: break
         }
         return judge(command, at: now, by: level)

@@ -22,6 +22,9 @@ package struct AnswerCheck {
         case command(Command, fingerprint: UInt64, Explanation)
         case hold(HoldID, fingerprint: UInt64)
         case wish(WishID, EventID, fingerprint: UInt64)
+        /// A wish beyond its sender's quota is refused if there are seats for it. Otherwise it is
+        /// taken, and may then get seats that have become free in the meantime.
+        case quota(MakeWish, isRefused: Bool)
         case seatMap(EventID, SeatSummary)
         case orders(OrderQuery, fingerprint: [UInt64])
         case debts(OpenRefundQuery, organization: String?, [OpenRefund])
@@ -153,6 +156,9 @@ package struct AnswerCheck {
 
     private mutating func violate(_ open: Open) {
         let call = open.call
+        if case .quota = open.question {
+            return violations.append(Violation(.quotaBindsWishes, "\(open.question)"))
+        }
         violate(
             "\(call.operation) was told \(call.answer.map { "\($0)" } ?? "nothing"), "
                 + "which no state "
@@ -167,6 +173,14 @@ package struct AnswerCheck {
         _ operation: Operation, _ answer: Answer, _ paymentDeadline: Milliseconds
     ) -> Question? {
         switch operation {
+        case .write(.feature(.wishes(.make(let wish)))) where wish.isBeyondQuota:
+            if case .outcome(.refused(.feature(.wishes(.beyondQuota)))) = answer {
+                return .quota(wish, isRefused: true)
+            }
+            guard case .outcome(.feature(.wishes(.wish(let view, .first)))) = answer,
+                case .offered = view.state
+            else { return nil }
+            return .quota(wish, isRefused: false)
         case .write(let write):
             guard let fingerprint = answer.writeFingerprint, !write.isRefusedByLeader(answer),
                 let command = write.command(paymentDeadline: paymentDeadline)?.atAnyProvider
@@ -258,9 +272,11 @@ package struct AnswerCheck {
             {
                 begun.append(payment.id)
             }
-            let asked = command.asAsked
+            let asked = command.inheriting(nil).asAsked
             for slot in open.indices where !open[slot].isExplained {
-                if case .command(asked, outcome.fingerprint, _) = open[slot].question {
+                if case .command(let own, outcome.fingerprint, _) = open[slot].question,
+                    own.planned(at: level) == asked
+                {
                     open[slot].isExplained = isLimitReached(open[slot].call, at: batch.stamp)
                 }
             }
@@ -350,6 +366,12 @@ package struct AnswerCheck {
                     == fingerprint
             case .wish(let wish, let event, let fingerprint):
                 open[slot].isExplained = inventory.fingerprint(of: wish, at: event) == fingerprint
+            case .quota(let wish, let isRefused):
+                // A refusal makes no entry, so the log's clock may not have reached the opening.
+                let opening = inventory.event(wish.event)?.content.event.onSaleAt ?? now
+                open[slot].isExplained = [now, opening].contains {
+                    inventory.wouldServe(wish, at: $0, by: level) == isRefused
+                }
             case .seatMap(let event, let seen):
                 open[slot].isExplained = seatSummary(of: event) == seen
             case .orders(let query, let fingerprint):

@@ -40,6 +40,15 @@ package struct ChargeAudit {
                 kept[payment.order, default: 0] +=
                     charge.amount - charge.refunded - log.amountPaidOut(of: id)
             }
+            if charge.status == .processing, !payment.status.isOpen {
+                violate("\(id.text) is \(payment.status) here, and can still take money")
+            }
+            guard charge.currency == payment.currency else {
+                if charge.refunded == 0, !charge.isReversed, log.amountPaidOut(of: id) == 0 {
+                    violations.append(Violation(.oneCurrency, "\(id.text) keeps \(charge)"))
+                }
+                continue
+            }
             // A payment that is no longer polled may have ended since.
             if charge.amount == payment.amount, isCaptured != (payment.status == .succeeded) {
                 violate("\(id.text) is \(charge.status) there, \(payment.status) here")

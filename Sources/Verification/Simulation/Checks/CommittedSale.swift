@@ -61,6 +61,7 @@ package struct CommittedSale {
             ]
         }
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
+        books?.hasTillRules = batch.featureLevel >= .twelfth
         for command in batch.commands {
             if books?.apply(command, to: &inventory, in: entry.index) == nil {
                 _ = inventory.apply(command)

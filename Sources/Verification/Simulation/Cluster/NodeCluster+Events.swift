@@ -255,6 +255,9 @@ extension NodeCluster {
         let silence = ScheduledEvent.answered(
             slot: slot, boot: boot, call.id, .unknown(reason: "no answer"))
         safety.checkCall(call)
+        guard machines[slot].configuration.hasPaymentProgram else {
+            return schedule(silence, after: timeout)
+        }
         guard !provider.isDown, !happens(permille: timings.callsLostPermille) else {
             if !provider.isDown, happens(permille: timings.lateCallsPermille) {
                 schedule(.calledLate(call), after: timeout + draw(0...10_000_000))

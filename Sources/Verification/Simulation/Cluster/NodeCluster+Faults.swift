@@ -16,8 +16,7 @@ extension NodeCluster {
         // A node that began on an earlier version restarts on the current one.
         if machine.boot > 0 { machine.configuration.featureLevel = .current }
         if machine.boot > 0, changesProvider {
-            let isOwn = machine.configuration.paymentProvider == PaymentRow.own
-            machine.configuration.paymentProvider = isOwn ? NodeSale.provider : PaymentRow.own
+            machine.configuration.changeProvider(losingProgram: losesPaymentProgram)
         }
         machine.boot += 1
         if let snapshot = machine.arrived {

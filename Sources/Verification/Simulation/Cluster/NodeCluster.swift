@@ -16,6 +16,8 @@ package struct NodeCluster {
     package var timings = NodeTimings()
     /// Whether each restart changes a node from `own` to the provider, or back.
     var changesProvider = false
+    /// Whether a node that changes to `own` can no longer reach the provider.
+    var losesPaymentProgram = false
     package internal(set) var safety: NodeSafety
     package internal(set) var history = NodeHistory()
     package internal(set) var trace = NodeTrace()

@@ -7,26 +7,21 @@ import Primitives
 struct Bank {
     private var random: PRNG
     private var notices: [(subject: ProviderNotice.Subject, requests: [RequestID])] = []
-    private let reversesDisputes: Bool
 
-    init(_ random: PRNG, reversesDisputes: Bool) {
-        self.random = random
-        self.reversesDisputes = reversesDisputes
-    }
+    init(_ random: PRNG) { self.random = random }
 
     var isHeard: Bool { notices.isEmpty }
 
     mutating func act(_ cluster: inout NodeCluster) {
         let recent = cluster.provider.charges.suffix(20)
-        if cluster.safety.sale.inventory.appliedLevel.keepsLedger, !recent.isEmpty,
-            notices.count < 4
-        {
+        let (inventory, books) = (cluster.safety.sale.inventory, cluster.safety.sale.books)
+        if inventory.appliedLevel.keepsLedger, !recent.isEmpty, notices.count < 4 {
             let news =
                 switch random.next(below: 8) {
-                case 0: cluster.provider.chargeBack(recent.pick(&random), opens: reversesDisputes)
-                case 1: cluster.provider.bounce()
-                case 2 where reversesDisputes: reverseDispute(&cluster)
-                default: [ProviderNotice.Subject]()
+                case 0: cluster.provider.chargeBack(recent.pick(&random), opens: books != nil)
+                case 1: cluster.provider.bounce { _ in true }
+                case 2 where books?.hasTillRules == true: reverseDispute(&cluster)
+                default: cluster.provider.bounce { books?.isPartlyForgotten($0, inventory) == true }
                 }
             notices += news.map { ($0, []) }
         }
@@ -45,7 +40,8 @@ struct Bank {
         guard let place = refunds.lastIndex(where: { !$0.isEmpty }) ?? lost.indices.dropLast().first
         else { return [] }
         let settled = refunds[place].filter { $0.status == .confirmed || $0.isByHand }
-        return [cluster.provider.winDispute(of: lost[place], closing: settled.map(\.id))]
+        cluster.provider.close(settled.map(\.id))
+        return [cluster.provider.winDispute(of: lost[place])]
     }
 
     mutating func repeatNotices(_ cluster: inout NodeCluster) {

@@ -3,8 +3,8 @@ import NodeCore
 import Primitives
 import SaleChecks
 
-// Compares the books with what clients can read. A chain is judged until one of its events is
-// forgotten.
+// Compares the books with what clients can read. Once one of a chain's events is forgotten, only
+// the places of its debts are judged.
 extension Books {
     /// Called after each entry.
     /// - Returns: the rules that the entry breaks.
@@ -19,13 +19,15 @@ extension Books {
         let page = inventory.openRefunds(OpenRefundQuery(after: nil, limit: .max), in: nil)
         for id in changed.sorted() {
             defer { chains[id]?.debts = [] }
-            guard let chain = chains[id], let orders = orders(of: chain, inventory) else {
+            guard let chain = chains[id] else { continue }
+            let listed = page.rows.map(\.refund).filter { chain.refunds.contains($0.id) }
+            guard let orders = orders(of: chain, inventory) else {
+                compare(remainsOf: chain, with: listed, inventory)
                 continue
             }
             for debt in chain.debts {
                 expect(false, .moneyBalances, "no refund makes \(debt)")
             }
-            let listed = page.rows.map(\.refund).filter { chain.refunds.contains($0.id) }
             for payment in chain.payments { compare(payment, of: chain, with: listed) }
             for order in orders { compare(order, of: chain, with: listed) }
         }
@@ -53,7 +55,8 @@ extension Books {
         guard refunds[row.id] == nil, orders(of: chain, inventory) != nil else { return }
         let original = row.original.flatMap { refundIDs[delta.shard]?[$0] }
         var debt = original.flatMap { refunds[$0]?.debt }
-        if debt == nil, let place = chain.debts.firstIndex(where: { $0.shard == delta.shard }),
+        if debt == nil,
+            let place = chain.debts.firstIndex(where: { $0.path[0].shard == delta.shard }),
             chain.debts[place].amount >= row.amount
         {
             debt = chain.debts[place]
@@ -105,7 +108,7 @@ extension Books {
             let isOnItsWay = payments[refund.payment] == nil && !refund.isPassedOn
             open[id] = isOnItsWay ? refund.row.amount : row?.amount
             if !refund.debt.isSurplus { forSeats += open[id] ?? 0 }
-            guard let row else { continue }
+            guard let row, account.knowsCreditors else { continue }
             let person = holders[refund.debt.tenure]
             expect(
                 row.creditor.map { Person(user: $0.user, holder: $0.holder) } == person
@@ -120,17 +123,36 @@ extension Books {
             "\(order.id.text) owes \(forSeats) in \(open.count) refunds, and shows \(shown)")
     }
 
+    /// A debt is listed and counted for the last order on its path that clients can still read.
+    private mutating func compare(
+        remainsOf chain: Chain, with listed: [OpenRefund], _ inventory: Inventory
+    ) {
+        let orders = chain.orders.compactMap { inventory.order($0) }
+        for id in chain.refunds where inventory.openRefund(id) != nil {
+            guard let refund = refunds[id], payments[refund.payment] != nil else { continue }
+            let due = refund.debt.path.prefix { inventory.money(of: $0) != nil }
+                .filter(orders.map(\.id).contains).suffix(1).map(\.text)
+            let counting = orders.filter { $0.openRefunds.contains { $0.id == id } }.map(\.id.text)
+            let named = listed.filter { $0.id == id }.compactMap(\.creditor?.order.text)
+            expect(
+                counting == due && named == due, .oneCreditor,
+                "\(id.text) counts for \(counting) and is listed for \(named), not \(due)")
+        }
+    }
+
+    /// Whether the refund was passed on between events of which only some are forgotten.
+    func isPartlyForgotten(_ id: RefundID, _ inventory: Inventory) -> Bool {
+        guard let path = refunds[id]?.debt.path, path.count > 1 else { return false }
+        return Set(path.map { inventory.order($0) == nil }).count > 1
+    }
+
     /// Refunds that are due although the event that has asked for them counts its own as done.
     /// The leader has to tell that event. Staff don't pay them out, because that would hide it if
     /// the leader never did.
     func bouncedRefunds(_ inventory: Inventory) -> [RefundID] {
         refunds.values.filter { refund in
-            guard refund.row.status == .due,
-                let request = refund.debt.request.flatMap({ refunds[$0] }),
-                request.row.status == .confirmed,
-                let chain = accounts[refund.debt.order].flatMap({ chains[$0.chain] })
-            else { return false }
-            return orders(of: chain, inventory) != nil
+            hasTillRules && refund.row.status == .due
+                && refund.debt.request.flatMap { inventory.refund($0) }?.status == .confirmed
         }.map(\.row.id).sorted()
     }
 
@@ -142,7 +164,9 @@ extension Books {
             for id in chain.payments {
                 guard let payment = payments[id] else { continue }
                 let own = byPayment[id, default: []].filter { $0.refund == nil }
-                let isTills = own.allSatisfy { $0.names(payment.till) }
+                let isTills = own.allSatisfy {
+                    $0.names(payment.till) && $0.currency == payment.currency
+                }
                 if own.total == payment.amount - chargedBack(of: id), isTills { continue }
                 flaws.append("\(payment) is booked as \(own)")
             }
@@ -171,7 +195,9 @@ extension Books {
                 for change in page.changes {
                     guard let id = change.refund?.id, judged.contains(id),
                         let debt = refunds[id]?.debt,
-                        change.creditor?.order != debt.order || change.creditor?.user != debt.user
+                        change.creditor?.order != debt.order
+                            || change.creditor?.user != debt.user
+                                && accounts[debt.order]?.knowsCreditors == true
                     else { continue }
                     flaws.append(
                         Violation(.oneCreditor, "the feed has \(change.creditor as Any): \(debt)"))

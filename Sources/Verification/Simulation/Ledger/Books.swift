@@ -22,6 +22,8 @@ struct Books {
         var formerHolders: [Person] = []
         var wasErased = false
         var isBooked = false
+        /// Below level 12, a handover loses the creditor's name.
+        var knowsCreditors = true
         var worth: Int64 = 0
     }
 
@@ -42,14 +44,15 @@ struct Books {
         var amount: Int64
         /// Whether the money never paid for seats.
         var isSurplus = false
-        /// The shard whose refunds have to make it.
-        var shard: ShardID
+        /// The order whose payments have to make it, and those that have passed it on, up to
+        /// `order`.
+        var path: [OrderID]
         /// Another event's refund that this debt stands for.
         var request: RefundID?
     }
 
     struct Payment {
-        let payer: String
+        let currency: String
         let amount: Int64
         /// The key that has taken a reservation's money.
         let till: String?
@@ -100,7 +103,10 @@ struct Books {
     /// Holds without an order, by their user's erasure, and those that have lost a name that way.
     private var holds: [ErasePersonalData: Set<HoldID>] = [:]
     private var erasedHolds: Set<HoldID> = []
-    private var addresses = AddressCheck()
+    /// Exchanges that must get their old order's address, with the erasure that would end that.
+    private var heirs: [HoldID: ErasePersonalData] = [:]
+    /// Whether the current entry has the rules that level 12 has added for tills.
+    var hasTillRules = false
 
     mutating func expect(_ holds: Bool, _ rule: Violation.Rule, _ what: @autoclosure () -> String) {
         if !holds { violations.append(Violation(rule, what())) }
@@ -121,11 +127,16 @@ struct Books {
         }
         if case .erasePersonalData(let erasure) = command { erase(erasure, in: shard, inventory) }
         let outcome = inventory.apply(signed)
-        addresses.note(command, outcome, inventory)
+        if case .bookPaid(let paid) = command, case .order(let order, .first) = outcome {
+            expect(paid.currency == order.event.currency, .oneCurrency, "\(paid) is booked")
+        }
         switch (command, outcome) {
         case (.hold, .hold(let hold, .first)):
             holds[ErasePersonalData(user: hold.user), default: []].insert(hold.id)
-        case (.giveOrder(let change), .order(_, .first)):
+            if hasTillRules, hold.terms?.formerOrder != nil {
+                heirs[hold.id] = ErasePersonalData(user: hold.user)
+            }
+        case (.giveOrder(let change), .order):
             if let order { handOver(order, change) }
         case (.cancelOrder(let word), .order(_, .first)):
             settle(word.order, inventory, refunding: word.amount)
@@ -144,7 +155,7 @@ struct Books {
         case (.observeRefund(let report), .done): take(report, by: key, owed, in: entry)
         case (.observeDispute(let report), .done): take(report, inventory)
         // Every creditor must still be the same.
-        case (.archiveEvent, _), (.erasePersonalData, _):
+        case (.archiveEvent, _), (.purgeEvent, _), (.erasePersonalData, _):
             for refund in refunds.values where refund.row.status == .due {
                 touch(refund.debt.order)
             }
@@ -165,6 +176,10 @@ struct Books {
         let isRenamed = new != nil && new != old?.name && (old != nil || account.wasErased)
         if isRenamed || change.user ?? account.user != account.user {
             account.formerHolders.append(Person(user: account.user, holder: old))
+            if !hasTillRules { account.knowsCreditors = false }
+        } else if change.annotations?.holder == TicketHolder() {
+            account.formerHolders = account.formerHolders.map { Person(user: $0.user) }
+            if old != nil { account.wasErased = true }
         }
         account.user = change.user ?? account.user
         accounts[order.id] = account
@@ -174,6 +189,7 @@ struct Books {
     private mutating func erase(
         _ erasure: ErasePersonalData, in shard: ShardID, _ inventory: Inventory
     ) {
+        heirs = heirs.filter { $0.value != erasure }
         for id in holds[erasure, default: []]
         where id.shard == shard && inventory.hold(id)?.terms?.annotations.holder != nil {
             erasedHolds.insert(id)
@@ -200,8 +216,8 @@ struct Books {
             report.expectedAmount ?? payment.amount == payment.amount, .chargedAsShown,
             "\(order.user) has paid \(report), which is booked as \(payment.amount)")
         expect(
-            !payment.isReservation || order.event.content.status != .cancelled, .termsOfSale,
-            "\(order.user) has paid \(report) for a cancelled show")
+            !hasTillRules || !payment.isReservation || order.event.content.status != .cancelled,
+            .termsOfSale, "\(order.user) has paid \(report) for a cancelled show")
     }
 
     /// Books the order's new payments, and the change in what its seats are worth.
@@ -224,18 +240,30 @@ struct Books {
             if isBooking, order.terms?.move != nil { return }
             return owe(refund ?? spare, for: id, isSurplus: isSurplus)
         }
-        violations += addresses.flaws(of: order, replacing: former)
-        expect(
-            order.event.organization == former.event.organization, .keysBind,
-            "\(id.text) is paid for with another organization's money")
-        expect(
-            !order.payments.contains(where: \.isReservation), .termsOfSale,
-            "\(id.text) is an exchange, and was reserved")
+        check(order, replacing: former)
         if order.terms?.move == nil {
             owe(spare + revalue(former), for: former.id)
         } else {
             credits[order.hold] = -spare
         }
+    }
+
+    private mutating func check(_ order: OrderView, replacing former: OrderView) {
+        let (id, addresses) = (
+            order.id.text, [order, former].map(\.terms?.annotations.holder?.email)
+        )
+        expect(
+            heirs[order.hold] == nil || addresses[0] == addresses[1], .correctionsStay,
+            "\(id) goes to \(addresses[0] as Any), not \(addresses[1] as Any)")
+        expect(
+            order.event.organization == former.event.organization, .keysBind,
+            "\(id) is paid for with another organization's money")
+        expect(
+            order.event.currency == former.event.currency, .oneCurrency,
+            "\(id) is paid for with \(former.event.currency)")
+        expect(
+            !order.payments.contains(where: \.isReservation), .termsOfSale,
+            "\(id) is an exchange, and was reserved")
     }
 
     private mutating func open(_ order: OrderView) {
@@ -255,7 +283,8 @@ struct Books {
         }
         for payment in new {
             payments[payment.id] = Payment(
-                payer: order.user, amount: payment.amount, till: payment.isReservation ? till : nil)
+                currency: order.event.currency, amount: payment.amount,
+                till: payment.isReservation ? till : nil)
             chains[accounts[order.id]?.chain ?? order.id]?.payments.append(payment.id)
         }
         return new.reduce(0) { $0 + $1.amount }
@@ -278,7 +307,7 @@ struct Books {
         chains[account.chain]?.debts.append(
             Debt(
                 order: order, user: account.user, tenure: account.formerHolders.count,
-                amount: amount, isSurplus: isSurplus, shard: order.shard))
+                amount: amount, isSurplus: isSurplus, path: [order]))
     }
 
     private mutating func settleCancelledShows(in shard: ShardID, _ inventory: Inventory) {
@@ -299,7 +328,8 @@ struct Books {
             else { return }
             refunds[id]?.isPassedOn = true
             var debt = refund.debt
-            (debt.amount, debt.shard, debt.request) = (refund.row.amount, step.order.shard, id)
+            (debt.amount, debt.request) = (refund.row.amount, id)
+            debt.path.insert(step.order, at: 0)
             chains[chain]?.debts.append(debt)
             touch(step.order)
         case .pledge, .release, .refund: break
@@ -313,15 +343,17 @@ struct Books {
         guard var refund = refunds[report.refund] else { return }
         switch (report.word, refund.payout) {
         case (.succeeded, _): refund.isMade = true
-        case (.failed, _): refund.hasFailed = true
-        case (.paidOut, let first?):
+        case (.failed, _):
+            expect(!refund.isPassedOn, .paidOnce, "two events owe \(refund.debt)")
+            refund.hasFailed = true
+        case (.paidOut, let first?) where hasTillRules:
             expect(
                 till.map { first.differs(from: report.reference, by: $0) } != true, .paidOnce,
                 "\(refund.debt.user) has got \(report) after \(first)")
         case (.paidOut, nil) where refund.received == 0:
             refund.payout = Payout(
                 report: report, till: till, amount: owed ?? refund.row.amount, entry: entry)
-        case (.paidOut, nil), (.delayed, _): break
+        case (.paidOut, _), (.delayed, _): break
         }
         refunds[report.refund] = refund
         touch(refund.debt.order)
@@ -349,5 +381,6 @@ extension HoldTermsView {
 }
 
 extension EventView {
+    var currency: String { content.event.currency }
     var organization: String? { Owner(content.event.owner).organization }
 }

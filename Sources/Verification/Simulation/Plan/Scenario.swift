@@ -60,7 +60,11 @@ package struct Scenario: Sendable {
             // At this level, nodes keep retrying a failed refund until all are upgraded.
             clientLoad.hasFailingRefunds = false
         }
-        // Draws no random number, so that other seeds are unaffected.
+        addRarePlays(&random)
+    }
+
+    /// Chooses by the seed's remainders, so that a new play leaves the other seeds unaffected.
+    private mutating func addRarePlays(_ random: inout PRNG) {
         if [9, 15].contains(seed % 16) {
             clientLoad.hasCrowds = true
             limits.featureLevelAtFirst = .current
@@ -88,6 +92,11 @@ package struct Scenario: Sendable {
         }
         if seed % 32 == 19 { addPostponements(&random) }
         if [33, 34, 49, 58].contains(seed % 64) { addTills() }
+        if seed % 128 == 26 { addWaverer() }
+        if seed % 128 == 122 { limits.featureLevelAtFirst = .eleventh }
+        limits.losesPaymentProgram = seed % 128 == 54
+        if seed % 64 == 6 { (limits.paysInWindow, limits.featureLevelAtFirst) = (true, .current) }
+        limits.beganWithBackup = seed % 64 == 38
         if [18, 20, 23].contains(seed % 32) { addWishes() }
         timings.reportsDisconnections = seed % 8 == 7 || seed % 32 == 24
         if seed % 4 == 0 { restrictToCheckableRules() }
@@ -110,6 +119,15 @@ package struct Scenario: Sendable {
         limits.retirement?.archiveAge.rawValue += 3_000
         limits.retirement?.purgeAge.rawValue += 3_000
         limits.featureLevelAtFirst = .current
+    }
+
+    /// Has the tills' shows, books and bank. Nobody takes cash, because a refund that waits for its
+    /// payout would keep its event from being forgotten.
+    private mutating func addWaverer() {
+        addTills()
+        (clientLoad.hasWaverer, clientLoad.hasAgency, clientLoad.blocksSeats) = (true, false, false)
+        clientLoad.saleInterval = .seconds(1)
+        limits.retirement = Retirement(archiveAge: .seconds(3), purgeAge: .seconds(3), stepMax: 3)
     }
 
     /// Uses small steps, so that a ballot needs many of them.
@@ -206,6 +224,12 @@ package struct NodeLimits: Hashable, Sendable {
     package var featureLevelAtFirst = FeatureLevel.current
     /// Whether the nodes begin with `own`. Each restart then changes a node to or from a provider.
     package var isOwnAtFirst = false
+    /// Whether nodes with `own` can't reach the provider. Every second node then begins with it.
+    var losesPaymentProgram = false
+    /// Whether buyers may pay in the provider's own window, without a token.
+    var paysInWindow = false
+    /// Whether the provider has made refunds that the nodes have forgotten in a restore.
+    var beganWithBackup = false
     /// The chance that the core takes the rare path where it has a free choice.
     package var buggifyPermille = 0
 
@@ -268,9 +292,21 @@ package struct NodeLimits: Hashable, Sendable {
         node.past.cachedBytesMax = [0, 0, 5, 1_000].pick(&random) * PastOrder.bytesMin
         node.past.idleTime = Milliseconds([0, 300, 5_000].pick(&random))
         node.featureLevel = featureLevelAtFirst
-        if isOwnAtFirst { node.paymentProvider = PaymentRow.own }
+        if isOwnAtFirst, !losesPaymentProgram || node.raft.id.rawValue % 2 == 0 {
+            node.changeProvider(losingProgram: losesPaymentProgram)
+        }
+        (node.paysInWindow, node.beganWithBackup) = (paysInWindow, beganWithBackup)
         node.buggify = Buggify(
             permille: buggifyPermille, seed: seed ^ UInt64(node.raft.id.rawValue))
+    }
+}
+
+extension NodeCoreConfiguration {
+    /// Changes from the provider to `own`, or back.
+    mutating func changeProvider(losingProgram: Bool) {
+        let wasOwn = paymentProvider == PaymentRow.own
+        paymentProvider = wasOwn ? NodeSale.provider : PaymentRow.own
+        hasPaymentProgram = wasOwn || !losingProgram
     }
 }
 
@@ -300,6 +336,8 @@ package struct ClientLoad: Hashable, Sendable {
     package var hasAgency = false
     /// Whether those sellers also reserve seats, set prices and pay refunds out.
     package var hasTills = false
+    /// Whether somebody exchanges each of their seats for another show, and then cancels it.
+    package var hasWaverer = false
     /// Whether a hold changes while somebody pays for it.
     package var hasCouple = false
     /// Whether the box office's tickets are scanned.

@@ -59,6 +59,8 @@ package struct SimulationRun {
         cluster.timings = scenario.timings
         cluster.safety.sale.archive.ages = scenario.limits.retirement
         cluster.changesProvider = scenario.limits.isOwnAtFirst
+        cluster.losesPaymentProgram = scenario.limits.losesPaymentProgram
+        cluster.provider.hasForgottenRefunds = scenario.limits.beganWithBackup
         // In blocks of seeds, so that the seeds which catch planted bugs share one kind.
         cluster.provider.confirmsAtOnce = scenario.seed / 1_024 % 2 == 1
         cluster.provider.hasPartialDisputes =
@@ -68,13 +70,13 @@ package struct SimulationRun {
         var random = PRNG(seed: ~scenario.seed)
         faults = FaultRun(scenario.plan, scenario.timings, PRNG(seed: random.next()))
         clients = (0..<scenario.clientLoad.clients).map {
-            NodeClient($0, scenario.clientLoad, PRNG(seed: random.next()))
+            NodeClient($0, scenario, PRNG(seed: random.next()))
         }
         people = scenario.clientLoad.participants(seed: scenario.seed)
         let hasTills = scenario.clientLoad.hasTills
         if hasTills { cluster.safety.sale.books = Books() }
         if hasTills || scenario.seed / 512 % 2 == 1 && scenario.seed % 8 < 5 {
-            bank = Bank(PRNG(seed: mix64(scenario.seed ^ 0xBA2C)), reversesDisputes: hasTills)
+            bank = Bank(PRNG(seed: mix64(scenario.seed ^ 0xBA2C)))
             people.append(Accountant(PRNG(seed: mix64(scenario.seed ^ 0xACC7)), hasTills: hasTills))
         }
         serials = Array(repeating: 0, count: clients.count)
@@ -238,6 +240,7 @@ package struct SimulationRun {
         tell(of: payment, to: node)
         sendOtherNotices(to: node)
         bank?.act(&cluster)
+        cluster.payOutWithoutProgram()
         repeatNotice(at: node)
     }
 
@@ -406,6 +409,7 @@ package struct SimulationRun {
     private mutating func heal() {
         let end = cluster.time + UInt64(Self.convergenceMax.rawValue) * 1_000_000
         var readmitsAt = cluster.time
+        cluster.bringPaymentProgramBack()
         while cluster.time < end, cluster.safety.violations.isEmpty {
             if cluster.time >= readmitsAt {
                 cluster.readmitAbsent()

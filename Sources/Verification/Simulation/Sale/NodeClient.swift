@@ -1,5 +1,6 @@
 import Inventory
 import NodeCore
+import PaymentProtocol
 import Primitives
 
 /// A buyer that sends one request at a time to any node. If the outcome is unknown, it retries with
@@ -8,7 +9,7 @@ struct NodeClient {
     /// A request that the client wants to make. Each attempt has its own random bits.
     private enum Intent {
         case hold(NodeSale, seats: [Int], key: String, ttlSeconds: UInt32)
-        case purchase(HoldID, key: String, PurchaseForm)
+        case purchase(HoldID, key: String, PurchaseForm, PaymentProof? = nil)
         case release(HoldID)
         case amend(HoldID, extendSeconds: UInt32?, drop: Int?, key: String?)
         case read(HoldID, Consistency)
@@ -53,6 +54,7 @@ struct NodeClient {
     /// Whether it is also an organizer and a seller.
     private let blocksSeats: Bool
     private let hasFailingRefunds: Bool
+    private let paysInWindow: Bool
     private var random: PRNG
     private var pending: PendingRequest?
     private var lastKey = 0
@@ -66,7 +68,9 @@ struct NodeClient {
     /// The hold that it reads next, to check that every node reflects the last answer.
     private var readBack: HoldID?
 
-    init(_ number: Int, _ clientLoad: ClientLoad, _ random: PRNG) {
+    init(_ number: Int, _ scenario: Scenario, _ random: PRNG) {
+        let clientLoad = scenario.clientLoad
+        paysInWindow = scenario.limits.paysInWindow
         self.number = number
         ttlSeconds = clientLoad.ttlSeconds
         misroutedPermille = UInt64(clientLoad.misroutedPermille)
@@ -113,6 +117,13 @@ struct NodeClient {
             if case .seller(let payment, _) = step { ownPayments.append(payment) }
             // A returning buyer retries with the same key.
             if case .buyer = step, random.next(below: 3) == 0 { pending = answered }
+            if case .buyer = step,
+                case .purchase(let hold, let key, .token(""), _) = answered.intent
+            {
+                let proof = PaymentProof(
+                    payment: "p", signature: ["valid", "forged"].pick(&random))
+                pending?.intent = .purchase(hold, key: key, .token(""), proof)
+            }
             if !orders.contains(order.id) { orders.append(order.id) }
         case .outcome, .events, .layout, .seatMap, .orders, .eventOrders, .changes,
             .changesForgotten, .unfinished, .tokenMissing, .status, .unknownSeats, .holds,
@@ -141,11 +152,11 @@ struct NodeClient {
         case .hold(let sale, let seats, let key, let ttl):
             .write(
                 sale.hold(seats, user: "u\(number)", key: key, ttlSeconds: ttl, number: bits))
-        case .purchase(let hold, let key, let form):
+        case .purchase(let hold, let key, let form, let proof):
             .write(
                 .purchase(
                     NewPayment(
-                        hold: hold, key: key, form, paymentBits: NodeSale.bits(bits),
+                        hold: hold, key: key, form, proof: proof, paymentBits: NodeSale.bits(bits),
                         orderBits: NodeSale.bits(bits))))
         case .release(let hold):
             .write(.releaseHold(hold))
@@ -181,6 +192,8 @@ struct NodeClient {
         if let hold = readBack.take() { return .read(hold, .linearizable) }
         let hold = holds.isEmpty ? nil : holds.suffix(4).pick(&random)
         switch (random.next(below: blocksSeats ? 32 : 24), hold) {
+        case (8...11, let hold?) where paysInWindow:
+            return .purchase(hold, key: nextKey(), .token(""))
         case (8...12, let hold?):
             return .purchase(hold, key: nextKey(), .token(Self.tokens.pick(&random)))
         case (24...25, let hold?):

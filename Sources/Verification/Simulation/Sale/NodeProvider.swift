@@ -9,7 +9,8 @@ import Primitives
 /// Tokens work as with the simulated provider. `tok_declined` is declined for insufficient funds,
 /// `tok_slow_MS` succeeds after that time, `tok_never` is never decided, and `tok_invalid` creates
 /// no payment. `tok_3ds_MS` requires an action, which the buyer takes after that time.
-/// `tok_refund_fails` can't be refunded. Any other token succeeds.
+/// `tok_refund_fails` can't be refunded. Any other token succeeds. Without a token, the buyer pays
+/// in the provider's window, and may bring a proof of that.
 package struct NodeProvider: Sendable {
     /// The provider's record of a payment.
     package struct Payment: Sendable {
@@ -49,6 +50,9 @@ package struct NodeProvider: Sendable {
     var isTroubled = false
     /// Whether every second chargeback takes only a third of the money.
     var hasPartialDisputes = false
+    /// Whether payments were partly refunded in a history that the nodes have lost in a restore.
+    var hasForgottenRefunds = false
+    private var refundsByPayment: [PaymentID: [ProviderRefund]] = [:]
     private var unfunded: Set<RefundID> = []
 
     package init(confirmsAtOnce: Bool = false) { self.confirmsAtOnce = confirmsAtOnce }
@@ -68,6 +72,7 @@ package struct NodeProvider: Sendable {
             return found(payment.id, at: now)
         case .confirm(let payment):
             guard knows(payment) else { return .absent }
+            if call.proof?.signature == "valid" { payments[payment.id]?.actsAt = now }
             confirm(payment.id, at: now)
             return found(payment.id, at: now)
         case .fetch(let payment):
@@ -82,7 +87,7 @@ package struct NodeProvider: Sendable {
             }
             return found(payment.id, at: now)
         case .refund(let refund):
-            return giveBack(refund, at: now)
+            return giveBack(refund, call.settledRefunds, at: now)
         }
     }
 
@@ -91,9 +96,10 @@ package struct NodeProvider: Sendable {
         case .create(let payment), .confirm(let payment), .fetch(let payment), .cancel(let payment):
             guard payments[payment.id] == nil, payment.id.bits % 7 == 0 else { return nil }
             created.append(payment.id)
+            let isForeign = payment.id.bits % 2 == 0 && payment.amount > 0
             plant(
-                payment.id, amount: payment.amount + 100, currency: payment.currency,
-                status: .succeeded)
+                payment.id, amount: payment.amount + (isForeign ? 0 : 100),
+                currency: isForeign ? "USD" : payment.currency, status: .succeeded)
             return nil
         case .refund(let refund):
             return unfunded.insert(refund.id).inserted ? .refundPending(lacksFunds: true) : nil
@@ -139,7 +145,10 @@ package struct NodeProvider: Sendable {
         if let payment = payments[id], payment.status == .requiresAction,
             let actsAt = payment.actsAt, actsAt <= now
         {
-            payments[id]?.status = .requiresConfirmation
+            // The window takes some payments without waiting for a confirmation.
+            let isTaken = payment.token.isEmpty && id.bits % 3 == 0
+            payments[id]?.status = isTaken ? .processing : .requiresConfirmation
+            if isTaken { payments[id]?.decidedAt = actsAt }
         }
         guard let payment = payments[id], payment.status == .processing,
             let decidedAt = payment.decidedAt, decidedAt <= now
@@ -154,7 +163,9 @@ package struct NodeProvider: Sendable {
         return .payment(payment.shown(id))
     }
 
-    private mutating func giveBack(_ refund: RefundView, at now: UInt64) -> ProviderResult {
+    private mutating func giveBack(
+        _ refund: RefundView, _ settled: [SettledRefund]?, at now: UInt64
+    ) -> ProviderResult {
         settle(refund.payment, at: now)
         guard payments[refund.payment]?.status == .succeeded else { return .absent }
         if payments[refund.payment]?.token == "tok_refund_fails" || bounced.contains(refund.id) {
@@ -166,10 +177,36 @@ package struct NodeProvider: Sendable {
             }
             madeRefunds.append(refund)
             refunds[refund.id] = refund.amount
-            payments[refund.payment]?.refunded += refund.amount
+            if !hasForgottenRefunds { payments[refund.payment]?.refunded += refund.amount }
         }
-        return .refunded(reference: "r\(refunds.count)")
+        return .refunded(
+            reference: hasForgottenRefunds ? complete(refund, settled) : "r\(refunds.count)")
     }
+
+    /// Refunds what is missing, by the rule of the real payment program. The lost history has made
+    /// all or half of each payment's first refund, under the same id or another one.
+    /// - Returns: the refund's reference.
+    private mutating func complete(_ refund: RefundView, _ settled: [SettledRefund]?) -> String {
+        var made = refundsByPayment[refund.payment, default: []]
+        defer { refundsByPayment[refund.payment] = made }
+        func make(_ id: String, _ amount: Int64) {
+            let reference = "r\(made.count)"
+            made.append(.init(id: id, reference: reference, paymentReference: "", amount: amount))
+            payments[refund.payment]?.refunded += amount
+        }
+        if made.isEmpty {
+            let id = refunds.count % 2 == 0 ? refund.id.text : "forgotten"
+            make(id, refunds.count % 3 == 0 ? refund.amount : refund.amount / 2)
+        }
+        switch RefundTerms(refund, settled: settled).step(after: made) {
+        case .answer(let found): return found.reference
+        case .make(let amount, _): make(refund.id.text, amount)
+        }
+        return made[made.count - 1].reference
+    }
+
+    /// Refuses these refunds for good, unless they are made already.
+    mutating func close(_ ids: [RefundID]) { bounced.formUnion(ids.filter { refunds[$0] == nil }) }
 
     /// The buyer's bank takes back what is left of the payment, or a part of that.
     /// - Parameter opens: whether a notice also says that the dispute is open.
@@ -189,14 +226,10 @@ package struct NodeProvider: Sendable {
     }
 
     /// The money of a chargeback comes back.
-    /// - Parameter refunds: ids that the provider refuses for good, unless it has made them.
-    mutating func winDispute(of id: PaymentID, closing refunds: [RefundID])
-        -> ProviderNotice.Subject
-    {
+    mutating func winDispute(of id: PaymentID) -> ProviderNotice.Subject {
         let notice = dispute(of: id, .won)
         payments[id]?.chargedBack = 0
         payments[id]?.hasWonDispute = true
-        bounced.formUnion(refunds.filter { self.refunds[$0] == nil })
         return notice
     }
 
@@ -211,9 +244,10 @@ package struct NodeProvider: Sendable {
                 status: status, amount: payment.chargedBack, currency: payment.currency))
     }
 
-    /// The buyer's bank sends the latest refund back.
-    mutating func bounce() -> [ProviderNotice.Subject] {
-        guard let refund = madeRefunds.popLast() else { return [] }
+    /// The buyer's bank sends the latest of the chosen refunds back.
+    mutating func bounce(_ isChosen: (RefundID) -> Bool) -> [ProviderNotice.Subject] {
+        guard let place = madeRefunds.lastIndex(where: { isChosen($0.id) }) else { return [] }
+        let refund = madeRefunds.remove(at: place)
         bounced.insert(refund.id)
         payments[refund.payment]?.refunded -= refund.amount
         payments[refund.payment]?.isReversed = true
@@ -250,6 +284,7 @@ extension NodeProvider.Payment {
 
     /// Nil if the buyer needn't act.
     fileprivate var nanosecondsToAct: UInt64? {
+        if token.isEmpty { return 1_500_000_000 }
         guard token.hasPrefix("tok_3ds_") else { return nil }
         return (UInt32(token.dropFirst(8)).map { UInt64($0) } ?? .max / 4_000_000) * 1_000_000
     }

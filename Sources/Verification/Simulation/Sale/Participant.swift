@@ -66,9 +66,10 @@ extension ClientLoad {
             (postponesShows, Postponer(PRNG(seed: mix64(seed ^ 0x9057)))),
             (hasBoxOffice, BoxOffice(PRNG(seed: mix64(seed ^ 0x5EA75)), usher)),
             (hasAgency, Agency(PRNG(seed: mix64(seed ^ 0xA6E7C1)), hasTills: hasTills)),
+            (hasWaverer, Waverer(PRNG(seed: mix64(seed ^ 0x3A7E)))),
             (hasCouple, Couple(PRNG(seed: mix64(seed ^ 0xC0091E)))),
             (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
-            (hasWishes, Wishers(PRNG(seed: mix64(seed ^ 0x3154)), cancelsOrders: seed % 4 > 0)),
+            (hasWishes, Wishers(seed: seed)),
         ]
         return all.filter(\.isThere).map(\.person)
     }

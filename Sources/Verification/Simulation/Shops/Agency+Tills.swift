@@ -14,9 +14,11 @@ extension Agency {
     static let rival = Requester(
         name: "director", organization: "circus", maySell: true, mayOrganize: true)
 
-    /// Every fifth show is the rival's, and every third begins without ticket types.
+    /// Every fifth show is the rival's, every seventh is sold in francs, and every third begins
+    /// without ticket types.
     static func prepare(_ event: inout CreateEvent, number: Int) {
         event.owner = number % 5 == 4 ? rival.owner : shop.owner
+        if number % 7 == 6 { event.currency = "CHF" }
         guard number % 3 != 2 else { return }
         event.ticketTypes = types.map { TicketType(id: $0, name: $0) } + [freeType]
         event.sellersTypes = [guestType]
@@ -36,7 +38,10 @@ extension Agency {
         case (2...9, _, _, let order?): writes = [change(of: order.hold, with: order.seats)]
         case (10, let hold?, _, _): writes = [change(of: hold.id, with: hold.seats)]
         case (11...14, _, _, let order?):
-            writes = (0..<random.next(in: 1...2)).compactMap { _ in report(on: order) }
+            let former = inbox.orders.filter { $0.id == order.terms?.formerOrder }.suffix(1)
+            writes =
+                former.map { newAddress(for: $0) }
+                + (0..<random.next(in: 1...2)).compactMap { _ in report(on: order) }
         case (15...16, _, let order?, _): writes = [repricing(of: order)]
         case (17...19, let hold?, _, _):
             guard let order = inbox.orders.last(where: { $0.id == hold.terms?.formerOrder })
@@ -47,7 +52,8 @@ extension Agency {
             writes = [handover(of: [owing, nil].pick(&random) ?? order.id)]
         case (23, _, _, _):
             guard let order = any(of: inbox.orders[...]) else { return [] }
-            writes = [newAddress(for: order)]
+            let former = inbox.owed.compactMap(\.creditor).last(where: \.isFormerHolder)
+            writes = [former.map { name(TicketHolder(), in: $0.order) } ?? newAddress(for: order)]
         case (24...26, _, _, _):
             guard let order = inbox.orders.last(where: { $0.terms?.move != nil }) else { return [] }
             let rebate = OrderCorrection(order: order.id, key: "a\(step)", .refund(200))
@@ -107,6 +113,7 @@ extension Agency {
         return .hold(hold)
     }
 
+    /// The card terminal only takes euros.
     mutating func checkout(of hold: HoldView) -> WriteOperation {
         let forms: [PurchaseForm] = [
             .paying(seconds: 1, isReservation: true), .paying(seconds: 9_000, isReservation: true),
@@ -147,8 +154,11 @@ extension Agency {
         let holder = TicketHolder(
             name: order.terms?.annotations.holder?.name ?? "Guest \(step)",
             email: Self.addresses.pick(&random))
-        return .giveOrder(
-            GiveOrder(order: order.id, user: nil, annotations: Annotations(holder: holder)))
+        return name(holder, in: order.id)
+    }
+
+    private func name(_ holder: TicketHolder, in order: OrderID) -> WriteOperation {
+        .giveOrder(GiveOrder(order: order, user: nil, annotations: Annotations(holder: holder)))
     }
 
     /// To another name, and often to another user. Some get new tickets.

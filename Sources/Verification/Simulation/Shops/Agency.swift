@@ -112,7 +112,8 @@ struct Agency: Participant {
         let forms: [PurchaseForm] = [
             .token("tok_visa"), .token("tok_visa"), .token("tok_declined"), .token("tok_slow_1000"),
             .paying(seconds: 1),
-            .paid(method: "cash", reference: "a", amount: hold.amount, currency: "EUR"),
+            .paid(
+                method: "cash", reference: "a", amount: hold.amount, currency: hold.event.currency),
         ]
         return .purchase(
             NewPayment(

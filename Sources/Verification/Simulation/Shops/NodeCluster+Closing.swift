@@ -3,6 +3,25 @@ import NodeCore
 import Primitives
 
 extension NodeCluster {
+    /// Without the payment program, staff look each due refund up at the provider, and pay those
+    /// that it hasn't made.
+    mutating func payOutWithoutProgram() {
+        guard let leader, !self[leader].configuration.hasPaymentProgram else { return }
+        for refund in safety.sale.inventory.dueRefunds() where provider.refunds[refund.id] == nil {
+            provider.close([refund.id])
+            submit(.payOutRefund(refund.id, reference: "by hand"), to: leader)
+        }
+    }
+
+    /// Only the payment program can end the provider's open payments.
+    mutating func bringPaymentProgramBack() {
+        losesPaymentProgram = false
+        for id in ids where self[id].isUp && !self[id].configuration.hasPaymentProgram {
+            crash(id, .killed)
+            start(id)
+        }
+    }
+
     /// After the sale, staff refund by hand what the provider can't. They also release the seats
     /// that would otherwise wait for a report, or for hours.
     mutating func closeTills() {

@@ -18,10 +18,13 @@ struct Wishers: Participant {
     /// False in seeds that are made for the linearizability checker. Histories have no answers
     /// about wishes, so it would not know how a wisher has learned of their order.
     private let cancelsOrders: Bool
+    /// Whether some wishes come from people who have used up their `unpaid_seats`.
+    private let hasQuotas: Bool
 
-    init(_ random: PRNG, cancelsOrders: Bool) {
-        self.random = random
-        self.cancelsOrders = cancelsOrders
+    init(seed: UInt64) {
+        random = PRNG(seed: mix64(seed ^ 0x3154))
+        cancelsOrders = seed % 4 > 0
+        hasQuotas = seed % 64 == 55
     }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
@@ -45,9 +48,11 @@ struct Wishers: Participant {
         if random.next(below: 10) == 0 { pick.accessibleCount = 1 }
         let end =
             cluster.safety.sale.inventory.clock + Milliseconds(Int64(random.next(below: 3_000)))
-        return MakeWish(
+        var wish = MakeWish(
             event: sale.event, user: "u\(random.next(in: 1...Self.users))", pick: pick,
             validUntil: random.next(below: 4) == 0 ? end : nil, bits: bits())
+        wish.isBeyondQuota = hasQuotas && lastBits % 3 == 0
+        return wish
     }
 
     private mutating func withdraw(_ wish: WishView, _ cluster: inout NodeCluster) {
