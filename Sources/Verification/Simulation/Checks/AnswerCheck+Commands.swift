@@ -186,8 +186,6 @@ extension Inventory {
             return judge(command, at: now, by: level) ?? refusal(toPledgeFor: payment.hold, level)
         case .shard(_, .bookPaid(let payment)):
             return judge(command, at: now, by: level) ?? refusal(toPledgeFor: payment.hold, level)
-        // A leader refuses a second payout at every level.
-        case .signed(_, _, .observeRefund): return judge(command, at: now, by: .current)
         case .shard, .system, .signed: break
         }
         return judge(command, at: now, by: level)

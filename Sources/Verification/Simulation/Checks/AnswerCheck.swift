@@ -356,9 +356,13 @@ package struct AnswerCheck {
             case .command(_, _, .application): break
             case .command(let command, let fingerprint, .applicationOrState):
                 let signed = command.signed(as: open[slot].call.operation)
+                // A leader answers by a new level before an entry has it, and refuses a second
+                // payout even earlier.
+                let levels = level == .eleventh ? [level, .twelfth] : [level]
                 open[slot].isExplained =
-                    inventory.answer(to: signed, at: now, by: level)?.fingerprint == fingerprint
-                    && isLimitReached(open[slot].call, at: now)
+                    levels.contains {
+                        inventory.answer(to: signed, at: now, by: $0)?.fingerprint == fingerprint
+                    } && isLimitReached(open[slot].call, at: now)
             case .hold(let hold, let fingerprint):
                 let view = inventory.hold(hold, at: now)
                 open[slot].isExplained =
