@@ -12,7 +12,6 @@ from collections import Counter
 from urllib.request import Request, urlopen
 
 import pytest
-from calls import rows
 from cluster import Cluster, wait_until
 from commands import run
 from holdfast import Problem
@@ -21,6 +20,7 @@ from test_restore import HOLDFAST, await_backup, following, restore_cluster, sta
 SEATS = [f"S-A-{number}" for number in range(1, 41)]
 HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 40}}]}]
 TYPES = [{"id": "adult", "name": "Adult"}, {"id": "child", "name": "Child", "prices": {"S": 1500}}]
+DOUBT = r"unclear: has somebody else changed (\S+) since .*? If not, "
 
 
 class Theatre:
@@ -93,6 +93,10 @@ class Theatre:
     def owed(self):
         """Returns the cash that is owed, once the provider has made all its refunds."""
         def settled():
+            # The ledger lists a refund only once it has reached the show that has its money.
+            due = [refund for order in self.orders() for refund in order.get("open_refunds", [])]
+            if any(refund["provider"] != "external" for refund in due):
+                return False
             found = self.ask("GET", "/ledger/owed")["data"]
             return all(refund["provider"] == "external" for refund in found) and [found]
 
@@ -153,7 +157,8 @@ class Operator:
         raise AssertionError(f"these lines come again and again: {followed}")
 
     def follow(self, line):
-        advice = line["advice"]
+        # Nobody else works during this repair.
+        advice = re.sub(DOUBT, "", line["advice"])
         if command := re.search(r"run: holdfast (.*)", advice):
             self.holdfast(*shlex.split(command[1]))
         elif call := re.search(r"send: (\w+) (\S+) (.*)", advice):
@@ -164,26 +169,9 @@ class Operator:
             steps = r"cancel (?:([^,]+) of )?(\S+) again(?: with (--refund [\d.]+))?"
             for seats, order, refund in re.findall(steps, advice):
                 self.holdfast("order", "cancel", order, *seats.split(), *refund.split(), "--yes")
-        elif payout := re.match(r'confirm the refund of (\S+) EUR for (\S+) .*"(.*)"', advice):
-            due = [row for row in rows(self.theatre.cluster.client(),
-                                       f"/events/{line['event_id']}/payments")
-                   if (row["order_id"], row["status"]) == (payout[2], "due")
-                   and row["amount"] == cents(payout[1])]
-            due.sort(key=lambda row: row["refund_id"] != line["reference"])
-            parts = due[:1] or self.parts_of(cents(payout[1]))
-            for refund in parts:
-                self.theatre.pay_out(refund, payout[3])
-            return bool(parts)
         else:
             return False
         return True
-
-    def parts_of(self, amount):
-        """The refunds of one order that several payments make."""
-        owed = self.theatre.owed()
-        groups = ([one for one in owed if one["order_id"] == some["order_id"]] for some in owed)
-        return next((parts for parts in groups
-                     if len(parts) > 1 and sum(one["amount"] for one in parts) == amount), [])
 
 
 def cents(text):
@@ -277,14 +265,75 @@ def test_restore_and_comparison_name_reservations_disputes_payouts_and_blocks(th
     assert any(line.startswith("set the allotment fans again") for line in lines)
 
 
-def test_comparison_doubts_its_records_once_tills_work_again(theatre):
-    order, folder = theatre.sell("reservation", theatre.shows[0], SEATS[:2]), theatre.cluster.folder
-    (folder / "feed").write_text(json.dumps(theatre.ask("GET", "/changes")))
-    theatre.amend(order, add_seat_ids=SEATS[2:3])
-    output = Operator(theatre, "feed").holdfast(
-        "order", "compare", "charges", "--changes", "feed", "--json")
-    (line,) = json.loads(output)["data"]
-    assert line["advice"].startswith("unclear: has a till changed it")
+def exchange(theatre, order, way, show, seat, kind="adult"):
+    old = {"order_id": order["order_id"], "seat_ids": order["seat_ids"]}
+    return theatre.sell(way, show, [seat], exchange=old, user_id=order["user_id"],
+                        tickets={seat: kind})
+
+
+def sell_in_two_payments(theatre, seat, first="cash", second="cash"):
+    """A child's ticket for 15.00 becomes an adult's for 25.00 more."""
+    show = theatre.shows[0]
+    child = theatre.sell(first, show, [seat], tickets={seat: "child"}, **theatre.guest())
+    return exchange(theatre, child, second, show, seat)
+
+
+def test_a_lost_payout_settles_only_its_own_creditors_refund(theatre):
+    show = theatre.shows[0]
+    theatre.act(sell_in_two_payments(theatre, SEATS[0]), "cancel")
+    reserved = theatre.sell("reservation", show, SEATS[1:2])
+    handed, twice = (theatre.sell("cash", show, [seat]) for seat in SEATS[2:4])
+    split, shifted = (sell_in_two_payments(theatre, seat) for seat in SEATS[4:6])
+
+    def pay_out(order, amount, reference=None):
+        due = [one for one in order["open_refunds"] if one["amount"] == amount]
+        theatre.pay_out(due[-1], reference)
+
+    def play():
+        # It is due only after the second comparison, and the first order owes as much.
+        pay_out(theatre.act(theatre.take_money(reserved), "cancel"), 4000)
+        theatre.act(handed, "refunds", amount=500)
+        theatre.hand_over(handed)
+        pay_out(theatre.act(handed, "refunds", amount=500), 500)
+        pay_out(theatre.act(twice, "refunds", amount=300), 300, "box office: cash")
+        pay_out(theatre.act(theatre.act(split, "reissue"), "cancel"), 2500)
+        pay_out(theatre.act(theatre.act(shifted, "reissue"), "cancel", refund=700), 700)
+
+    pay_out(theatre.act(twice, "refunds", amount=500), 500, "box office: cash")
+    lose_and_repair(theatre, play)
+
+
+def test_a_refund_on_its_way_to_another_show_is_owed_once(theatre):
+    order = theatre.sell("cash", theatre.shows[0], SEATS[:1])
+    for step in (1, 2, 3):
+        order = exchange(theatre, order, "cash", theatre.shows[step % 2], SEATS[step])
+    lose_and_repair(theatre, lambda: theatre.act(order, "refunds", amount=500))
+
+
+def test_comparison_doubts_only_the_lines_that_would_undo_a_change_since_the_restore(theatre):
+    cluster, show = theatre.cluster, theatre.shows[0]
+    shrunk, renamed, untouched = (
+        theatre.sell("reservation", show, SEATS[first:first + 2]) for first in (0, 2, 4))
+    handed, reissued = (theatre.sell("cash", show, [seat]) for seat in SEATS[6:8])
+    backup = cluster.folder / "backup"
+    run(HOLDFAST, "backup", cluster.url, "--to", backup, "--key-file", cluster.folder / "admin-key")
+    theatre.release(untouched)
+    theatre.act(reissued, "reissue")
+    (cluster.folder / "feed").write_text(json.dumps(theatre.ask("GET", "/changes")))
+    restore_cluster(cluster, backup)
+    cluster.await_ready(1)
+    theatre.amend(shrunk, release_seat_ids=SEATS[:1])
+    theatre.amend(renamed, holder={"name": "Zoe"})
+    for order in (handed, reissued):
+        theatre.hand_over(order)
+    theatre.ask("PATCH", f"/events/{show}", {"prices": {"S": 4500}})
+    changed = [show, *(order["order_id"] for order in (shrunk, renamed, handed, reissued))]
+    for status in ("paused", "on_sale", "ended"):
+        theatre.ask("PATCH", f"/events/{show}", {"status": status})
+        output = Operator(theatre, "feed").holdfast(
+            "order", "compare", "charges", "--changes", "feed")
+        assert sorted(re.findall(DOUBT, output)) == sorted(changed), output
+        assert f"order release {untouched['order_id']}" in output
 
 
 def play_step(theatre, chance, moves):

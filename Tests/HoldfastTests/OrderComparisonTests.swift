@@ -80,7 +80,9 @@ struct OrderComparisonTests {
     private func shell(
         _ blocks: @escaping (Int) -> StubServer.Answer = { _ in .json(.ok, "{}") }
     ) throws -> Shell {
-        var asked = 0
+        var (asked, pages) = (0, 0)
+        // The restored moment, the only change since then, and the end of the feed.
+        let feed = ["", #"{"type":"refund.succeeded","refund":{"refund_id":"ref_new"}}"#, ""]
         return try Shell { request in
             switch request.path {
             case let path where path.hasSuffix("/blocks"):
@@ -89,6 +91,9 @@ struct OrderComparisonTests {
             case "/events/evt_1/payments", "/events/evt_1/orders":
                 let rows = request.path.hasSuffix("/orders") ? Self.orders : Self.payments
                 return .json(.ok, #"{"data":[\#(rows.joined(separator: ","))]}"#)
+            case let path where path.hasPrefix("/changes"):
+                defer { pages += 1 }
+                return .json(.ok, #"{"data":[\#(feed[pages % feed.count])],"next":"c"}"#)
             case "/events/evt_1": return .json(.ok, #"{"status":"on_sale"}"#)
             case let path where path.contains("/allotments"): return .json(.ok, #"{"data":[]}"#)
             case "/events/evt_2/payments": return .json(.forbidden, "{}")

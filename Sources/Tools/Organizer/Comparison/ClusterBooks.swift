@@ -4,7 +4,6 @@ import HTTPProtocol
 /// A restored cluster's payments, and the owners of its seats.
 struct ClusterBooks {
     struct Payment {
-        var event: String
         var order: String
         /// Whether a seller took the money.
         var isExternal: Bool
@@ -114,6 +113,7 @@ struct ClusterBooks {
     /// By the cluster's own id, and by the provider's or the seller's.
     private var payments: [String: Payment] = [:]
     private var sales: [String: Sale] = [:]
+    private var recent: RecentChanges?
     private let events: [String]
     private let listed: [JSONValue]
 
@@ -129,11 +129,11 @@ struct ClusterBooks {
         listed = try client.listInAllGroups("/events", [("limit", "200"), ("listed", "any")])
         events = others.union(named).union(listed.compactMap { $0["event_id"]?.text }).sorted()
         for event in events {
-            note(try client.listIfKnown(path("/events", event, "/payments")) ?? [], of: event)
+            note(try client.listIfKnown(path("/events", event, "/payments")) ?? [])
         }
     }
 
-    private mutating func note(_ rows: [JSONValue], of event: String) {
+    private mutating func note(_ rows: [JSONValue]) {
         for row in rows {
             guard let id = row["payment_id"]?.text else { continue }
             if row["type"]?.text == "refund" {
@@ -145,7 +145,7 @@ struct ClusterBooks {
                 }
             } else {
                 payments[id] = Payment(
-                    event: event, order: row["order_id"]?.text ?? "",
+                    order: row["order_id"]?.text ?? "",
                     isExternal: row["provider"]?.text == "external",
                     hasFailed: ["declined", "cancelled"].contains(row["status"]?.text))
                 for dispute in row.list("disputes") {
@@ -168,12 +168,29 @@ struct ClusterBooks {
     /// - Parameter name: the cluster's id of the payment, or its reference.
     func payment(_ name: String) -> Payment? { payments[name] }
 
+    mutating func recentChanges() throws(CommandFailure) -> RecentChanges {
+        if let recent { return recent }
+        let changes = try RecentChanges(client)
+        recent = changes
+        return changes
+    }
+
+    private mutating func allSales() throws(CommandFailure) -> [Sale] {
+        try events.map { event throws(CommandFailure) in try sale(of: event) }.compactMap(\.self)
+    }
+
+    /// The order that the exchanges which led to this one began with.
+    mutating func firstOrder(behind last: String) throws(CommandFailure) -> String {
+        let all = try allSales()
+        func order(_ id: String) -> Order? { all.lazy.compactMap { $0[id] }.first }
+        var id = last
+        while let origin = order(id)?.origin { id = origin }
+        return id
+    }
+
     /// An order, and those that its seats were exchanged for, at any event.
     mutating func orders(from first: String) throws(CommandFailure) -> [Order] {
-        var all: [Sale] = []
-        for event in events {
-            if let sale = try sale(of: event) { all.append(sale) }
-        }
+        let all = try allSales()
         var ids = [first]
         var place = 0
         while place < ids.count {

@@ -39,7 +39,8 @@ extension Comparison {
         }
         let fields = changes.document.members(Self.eventFields, differingFrom: event)
         if !fields.isEmpty {
-            add(id, "change this event again; send: PATCH /events/\(id) \(JSONValue.line(fields))")
+            let call = "PATCH /events/\(id) \(JSONValue.line(fields))"
+            add(id, try doubt(about: id) + "change this event again; send: \(call)")
         }
         if !changes.blocks.isEmpty || !changes.settings.isEmpty {
             let known = ShopRecords.EventChanges(log: try books.log(of: id))

@@ -1,7 +1,7 @@
 import CommandSupport
 import HTTPProtocol
 
-/// Disputes, payouts and refunds that the cluster doesn't know.
+/// Disputes and providers' refunds that the cluster doesn't know.
 extension Comparison {
     /// A provider reports a dispute only once, and nodes never ask for it.
     mutating func judgeDispute(_ dispute: ShopRecords.Dispute) {
@@ -23,63 +23,6 @@ extension Comparison {
             dispute.id,
             "record the dispute"
                 + command("order dispute", words + ["--secret-file", "webhook-secret"]), nil, order)
-    }
-
-    /// No provider remembers the refunds that a person pays out.
-    mutating func judgePayouts(of order: ShopRecords.Order) {
-        let all = shop.refunds(of: order.id)
-        for id in Set(all.map(\.payment)).sorted() {
-            let refunds = all.filter { $0.payment == id }
-            guard let payment = books.payment(id), !payment.hasFailed else {
-                for refund in refunds where refund.isSellers && refund.status != "succeeded" {
-                    let creditor = refund.creditor.map { " to \($0.text)" } ?? ""
-                    add(
-                        refund.id,
-                        "pay out \(order.text(refund.amount))\(creditor): it was still due", nil,
-                        order)
-                }
-                continue
-            }
-            for refund in refunds
-            where refund.status == "failed" && payment.settledRefunds[refund.id] != nil {
-                let sum = order.text(refund.amount)
-                add(
-                    refund.id, "unclear: this refund of \(sum) failed. Was it paid out?", nil, order
-                )
-            }
-            for refund in lostPayouts(among: refunds, payment) {
-                add(
-                    refund.id,
-                    "confirm the refund of \(order.text(refund.amount)) for \(order.id) with the "
-                        + "reference \"\(refund.reference)\" once it is due. It was paid out, so "
-                        + "don't pay again", nil, order)
-            }
-        }
-    }
-
-    /// A repeated cancellation may give a refund another id, or merge it with others.
-    private func lostPayouts(
-        among refunds: [ShopRecords.Refund], _ payment: ClusterBooks.Payment
-    ) -> [ShopRecords.Refund] {
-        let paidOut = refunds.filter { refund in
-            refund.isByHand && refund.status == "succeeded"
-                && !shop.disputes.contains { $0.id == refund.reference }
-        }
-        let repeats = payment.settledRefunds.sorted { $0.key < $1.key }.filter { id, known in
-            !refunds.contains { $0.id == id }
-                && paidOut.contains { $0.reference == known.reference }
-        }.map(\.value)
-        var lost = paidOut.filter { payment.settledRefunds[$0.id] == nil }
-        if repeats.reduce(0, { $0 &+ $1.amount }) >= lost.reduce(0, { $0 &+ $1.amount }) {
-            return []
-        }
-        for known in repeats {
-            let alike = lost.indices.filter { lost[$0].reference == known.reference }
-            if let place = alike.first(where: { lost[$0].amount == known.amount }) ?? alike.first {
-                lost.remove(at: place)
-            }
-        }
-        return lost
     }
 
     /// Handles a refund for which neither the cluster nor the shop's records show a returned seat.
@@ -126,8 +69,7 @@ extension Comparison {
         let refunds = shop.refunds(of: charge)
         // A renewed refund repeats a part that a lost dispute has covered until it was won.
         let due = refunds.filter { !$0.isRenewed }.reduce(0) { min(charge.amount, $0 + $1.amount) }
-        let paidOut = refunds.filter { $0.isByHand && $0.status == "succeeded" }
-            .filter { refund in !shop.disputes.contains { $0.id == refund.reference } }
+        let paidOut = refunds.filter(shop.isPaidOut)
         let owed = paidOut.reduce(due - shop.chargedBack(of: charge)) { max(0, $0 - $1.amount) }
         if owed > charge.refunded {
             let sum = "\(charge.currency.text(owed - charge.refunded)) \(charge.currency.code)"

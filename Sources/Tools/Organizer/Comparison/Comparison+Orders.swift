@@ -40,14 +40,18 @@ extension Comparison {
         if !isExchanging, !order.seats.isEmpty, !known.seats.isEmpty {
             repair.give(to: ShopRecords.Holder(order.document))
         }
-        for line in repair.lines { add(order.id, line, nil, order) }
+        // The lines after a handover depend on it, because they make refunds due to the holder.
+        let doubt = repair.handsOver ? try doubt(about: known.id) : ""
+        for line in repair.lines { add(order.id, doubt + line, nil, order) }
     }
 
     // MARK: reservations
 
     /// Repeats what has happened to a reservation, or to another payment that a seller has open.
     /// The order keeps its link and its ticket codes.
-    mutating func repeatSettlement(of order: ShopRecords.Order, at known: ClusterBooks.Order) {
+    mutating func repeatSettlement(
+        of order: ShopRecords.Order, at known: ClusterBooks.Order
+    ) throws(CommandFailure) {
         guard let open = known.open else { return }
         let agreed = order.booking ?? order.document
         let seats = agreed.list("seat_ids").compactMap(\.text)
@@ -57,7 +61,7 @@ extension Comparison {
             open.isReservation || seats.count == open.seats.count
         else {
             unsettled.insert(order.id)
-            return add(order.id, Self.release(order.id), nil, order)
+            return add(order.id, try release(order.id), nil, order)
         }
         let dropped = open.seats.filter { !seats.contains($0) }
         if !dropped.isEmpty || order.seats.count < seats.count { unsettled.insert(order.id) }
@@ -70,8 +74,8 @@ extension Comparison {
                 ["holder", "reference", "metadata"], differingFrom: known.document)
         }
         if open.isReservation, !change.isEmpty {
-            let words = [order.id, JSONValue.line(change)]
-            add(order.id, "change the reservation" + command("order change", words), nil, order)
+            let run = command("order change", [order.id, JSONValue.line(change)])
+            add(order.id, try doubt(about: order.id) + "change the reservation" + run, nil, order)
         }
         guard let booking = order.booking else { return }
         var words = [order.id, order.currency.text(booking.money("amount") ?? 0)]
@@ -81,8 +85,8 @@ extension Comparison {
         add(order.id, "record that it was paid" + command("order paid", words), nil, order)
     }
 
-    static func release(_ order: String) -> String {
-        "release the unpaid order" + command("order release", [order])
+    mutating func release(_ order: String) throws(CommandFailure) -> String {
+        try doubt(about: order) + "release the unpaid order" + command("order release", [order])
     }
 
     /// The `tickets` and `amounts` that give the seats their later types and prices.
@@ -111,6 +115,7 @@ private struct OrderRepair {
     /// The order's holder after these lines.
     private var holder: ShopRecords.Holder
     private(set) var lines: [String] = []
+    private(set) var handsOver = false
 
     init(of order: ClusterBooks.Order, _ currency: Currency) {
         (self.order, self.currency, holder) = (order, currency, order.holder)
@@ -123,7 +128,7 @@ private struct OrderRepair {
 
     mutating func give(to new: ShopRecords.Holder?) {
         guard let new, new.differs(from: holder), !order.seats.isEmpty else { return }
-        holder = new
+        (holder, handsOver) = (new, true)
         let change = new.details.map {
             JSONValue.line([.init("user_id", .string(new.user)), .init("holder", $0)])
         }

@@ -55,15 +55,13 @@ struct Comparison {
         for dispute in shop.disputes { judgeDispute(dispute) }
         for order in events.flatMap(\.value) {
             guard let known = try books.sale(of: order.event)?[order.id] else { continue }
-            let first = findings.count
             if known.open == nil {
                 try repeatChanges(of: order, at: known)
             } else {
-                repeatSettlement(of: order, at: known)
+                try repeatSettlement(of: order, at: known)
             }
-            try doubtOverwrites(from: first, at: order.event)
         }
-        for order in events.flatMap(\.value) { judgePayouts(of: order) }
+        try judgePayouts(of: events.flatMap(\.value))
         let lost = charges.filter { charge in
             books.payment(of: charge).map { $0.isExternal && shop.order(paidBy: charge) != nil }
                 ?? true
@@ -88,20 +86,9 @@ struct Comparison {
         }
     }
 
-    /// Once the sale runs again, a till's change may be newer than the records. Lines that would
-    /// overwrite it then need a person's check.
-    private mutating func doubtOverwrites(from first: Int, at event: String) throws(CommandFailure)
-    {
-        let overwrites = findings.indices[first...].filter { place in
-            ["order change ", "order release "].contains { findings[place].advice.contains($0) }
-        }
-        guard !overwrites.isEmpty, try books.document(of: event)?["status"]?.text == "on_sale"
-        else { return }
-        for place in overwrites {
-            findings[place].advice =
-                "unclear: has a till changed it since the restore? If not, "
-                + findings[place].advice
-        }
+    /// See `RecentChanges.doubt`.
+    mutating func doubt(about id: String) throws(CommandFailure) -> String {
+        try books.recentChanges().doubt(about: id)
     }
 
     mutating func add(
@@ -174,8 +161,8 @@ struct Comparison {
         if let former, former.open != nil { return .waiting(for: former.id) }
         let exchange = order.isIntact && order.exchange?.order == former?.id ? order.exchange : nil
         if let exchange, exchange.isReissue, Set(exchange.seats) == Set(former?.seats ?? []) {
-            return .open(
-                advice: "reissue again" + command("order reissue", [exchange.order, order.user]))
+            let run = command("order reissue", [exchange.order, order.user])
+            return .open(advice: try doubt(about: exchange.order) + "reissue again" + run)
         }
         // Seats on both sides of an exchange stay with the old order until it is repeated.
         var order = order
@@ -184,7 +171,7 @@ struct Comparison {
                 former.seats.contains($0) && exchange?.seats.contains($0) == true
             }
         }
-        if let verdict = sale.flatMap({ claim(on: order, in: $0) }) { return verdict }
+        if let verdict = try claim(on: order) { return verdict }
         let waits = exchange == nil && former.map { uncancelled.contains($0.id) } ?? false
         var terms = waits ? ", after the cancellation of \(former?.id ?? "")" : ""
         if order.isReservation { terms = ", as a reservation" }
@@ -241,13 +228,13 @@ struct Comparison {
         }
         // Somebody has bought the seats in the meantime, or is about to.
         books.forgetSale(of: order.event)
-        let sale = try books.sale(of: order.event)
-        return sale.flatMap { claim(on: order, in: $0) }
+        return try claim(on: order)
             ?? .open(advice: "unclear: somebody is buying the seats. Compare again later")
     }
 
     /// Classifies the current owner of an order's seats. Nil if they have none.
-    private func claim(on order: ShopRecords.Order, in sale: ClusterBooks.Sale) -> Verdict? {
+    private mutating func claim(on order: ShopRecords.Order) throws(CommandFailure) -> Verdict? {
+        guard let sale = try books.sale(of: order.event) else { return nil }
         let wanted = Set(order.seats)
         let owners = sale.owners(of: order.seatsToKeep)
         if let former = owners.first(where: { unsettled.contains($0.id) }) {
@@ -256,7 +243,7 @@ struct Comparison {
         // No change reports that a seller's payment has failed, nor did one for a reservation
         // before level 12. But its seats were sold again, so it has ended.
         let ended = owners.first { $0.open.map { $0.beganAt < order.changedAt } ?? false }
-        if let ended { return .open(advice: Self.release(ended.id)) }
+        if let ended { return .open(advice: try release(ended.id)) }
         let taken = order.isReservation ? "tell the guest" : "refund"
         // Money that a seller took may be this order's, regardless of who has the seats now.
         let buyers = owners.filter { $0.open == nil && !order.isReservation }

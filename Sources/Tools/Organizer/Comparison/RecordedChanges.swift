@@ -137,7 +137,8 @@ extension ShopRecords {
         var creditor: Holder?
         /// The order whose seats it is for.
         var beneficiary: String
-        var dueAt: String
+        /// Sorts refunds as they became due. One cancellation can make several at the same time.
+        var place: Int
     }
 
     /// Somebody who has an order, or whom a refund is owed to.

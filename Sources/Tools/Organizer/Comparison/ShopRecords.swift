@@ -22,6 +22,7 @@ struct ShopRecords {
     private var payments: [String: (id: String, order: String)] = [:]
     /// For each order, the orders that its seats were exchanged for, oldest first.
     private var successors: [String: [String]] = [:]
+    private var changeCount = 0
 
     init() {}
 
@@ -52,6 +53,7 @@ struct ShopRecords {
     }
 
     private mutating func note(_ change: JSONValue) {
+        changeCount += 1
         let at = change["at"]?.text ?? ""
         if let event = change["event"], let id = event["event_id"]?.text {
             eventChanges[id, default: EventChanges()].document = event
@@ -153,7 +155,8 @@ struct ShopRecords {
                 isGoodwill: refund["reason"]?.text == "goodwill",
                 isByHand: former?.isByHand == true || status == "failed" || isSellers,
                 isSellers: isSellers, isRenewed: former?.isRenewed ?? (wins[payment] == dueAt),
-                creditor: creditor.map(Holder.init), beneficiary: beneficiary, dueAt: dueAt))
+                creditor: creditor.map(Holder.init), beneficiary: beneficiary,
+                place: former?.place ?? changeCount))
     }
 
     /// Every event that the records name, with its orders in the order of their ids.
@@ -178,6 +181,12 @@ struct ShopRecords {
     func isDisputed(_ charge: Charge) -> Bool {
         let id = payment(of: charge)?.id
         return disputes.contains { $0.payment == id && $0.status == "open" }
+    }
+
+    /// Whether a person has paid it. A lost dispute also settles a refund, with its own id.
+    func isPaidOut(_ refund: Refund) -> Bool {
+        refund.isByHand && refund.status == "succeeded"
+            && !disputes.contains { $0.id == refund.reference }
     }
 
     func refunds(of order: String) -> [Refund] { refundsByOrder[order] ?? [] }
@@ -253,8 +262,8 @@ struct ShopRecords {
     }
 
     /// The steps that replace an exchange which can't be repeated: the old seats are cancelled, and
-    /// the money that they brought to `next` goes back as far as it has since. Each refund that a
-    /// seller pays out is a step of its own, because it has its own creditor and its own payout.
+    /// the money that they brought to `next` goes back as far as it has since. If a seller pays
+    /// some of it out, each refund is a step, because it has its own creditor and its own payment.
     func steps(for loss: Loss, _ next: Order) -> [Loss] {
         let heirs = withSuccessors(next.id)
         var total = loss.refunded ?? 0
@@ -262,9 +271,10 @@ struct ShopRecords {
             let own = refunds(of: id).filter { $0.isForSeats && !$0.isRenewed }
             total &+= own.reduce(orders[id]?.refunded ?? 0) { $0 &- $1.amount }
         }
-        let later = refundsByOrder.filter { !heirs.contains($0.key) }.flatMap(\.value)
-            .filter { $0.isSellers && heirs.contains($0.beneficiary) }
-            .sorted { ($0.dueAt, $0.id) < ($1.dueAt, $1.id) }
+        var later = refundsByOrder.filter { !heirs.contains($0.key) }.flatMap(\.value)
+            .filter { heirs.contains($0.beneficiary) && !$0.isRenewed }
+            .sorted { $0.place < $1.place }
+        if !later.contains(where: \.isSellers) { later = [] }
         var steps = later.map { Loss(refunded: $0.amount, key: $0.id, creditor: $0.creditor) }
         let rest = later.reduce(total) { $0 &- $1.amount }
         if rest < 0 { steps = [] }
