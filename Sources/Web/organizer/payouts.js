@@ -14,6 +14,7 @@ import {
   ask, eachOf, isCashier, isRefusal, keep, kept, read, readAll, readMerged,
 } from "./session.js";
 import { tell } from "./unfinished.js";
+import { readOrder } from "./used.js";
 import { nameAndDate } from "./zones.js";
 
 /**
@@ -110,18 +111,24 @@ export async function showRefunds(main, _, signal) {
     make("div.inline", {}, entry("Name, email or order number", text)), lists);
 }
 
-/** @returns {Payout[]} those whose outcome is unknown */
-const unanswered = () => kept("payouts") ?? [];
-
-/** @param {string} id of a refund @param {Payout[]} replacement */
-const store = (id, ...replacement) =>
-  keep("payouts", [...unanswered().filter((one) => one.id !== id), ...replacement]);
+const toldPlace = "holdfast-told-payouts", toldMax = 1_000;
 
 /**
- * The references of the payouts whose outcome was told. A first try may end after a second one.
- * @type {Set<string>}
+ * The references of the payouts whose outcome was told. A first try may end after a second one, and
+ * a duplicated tab has the same unfinished payouts, so all tabs share this list.
+ * @returns {string[]}
  */
-const told = new Set();
+const told = () => JSON.parse(localStorage.getItem(toldPlace) ?? "[]");
+
+/** @param {Payout} payout */
+const isTold = ({ reference }) => told().includes(reference);
+
+/** @returns {Payout[]} those whose outcome is unknown */
+const unanswered = () =>
+  (kept("payouts") ?? []).filter((/** @type {Payout} */ one) => !isTold(one));
+
+/** @param {Payout} payout */
+const besides = ({ reference }) => unanswered().filter((one) => one.reference !== reference);
 
 /**
  * Whether somebody has recorded a payout of the refund, or else whether it is owed as before.
@@ -129,7 +136,7 @@ const told = new Set();
  */
 async function stateOf({ id, order, amount, wait }) {
   /** @type {{refunds?: {refund_id: string, movements: {type: string}[]}[]} & Order} */
-  const now = await read(`/orders/${order}`, undefined, { expand: "history" });
+  const now = await readOrder(order);
   const open = now.open_refunds?.find((one) => one.refund_id === id);
   if (open) return open.amount === amount && open.waits_for === wait ? "owed" : "changed";
   const movements = now.refunds?.find((one) => one.refund_id === id)?.movements;
@@ -141,24 +148,29 @@ const changedNews = "Pay nothing. This refund was paid out or has changed in the
 /**
  * The reference tells a repetition from another till's payout, so it stays until there is an
  * answer.
- * @param {Payout} payout
+ * @param {Payout} payout @param {boolean} isRecorded by this till or by another
  */
-async function record(payout) {
+async function record(payout, isRecorded = false) {
   const { id, reference, method, what } = payout;
   const send = (/** @type {object} */ body) => ask("POST", `/payments/${id}/refunded`, { body });
   let news = `Recorded. Now pay ${what} (${ways.get(method)}).`;
-  store(id, payout);
+  keep("payouts", [...besides(payout), payout]);
   try {
-    // A cluster that is being upgraded refuses `method`, and reads it from this reference.
-    await send({ reference, method }).catch((error) => (isAboutField(error, "method")
-      ? send({ reference: `box office: ${method}` }) : Promise.reject(error)));
+    await send({ reference, method }).catch(async (error) => {
+      if (!isAboutField(error, "method")) throw error;
+      // A cluster that is being upgraded reads the method from a reference that all tills share.
+      await send({ reference: `box office: ${method}` });
+      if (!isRecorded) return;
+      news = `A payout of ${what} is recorded, but it may be another till’s. Ask the other tills, `
+        + "and pay only if none of them has paid.";
+    });
   } catch (error) {
     if (!isFinal(error)) throw error;
     news = `Pay nothing. ${explain(error)}`;
   }
-  if (told.has(reference)) return;
-  told.add(reference);
-  store(id);
+  if (isTold(payout)) return;
+  localStorage.setItem(toldPlace, JSON.stringify([...told(), reference].slice(-toldMax)));
+  keep("payouts", besides(payout));
   tell(news);
 }
 
@@ -167,9 +179,11 @@ async function record(payout) {
  * @param {Payout} payout @param {boolean} isWanted false to discard it
  */
 async function resume(payout, isWanted) {
+  if (isTold(payout)) return tell("Pay nothing. This payout was finished in another tab.");
   const state = await stateOf(payout);
-  if (state === "recorded" || state === "owed" && isWanted) return record(payout);
-  store(payout.id);
+  if (state === "recorded") return record(payout, true);
+  if (state === "owed" && isWanted) return record(payout);
+  keep("payouts", besides(payout));
   return tell(state === "owed"
     ? "Nothing was recorded, so pay nothing. The refund is still owed." : changedNews);
 }

@@ -237,6 +237,37 @@ def test_a_late_answer_does_not_tell_a_cashier_to_pay_again(till, theatre):
     assert "Now pay" not in page.locator("body").inner_text()
 
 
+def test_a_duplicated_tab_does_not_tell_a_cashier_to_pay_again(till, theatre):
+    page, _ = begin_payout(till, theatre)
+    with outage(page, "**/refunded", arrives=True):
+        press(page, "Record the payout")
+        see(page, "Holdfast isn’t answering")
+    page.reload()
+    with page.expect_popup() as opened:
+        page.evaluate("void open(location.href)")
+    see(opened.value, "don’t pay £24 to Ann yet")
+    press(page, "Try again")
+    see(page, "Recorded. Now pay £24")
+    press(opened.value, "Try again")
+    see(opened.value, "Pay nothing. This payout was finished in another tab.")
+
+
+def test_another_tills_payout_is_not_taken_for_an_unfinished_one_during_an_upgrade(till, theatre):
+    page, order = begin_payout(till, theatre)
+    with outage(page, "**/refunded", arrives=False):
+        press(page, "Record the payout")
+        see(page, "Holdfast isn’t answering")
+    page.reload()
+    refund = now(theatre, order)["open_refunds"][0]["refund_id"]
+    theatre.cluster.client(key=cashier(theatre, "Cas")).call(
+        "POST", f"/payments/{refund}/refunded", {"reference": "box office: cash"})
+    refusal = {"errors": [{"field": "method"}]}
+    page.route("**/refunded", lambda route: route.fulfill(status=422, json=refusal)
+               if "method" in route.request.post_data_json else route.continue_())
+    press(page, "Try again")
+    see(page, "it may be another till’s")
+
+
 def test_a_refund_is_not_paid_out_if_a_dispute_has_begun_meanwhile(till, theatre):
     page, order = begin_payout(till, theatre)
     disputed = now(theatre, order)
