@@ -45,3 +45,13 @@ package func jsonBody(_ write: (inout JSONObjectWriter) -> Void) -> [UInt8] {
     bytes.appendJSONObject(write)
     return bytes
 }
+
+extension JSONValue {
+    package var currency: Currency { Currency(self["currency"]?.text ?? "") }
+    package var seatIDs: [String] { list("seat_ids").compactMap(\.text) }
+
+    /// Whether the order's guest is yet to pay at a till.
+    package var isReservation: Bool {
+        self["status"]?.text == "pending" && self["payment"]?["reservation"] != nil
+    }
+}

@@ -129,7 +129,7 @@ package enum OrderCommand {
         let seats = arguments.words.dropFirst()
         let (asks, given) = (seats.isEmpty && !arguments.has("--yes"), arguments.value("--refund"))
         let found = asks || given != nil ? try client.read(order).document : nil
-        let currency = Currency(found?["currency"]?.text ?? "")
+        let currency = (found ?? .null).currency
         let refund = try given.map { try currency.minorUnits(of: $0) }
         if asks {
             let amount = currency.text(refund ?? found?["amount"]?.integer ?? 0)
@@ -148,7 +148,7 @@ package enum OrderCommand {
     private static func refund(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let order = path("/orders", arguments.words[0])
-        let currency = Currency(try client.read(order).document?["currency"]?.text ?? "")
+        let currency = (try client.read(order).document ?? .null).currency
         let amount = try currency.minorUnits(of: arguments.words[1])
         let body = jsonBody { $0.field("amount", amount) }
         printOrder(
@@ -156,13 +156,13 @@ package enum OrderCommand {
     }
 
     private static func seats(_ order: JSONValue) -> String {
-        order.list("seat_ids").compactMap(\.text).joined(separator: " ")
+        order.seatIDs.joined(separator: " ")
     }
 
     private static func money(
         _ field: String, of value: JSONValue, in order: JSONValue? = nil
     ) -> String {
-        let currency = Currency((order ?? value)["currency"]?.text ?? "")
+        let currency = (order ?? value).currency
         return "\(currency.text(value[field]?.integer ?? 0)) \(currency.code)"
     }
 

@@ -41,7 +41,7 @@ enum OrderRepairs {
     private static func reportPayment(
         _ order: JSONValue, _ client: OrganizerClient, _ arguments: ParsedArguments
     ) throws {
-        let amount = try currency(of: order).minorUnits(of: arguments.words[1])
+        let amount = try order.currency.minorUnits(of: arguments.words[1])
         let body = jsonBody { object in
             object.field("status", "succeeded")
             object.field("expected_amount", amount)
@@ -76,8 +76,8 @@ enum OrderRepairs {
         else { throw CommandFailure("\(words[0]) has no payment \(words[1])") }
         let dispute = ProviderDispute(
             reference: words[2], payment: words[1], paymentReference: paid["reference"]?.text ?? "",
-            status: status, amount: try currency(of: order).minorUnits(of: words[4]),
-            currency: currency(of: order).code)
+            status: status, amount: try order.currency.minorUnits(of: words[4]),
+            currency: order.currency.code)
         let secret = SavedSecret(file: try readFile(try arguments.needed("--secret-file")))
         let now = SystemClock.wallNow()
         let body = PaymentEvent.dispute(dispute).body(id: "evt_repeated", at: now)
@@ -88,10 +88,6 @@ enum OrderRepairs {
         _ = try client.sendWrite(
             .post, path("/payments/webhooks", paid["provider"]?.text ?? ""), body,
             headers: [("Stripe-Signature", parts.joined(separator: ","))])
-    }
-
-    private static func currency(of order: JSONValue) -> Currency {
-        Currency(order["currency"]?.text ?? "")
     }
 
     private static func hold(of order: JSONValue) -> String {

@@ -24,36 +24,32 @@ struct ClusterBooks {
 
     struct Order {
         let document: JSONValue
-        var id: String
-        var holder: ShopRecords.Holder
-        var user: String { holder.user }
         var open: OpenPayment?
+
+        var id: String { document["order_id"]?.text ?? "" }
+        var holder: ShopRecords.Holder { ShopRecords.Holder(document) }
+        var user: String { holder.user }
         /// The seats that its buyer has now.
-        var seats: [String]
-        var amount: Int64
-        var refunded: Int64
+        var seats: [String] { document["status"]?.text == "confirmed" ? document.seatIDs : [] }
+        var amount: Int64 { document.money("amount") ?? 0 }
+        var refunded: Int64 { document.money("refunded") ?? 0 }
         /// Whether a seller took the money.
-        var isExternal: Bool
+        var isExternal: Bool { document["payment"]?["provider"]?.text == "external" }
         /// Whether a single payment paid for the whole order.
-        var hasOnePayment: Bool
+        var hasOnePayment: Bool {
+            origin == nil
+                && document.list("payments").count { $0["status"]?.text == "succeeded" } == 1
+        }
         /// The order whose seats were exchanged for these.
-        var origin: String?
+        var origin: String? { ShopRecords.Exchange(document)?.order }
 
         fileprivate init(_ order: JSONValue) {
-            id = order["order_id"]?.text ?? ""
-            (document, holder) = (order, ShopRecords.Holder(order))
-            let isConfirmed = order["status"]?.text == "confirmed"
-            seats = isConfirmed ? order.list("seat_ids").compactMap(\.text) : []
-            (amount, refunded) = (order.money("amount") ?? 0, order.money("refunded") ?? 0)
-            isExternal = order["payment"]?["provider"]?.text == "external"
-            origin = ShopRecords.Exchange(order)?.order
-            let paid = order.list("payments").count { $0["status"]?.text == "succeeded" }
-            hasOnePayment = paid == 1 && origin == nil
+            document = order
             guard order["status"]?.text == "pending", let last = order.list("payments").last,
                 last["provider"]?.text == "external"
             else { return }
             open = OpenPayment(
-                seats: order.list("seat_ids").compactMap(\.text),
+                seats: order.seatIDs,
                 isReservation: last["reservation"] != nil, beganAt: last["created_at"]?.text ?? "")
         }
     }
@@ -88,13 +84,13 @@ struct ClusterBooks {
 
         /// The seats that a failed order had.
         func lastSeats(of order: String) -> [String] {
-            failed[order]?.list("seat_ids").compactMap(\.text) ?? []
+            failed[order]?.seatIDs ?? []
         }
 
         /// The order that has repeated a lost reservation, even if it has ended since.
         func repetition(of lost: ShopRecords.Order) -> String? {
             reserved.first { order in
-                let seats = order.list("seat_ids").compactMap(\.text)
+                let seats = order.seatIDs
                 let isLater =
                     order.list("payments").first?["created_at"]?.text ?? "" > lost.changedAt
                 // A restore may set the clock back, so the time alone can't decide.

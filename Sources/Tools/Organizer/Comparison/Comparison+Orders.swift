@@ -54,7 +54,7 @@ extension Comparison {
     ) throws(CommandFailure) {
         guard let open = known.open else { return }
         let agreed = order.booking ?? order.document
-        let seats = agreed.list("seat_ids").compactMap(\.text)
+        let seats = agreed.seatIDs
         let isSellers = agreed["payment"]?["provider"]?.text ?? "external" == "external"
         // No seat can be added while the sale is paused. So such an order counts as lost instead.
         guard !order.hasFailed, isSellers, Set(seats).isSubset(of: open.seats),

@@ -31,9 +31,7 @@ extension ShopRecords {
         var user: String { document["user_id"]?.text ?? "" }
         var isConfirmed: Bool { document["status"]?.text == "confirmed" }
         var hasFailed: Bool { document["status"]?.text == "failed" }
-        var isReservation: Bool {
-            document["status"]?.text == "pending" && document["payment"]?["reservation"] != nil
-        }
+        var isReservation: Bool { document.isReservation }
         /// Whether it has replaced seats, and their money has paid for all of it.
         var isPaidByExchange: Bool {
             exchange?.isReissue == true
@@ -42,7 +40,7 @@ extension ShopRecords {
         var paymentID: String { document["payment"]?["payment_id"]?.text ?? "" }
         var amount: Int64 { document.money("amount") ?? 0 }
         var refunded: Int64? { document.money("refunded") }
-        var currency: Currency { Currency(document["currency"]?.text ?? "") }
+        var currency: Currency { document.currency }
         /// Such as `cash R-17`.
         var payment: String { document.words(["method", "reference"], of: "payment") }
         /// The holder's name and email address.
@@ -57,7 +55,7 @@ extension ShopRecords {
         /// Notes a change of an order that nobody has paid for.
         mutating func note(unpaid order: JSONValue, at: String) {
             (document, changedAt) = (order, at)
-            seats = hasFailed ? [] : order.list("seat_ids").compactMap(\.text)
+            seats = hasFailed ? [] : order.seatIDs
         }
 
         /// - Parameter isFinal: false for the changes that report a refund, because they can come
@@ -67,7 +65,7 @@ extension ShopRecords {
             exchange = Exchange(order)
             if order.list("seats").contains(where: { $0["refunded"] != nil }) { hasGoodwill = true }
             let isOver = order["status"]?.text == "cancelled" || hasFailed
-            seats = isOver ? [] : order.list("seat_ids").compactMap(\.text)
+            seats = isOver ? [] : order.seatIDs
             // A late payment may have brought them back.
             if let last = holdings.last, !last.seats.isSuperset(of: seats) { holdings = [] }
             if holdings.last?.seats != Set(seats) {
@@ -112,7 +110,7 @@ extension ShopRecords {
                 return nil
             }
             self.order = former
-            seats = exchange.list("seat_ids").compactMap(\.text)
+            seats = exchange.seatIDs
             isReissue = exchange["reissued"] != nil
         }
     }
@@ -204,7 +202,7 @@ extension ShopRecords {
             guard type == .seatsBlocked else { return }
             let isBlocked = change["blocked"] == .boolean(true)
             let words = isBlocked ? allotment.map { ["allot", $0] } ?? ["block"] : ["unblock"]
-            for seat in change.list("seat_ids").compactMap(\.text) {
+            for seat in change.seatIDs {
                 blocks[seat] = Block(words: words, at: at)
             }
         }

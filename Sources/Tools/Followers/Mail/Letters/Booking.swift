@@ -112,13 +112,6 @@ struct Refund {
 }
 
 extension JSONValue {
-    var seatIDs: [String] { list("seat_ids").compactMap(\.text) }
-
-    /// Whether the order's guest is yet to pay at a till.
-    var isReservation: Bool {
-        self["status"]?.text == "pending" && self["payment"]?["reservation"] != nil
-    }
-
     var reservedAt: WallTime? { list("payments").last?.time("created_at") }
 
     /// A till that releases a reservation makes its payment `declined` instead.
