@@ -310,6 +310,13 @@ def test_a_refund_on_its_way_to_another_show_is_owed_once(theatre):
     lose_and_repair(theatre, lambda: theatre.act(order, "refunds", amount=500))
 
 
+def test_a_repeated_refund_goes_to_the_payment_that_it_went_to(theatre):
+    orders = [sell_in_two_payments(theatre, SEATS[0], "card", "cash"),
+              sell_in_two_payments(theatre, SEATS[1], "cash", "card")]
+    lose_and_repair(theatre, lambda: [
+        theatre.act(theatre.act(order, "reissue"), "cancel", refund=700) for order in orders])
+
+
 def test_comparison_doubts_only_the_lines_that_would_undo_a_change_since_the_restore(theatre):
     cluster, show = theatre.cluster, theatre.shows[0]
     shrunk, renamed, untouched = (

@@ -90,6 +90,7 @@
             Regression(mutant: .bounceNotPassedBack, seed: 26),
             Regression(mutant: .correctionLost, seed: 34),
             Regression(mutant: .reportLacksCorrection, seed: 58),
+            Regression(mutant: .refundOrderReversed, seed: 34),
             Regression(mutant: .forgottenDebtUncounted, seed: 26),
             Regression(mutant: .forgottenRefundFails, seed: 26),
             Regression(mutant: .creditorNotErased, seed: 378),

@@ -130,6 +130,8 @@ extension FeatureLevel {
     /// Whether an order remembers the former holders that its refunds belong to, and learns that
     /// another event's refund for it has bounced.
     package var keepsCreditors: Bool { self >= .twelfth }
+    /// After an exchange, refunds still go to the latest payment first.
+    package var keepsRefundOrder: Bool { self >= .twelfth }
     /// Whether somebody else's report of the same payout is refused.
     var refusesSecondPayouts: Bool { self >= .twelfth }
     /// Whether a lost dispute can still be won.

@@ -147,6 +147,8 @@
     case correctionLost = "correction-lost"
     /// An exchange between events misses a correction that comes after its commit.
     case reportLacksCorrection = "report-lacks-correction"
+    /// After an exchange, the oldest payment is refunded first.
+    case refundOrderReversed = "refund-order-reversed"
     /// No order counts a refund once its creditor's event is forgotten.
     case forgottenDebtUncounted = "forgotten-debt-uncounted"
     /// An event owes a refund itself, although a forgotten event is making it.

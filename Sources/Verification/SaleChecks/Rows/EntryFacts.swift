@@ -34,6 +34,8 @@ struct EntryFacts {
     var changedAtTills: Set<HoldID> = []
     /// Whether the feed reports reservations, and a lost dispute can still be won.
     var hasTillRules = false
+    /// Whether an exchange keeps the sequence in which payments are refunded.
+    var keepsRefundOrder = false
     /// Whether seats that are added to a hold need a turn, and a presale's don't.
     var keepsTurns = false
     /// Events that a command cancels at once.
@@ -70,6 +72,7 @@ extension EntryFacts {
         inheritsTypes = level >= .tenth
         storesDateHistory = level >= .eleventh
         hasTillRules = level >= .twelfth
+        keepsRefundOrder = level >= .twelfth
         for command in commands {
             switch command.unsigned {
             case .shard(_, .observePayment(let word)): observed.append(word)

@@ -27,8 +27,10 @@ struct ExchangeAudit {
             words.asked.contains($0.id) && !words.amended.contains($0.id)
                 && terms[Place(shard: $0.id.shard, number: $0.number)] == nil
         }
+        var violations: [Violation] = []
+        if words.keepsRefundOrder { violations = deltas.flatMap { reorderedFunds(in: $0) } }
         for delta in deltas { note(delta) }
-        var violations = booked.compactMap(missingPledge)
+        violations += booked.compactMap(missingPledge)
         for hold in new {
             let place = Place(shard: hold.id.shard, number: UInt64(hold.eventNumber))
             // One entry may contain both the hold and a later change by the organizer.
@@ -54,6 +56,32 @@ struct ExchangeAudit {
         }
         for number in changes.forgottenOrders {
             if let id = orderIDs.removeValue(forKey: place(number)) { orders[id] = nil }
+        }
+    }
+
+    /// An order refunds its own payment first, and then its credits from the end. The money that it
+    /// passes on must keep that sequence. This compares with the rows from before the entry.
+    private func reorderedFunds(in delta: ShardDelta) -> [Violation] {
+        var passed: [(funds: [OrderCredit], source: OrderID)] = []
+        for row in delta.changes.orders {
+            guard let new = row.terms else { continue }
+            let finished = (orders[row.id]?.terms?.moves ?? []).compactMap { $0.successor?.id }
+            for move in new.moves {
+                guard let id = move.successor?.id, !finished.contains(id) else { continue }
+                passed.append((move.funds, row.id))
+            }
+            guard new.credits.count > 1, orders[row.id]?.confirmedAt == nil else { continue }
+            let changed = delta.changes.terms.holds.first { $0.holdNumber == row.holdNumber }
+            let hold = changed ?? terms[Place(shard: delta.shard, number: row.holdNumber)]
+            if let id = orderIDs[Place(shard: delta.shard, number: hold?.exchangedOrder ?? 0)] {
+                passed.append((new.credits, id))
+            }
+        }
+        return passed.compactMap { (funds, source) -> Violation? in
+            let old: [UInt64] = (orders[source]?.terms?.credits ?? []).map(\.paymentNumber)
+            let ranks: [Int] = funds.map { old.firstIndex(of: $0.paymentNumber) ?? old.count }
+            if ranks == ranks.sorted() { return nil }
+            return Violation(.refundOrderStays, "\(source.text) had \(old) and passes on \(funds)")
         }
     }
 

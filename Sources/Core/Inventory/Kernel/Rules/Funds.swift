@@ -68,6 +68,9 @@ extension EventShard {
             credits.append(
                 OrderCredit(paymentNumber: fund.payment.number, amount: fund.amount - excess))
         }
+        // Credits are taken from the end. A refund must reach the same payment with or without this
+        // exchange, because the repair after a restore may leave the exchange out.
+        if level.keepsRefundOrder, !Mutant.refundOrderReversed.isPlanted { credits.reverse() }
         return credits
     }
 
