@@ -1,11 +1,13 @@
-"""Answers of 503 that an edge must pass on, from three scripted nodes."""
+"""What an edge does with refusals and slow answers, from three scripted nodes."""
 
 import contextlib
 import http.server
 import threading
+import time
 
 import pytest
 from client import STRANGER, Client
+from cluster import wait_until
 from commands import PROGRAMS, run
 from edges import haproxy, nginx
 from ports import free_port
@@ -18,10 +20,15 @@ class Node(http.server.BaseHTTPRequestHandler):
         is_failing = self.path in self.server.failing
         if self.path != "/readyz":
             self.server.calls.append((self.command, self.path, self.headers["Authorization"]))
+        is_slow = "evt_slow" in self.path
+        if is_slow:
+            self.server.may_answer.wait(60)
         body = FAILING if is_failing else OK
         with contextlib.suppress(ConnectionError):
             self.send_response(503 if is_failing else 200)
-            self.send_header("Cache-Control", "public, max-age=600")
+            self.send_header("Cache-Control", f"public, max-age={1 if is_slow else 600}")
+            if is_failing and "evt_hot" in self.path:
+                self.send_header("Retry-After", "10")
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
             self.wfile.write(b"" if self.command == "HEAD" else body)
@@ -36,8 +43,9 @@ class Node(http.server.BaseHTTPRequestHandler):
 def nodes():
     with contextlib.ExitStack() as stack:
         nodes = [http.server.ThreadingHTTPServer(("127.0.0.1", free_port()), Node) for _ in "123"]
+        may_answer = threading.Event()
         for node in nodes:
-            node.calls, node.failing = [], set()
+            node.calls, node.failing, node.may_answer = [], set(), may_answer
             threading.Thread(target=node.serve_forever, args=[0.01], daemon=True).start()
             stack.callback(node.shutdown)
         yield nodes
@@ -79,3 +87,39 @@ def test_a_503_is_not_retried_and_the_node_stays_in_use(client, nodes, path):
     answers = [client.call("GET", path)[::2] for _ in range(9)]
     assert sorted(answers) == [(200, OK)] * 6 + [(503, FAILING)] * 3
     assert [len(node.calls) for node in nodes] == [3, 3, 3]
+
+
+def test_the_edge_repeats_the_refusal_of_a_stream_for_a_moment(client, nodes):
+    path = "/events/evt_hot/stream"
+    for node in nodes:
+        node.failing.add(path)
+    start = time.monotonic()
+    for _ in range(30):
+        status, headers, _ = client.call("GET", path)
+        assert (status, headers["Retry-After"]) == (503, "10")
+    assert sum(len(node.calls) for node in nodes) <= 2 + time.monotonic() - start
+    assert client.call("GET", "/events/evt_quiet/stream")[0] == 200
+    for node in nodes:
+        node.failing.clear()
+    wait_until(lambda: client.call("GET", path)[0] == 200, "a stream")
+
+
+@pytest.mark.parametrize("client", ["nginx"], indirect=True)
+@pytest.mark.parametrize("path", ["/events/evt_slow/seatmap", "/events/evt_slow?cached=true"])
+def test_only_one_poll_waits_for_a_slow_node(client, nodes, path):
+    may_answer = nodes[0].may_answer
+    may_answer.set()
+    assert client.call("GET", path)[0] == 200
+    may_answer.clear()
+
+    def poll():
+        first = Client(client.connection.port, tls=False)
+        while not may_answer.wait(0.05):
+            first.call("GET", path)
+
+    threading.Thread(target=poll, daemon=True).start()
+    try:
+        wait_until(lambda: sum(len(node.calls) for node in nodes) > 1, "a poll at a node")
+        assert client.call("GET", path)[0] == 200
+    finally:
+        may_answer.set()

@@ -37,10 +37,10 @@ package struct NodeConfiguration: Equatable, Sendable {
     package var memoryBytesMax: Int?
     /// The rate limit for creating or downloading a snapshot.
     package var snapshotBytesPerSecondMax = 64 << 20
-    /// Threads that only serve clients. With 0, the node's own thread serves them. Each renders its
-    /// own seat maps. The leader's own thread decodes what followers forward, so threads help most
-    /// when clients call the leader directly, as with `redirect`.
+    /// Threads that parse and answer requests. With 0, the node's own thread does that.
     package var httpLoops = 0
+    /// The budget that all streams of seats share.
+    package var streamBytesPerSecondMax = 20_000_000
     /// How long a node keeps serving after it is told to stop.
     package var shutdownDelay = Milliseconds.seconds(7)
     package var logLevel = LogLevel.info
@@ -58,6 +58,15 @@ package struct NodeConfiguration: Equatable, Sendable {
     package var group: GroupID { api.group }
     /// The number of inventory shards, excluding the system shard.
     package var shardCount: Int { api.shardCount }
+
+    /// The node's thread needs one processor, and its log and files need another. Four HTTP threads
+    /// bring it more writes than it can decide. Each has its own seat maps, and malloc maps 64 MiB
+    /// for it, so a small memory gets fewer.
+    package static func httpLoops(processors: Int, memoryBytes: @autoclosure () -> Int) -> Int {
+        processors <= 2 ? 0 : min(processors / 2, memoryBytes() >> 30, defaultHTTPLoopsMax)
+    }
+
+    static let defaultHTTPLoopsMax = 4
 
     /// The peer protocol versions of the release that this node acts as.
     package var peerVersions: ProtocolVersionRange {
@@ -138,6 +147,8 @@ package struct PaymentSettings: Hashable, Sendable {
     package var url: String?
     /// Signs the provider's webhooks. If nil, no webhook is accepted.
     package var webhookSecret: ConfiguredSecret?
+    /// The limit on calls to the payment program that are under way.
+    package var callsMax = 4_096
 }
 
 /// The provider behind the payment program that nodes talk to.

@@ -3,17 +3,18 @@ import HTTPConnections
 import NodeCore
 import Primitives
 import SystemIO
-import Telemetry
 
 /// A thread for clients, with its own event loop, server and request handler. It shares its port
 /// with the other loops, and reaches the node through mailboxes. One thread creates it, and another
-/// runs it.
+/// runs it. The first loop also makes the calls to the payment program.
 final class HTTPLoop {
     private let loop: EventLoop
     private let inbox: Mailbox<HandlerMessage>
     private let node: NodeLink
     private let handler: RequestHandler
     private var messages: [HandlerMessage] = []
+    private var payments: (inbox: Mailbox<PaymentTask>, client: PaymentClient)?
+    private var paymentTasks: [PaymentTask] = []
 
     /// Timers and mailboxes end a wait before this.
     private static let waitMax = Milliseconds.seconds(1)
@@ -21,17 +22,15 @@ final class HTTPLoop {
     /// Creates all of a node's loops. They share the listener's port and one connection limit.
     static func all(
         of configuration: NodeConfiguration, _ mailboxes: NodeMailboxes,
-        listener: consuming ListeningSocket, metrics: NodeMetrics, limiter: CallLimiter?,
-        logger: Logger? = nil
+        listener: consuming ListeningSocket, shared: SharedResources
     ) throws(SystemError) -> [HandOver<HTTPLoop>] {
-        let allowance = ConnectionAllowance(connectionsMax: configuration.server.connectionsMax)
         var loops: [HandOver<HTTPLoop>] = []
         func add(_ listener: consuming ListeningSocket) throws(SystemError) {
             loops.append(
                 HandOver(
                     try HTTPLoop(
                         loops.count + 1, configuration, mailboxes, listener: listener,
-                        allowance: allowance, metrics: metrics, limiter: limiter, logger: logger)))
+                        shared: shared)))
         }
         for _ in 1..<mailboxes.loops.count { try add(try listener.sibling()) }
         try add(listener)
@@ -41,21 +40,23 @@ final class HTTPLoop {
     /// - Parameter number: starts at 1, because the node's own request handler is 0.
     private init(
         _ number: Int, _ configuration: NodeConfiguration, _ mailboxes: NodeMailboxes,
-        listener: consuming ListeningSocket, allowance: ConnectionAllowance,
-        metrics: NodeMetrics, limiter: CallLimiter?, logger: Logger?
+        listener: consuming ListeningSocket, shared: SharedResources
     ) throws(SystemError) {
         let mailbox = mailboxes.loops[number - 1]
         loop = try EventLoop(wakeup: mailbox.wakeup)
         inbox = mailbox.inbox
         node = NodeLink(mailboxes)
         handler = RequestHandler(
-            number: number, loop: loop, configuration: configuration, metrics: metrics,
-            limiter: limiter, memory: mailboxes.memory, health: mailboxes.health, logger: logger,
-            node: node)
+            number: number, loop: loop, configuration: configuration, shared: shared, node: node)
+        if number == 1, let inbox = mailboxes.payments {
+            payments = PaymentClient(configuration.payments, on: loop, shared.connections)
+                .map { (inbox, $0) }
+        }
+        handler.serve(node)
         handler.serve(
             try HTTPServer(
                 loop: loop, listener: listener, limits: configuration.server,
-                allowance: allowance, service: handler))
+                allowance: shared.connections, service: handler))
     }
 
     /// Starts the thread. When its mailbox is closed, it sends what is left, and then ends.
@@ -70,8 +71,11 @@ final class HTTPLoop {
         loop.turn(waitingAtMost: node.isEmpty ? Self.waitMax : .zero)
         // First, so that the node works while this thread writes.
         node.post(for: handler)
+        payments?.inbox.drain(into: &paymentTasks)
+        for task in paymentTasks { payments?.client.take(task, report: node.report) }
         let prospect = inbox.drain(into: &messages)
         for message in messages { handler.take(message) }
+        node.post(for: handler)
         handler.flush()
         return prospect
     }
