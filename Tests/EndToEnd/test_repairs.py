@@ -303,6 +303,15 @@ def test_a_lost_payout_settles_only_its_own_creditors_refund(theatre):
     lose_and_repair(theatre, play)
 
 
+def test_a_repeated_payout_keeps_its_method(theatre):
+    order = theatre.act(theatre.sell("cash", theatre.shows[0], SEATS[:1]), "cancel")
+    path = f"/payments/{order['open_refunds'][0]['refund_id']}/refunded"
+    lose_and_repair(
+        theatre, lambda: theatre.ask("POST", path, {"reference": "S-1", "method": "transfer"}))
+    entries = theatre.ask("GET", "/ledger")["data"]
+    assert [one["method"] for one in entries if one["reference"] == "S-1"] == ["transfer"]
+
+
 def test_a_refund_on_its_way_to_another_show_is_owed_once(theatre):
     order = theatre.sell("cash", theatre.shows[0], SEATS[:1])
     for step in (1, 2, 3):

@@ -32,9 +32,11 @@ public struct Change: Decodable, Hashable, Sendable {
         public let reference: String?
         public let createdAt: Date
         public let settledAt: Date?
+        /// How it was paid out, if its report said so.
+        public let method: String?
 
         private enum CodingKeys: String, CodingKey {
-            case provider, status, reason, amount, reference
+            case provider, status, reason, amount, reference, method
             case id = "refund_id"
             case paymentID = "payment_id"
             case createdAt = "created_at"

@@ -129,6 +129,7 @@ extension FeedChange {
         guard kind == .refundDue, var refund else { return refund }
         refund.status = .due
         refund.reference = ""
+        refund.payoutMethod = nil
         refund.settledAt = nil
         refund.failedAt = nil
         return refund

@@ -16,6 +16,7 @@ extension NamedSchema {
         fields.nullable("reference", refund?.reference.nilIfEmpty)
         fields.always("created_at", refund?.createdAt)
         fields.nullable("settled_at", refund?.settledAt)
+        fields.maybe("method", refund?.payoutMethod)
     }
 
     static let ledgerRow = ResponseBody<LedgerRow>("LedgerRow") { row, fields in

@@ -387,6 +387,7 @@ package struct RefundView: Hashable, Sendable {
     package var failedAt: WallTime?
     /// See `RefundRow`.
     package var netAmount: Int64
+    package var payoutMethod: String?
     package init(
         id: RefundID, payment: PaymentID, provider: String, paymentReference: String,
         amount: Int64, currency: String, status: RefundStatus, isByHand: Bool = false,

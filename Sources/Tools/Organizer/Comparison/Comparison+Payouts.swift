@@ -46,7 +46,9 @@ extension Comparison {
             + "\"\(payout.reference)\"\(parts.isEmpty ? " once it is due" : ""). It was paid out"
             + "\(payout.toWhom), so don't pay again"
         if parts.isEmpty { add(payout.id, advice, nil, order) }
-        let body = JSONValue.line([.init("reference", .string(payout.reference))])
+        var report = [JSONValue.Member("reference", .string(payout.reference))]
+        if let method = payout.method { report.append(.init("method", .string(method))) }
+        let body = JSONValue.line(report)
         for id in parts.compactMap({ $0["refund_id"]?.text }) {
             add(payout.id, "\(advice); send: POST /payments/\(id)/refunded \(body)", nil, order)
         }

@@ -124,6 +124,7 @@ extension ShopRecords {
         var amount: Int64
         var status: String
         var reference: String
+        var method: String?
         var isForSeats: Bool
         var isGoodwill: Bool
         /// Whether a person has to return the money, because no provider can.

@@ -150,7 +150,7 @@ struct ShopRecords {
             Refund(
                 id: id, payment: payment, order: order,
                 amount: refund.money("amount") ?? 0, status: status,
-                reference: refund["reference"]?.text ?? "",
+                reference: refund["reference"]?.text ?? "", method: refund["method"]?.text,
                 isForSeats: ["order_cancelled", "goodwill"].contains(refund["reason"]?.text),
                 isGoodwill: refund["reason"]?.text == "goodwill",
                 isByHand: former?.isByHand == true || status == "failed" || isSellers,

@@ -239,7 +239,7 @@ extension EventShard {
                 || row.renewed > 0 || row.status == .due && chargedBack(of: index) > 0,
             reason: row.reason, reference: row.reference, createdAt: row.createdAt,
             settledAt: row.settledAt, failedAt: row.failedAt)
-        view.netAmount = row.netAmount
+        (view.netAmount, view.payoutMethod) = (row.netAmount, row.payoutMethod)
         return view
     }
 
