@@ -4,7 +4,6 @@ import HTTPProtocol
 /// A restored cluster's payments, and the owners of its seats.
 struct ClusterBooks {
     struct Payment {
-        var event: String
         var order: String
         /// Whether a seller took the money.
         var isExternal: Bool
@@ -25,36 +24,32 @@ struct ClusterBooks {
 
     struct Order {
         let document: JSONValue
-        var id: String
-        var holder: ShopRecords.Holder
-        var user: String { holder.user }
         var open: OpenPayment?
+
+        var id: String { document["order_id"]?.text ?? "" }
+        var holder: ShopRecords.Holder { ShopRecords.Holder(document) }
+        var user: String { holder.user }
         /// The seats that its buyer has now.
-        var seats: [String]
-        var amount: Int64
-        var refunded: Int64
+        var seats: [String] { document["status"]?.text == "confirmed" ? document.seatIDs : [] }
+        var amount: Int64 { document.money("amount") ?? 0 }
+        var refunded: Int64 { document.money("refunded") ?? 0 }
         /// Whether a seller took the money.
-        var isExternal: Bool
+        var isExternal: Bool { document["payment"]?["provider"]?.text == "external" }
         /// Whether a single payment paid for the whole order.
-        var hasOnePayment: Bool
+        var hasOnePayment: Bool {
+            origin == nil
+                && document.list("payments").count { $0["status"]?.text == "succeeded" } == 1
+        }
         /// The order whose seats were exchanged for these.
-        var origin: String?
+        var origin: String? { ShopRecords.Exchange(document)?.order }
 
         fileprivate init(_ order: JSONValue) {
-            id = order["order_id"]?.text ?? ""
-            (document, holder) = (order, ShopRecords.Holder(order))
-            let isConfirmed = order["status"]?.text == "confirmed"
-            seats = isConfirmed ? order.list("seat_ids").compactMap(\.text) : []
-            (amount, refunded) = (order.money("amount") ?? 0, order.money("refunded") ?? 0)
-            isExternal = order["payment"]?["provider"]?.text == "external"
-            origin = ShopRecords.Exchange(order)?.order
-            let paid = order.list("payments").count { $0["status"]?.text == "succeeded" }
-            hasOnePayment = paid == 1 && origin == nil
+            document = order
             guard order["status"]?.text == "pending", let last = order.list("payments").last,
                 last["provider"]?.text == "external"
             else { return }
             open = OpenPayment(
-                seats: order.list("seat_ids").compactMap(\.text),
+                seats: order.seatIDs,
                 isReservation: last["reservation"] != nil, beganAt: last["created_at"]?.text ?? "")
         }
     }
@@ -89,13 +84,13 @@ struct ClusterBooks {
 
         /// The seats that a failed order had.
         func lastSeats(of order: String) -> [String] {
-            failed[order]?.list("seat_ids").compactMap(\.text) ?? []
+            failed[order]?.seatIDs ?? []
         }
 
         /// The order that has repeated a lost reservation, even if it has ended since.
         func repetition(of lost: ShopRecords.Order) -> String? {
             reserved.first { order in
-                let seats = order.list("seat_ids").compactMap(\.text)
+                let seats = order.seatIDs
                 let isLater =
                     order.list("payments").first?["created_at"]?.text ?? "" > lost.changedAt
                 // A restore may set the clock back, so the time alone can't decide.
@@ -114,6 +109,7 @@ struct ClusterBooks {
     /// By the cluster's own id, and by the provider's or the seller's.
     private var payments: [String: Payment] = [:]
     private var sales: [String: Sale] = [:]
+    private var recent: RecentChanges?
     private let events: [String]
     private let listed: [JSONValue]
 
@@ -129,11 +125,11 @@ struct ClusterBooks {
         listed = try client.listInAllGroups("/events", [("limit", "200"), ("listed", "any")])
         events = others.union(named).union(listed.compactMap { $0["event_id"]?.text }).sorted()
         for event in events {
-            note(try client.listIfKnown(path("/events", event, "/payments")) ?? [], of: event)
+            note(try client.listIfKnown(path("/events", event, "/payments")) ?? [])
         }
     }
 
-    private mutating func note(_ rows: [JSONValue], of event: String) {
+    private mutating func note(_ rows: [JSONValue]) {
         for row in rows {
             guard let id = row["payment_id"]?.text else { continue }
             if row["type"]?.text == "refund" {
@@ -145,7 +141,7 @@ struct ClusterBooks {
                 }
             } else {
                 payments[id] = Payment(
-                    event: event, order: row["order_id"]?.text ?? "",
+                    order: row["order_id"]?.text ?? "",
                     isExternal: row["provider"]?.text == "external",
                     hasFailed: ["declined", "cancelled"].contains(row["status"]?.text))
                 for dispute in row.list("disputes") {
@@ -168,12 +164,29 @@ struct ClusterBooks {
     /// - Parameter name: the cluster's id of the payment, or its reference.
     func payment(_ name: String) -> Payment? { payments[name] }
 
+    mutating func recentChanges() throws(CommandFailure) -> RecentChanges {
+        if let recent { return recent }
+        let changes = try RecentChanges(client)
+        recent = changes
+        return changes
+    }
+
+    private mutating func allSales() throws(CommandFailure) -> [Sale] {
+        try events.map { event throws(CommandFailure) in try sale(of: event) }.compactMap(\.self)
+    }
+
+    /// The order that the exchanges which led to this one began with.
+    mutating func firstOrder(behind last: String) throws(CommandFailure) -> String {
+        let all = try allSales()
+        func order(_ id: String) -> Order? { all.lazy.compactMap { $0[id] }.first }
+        var id = last
+        while let origin = order(id)?.origin { id = origin }
+        return id
+    }
+
     /// An order, and those that its seats were exchanged for, at any event.
     mutating func orders(from first: String) throws(CommandFailure) -> [Order] {
-        var all: [Sale] = []
-        for event in events {
-            if let sale = try sale(of: event) { all.append(sale) }
-        }
+        let all = try allSales()
         var ids = [first]
         var place = 0
         while place < ids.count {

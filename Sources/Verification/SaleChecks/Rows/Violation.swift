@@ -29,6 +29,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case bookedOnce = "an order's seats are booked once"
         case moneyBalances = "the books balance"
         case chargedAsShown = "a buyer is charged what they were shown"
+        case oneCurrency = "money only pays for seats in its own currency"
         case ownChargesNothing = "a cluster without a provider charges nobody"
         case ledgerMatches = "the ledger matches the provider's"
         case ledgerNamesPeople = "the ledger has what each person paid and got"
@@ -36,6 +37,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case oneCreditor = "a debt has one creditor and one order"
         case paidOnce = "a debt is paid out once"
         case correctionsStay = "an exchange keeps a corrected address"
+        case refundOrderStays = "an exchange keeps the sequence of refunds"
         case ledgerOnlyGrows = "the ledger's past never changes"
         case oneOutcomeAKey = "one accepted outcome per idempotency key"
         /// Opening, prices, times and limits.
@@ -52,6 +54,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case oneWishAUser = "one live wish per user"
         case firstWishServed = "seats go to the first wish that they fit"
         case offerAsWished = "an offer matches its wish"
+        case quotaBindsWishes = "a wish beyond the quota may only wait"
         case wishesKeepTimes = "wishes are taken and served only when allowed"
         case wishEndsForReason = "a wish ends only for a reason"
         case keysBind = "a key does only what it may"
