@@ -70,7 +70,7 @@ import Testing
             checkout.cluster.answer(to: purchase(checkout, .token(""))).word == "token missing")
         #expect(checkout.hold == .held)
         var window = Checkout { $0.paysInWindow = true }
-        #expect(window.cluster.answer(to: purchase(window, .token(""))).word == "order confirmed")
+        #expect(window.cluster.answer(to: purchase(window, .token(""))).word == "buyer must act")
     }
 
     /// A member that is not updated yet could not read these commands.
