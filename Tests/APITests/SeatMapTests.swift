@@ -26,7 +26,7 @@ private func tag(_ form: String, revision: Int = 9) -> String {
             + #""layout":{"hash":"\#(Sample.layoutHashText)","sections":\#(Sample.sectionsJSON)},"#
             + availability)
     #expect(answer["content-type"] == "application/json")
-    #expect(answer["cache-control"] == "private, max-age=5, stale-while-revalidate=1")
+    #expect(answer["cache-control"] == "private, max-age=5, stale-while-revalidate=3")
     #expect(answer["etag"] == tag("f"))
     #expect(answer["vary"] == "Accept, Authorization")
     #expect(answer["holdfast-revision"] == "9")

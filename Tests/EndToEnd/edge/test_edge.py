@@ -455,7 +455,7 @@ def test_the_edge_answers_what_open_pages_repeat(cluster, port, event, path, acc
     answer = client.call("GET", path, **sent)
     assert (answer[0], answer[1]["Content-Type"]) == (status, accept)
     if "seatmap" in path:
-        assert "s-maxage=1, stale-while-revalidate=1" in answer[1]["Cache-Control"]
+        assert "s-maxage=1, stale-while-revalidate=3" in answer[1]["Cache-Control"]
 
 
 def test_event_streams_are_not_buffered(port, event):

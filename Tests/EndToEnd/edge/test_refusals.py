@@ -13,6 +13,7 @@ from edges import haproxy, nginx
 from ports import free_port
 
 OK, FAILING = b'{"status":"ok"}', b'{"status":"failing"}'
+LONG = "public, max-age=600"
 
 
 class Node(http.server.BaseHTTPRequestHandler):
@@ -26,7 +27,7 @@ class Node(http.server.BaseHTTPRequestHandler):
         body = FAILING if is_failing else OK
         with contextlib.suppress(ConnectionError):
             self.send_response(503 if is_failing else 200)
-            self.send_header("Cache-Control", f"public, max-age={1 if is_slow else 600}")
+            self.send_header("Cache-Control", self.server.lifetime if is_slow else LONG)
             if is_failing and "evt_hot" in self.path:
                 self.send_header("Retry-After", "10")
             self.send_header("Content-Length", str(len(body)))
@@ -106,7 +107,10 @@ def test_the_edge_repeats_the_refusal_of_a_stream_for_a_moment(client, nodes):
 
 @pytest.mark.parametrize("client", ["nginx"], indirect=True)
 @pytest.mark.parametrize("path", ["/events/evt_slow/seatmap", "/events/evt_slow?cached=true"])
-def test_only_one_poll_waits_for_a_slow_node(client, nodes, path):
+@pytest.mark.parametrize(("stale", "status"), [(600, 200), (0, 504)])
+def test_polls_get_a_stale_answer_only_as_long_as_it_allows(client, nodes, path, stale, status):
+    for node in nodes:
+        node.lifetime = f"public, max-age=1, stale-while-revalidate={stale}"
     may_answer = nodes[0].may_answer
     may_answer.set()
     assert client.call("GET", path)[0] == 200
@@ -120,6 +124,6 @@ def test_only_one_poll_waits_for_a_slow_node(client, nodes, path):
     threading.Thread(target=poll, daemon=True).start()
     try:
         wait_until(lambda: sum(len(node.calls) for node in nodes) > 1, "a poll at a node")
-        assert client.call("GET", path)[0] == 200
+        assert client.call("GET", path)[0] == status
     finally:
         may_answer.set()

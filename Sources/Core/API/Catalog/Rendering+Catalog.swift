@@ -46,7 +46,7 @@ extension Rendering {
         return conditional(
             tag, revision: event.revision,
             cacheControl: configuration.cacheControl(
-                incoming.acceptsCached ? "max-age=1, stale-while-revalidate=1" : "no-cache")
+                incoming.acceptsCached ? "max-age=1, stale-while-revalidate=3" : "no-cache")
         ) { .json(.event, event) }
     }
 

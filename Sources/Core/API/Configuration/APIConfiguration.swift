@@ -52,8 +52,9 @@ package struct APIConfiguration: Equatable, Sendable {
     package var stalenessMax: Milliseconds
     /// How long caches may keep a seat map: 5…15.
     package var seatMapMaxAgeSeconds: Int = 5
-    /// How much longer they may show it while they fetch a newer one.
-    package var seatMapStaleSeconds: Int = 1
+    /// How much longer they may show it while they fetch a newer one. It outlasts an edge's wait
+    /// for a silent node, because the whole crowd would otherwise reach the other nodes.
+    package var seatMapStaleSeconds: Int = 3
     /// The shortest time between two renderings of an event's map.
     package var seatMapInterval: Milliseconds = Milliseconds(100)
     /// How many events' rendered maps are kept, and how many seats these may have together. A seat
