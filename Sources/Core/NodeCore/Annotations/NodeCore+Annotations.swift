@@ -10,7 +10,15 @@ extension NodeCore {
     /// Nil unless the command pays for an exchange between events.
     @inline(__always) mutating func inheritance(of command: Command) -> Annotations? {
         if case .shard(_, .hold) = command { return nil }
-        return inventory.inheritance(of: command, after: proposals.changesOfInheritance)
+        guard inventory.inheritance(of: command, after: []) != nil else { return nil }
+        return inheritanceAfterProposals(of: command)
+    }
+
+    /// Swift copies the inventory for this call, so other payments must not get here.
+    @inline(never) private mutating func inheritanceAfterProposals(of command: Command)
+        -> Annotations?
+    {
+        inventory.inheritance(of: command, after: proposals.changesOfInheritance)
     }
 
     /// The command of an exchange between events has a copy of the old order's name. An erasure
