@@ -13,6 +13,8 @@ package struct Charge: Hashable, Sendable {
     package var currency: String
     /// What lost disputes have taken back.
     package var lost: Int64 = 0
+    /// The amount that the provider has withdrawn for an open dispute.
+    package var withheld: Int64 = 0
 }
 
 /// `GET /charges`: lists the money taken and refunded, so that people and tests can count it. No
@@ -73,5 +75,6 @@ extension Charge {
         object.field("currency", currency)
         object.field("amount_refunded", refunded)
         if lost > 0 { object.field("amount_lost", lost) }
+        if withheld > 0 { object.field("amount_withheld", withheld) }
     }
 }

@@ -37,7 +37,7 @@ extension StripeAccount {
             throw StripeProblem(
                 code: "url_invalid", parameter: "return_url", "return_url must be a whole URL.")
         }
-        guard call.parameters.text("receipt_email")?.contains("@") ?? true else {
+        guard call.parameters.text("receipt_email").map(Self.isAddress) ?? true else {
             throw StripeProblem(
                 code: "email_invalid", parameter: "receipt_email", "Invalid email address.")
         }
@@ -69,6 +69,13 @@ extension StripeAccount {
         var problem = self.decline(intent, decline, because: call.cause, at: call.time)
         problem.intent = try self.intent(id).json
         throw problem
+    }
+
+    /// Stripe doesn't publish its rule. It is known to refuse `a@com` and `a@.example.com`.
+    private static func isAddress(_ text: String) -> Bool {
+        let parts = text.split(separator: "@")
+        let labels = parts.last?.split(separator: ".", omittingEmptySubsequences: false) ?? []
+        return parts.count == 2 && labels.count > 1 && !labels.contains("")
     }
 
     private mutating func succeed(

@@ -19,6 +19,7 @@ package struct StripeAccount: ProviderAccount {
     private let limits: StripeLimits
     private var rates = RateLimits()
     private var keys = IdempotencyKeys()
+    private var permissions = StripePermissions()
     var ids = IDMaker(length: 24)
     var intents = Records<StripeIntent>()
     var refunds = Records<StripeRefund>()
@@ -62,7 +63,7 @@ package struct StripeAccount: ProviderAccount {
 
     package func kind(of request: WebRequest) -> RequestKind {
         let isWrite = request.method != "GET"
-        if request.path.hasPrefix("/act/") || request.path == "/dashboard/balance"
+        if request.path.hasPrefix("/act/") || request.path.hasPrefix("/dashboard/")
             || request.path == "/v1/confirmation_tokens" && isWrite
         {
             return .buyer
@@ -71,15 +72,20 @@ package struct StripeAccount: ProviderAccount {
     }
 
     /// Stripe accepts the key as a bearer token, or as a user name without a password.
-    private func accepts(_ authorization: String?) -> Bool {
-        authorization == "Bearer \(key)" || authorization == BasicCredentials.header("\(key):")
+    private func carries(_ request: WebRequest, _ key: String) -> Bool {
+        let authorization = request.headers["authorization"]
+        return authorization == "Bearer \(key)"
+            || authorization == BasicCredentials.header("\(key):")
     }
 
     package mutating func refusal(
         of request: WebRequest, underWay: Int, at now: WallTime
     ) -> WebResponse? {
-        guard accepts(request.headers["authorization"]) else {
-            return StripeProblem.wrongKey.response
+        if !carries(request, key) {
+            guard carries(request, "r\(key.dropFirst())") else {
+                return StripeProblem.wrongKey.response
+            }
+            guard permissions.allow(request) else { return StripeProblem.notPermitted.response }
         }
         guard let endpoint = try? StripeEndpoint(request) else { return nil }
         let second = Milliseconds.seconds(1)
@@ -118,6 +124,7 @@ package struct StripeAccount: ProviderAccount {
         if request.path.hasPrefix("/act/") { return act(request, at: now) }
         do throws(StripeProblem) {
             if request.path == "/dashboard/balance" { return try setBalance(request, at: now) }
+            if request.path == "/dashboard/permissions" { return try permissions.replace(request) }
             let endpoint = try StripeEndpoint(request)
             let parameters = try StripeParameters(of: request, endpoint)
             let call = StripeCall(request, endpoint, parameters, at: now)
@@ -175,6 +182,7 @@ package struct StripeAccount: ProviderAccount {
         case .createPaymentMethod: try createPaymentMethod(call)
         case .createRefund: try createRefund(call)
         case .createConfirmationToken: try createConfirmationToken(call)
+        case .createTestToken: try createTestToken(call)
         case .fetchConfirmationToken(let id): try confirmationToken(id).json(at: call.time)
         case .fetchDispute(let id): try json(of: dispute(id), call)
         case .updateDispute(let id): try defend(id, call)
@@ -243,12 +251,13 @@ package struct StripeAccount: ProviderAccount {
 
     package var charges: [Charge] {
         intents.rows.filter { $0.received > 0 }.map { intent in
-            Charge(
+            let dispute = disputes.rows.first { $0.intent == intent.id }
+            return Charge(
                 attempt: intent.metadata["holdfast_attempt"], payment: intent.id,
                 amount: intent.received, refunded: intent.refunded,
                 currency: intent.currency.uppercased(),
-                lost: disputes.rows.first { $0.intent == intent.id && $0.hasTakenMoney }?.amount
-                    ?? 0)
+                lost: dispute.map { $0.hasTakenMoney ? $0.amount : 0 } ?? 0,
+                withheld: dispute.map { $0.state == .needsResponse ? $0.amount : 0 } ?? 0)
         }
     }
 }

@@ -6,7 +6,8 @@ struct StripeConfirmationToken: Identifiable, Hashable, Sendable {
     let id: String
     let method: StripeTestMethod
     /// The payment method types that the page specified. Empty means the dashboard's types.
-    var methodTypes: [String] = []
+    /// Nil if the token was made without a form.
+    var methodTypes: [String]? = []
     /// The amount that the page showed the buyer. Nil if no page created the token.
     var amount: Int64?
     var currency: String?
@@ -37,12 +38,12 @@ struct StripeConfirmationToken: Identifiable, Hashable, Sendable {
             throw .unfit(
                 "confirmation_method", "A ConfirmationToken needs automatic confirmation.")
         }
-        guard Set(methodTypes) == Set(intent.methodTypes) else {
+        guard Set(methodTypes ?? intent.methodTypes) == Set(intent.methodTypes) else {
             throw StripeProblem(
                 400, "The form and the PaymentIntent collect payment methods in different ways.")
         }
         guard let createdAt else { return }
-        guard amount == intent.amount, currency == intent.currency else {
+        guard amount == nil || amount == intent.amount && currency == intent.currency else {
             throw StripeProblem(
                 400, "The form's amount differs from the PaymentIntent's.")
         }
@@ -80,6 +81,17 @@ extension StripeAccount {
             throw .missing("ConfirmationToken", id, parameter: parameter)
         }
         return token
+    }
+
+    /// docs.stripe.com/api/confirmation_tokens/test_create
+    mutating func createTestToken(_ call: StripeCall) throws(StripeProblem) -> JSONFragment {
+        guard !isLive, let method = try givenMethod(call) else {
+            throw StripeProblem(400, "Test helpers need a test key.")
+        }
+        var token = StripeConfirmationToken(id: ids.next("ctoken", at: call.time), method: method)
+        (token.methodTypes, token.createdAt) = (nil, call.time)
+        confirmationTokens[token.id] = token
+        return token.json(at: call.time)
     }
 
     /// A page creates the token with the publishable key, which must have the same mode.

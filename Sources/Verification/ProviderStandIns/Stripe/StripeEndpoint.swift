@@ -11,6 +11,7 @@ enum StripeEndpoint: Hashable, Sendable {
     case cancelIntent(String)
     case createPaymentMethod
     case createConfirmationToken
+    case createTestToken
     case fetchConfirmationToken(String)
     case createRefund
     case listRefunds
@@ -35,6 +36,8 @@ enum StripeEndpoint: Hashable, Sendable {
             self = .cancelIntent(id)
         case ("POST", "v1", "payment_methods", 2): self = .createPaymentMethod
         case ("POST", "v1", "confirmation_tokens", 2): self = .createConfirmationToken
+        case ("POST", "v1", "test_helpers", 3) where id == "confirmation_tokens":
+            self = .createTestToken
         case ("GET", "v1", "confirmation_tokens", 3): self = .fetchConfirmationToken(id)
         case ("GET", "v1", "disputes", 3): self = .fetchDispute(id)
         case ("POST", "v1", "disputes", 3): self = .updateDispute(id)
@@ -58,7 +61,7 @@ enum StripeEndpoint: Hashable, Sendable {
         case .confirmIntent: "confirm payment_intent"
         case .cancelIntent: "cancel payment_intent"
         case .createPaymentMethod: "create payment_method"
-        case .createConfirmationToken: "create confirmation_token"
+        case .createConfirmationToken, .createTestToken: "create confirmation_token"
         case .fetchConfirmationToken: "fetch confirmation_token"
         case .createRefund: "create refund"
         case .listRefunds: "list refunds"
@@ -76,7 +79,7 @@ enum StripeEndpoint: Hashable, Sendable {
         case .confirmIntent(let id), .cancelIntent(let id): id
         case .createIntent, .listIntents, .searchIntents, .fetchIntent, .createPaymentMethod,
             .createConfirmationToken, .fetchConfirmationToken, .createRefund, .listRefunds,
-            .fetchRefund, .listEvents, .fetchEvent, .fetchDispute, .updateDispute:
+            .fetchRefund, .listEvents, .fetchEvent, .fetchDispute, .updateDispute, .createTestToken:
             nil
         }
     }

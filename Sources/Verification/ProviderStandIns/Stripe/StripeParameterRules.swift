@@ -53,6 +53,7 @@ extension StripeEndpoint {
                 .init(.text, "key currency type return_url"),
                 .init(.other, "payment_method_types card billing_details"),
             ]
+        case .createTestToken: [.init(.text, "payment_method")]
         case .updateDispute:
             [.init(.boolean, "submit"), .init(.other, "evidence expand metadata")]
         case .fetchRefund, .fetchEvent, .fetchConfirmationToken, .fetchDispute:
@@ -83,6 +84,7 @@ extension StripeEndpoint {
         case .createIntent: ["amount", "currency"]
         case .createPaymentMethod: ["type"]
         case .createConfirmationToken: ["key", "mode", "amount", "currency", "type"]
+        case .createTestToken: ["payment_method"]
         case .searchIntents: ["query"]
         case .confirmIntent, .cancelIntent, .createRefund, .fetchIntent, .fetchRefund, .fetchEvent,
             .fetchConfirmationToken, .fetchDispute, .updateDispute, .listIntents, .listRefunds,

@@ -47,6 +47,9 @@ struct StripeParameters: Hashable, Sendable {
             throw .unfit(name, "\(name) must be one of \(choices.joined(separator: ", ")).")
         case .text:
             guard let text else { throw .unfit(name, "\(name) must be a text.") }
+            guard name != "description" || text.count <= 1_000 else {
+                throw .unfit(name, "description has up to 1,000 characters.")
+            }
             guard text.isEmpty else { return }
             throw StripeProblem(
                 code: "parameter_invalid_empty", parameter: name, "\(name) must not be empty.")

@@ -71,6 +71,9 @@ extension StripeProblem {
 
     static let wrongKey = StripeProblem(401, "This API key is not valid.")
 
+    static let notPermitted = StripeProblem(
+        403, code: "more_permissions_required", "This key lacks a permission for this call.")
+
     static let conflict = StripeProblem(
         409, kind: .idempotency, code: "idempotency_key_in_use",
         "Another request with this idempotency key is still under way.")
