@@ -14,12 +14,13 @@ struct ChanceRun<Account: ProviderAccount> {
         var call: OutgoingCall?
         let payment: Int
         let isConfirm: Bool
+        var isCreate = false
         /// The webhook that began the conversation. It is acknowledged once that succeeds.
         var webhook: WebRequest?
     }
 
     private struct Payment {
-        let terms: PaymentTerms
+        var terms: PaymentTerms
         var reference: String?
         var isPayable = false
         /// The first final status that was reported to a node: succeeded, declined or cancelled.
@@ -95,6 +96,10 @@ struct ChanceRun<Account: ProviderAccount> {
     /// A node makes one of the requests that are allowed now.
     private mutating func ask() {
         let place = random.next(in: 0...payments.count - 1)
+        if payments[place].terms.purpose == nil || random.next(below: 3) == 0 {
+            payments[place].terms.purpose = PaymentPurpose(
+                description: drawText(), order: "ord_1", event: "evt_1", reference: drawText())
+        }
         let payment = payments[place]
         serial += 1
         let id = payment.terms.id
@@ -119,19 +124,26 @@ struct ChanceRun<Account: ProviderAccount> {
             let hasActed = proofs[place] != nil || random.next(below: 2) == 0
             let confirmation = PaymentConfirmation(
                 reference: reference, id: id, token: hasActed ? "" : payment.terms.token,
-                proof: proofs[place])
+                proof: proofs[place],
+                receiptAddress: random.next(below: 3) == 0 ? OptionalFieldTests.badAddress : nil)
             begin(.confirm(confirmation), "\(id):confirm:\(serial)", place)
         default: break
         }
     }
 
+    /// Events are renamed and references change during a payment, also to texts that are refused.
+    private mutating func drawText() -> String {
+        random.next(below: 5) == 0 ? OptionalFieldTests.tooLong : "Lear"
+    }
+
     private mutating func begin(_ request: PaymentRequest, _ key: String, _ payment: Int) {
-        var isConfirm = false
+        var (isConfirm, isCreate) = (false, false)
+        if case .create = request { isCreate = true }
         if case .confirm = request { isConfirm = true }
         talks.append(
             Talk(
                 conversation: adapter.conversation(for: request, key: key, at: now),
-                payment: payment, isConfirm: isConfirm))
+                payment: payment, isConfirm: isConfirm, isCreate: isCreate))
     }
 
     /// Advances one conversation by one step, while the others wait.
@@ -158,6 +170,11 @@ struct ChanceRun<Account: ProviderAccount> {
         case .end(let finding):
             talks.remove(at: place)
             learn(finding)
+            if finding.payment?.reason == .requestRefused
+                || talk.isCreate && finding.problem == .unprocessableContent
+            {
+                violations.append("an optional field has cost a sale: \(finding)")
+            }
             if let webhook = talk.webhook {
                 standIn.noteWebhookResponse(
                     finding.problem == nil ? 200 : 503, to: webhook, at: now)

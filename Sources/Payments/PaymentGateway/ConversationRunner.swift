@@ -20,6 +20,8 @@ final class ConversationRunner {
         /// Whether this is a refund, which nobody waits for.
         let isRefund: Bool
         var call: OutgoingCall
+        /// Whether the provider has refused to create this conversation's payment.
+        var wasRefused = false
         /// The number of attempts so far.
         var tries = 0
         var sentAt = MonotonicTime.zero
@@ -117,7 +119,10 @@ final class ConversationRunner {
         if asked.isRefund { queue.endRefundCall() }
         metrics.count(asked.call.operation, response, from: asked.sentAt, to: loop.now)
         if response?.status == 200 { lastSuccessAt = loop.now }
-        if case .conversation = asked.purpose {
+        // Such a refusal counts only at the end, because it may be about an optional field.
+        let isRefused = asked.call.operation == .createPayment && response?.status == 400
+        let wasRefused = asked.wasRefused || isRefused
+        if case .conversation = asked.purpose, !isRefused {
             failures.note(asked.call.operation, response?.status, at: loop.now)
         }
         if asked.tries < limits.triesMax, adapter.shouldRepeat(asked.call, after: response) {
@@ -133,6 +138,11 @@ final class ConversationRunner {
             switch conversation.takeResponse(response) {
             case .end(let finding):
                 running[id] = nil
+                if wasRefused, case .problem(let problem) = finding,
+                    problem.status == .unprocessableContent
+                {
+                    failures.note(.createPayment, 400, at: loop.now)
+                }
                 if let rejection = conversation.rejection {
                     errorLog.note(rejection, at: loop.now)
                 }
@@ -140,7 +150,7 @@ final class ConversationRunner {
             case .call(let call):
                 running[id] = Running(
                     purpose: .conversation(conversation, completion: completion),
-                    isRefund: asked.isRefund, call: call)
+                    isRefund: asked.isRefund, call: call, wasRefused: wasRefused)
                 queue.add(id, for: call.operation, ofRefund: asked.isRefund)
             }
         }

@@ -35,7 +35,8 @@ struct RazorpayPayment: Conversation {
         case capturing(RazorpayOrder, RazorpayPaymentObject)
     }
 
-    /// Whether this conversation has requested an order. It never requests a second one.
+    /// Whether this conversation has requested an order. It asks again only if Razorpay has
+    /// refused, and a lookup has then found no order.
     private enum Ordering {
         case notAsked
         /// It is unknown whether the order exists now.
@@ -57,6 +58,8 @@ struct RazorpayPayment: Conversation {
     private let aim: Aim
     private var state = State.begun
     private var ordering = Ordering.notAsked
+    /// Set once an order was refused. The next request has no note but our id.
+    private(set) var rejection: ProviderRejection?
 
     init(adapter: RazorpayAdapter, request: PaymentRequest) {
         self.adapter = adapter
@@ -144,7 +147,12 @@ struct RazorpayPayment: Conversation {
             switch ordering {
             case .notAsked: return order(terms)
             case .unanswered: return RazorpayReply.unknown.problem
+            case .refused(let reason) where rejection == nil && terms.purpose != nil:
+                rejection = ProviderRejection(code: reason, parameter: "notes")
+                return order(terms)
             case .refused(let reason):
+                // The notes weren't the cause.
+                rejection = nil
                 return .problem(.refused, "Razorpay rejected the order: \(reason)")
             }
         case .find(let id):
@@ -164,6 +172,7 @@ struct RazorpayPayment: Conversation {
     private mutating func order(_ terms: PaymentTerms) -> ConversationStep {
         state = .ordering
         let amount = MinorUnits.razorpay.sent(terms.amount, terms.currency) ?? terms.amount
+        let ids = rejection == nil ? terms.purpose?.ids ?? [] : []
         return .call(
             adapter.send(.createPayment, "/v1/orders") { order in
                 order.field("amount", amount)
@@ -171,7 +180,7 @@ struct RazorpayPayment: Conversation {
                 order.field("receipt", terms.id)
                 order.object("notes") { notes in
                     notes.field(key: RazorpayOrder.ourIDField, terms.id)
-                    for (name, id) in terms.purpose?.ids ?? [] { notes.field(key: name, id) }
+                    for (name, id) in ids { notes.field(key: name, id) }
                 }
                 order.object("payment") { payment in
                     payment.field("capture", "manual")

@@ -12,7 +12,8 @@ struct StripePayment: Conversation {
     private enum State {
         /// → creating, searching, listing, makingMethod, confirming, cancelling, fetching
         case begun
-        case creating(PaymentTerms)
+        /// → listing, or itself if an optional field is refused
+        case creating(StripeCreation)
         /// Searches for the payment by its metadata. → fetching, listing
         case searching(PaymentTerms)
         /// → fetching, or itself for the next page
@@ -20,12 +21,14 @@ struct StripePayment: Conversation {
         /// A legacy token becomes a payment method. → confirming, cancelling
         case makingMethod
         /// → cancelling
-        case confirming
+        case confirming(token: String)
         case cancelling
         /// → cancelling
         case fetching
         /// The confirm was refused, perhaps because another one has used its token. → cancelling
         case fetchingRefused(ProviderRejection)
+        /// The confirm was refused, perhaps for the receipt's address. → confirming, cancelling
+        case fetchingToRetry(ProviderRejection, token: String)
         /// The buyer has acted. → confirming, cancelling
         case fetchingActed
         /// Fetches the intent with its declined charge.
@@ -34,7 +37,9 @@ struct StripePayment: Conversation {
 
     private let adapter: StripeAdapter
     private let request: PaymentRequest
-    private let key: String
+    private var key: String
+    /// Nil once Stripe has refused a confirm that had it.
+    private var receiptAddress: String?
     private let now: WallTime
     private var state = State.begun
     /// Stripe's id of the payment, once it is known.
@@ -44,6 +49,10 @@ struct StripePayment: Conversation {
     private(set) var rejection: ProviderRejection?
     /// Bounds the calls, because states may cycle while others act on the payment.
     private var callsLeft = 24
+
+    /// How long another program may still create a payment and confirm it without being asked
+    /// again. The gateway allows 10 s, and the rest is for clocks that differ.
+    private static let creationSpan = Milliseconds.seconds(30)
 
     init(adapter: StripeAdapter, request: PaymentRequest, key: String, now: WallTime) {
         self.adapter = adapter
@@ -69,7 +78,7 @@ struct StripePayment: Conversation {
             reference = known
             return fetch()
         case .confirm(let confirmation):
-            reference = confirmation.reference
+            (reference, receiptAddress) = (confirmation.reference, confirmation.receiptAddress)
             guard !confirmation.token.isEmpty else { return fetch(.fetchingActed) }
             guard confirmation.token.hasPrefix("tok_") else { return confirm(confirmation.token) }
             state = .makingMethod
@@ -91,13 +100,13 @@ struct StripePayment: Conversation {
         let reply = StripeReply(response)
         switch state {
         case .begun: return .problem(.unknown, "unexpected response")
-        case .creating(let terms): return created(reply, terms)
+        case .creating(let creation): return created(reply, creation)
         case .searching(let terms): return searched(reply, terms)
         case .listing(let window): return listed(reply, window)
         case .makingMethod: return madeMethod(reply)
-        case .confirming: return confirmed(reply)
+        case .confirming(let token): return confirmed(reply, token)
         case .cancelling: return cancelled(reply)
-        case .fetching, .fetchingRefused, .fetchingActed: return fetched(reply)
+        case .fetching, .fetchingRefused, .fetchingToRetry, .fetchingActed: return fetched(reply)
         case .fetchingReason(let payment): return fetchedReason(reply, payment)
         }
     }
@@ -114,28 +123,16 @@ struct StripePayment: Conversation {
 
     private var path: String { "/v1/payment_intents/\(percentEncoded(reference))" }
 
-    /// A different body with the same key is an error, so nothing here depends on the clock.
     private mutating func create(_ terms: PaymentTerms) -> ConversationStep {
         guard let amount = MinorUnits.stripe.sent(terms.amount, terms.currency) else {
             return .problem(.refused, "Stripe can't charge \(terms.amount) \(terms.currency)")
         }
-        var body: FormBody = [
-            "amount": "\(amount)", "currency": terms.currency.lowercased(),
-            "metadata[\(StripeIntent.ourIDField)]": terms.id,
-        ]
-        switch adapter.methods {
-        case .automatic: body.add("automatic_payment_methods[enabled]", "true")
-        case .card: body.add("payment_method_types[]", "card")
-        }
-        if let suffix = adapter.statementSuffix { body.add("statement_descriptor_suffix", suffix) }
-        if let purpose = terms.purpose {
-            body.add("description", purpose.description)
-            for (name, id) in purpose.ids { body.add("metadata[\(name)]", id) }
-        }
-        state = .creating(terms)
-        return call(
-            adapter.post(
-                .createPayment, "/v1/payment_intents", body, idempotencyKey: "\(terms.id):create"))
+        return send(StripeCreation(terms, amount: amount, adapter))
+    }
+
+    private mutating func send(_ creation: StripeCreation) -> ConversationStep {
+        state = .creating(creation)
+        return call(creation.call)
     }
 
     /// - Parameter token: empty if the intent already has a payment method.
@@ -147,10 +144,8 @@ struct StripePayment: Conversation {
         } else if !token.isEmpty {
             body.add("payment_method", token)
         }
-        if case .confirm(let confirmation) = request, let address = confirmation.receiptAddress {
-            body.add("receipt_email", address)
-        }
-        state = .confirming
+        if let receiptAddress { body.add("receipt_email", receiptAddress) }
+        state = .confirming(token: token)
         return call(
             adapter.post(.confirmPayment, "\(path)/confirm", body, idempotencyKey: key))
     }
@@ -181,20 +176,21 @@ struct StripePayment: Conversation {
     // MARK: answers
 
     private mutating func created(
-        _ reply: StripeReply, _ terms: PaymentTerms
+        _ reply: StripeReply, _ creation: StripeCreation
     ) -> ConversationStep {
         switch reply {
         case .success(let value, let isReplay):
             guard let intent = StripeIntent(value) else { return .unreadable }
             reference = intent.id
             return isReplay ? fetch() : tell(intent)
-        case .refused(let rejection, _):
+        case .refused(let rejection, let isReplay):
             self.rejection = rejection
+            if let next = creation.after(rejection, isReplay: isReplay) { return send(next) }
             return .problem(.refused, "Stripe rejected the payment: \(rejection.code)")
         case .declined(let reason):
             return .problem(.notMade, "Stripe declined the payment: \(reason.rawValue)")
         // The payment's purpose or a setting of ours has changed since the first call.
-        case .keyTaken: return list(PaymentWindow(terms))
+        case .keyTaken: return list(PaymentWindow(creation.terms))
         case .failed(isReplay: true):
             // It was never confirmed, and only our key could confirm it, so nobody is charged.
             return .problem(.notMade, "Stripe permanently failed to create the payment")
@@ -235,6 +231,8 @@ struct StripePayment: Conversation {
         case (.tooMany, _):
             return .problem(.unknown, "too many payments were made around that time to find it")
         case (.end, nil): return .problem(.absent, "Stripe has no such payment")
+        case (.end, let beganAt?) where now - beganAt < Self.creationSpan:
+            return .problem(.unknown, "another call may still create the payment")
         case (.end, _?): return .neverMade
         }
     }
@@ -256,7 +254,7 @@ struct StripePayment: Conversation {
         }
     }
 
-    private mutating func confirmed(_ reply: StripeReply) -> ConversationStep {
+    private mutating func confirmed(_ reply: StripeReply, _ token: String) -> ConversationStep {
         switch reply {
         case .success(let value, let isReplay):
             guard let intent = StripeIntent(value) else { return .unreadable }
@@ -264,6 +262,9 @@ struct StripePayment: Conversation {
         case .declined(let reason):
             declineReason = reason
             return cancel([:], "")
+        // Stripe doesn't always name the parameter, so any refusal may be about the address.
+        case .refused(let rejection, _) where receiptAddress != nil:
+            return fetch(.fetchingToRetry(rejection, token: token))
         case .refused(let rejection, _): return fetch(.fetchingRefused(rejection))
         case .movedOn, .failed, .unknown: return fetch()
         case .keyTaken, .busy, .misconfigured: return reply.problem
@@ -288,6 +289,13 @@ struct StripePayment: Conversation {
         case .fetchingRefused(let rejection) where intent.settledStatus == .requiresConfirmation:
             self.rejection = rejection
             return cancel(["cancellation_reason": StripeIntent.refusalMark], "")
+        // Stripe may have stored the refusal under the key. A new key is safe, because an intent
+        // makes at most one successful charge.
+        case .fetchingToRetry(let rejection, let token)
+        where intent.settledStatus == .requiresConfirmation:
+            (self.rejection, receiptAddress) = (rejection, nil)
+            if !key.isEmpty { key += ":no-receipt" }
+            return confirm(token)
         // Earlier versions of this program created intents that wait for a second confirm.
         case .fetchingActed where intent.status == .requiresConfirmation: return confirm("")
         default: return tell(intent)

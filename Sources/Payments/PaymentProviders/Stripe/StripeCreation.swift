@@ -1,0 +1,64 @@
+import PaymentProtocol
+
+/// The call that creates a PaymentIntent, and how it changes if Stripe refuses an optional field.
+///
+/// A refusal only proves that this call has created nothing. Stripe checks most parameters before
+/// it looks at the idempotency key (docs.stripe.com/api/idempotent_requests), so an earlier call,
+/// such as one with the event's former name, may have an intent under that key. A new key would
+/// then create a second intent, and both could be charged. So the changed call keeps the key.
+///
+/// Other refusals are stored under the key, which can then never create anything. To tell the two
+/// kinds apart, a refused call is sent again. Only a replayed refusal leads to the next key. Every
+/// program counts the keys in the same way, so at most one key of a payment has an intent.
+struct StripeCreation {
+    let terms: PaymentTerms
+    private let adapter: StripeAdapter
+    private var required: FormBody
+    private var optional: [(name: String, value: String)] = []
+    private var usedKeys = 0
+    private var isRepetition = false
+
+    /// A different body with the same key is an error, so nothing here depends on the clock.
+    /// - Parameter amount: in Stripe's units.
+    init(_ terms: PaymentTerms, amount: Int64, _ adapter: StripeAdapter) {
+        (self.terms, self.adapter) = (terms, adapter)
+        required = [
+            "amount": "\(amount)", "currency": terms.currency.lowercased(),
+            "metadata[\(StripeIntent.ourIDField)]": terms.id,
+        ]
+        switch adapter.methods {
+        case .automatic: required.add("automatic_payment_methods[enabled]", "true")
+        case .card: required.add("payment_method_types[]", "card")
+        }
+        if let suffix = adapter.statementSuffix {
+            optional.append(("statement_descriptor_suffix", suffix))
+        }
+        if let purpose = terms.purpose {
+            optional.append(("description", purpose.description))
+            optional += purpose.ids.map { ("metadata[\($0.name)]", $0.id) }
+        }
+    }
+
+    var call: OutgoingCall {
+        var body = required
+        for (name, value) in optional { body.add(name, value) }
+        return adapter.post(
+            .createPayment, "/v1/payment_intents", body,
+            idempotencyKey: "\(terms.id):create" + (usedKeys == 0 ? "" : ":\(usedKeys)"))
+    }
+
+    /// The next attempt, or nil if no optional field can be the cause.
+    func after(_ rejection: ProviderRejection, isReplay: Bool) -> StripeCreation? {
+        guard !optional.isEmpty, !["amount", "currency"].contains(rejection.parameter) else {
+            return nil
+        }
+        var next = self
+        next.isRepetition = !isReplay && !isRepetition
+        if next.isRepetition { return next }
+        if isReplay { next.usedKeys += 1 }
+        next.optional.removeAll { $0.name == rejection.parameter }
+        // Stripe doesn't always name the parameter.
+        if next.optional.count == optional.count { next.optional = [] }
+        return next
+    }
+}
