@@ -12,6 +12,8 @@ from test_exchanges import Office
 
 CARDS = {"plain": "visa", "bounces": "refundFail", "disputed": "createDispute"}
 WINDOWS = {"plain": {}, "bounces": {"refund": "failure"}, "disputed": {"dispute": "lost"}}
+BUYERS_FIELDS = {"stripe": ["confirmation_token=", "receipt_email=", "description=", "event_id"],
+                 "razorpay": ["event_id"]}
 ONLY_STRIPE = pytest.mark.parametrize("shop", ["stripe"], indirect=True)
 
 
@@ -65,13 +67,14 @@ def await_wait(office, order, *wanted):
     return office.read(order).get("open_refunds")
 
 
-def story(shop, order):
-    """Returns the types of the order's rows, whose sum must be the provider's."""
+def story(shop, order, disputed=0):
+    """Returns the types of the order's rows. The provider has their sum, less an open dispute."""
     own = [row for row in rows(shop.client(), "/ledger") if row["order_number"] == order["number"]]
     (charge,) = (one for one in at_provider(shop, "/charges")["data"]
                  if one["attempt_id"] == own[0]["payment_id"])
     assert sum(row["amount"] for row in own if row["provider"] == shop.provider_name) == (
-        charge["amount"] - charge["amount_refunded"] - charge.get("amount_lost", 0))
+        charge["amount"] - charge["amount_refunded"] - charge.get("amount_lost", 0)
+        - charge.get("amount_withheld", 0) + disputed)
     return [row["type"] for row in own]
 
 
@@ -116,6 +119,8 @@ def test_refund_that_a_dispute_has_failed_is_paid_out_only_if_the_shop_wins(shop
     lost, won = (office.act(buy(office, seat, "disputed"), "cancel") for seat in (1, 2))
     for order, evidence in ((lost, "losing"), (won, "winning")):
         await_wait(office, order, "dispute")
+        (dispute,) = wait_until(lambda one=order: office.read(one)["payments"][0].get("disputes"))
+        assert story(shop, order, dispute["amount"]) == ["payment"]
         end_dispute(office, order, evidence)
     set_balance(shop, 10**9)
     assert [office.read(one)["refund_owed"] for one in (lost, won)] == [0, 4000]
@@ -128,8 +133,12 @@ def rehearse(shop, key_file):
 
 
 def test_rehearsal_passes_and_refuses_a_live_key(shop, tmp_path):
+    journal = shop.folder / "ledger/ledger.jsonl"
+    before = len(journal.read_text())
     done = rehearse(shop, shop.folder / "key-file")
     assert done.returncode == 0 and done.stdout.count("\nok ") >= 3, done.stdout
+    for field in BUYERS_FIELDS[shop.provider_name]:
+        assert field in journal.read_text()[before:]
     (tmp_path / "key").write_text(KEYS[shop.provider_name].replace("test", "live"))
     done = rehearse(shop, tmp_path / "key")
     assert done.returncode == 1 and "needs a test key" in done.stdout

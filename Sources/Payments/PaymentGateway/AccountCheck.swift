@@ -1,18 +1,31 @@
 import PaymentProviders
 import Primitives
-package import SystemIO
+import SystemIO
 
-/// Finds out whether the provider accepts the key, with a call that only reads.
+/// Finds out whether the provider accepts the key for every kind of call. No money moves.
 package enum AccountCheck {
-    /// - Returns: what is wrong, or nil if the call has succeeded.
-    package static func run(_ configuration: GatewayConfiguration) throws(SystemError) -> String? {
+    /// Throws an error that says what is wrong.
+    package static func run(_ configuration: GatewayConfiguration, isRehearsal: Bool) throws {
         let (caller, adapter) = (try BlockingCaller(configuration), configuration.adapter)
-        let now = caller.now
-        let answer = caller.send(adapter.reviewCall(since: now + .seconds(-60), at: now, page: nil))
-        guard let response = answer.response else {
-            return "\(reason(for: nil)) (\(answer.failure))"
+        func send(_ call: OutgoingCall) throws -> WebResponse {
+            let answer = caller.send(call)
+            guard let response = answer.response else {
+                throw UsageError("\(reason(for: nil)) (\(answer.failure))")
+            }
+            // Other answers say nothing about a permission.
+            guard [200, 400, 402, 403, 404].contains(response.status) else {
+                throw UsageError(reason(for: response))
+            }
+            return response
         }
-        return adapter.reviewPage(response, page: nil, at: now) == nil ? reason(for: response) : nil
+        if let problem = try adapter.accountProblem(isRehearsal: isRehearsal, calling: send) {
+            throw UsageError(problem)
+        }
+        let now = caller.now
+        let response = try send(adapter.reviewCall(since: now + .seconds(-60), at: now, page: nil))
+        guard adapter.reviewPage(response, page: nil, at: now) != nil else {
+            throw UsageError(reason(for: response))
+        }
     }
 
     static let lacksPermission =

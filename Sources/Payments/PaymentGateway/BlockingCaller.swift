@@ -6,8 +6,13 @@ import SystemIO
 struct BlockingCaller {
     private let loop: EventLoop
     private let link: ProviderLink
+    private let adapter: any ProviderAdapter
+
+    /// Stays below the 25 calls a second of Stripe's sandbox.
+    private static let callInterval = Milliseconds(50)
 
     init(_ configuration: GatewayConfiguration) throws(SystemError) {
+        adapter = configuration.adapter
         loop = try EventLoop(wakeup: try Wakeup())
         link = ProviderLink(
             loop: loop, base: configuration.providerURL, callsMax: 1, timeout: .seconds(20))
@@ -15,7 +20,16 @@ struct BlockingCaller {
 
     var now: WallTime { loop.instant.wall }
 
+    /// Tries a second time if the provider's rules allow it.
     func send(_ call: OutgoingCall) -> (response: WebResponse?, failure: String) {
+        pause(for: Self.callInterval)
+        let answer = sendOnce(call)
+        guard adapter.shouldRepeat(call, after: answer.response) else { return answer }
+        pause(for: .seconds(2))
+        return sendOnce(call)
+    }
+
+    private func sendOnce(_ call: OutgoingCall) -> (response: WebResponse?, failure: String) {
         link.send(call.request, as: 0)
         while true {
             loop.turn(waitingAtMost: Milliseconds(100))

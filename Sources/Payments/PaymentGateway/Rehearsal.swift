@@ -10,8 +10,6 @@ package struct Rehearsal {
     private let caller: BlockingCaller
 
     private static let repetitionsMax = 60
-    /// Stays below the 25 calls a second of Stripe's sandbox.
-    private static let callInterval = Milliseconds(50)
 
     package init(_ configuration: GatewayConfiguration) throws(SystemError) {
         (adapter, caller) = (configuration.adapter, try BlockingCaller(configuration))
@@ -32,7 +30,10 @@ package struct Rehearsal {
     private func play(_ scene: Scene) -> String? {
         let terms = PaymentTerms(
             id: "rehearsal_\(UInt64.random(in: 0...UInt64.max))", amount: Scene.amount,
-            currency: scene.currency, token: "", beganAt: caller.now)
+            currency: scene.currency, token: "", beganAt: caller.now,
+            purpose: PaymentPurpose(
+                description: "Holdfast's rehearsal: Così fan tutte", order: "ord_rehearsal",
+                event: "evt_rehearsal", reference: "rehearsal"))
         var reference = ""
         for (number, (step, expected)) in zip(1..., scene.steps) {
             let mayWait = expected.hasPrefix(Scene.later)
@@ -62,6 +63,7 @@ package struct Rehearsal {
     ) -> Finding {
         let id = terms.id
         let request: PaymentRequest
+        var mayOmitField = false
         switch step {
         case .create: request = .create(terms)
         case .fetch: request = .fetch(id: id, reference: reference)
@@ -70,6 +72,14 @@ package struct Rehearsal {
         case .confirm(let token, let proof):
             request = .confirm(
                 PaymentConfirmation(reference: reference, id: id, token: token, proof: proof))
+        case .pay(let tokenCall, let address):
+            guard let token = readableToken(from: tokenCall, for: terms) else {
+                return .problem(ProviderProblem(.badGateway, "no token could be made and read"))
+            }
+            request = .confirm(
+                PaymentConfirmation(
+                    reference: reference, id: id, token: token, receiptAddress: address))
+            mayOmitField = address == Scene.invalidAddress
         case .refund(let amount):
             request = .refund(
                 RefundTerms(
@@ -77,35 +87,42 @@ package struct Rehearsal {
                     currency: terms.currency))
         case .findDispute(let call): return dispute(of: id, listedBy: call)
         }
-        return finish(adapter.conversation(for: request, key: "\(id):\(number)", at: caller.now))
+        let (finding, rejection) = finish(
+            adapter.conversation(for: request, key: "\(id):\(number)", at: caller.now))
+        // A payment goes on without a refused field, but the shop should know that it is missing.
+        guard case .payment = finding, let rejection, !mayOmitField else { return finding }
+        let detail = "the provider rejected a request: \(rejection.code) \(rejection.parameter)"
+        return .problem(ProviderProblem(.badGateway, detail))
+    }
+
+    /// Makes a token as a buyer's page does, and reads it as the gateway does for the receipt.
+    private func readableToken(from call: OutgoingCall, for terms: PaymentTerms) -> String? {
+        var terms = terms
+        let made = caller.send(call).response.flatMap { try? JSONValue(parsing: $0.body) }
+        terms.token = made?["id"]?.text ?? ""
+        let read = adapter.receiptCall(for: terms).flatMap { caller.send($0).response }
+        return read?.status == 200 ? terms.token : nil
     }
 
     private func dispute(of id: String, listedBy call: OutgoingCall) -> Finding {
-        let page = send(call).flatMap { adapter.reviewPage($0, page: nil, at: caller.now) }
+        let page = caller.send(call).response
+            .flatMap { adapter.reviewPage($0, page: nil, at: caller.now) }
         for item in page?.items ?? [] {
-            let found = finish(item.conversation)
+            let (found, _) = finish(item.conversation)
             if case .dispute(let dispute) = found, dispute.payment != id { continue }
             return found
         }
         return .problem(ProviderProblem(.notFound, "no event reports a dispute"))
     }
 
-    private func finish(_ conversation: any Conversation) -> Finding {
+    private func finish(_ conversation: any Conversation) -> (Finding, ProviderRejection?) {
         var conversation = conversation
         var step = conversation.begin()
         while true {
             switch step {
-            case .call(let call): step = conversation.takeResponse(send(call))
-            case .end(let finding): return finding
+            case .call(let call): step = conversation.takeResponse(caller.send(call).response)
+            case .end(let finding): return (finding, conversation.rejection)
             }
         }
-    }
-
-    private func send(_ call: OutgoingCall) -> WebResponse? {
-        caller.pause(for: Self.callInterval)
-        let response = caller.send(call).response
-        guard adapter.shouldRepeat(call, after: response) else { return response }
-        caller.pause(for: .seconds(2))
-        return caller.send(call).response
     }
 }

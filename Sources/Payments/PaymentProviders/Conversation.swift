@@ -183,6 +183,11 @@ package protocol ProviderAdapter: Sendable {
     func reviewPage(_ response: WebResponse, page: String?, at now: WallTime) -> ReviewPage?
     /// Whether the key is known to move no real money.
     var hasTestKey: Bool { get }
+    /// Tries what the shop or a rehearsal will need, without moving money.
+    /// - Returns: what the account's owner has to change, if anything.
+    func accountProblem(
+        isRehearsal: Bool, calling send: (OutgoingCall) throws -> WebResponse
+    ) throws -> String?
     /// Every flow that a test account can play without a browser.
     var scenes: [Scene] { get }
 }

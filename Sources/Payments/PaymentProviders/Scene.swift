@@ -8,6 +8,8 @@ package struct Scene: Sendable {
         /// Looks for the payment without the provider's id.
         case find
         case confirm(String, proof: PaymentProof? = nil)
+        /// Confirms as for a buyer's page, with the token that this call makes.
+        case pay(OutgoingCall, receiptAddress: String)
         /// The same amount stands for the same refund.
         case refund(Int64)
         /// Looks for the payment's dispute among the events that this call lists.
@@ -21,6 +23,7 @@ package struct Scene: Sendable {
 
     package static let amount: Int64 = 2_000
     package static let later = "later "
+    package static let invalidAddress = "rehearsal@.example.com"
 
     init(_ name: String, in currency: String = "EUR", _ steps: KeyValuePairs<Step, String>) {
         (self.name, self.currency, self.steps) = (name, currency, steps)

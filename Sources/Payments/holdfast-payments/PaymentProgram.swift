@@ -45,8 +45,8 @@ enum PaymentProgram {
           --publishable-key KEY       only for Stripe: lets the buyers' pages show its payment form
           --statement-suffix TEXT     only for Stripe: text after the account's name on card
                                       statements
-          --check                     don't serve. Make one call that only reads, and exit with 0
-                                      if it succeeds, or say what is wrong
+          --check                     don't serve. Try the key and its permissions without moving
+                                      money, and exit with 0 or say what is wrong
           --rehearse                  don't serve. With a test key, play every flow that needs no
                                       browser, and print each difference from what Holdfast expects
           --dir DIR                   folder of the simulated provider's ledger
@@ -100,7 +100,7 @@ enum PaymentProgram {
                 throw UsageError(
                     "--rehearse makes payments, so it needs a test key, not a live one")
             }
-            if let reason = try AccountCheck.run(configuration) { throw UsageError(reason) }
+            try AccountCheck.run(configuration, isRehearsal: arguments.isRehearsal)
             writeToStandardOutput("\(configuration.providerURL) accepts the API key\n")
             let count = arguments.isRehearsal ? try Rehearsal(configuration).run() : 0
             if count > 0 { throw UsageError("\(count) of the flows didn't go as expected") }

@@ -157,6 +157,11 @@ extension RazorpayAdapter: ProviderAdapter {
     package var operationsPerSecond: Int { 25 }
     package var callsPerSecond: Int { 100 }
 
+    /// Razorpay's keys have no permissions, so a key that can list orders can make every call.
+    package func accountProblem(
+        isRehearsal _: Bool, calling _: (OutgoingCall) throws -> WebResponse
+    ) -> String? { nil }
+
     package var canCancelDuringConfirm: Bool { false }
 
     /// Razorpay doesn't say which webhooks were delivered, so a review reads all orders in this

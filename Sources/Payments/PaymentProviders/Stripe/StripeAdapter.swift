@@ -60,7 +60,7 @@ package struct StripeAdapter: Sendable {
     /// - Parameter idempotencyKey: empty if there is none. A cancel needs none.
     func post(
         _ operation: OutgoingCall.Operation, _ path: String, _ body: FormBody,
-        idempotencyKey: String
+        idempotencyKey: String = ""
     ) -> OutgoingCall {
         var headers = headers
         headers["Content-Type"] = "application/x-www-form-urlencoded"

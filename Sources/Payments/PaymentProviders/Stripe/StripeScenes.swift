@@ -1,4 +1,16 @@
 extension StripeAdapter {
+    /// Makes the token that Stripe's form would make for a test card
+    /// (docs.stripe.com/api/confirmation_tokens/test_create).
+    func testTokenCall(card: String) -> OutgoingCall {
+        let path = "/v1/test_helpers/confirmation_tokens"
+        return post(.createMethod, path, ["payment_method": "pm_card_\(card)"])
+    }
+
+    private func pay(_ card: String, receiptTo address: String = "buyer@example.com") -> Scene.Step
+    {
+        .pay(testTokenCall(card: card), receiptAddress: address)
+    }
+
     /// With the cards of docs.stripe.com/testing.
     package var scenes: [Scene] {
         let (new, paid) = ("requires_confirmation", "succeeded \(Scene.amount)")
@@ -12,51 +24,55 @@ extension StripeAdapter {
             Scene(
                 "a decline (\(reason)) is final",
                 [
-                    .create: new, .confirm("pm_card_\(card)"): "declined \(reason)",
-                    .confirm("pm_card_visa"): "declined \(reason)",
+                    .create: new, pay(card): "declined \(reason)",
+                    pay("visa"): "declined \(reason)",
                 ])
         }
         return [
             Scene(
                 "a card pays once, although every call is repeated",
                 [
-                    .create: new, .create: new, .find: new, .confirm("pm_card_visa"): paid,
-                    .confirm("pm_card_visa"): paid, .create: paid, .cancel: paid,
+                    .create: new, .create: new, .find: new, pay("visa"): paid,
+                    pay("visa"): paid, .create: paid, .cancel: paid,
                 ]),
+            Scene(
+                "a card pays, although the receipt's address is invalid",
+                [.create: new, pay("visa", receiptTo: Scene.invalidAddress): paid]),
+            Scene("a payment method pays", [.create: new, .confirm("pm_card_visa"): paid]),
             Scene("a legacy token pays", [.create: new, .confirm("tok_visa"): paid]),
             Scene(
                 "a cancelled payment takes no money",
-                [.create: new, .cancel: "cancelled", .confirm("pm_card_visa"): "cancelled"]),
+                [.create: new, .cancel: "cancelled", pay("visa"): "cancelled"]),
             Scene(
                 "a buyer leaves their bank's page",
                 [
                     .create: new,
-                    .confirm("pm_card_threeDSecure2Required"): "requires_action redirect",
+                    pay("threeDSecure2Required"): "requires_action redirect",
                     .fetch: "requires_action redirect", .cancel: "cancelled",
                 ]),
             Scene(
                 "each part is refunded once, and no more than was paid",
                 [
-                    .create: new, .confirm("pm_card_visa"): paid, .refund(500): "succeeded 500",
+                    .create: new, pay("visa"): paid, .refund(500): "succeeded 500",
                     .refund(500): "succeeded 500", .refund(1_600): "problem 422",
                     .refund(1_500): "succeeded 1500",
                 ]),
             Scene(
                 "a refund takes its time",
                 [
-                    .create: new, .confirm("pm_card_pendingRefund"): paid,
+                    .create: new, pay("pendingRefund"): paid,
                     .refund(500): "pending 500", .refund(500): "later succeeded 500",
                 ]),
             Scene(
                 "a refund bounces",
                 [
-                    .create: new, .confirm("pm_card_refundFail"): paid,
+                    .create: new, pay("refundFail"): paid,
                     .refund(500): "succeeded 500", .refund(500): "later failed 500",
                 ]),
             Scene(
                 "a dispute is found, and bars refunds",
                 [
-                    .create: new, .confirm("pm_card_createDispute"): paid,
+                    .create: new, pay("createDispute"): paid,
                     .findDispute(disputes): "later open \(Scene.amount)",
                     .refund(500): "problem 422",
                 ]),
