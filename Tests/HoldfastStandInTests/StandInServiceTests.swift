@@ -27,7 +27,7 @@ struct StandInServiceTests {
         #expect(try second.paidAttempts() == ["pay_1", "pay_2"])
     }
 
-    @Test func theLedgerDoesNotContainTheAPIKey() throws {
+    @Test func theBookDoesNotContainTheAPIKey() throws {
         try ServiceFixture(in: directory).pay("pay_1")
         let text = String(decoding: try readFile(directory.file("ledger.jsonl")), as: UTF8.self)
         #expect(text.contains("pay_1"))

@@ -49,7 +49,7 @@ enum PaymentProgram {
                                       money, and exit with 0 or say what is wrong
           --rehearse                  don't serve. With a test key, play every flow that needs no
                                       browser, and print each difference from what Holdfast expects
-          --dir DIR                   folder of the simulated provider's ledger
+          --dir DIR                   folder of the simulated provider's book
 
         It stores no data, so you can kill it at any time and run several at once. After SIGTERM or
         SIGINT, it finishes current requests and exits within five seconds. A second SIGINT stops

@@ -16,7 +16,7 @@ enum StandInCommand {
 
           --listen HOST:PORT          address of the provider's API; with port 0, the system chooses
                                       a port
-          --dir DIR                   folder of its ledger; created if it is missing
+          --dir DIR                   folder of its book; created if it is missing
           --key-file FILE             file with the API key; KEY_ID:KEY_SECRET for Razorpay
           --webhook-secret-file FILE  file with the secret that signs webhooks; the previous secret
                                       may follow on a second line

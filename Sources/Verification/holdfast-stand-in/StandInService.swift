@@ -6,18 +6,18 @@ import Primitives
 import ProviderStandIns
 import SystemIO
 
-/// Serves a stand-in over HTTP. Each change is written to the ledger before it is answered, so the
+/// Serves a stand-in over HTTP. Each change is written to the book before it is answered, so the
 /// process can be killed at any moment and resumes where it was.
 final class StandInService<Account: ProviderAccount> {
     private let loop: EventLoop
     private let lock: DirectoryLock
-    private var ledger: ProviderLedger<PosixDisk, StandInInput>
+    private var bookFile: BookFile<PosixDisk, StandInInput>
     private var provider: ProviderStandIn<Account>
     private var server: HTTPServer<StandInService>?
     private let webhookClient: HTTPClient?
     private let webhookURL: ServerURL?
     private var answers: [(place: ResponsePlace, answer: WebResponse)] = []
-    /// How many inputs the ledger had at the start.
+    /// How many inputs the book had at the start.
     let replayedCount: Int
 
     private static var bodyBytesMax: Int { 64 * 1_024 }
@@ -26,7 +26,7 @@ final class StandInService<Account: ProviderAccount> {
     /// How often it checks for due tasks.
     private static var pause: Milliseconds { Milliseconds(50) }
 
-    /// Locks the directory, replays its ledger, and listens.
+    /// Locks the directory, replays its book, and listens.
     /// - Parameters:
     ///   - provider: a stand-in with no inputs yet.
     ///   - seed: selects the faults from now on. Nil means no faults.
@@ -52,7 +52,7 @@ final class StandInService<Account: ProviderAccount> {
         }
         var provider = provider
         var count = 0
-        ledger = try ProviderLedger(disk: disk, directory: directory) { input in
+        bookFile = try BookFile(disk: disk, directory: directory) { input in
             provider.replay(input)
             count += 1
         }
@@ -76,8 +76,8 @@ final class StandInService<Account: ProviderAccount> {
     func turn() throws(ProviderError) {
         loop.turn(waitingAtMost: answers.isEmpty ? Self.pause : .zero)
         let webhooks = webhookURL == nil ? [] : provider.takeWebhooks(at: loop.instant.wall)
-        for input in provider.takeInputs() { ledger.append(input) }
-        try ledger.commit()
+        for input in provider.takeInputs() { bookFile.append(input) }
+        try bookFile.commit()
         let turnAnswers = answers
         answers.removeAll(keepingCapacity: true)
         for (place, answer) in turnAnswers {
@@ -124,7 +124,7 @@ extension StandInService: HTTPService {
     }
 }
 
-extension StandInInput: LedgerRecord {}
+extension StandInInput: BookRecord {}
 
 extension WebRequest {
     fileprivate init(_ request: IncomingRequest) {

@@ -75,7 +75,7 @@ struct ProviderCommandTests {
     }
 
     /// The device accepts no writes, so the client must get no answer.
-    @Test func aLedgerFailureEndsTheProviderBeforeItAnswers() throws {
+    @Test func aBookFailureEndsTheProviderBeforeItAnswers() throws {
         try directory.link("provider/ledger.jsonl", to: "/dev/full")
         let command = try RunningCommand(arguments)
         let client = try CommandClient(of: try command.line("started"))

@@ -11,12 +11,12 @@ package enum ProviderCommand {
                                  [--webhook-url URL]...
 
           --listen HOST:PORT          address of its API; with port 0, the system chooses a port
-          --dir DIR                   folder of its ledger; created if it is missing
+          --dir DIR                   folder of its book; created if it is missing
           --webhook-secret-file FILE  file with the secret that signs webhooks
           --webhook-url URL           a node's URL for webhooks. If you repeat this option, it tries
                                       the nodes in turn
 
-        It writes every charge to its ledger before it responds. GET /charges shows the money
+        It writes every charge to its book before it responds. GET /charges shows the money
         captured and refunded. It runs until SIGTERM or SIGINT. Then it finishes current requests
         and exits within five seconds. A second SIGINT stops it immediately. It logs to standard
         error, one JSON object per line.

@@ -7,7 +7,7 @@ package import SystemIO
 package struct ProviderConfiguration: Sendable {
     /// All addresses of one name.
     package var listen: [SocketAddress]
-    /// The ledger's directory.
+    /// The book's directory.
     package var directory: String
     package var webhookSecret: SavedSecret
     package var webhookURLs: [ServerURL]
@@ -22,7 +22,7 @@ package struct ProviderConfiguration: Sendable {
     }
 }
 
-/// The simulated provider as a server. A turn's requests share one sync of the ledger, and are
+/// The simulated provider as a server. A turn's requests share one sync of the book, and are
 /// answered after it.
 package final class ProviderService {
     private let loop: EventLoop
@@ -35,7 +35,7 @@ package final class ProviderService {
     /// As many as the highest `payment_calls_max`.
     private var waiting = PendingConfirms(countMax: 16_384)
 
-    /// Locks the directory, reads the ledger, resumes late payments, and listens.
+    /// Locks the directory, reads the book, resumes late payments, and listens.
     package init(
         loop: EventLoop, configuration: ProviderConfiguration
     ) throws(ProviderError) {
@@ -66,7 +66,7 @@ package final class ProviderService {
     }
 
     package var address: SocketAddress? { server?.address }
-    /// How many payments the ledger has, and how many bytes of a torn record were dropped from its
+    /// How many payments the book has, and how many bytes of a torn record were dropped from its
     /// end.
     package var paymentCount: Int { provider.book.payments.count }
     package var tornBytes: Int { provider.tornBytes }
@@ -263,7 +263,7 @@ struct PendingConfirms {
 /// Why the provider can't start or continue.
 package enum ProviderError: Error, Hashable, Sendable, CustomStringConvertible {
     case disk(DiskError)
-    /// The ledger has a bad line at this offset, and it isn't the last line.
+    /// The book has a bad line at this offset, and it isn't the last line.
     case damaged(String, offset: Int)
     case locked(DirectoryLockError)
     case system(SystemError)

@@ -2,7 +2,7 @@ import HTTPProtocol
 import PaymentProtocol
 import Primitives
 
-/// The simulated payment provider: a small acquirer with a durable ledger, so that charges can be
+/// The simulated payment provider: a small acquirer with a durable book, so that charges can be
 /// counted from outside after any crash. A payment's outcome depends on the token (`PaymentToken`).
 /// Every operation is idempotent, because payments and refunds are found by the ids that Holdfast
 /// gives them.
@@ -23,16 +23,16 @@ struct SimulatedProvider<Store: Disk> {
     }
 
     private(set) var book = ProviderBook()
-    private var ledger: ProviderLedger<Store, ProviderBook.Record>
+    private var bookFile: BookFile<Store, ProviderBook.Record>
     private var late = BinaryHeap<Late>()
     private var events: [PaymentEvent] = []
 
-    /// Reads the ledger, and resumes late payments.
+    /// Reads the book, and resumes late payments.
     init(
         disk: consuming Store, directory: String, at now: Instant
     ) throws(ProviderError) {
         var book = ProviderBook()
-        ledger = try ProviderLedger(disk: disk, directory: directory) { book.apply($0) }
+        bookFile = try BookFile(disk: disk, directory: directory) { book.apply($0) }
         self.book = book
         for payment in book.payments where payment.shown.status == .processing {
             resume(payment, at: now)
@@ -43,7 +43,7 @@ struct SimulatedProvider<Store: Disk> {
     }
 
     /// The size of the torn record that was dropped at the start.
-    var tornBytes: Int { ledger.tornBytes }
+    var tornBytes: Int { bookFile.tornBytes }
 
     /// When the next late payment or refund ends.
     var nextDue: MonotonicTime? { late.min?.dueAt }
@@ -53,7 +53,7 @@ struct SimulatedProvider<Store: Disk> {
     /// - Returns: the events to send besides the answers, in order. A payment that ends within a
     ///   call has none, because the answer reports it.
     mutating func commit() throws(ProviderError) -> [PaymentEvent] {
-        try ledger.commit()
+        try bookFile.commit()
         defer { events.removeAll(keepingCapacity: true) }
         return events
     }
@@ -262,7 +262,7 @@ struct SimulatedProvider<Store: Disk> {
 
     private mutating func persistRecord(_ record: ProviderBook.Record) {
         book.apply(record)
-        ledger.append(record)
+        bookFile.append(record)
     }
 }
 

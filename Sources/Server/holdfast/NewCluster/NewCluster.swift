@@ -175,7 +175,7 @@ struct NewCluster {
             + (model == nil ? [key] : [])
     }
 
-    /// Real payments go through a program beside each node. The simulated provider has a ledger, so
+    /// Real payments go through a program beside each node. The simulated provider has a book, so
     /// it runs only once.
     func hasPaymentProgram(_ node: Node) -> Bool {
         hasProvider && payments != .own && (node.id == 1 || payments.isCompany && !isLocal)

@@ -3,7 +3,7 @@ package import NodeCore
 package import PaymentProtocol
 import Primitives
 
-/// A payment provider outside the cluster, with its own ledger. Its charges and refunds are the
+/// A payment provider outside the cluster, with its own book. Its charges and refunds are the
 /// truth that the cluster's orders are compared with.
 ///
 /// Tokens work as with the simulated provider. `tok_declined` is declined for insufficient funds,

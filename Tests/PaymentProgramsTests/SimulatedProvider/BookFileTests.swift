@@ -5,11 +5,11 @@ import Testing
 
 @testable import PaymentPrograms
 
-/// How a later run reads the ledger's lines when they are whole, torn or damaged.
-struct LedgerTests {
+/// How a later run reads the book's lines when they are whole, torn or damaged.
+struct BookFileTests {
     private let path = "var/provider/ledger.jsonl"
 
-    /// A ledger of three lines.
+    /// A book of three lines.
     private func disk() throws -> SharedDisk {
         let disk = SharedDisk()
         var provider = try DiskProvider(disk)
@@ -34,7 +34,7 @@ struct LedgerTests {
         try disk.medium.disk.write(file, at: 0, bytes)
     }
 
-    @Test func aRestartRestoresPaymentsFromTheLedger() throws {
+    @Test func aRestartRestoresPaymentsFromTheBook() throws {
         let disk = try disk()
         let provider = try DiskProvider(disk)
         #expect(provider.tornBytes == 0)

@@ -7,7 +7,7 @@ package import Primitives
 /// crash cut short was never acknowledged, so it is dropped. It can only be the last, because no
 /// line is written before the previous one is durable. Any other bad line is damage, and the
 /// provider refuses to start, because its money can no longer be counted.
-package struct ProviderLedger<Store: Disk, Record: LedgerRecord> {
+package struct BookFile<Store: Disk, Record: BookRecord> {
     private var disk: Store
     private let file: FileHandle
     private var end: Int
@@ -28,7 +28,7 @@ package struct ProviderLedger<Store: Disk, Record: LedgerRecord> {
         } catch {
             throw .disk(error)
         }
-        let sound = try LedgerLine.read(bytes, of: "\(directory)/\(ledgerName)", apply)
+        let sound = try BookLine.read(bytes, of: "\(directory)/\(bookFileName)", apply)
         end = bytes.count
         tornBytes = end - sound
         do throws(DiskError) {
@@ -49,9 +49,9 @@ package struct ProviderLedger<Store: Disk, Record: LedgerRecord> {
         _ directory: String, on disk: inout Store
     ) throws(DiskError) -> FileHandle {
         try disk.makeDirectory(directory)
-        let exists = try disk.list(directory: directory).contains(ledgerName)
+        let exists = try disk.list(directory: directory).contains(bookFileName)
         let file = try disk.open(
-            "\(directory)/\(ledgerName)", mode: exists ? .existing : .create)
+            "\(directory)/\(bookFileName)", mode: exists ? .existing : .create)
         try syncNames(upFrom: directory, on: &disk)
         return file
     }
@@ -94,7 +94,7 @@ package struct ProviderLedger<Store: Disk, Record: LedgerRecord> {
     /// contents are unknown, so the process must end without answering.
     package mutating func commit() throws(ProviderError) {
         guard !pending.isEmpty else { return }
-        let line = LedgerLine.line(of: pending)
+        let line = BookLine.line(of: pending)
         do throws(DiskError) {
             try disk.write(file, at: end, line)
             try disk.sync(file)
@@ -106,23 +106,23 @@ package struct ProviderLedger<Store: Disk, Record: LedgerRecord> {
     }
 }
 
-/// A record in a ledger.
-package protocol LedgerRecord {
+/// A record in a book.
+package protocol BookRecord {
     /// Writes the members that the initialiser reads back.
     func writeRecord(to object: inout JSONObjectWriter)
     /// Returns nil if a member is missing or invalid.
     init?(_ value: JSONValue)
 }
 
-private let ledgerName = "ledger.jsonl"
+private let bookFileName = "ledger.jsonl"
 
-/// A line of the ledger. It is JSON, so that people and tools can read it:
+/// A line of the book. It is JSON, so that people and tools can read it:
 ///
 ///     {"crc32c":"1f2e3d4c","records":[{"type":"created",…},{"type":"moved",…}]}
 ///
 /// The checksum covers the array's bytes. It is at a fixed offset, so that it can be checked before
 /// anything is parsed, because a torn line may be missing any of its sectors.
-private enum LedgerLine {
+private enum BookLine {
     private static let head = Array("{\"crc32c\":\"".utf8)
     private static let middle = Array("\",\"records\":".utf8)
     private static let checksumCount = 8
@@ -134,7 +134,7 @@ private enum LedgerLine {
     }
 
     /// Parses a line without its line feed. Returns nil if the line wasn't written completely.
-    static func records<Record: LedgerRecord>(in line: ArraySlice<UInt8>) -> [Record]? {
+    static func records<Record: BookRecord>(in line: ArraySlice<UInt8>) -> [Record]? {
         let arrayStart = line.startIndex + head.count + checksumCount + middle.count
         guard arrayStart < line.endIndex, line.last == UInt8(ascii: "}") else { return nil }
         let array = line[arrayStart..<line.endIndex - 1]
@@ -147,7 +147,7 @@ private enum LedgerLine {
 
     /// Reads the lines of the file at `path`.
     /// - Returns: the end of the last intact line. At most one bad line follows it.
-    static func read<Record: LedgerRecord>(
+    static func read<Record: BookRecord>(
         _ bytes: [UInt8], of path: String, _ apply: (Record) -> Void
     ) throws(ProviderError) -> Int {
         var sound = 0
@@ -171,7 +171,7 @@ private enum LedgerLine {
     }
 }
 
-extension ProviderBook.Record: LedgerRecord {
+extension ProviderBook.Record: BookRecord {
     func writeRecord(to object: inout JSONObjectWriter) {
         switch self {
         case .created(let payment):
