@@ -133,12 +133,12 @@ def rehearse(shop, key_file):
 
 
 def test_rehearsal_passes_and_refuses_a_live_key(shop, tmp_path):
-    journal = shop.folder / "ledger/ledger.jsonl"
-    before = len(journal.read_text())
+    book = shop.folder / "ledger/ledger.jsonl"
+    before = len(book.read_text())
     done = rehearse(shop, shop.folder / "key-file")
     assert done.returncode == 0 and done.stdout.count("\nok ") >= 3, done.stdout
     for field in BUYERS_FIELDS[shop.provider_name]:
-        assert field in journal.read_text()[before:]
+        assert field in book.read_text()[before:]
     (tmp_path / "key").write_text(KEYS[shop.provider_name].replace("test", "live"))
     done = rehearse(shop, tmp_path / "key")
     assert done.returncode == 1 and "needs a test key" in done.stdout
