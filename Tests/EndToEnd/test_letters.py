@@ -55,8 +55,8 @@ def by_name(messages):
 def test_the_mail_names_the_shop_the_prices_the_street_and_whom_to_ask(globe):
     order = globe.buy(count=2, tickets={"S-A-2": "child"})
     message = globe.only(
-        "Your tickets: Hamlet", "Globe Theatre", "Adult, 40.00 EUR", "Child, 15.00 EUR",
-        "Total: 55.00 EUR", "include VAT", order["number"], "21 Bankside", "020 7946 0000")
+        "Your tickets: Hamlet", "Globe Theatre", "Adult, €40", "Child, €15",
+        "Total: €55", "include VAT", order["number"], "21 Bankside", "020 7946 0000")
     assert message["From"] == "Globe Theatre <box@localhost>"
     assert message["Reply-To"] == "help@globe.example" and "#7a1f2b" in text_of(message, "html")
 
@@ -84,7 +84,7 @@ def test_tickets_go_out_if_qrencode_is_missing_or_broken(cluster, tmp_path):
 def test_a_holder_without_a_language_gets_the_shops(globe):
     globe.ask("PUT", "/shop", SHOP | {"language": "de"})
     globe.buy(pay="cash")
-    globe.only("Ihre Tickets: Hamlet", "Summe: 40,00 EUR")
+    globe.only("Ihre Tickets: Hamlet", "Summe: 40\xa0€")
     globe.buy(holder={"email": "a@example.org", "language": "fr"})
     globe.only("Vos billets: Hamlet")
 
@@ -94,6 +94,71 @@ def test_a_moved_show_names_both_dates(globe):
     globe.news()
     globe.ask("PATCH", f"/events/{globe.hamlet}", {"starts_at": "2031-07-01T18:00:00Z"})
     globe.only("New date: Hamlet", "from Thursday, 16 January 2031", "to Tuesday, 1 July 2031")
+
+
+def move(globe, start):
+    globe.ask("PATCH", f"/events/{globe.hamlet}", {"starts_at": f"2031-01-{start}:00Z"})
+
+
+def test_a_corrected_time_zone_is_no_move_even_after_a_restart(late):
+    with late.mailing():
+        late.buy()
+        late.only("Your tickets: Hamlet", "19:30")
+    late.ask("PATCH", late.venue, {"time_zone": "Europe/Berlin"})
+    move(late, "16T18:30")
+    with late.mailing():
+        message = late.only("Your tickets: Hamlet", "still starts", "19:30")
+    assert "20:30" not in text_of(message) and entries_in(message)["PUBLISH"].start.hour == 18
+
+
+@pytest.mark.parametrize(("last_day", "count"), [(16, 0), (18, 1)])
+def test_buyers_never_hear_of_a_date_that_was_corrected_before_its_mail(late, last_day, count):
+    with late.mailing():
+        late.buy()
+        late.news()
+    move(late, "17T19:30")
+    move(late, f"{last_day}T19:30")
+    with late.mailing():
+        texts = [text_of(message) for message in late.news()]
+    assert len(texts) == count and "17 January" not in str(texts)
+
+
+def test_a_move_is_announced_although_late_tickets_have_the_new_date(late):
+    late.buy()
+    move(late, "17T19:30")
+    with late.mailing():
+        expect(late.news()[-1], "New date: Hamlet", "has moved to Friday, 17 January")
+
+
+def test_a_new_holder_hears_of_no_earlier_tickets(globe):
+    globe.act(globe.buy(), "reissue", **person("bob"))
+    (message,) = [one for one in globe.news() if one["To"] == "bob@example.org"]
+    assert "earlier" not in text_of(message)
+
+
+def test_a_shared_calendar_opens_no_tickets(globe):
+    order = globe.buy()
+    entry = entries_in(globe.only("Your tickets: Hamlet"))["PUBLISH"]
+    assert order["order_id"] not in str(entry) and entry["CLASS"] == "PRIVATE"
+
+
+@pytest.mark.parametrize("name", ["St. Mary's Hall", 'The "A\\B" <Hall>, ' * 4 + "Ltd"])
+def test_plain_ascii_is_never_base64(globe, name):
+    title = "The Tragical History of Hamlet, Prince of Denmark, " * 2 + "abridged"
+    globe.ask("PUT", "/shop", SHOP | {"name": name})
+    globe.ask("PATCH", f"/events/{globe.hamlet}", {"name": title})
+    globe.buy()
+    message = globe.only(f"Your tickets: {title}")
+    assert message["From"].addresses[0].display_name == name
+    head = "\n".join(": ".join(field) for field in message.raw_items())
+    assert "=?" not in head and max(map(len, head.splitlines())) <= 78
+    assert parts_of(message, "text/calendar")[0]["Content-Transfer-Encoding"] != "base64"
+
+
+def test_a_contact_with_accents_stays_out_of_the_header(globe):
+    globe.ask("PUT", "/shop", SHOP | {"contact": "büro@globe.example or help@bücher.example"})
+    globe.buy()
+    assert globe.only("Your tickets: Hamlet")["Reply-To"] == "help@xn--bcher-kva.example"
 
 
 def test_calendars_follow_a_move_an_exchange_and_a_cancellation(globe):
@@ -121,10 +186,10 @@ def test_cash_is_called_refunded_only_after_its_payout(globe):
     globe.news()
     globe.ask("PATCH", f"/events/{globe.hamlet}", {"status": "cancelled"})
     wait_until(lambda: globe.read(order)["refund_owed"])
-    message = globe.only("The show is cancelled: Hamlet", "We owe you 40.00 EUR", "collect it")
+    message = globe.only("The show is cancelled: Hamlet", "We owe you €40", "collect it")
     assert "refunded" not in text_of(message)
     globe.pay_out(order)
-    globe.only("Your refund: Hamlet", "40.00 EUR has been refunded")
+    globe.only("Your refund: Hamlet", "€40 has been refunded")
 
 
 def test_the_buyer_hears_of_a_refund_that_bounces_at_another_show(globe):
@@ -133,10 +198,10 @@ def test_the_buyer_hears_of_a_refund_that_bounces_at_another_show(globe):
     globe.act(order, "cancel")
     await_wait(globe, order, "payout")
     message = globe.news()[-1]
-    assert re.search("refund of 40.00 EUR .* has failed", text_of(message))
+    assert re.search("refund of €40 .* has failed", text_of(message))
     assert "Tosca" not in text_of(message)
     globe.pay_out(order)
-    globe.only("Your refund: Hamlet", "40.00 EUR has been refunded")
+    globe.only("Your refund: Hamlet", "€40 has been refunded")
 
 
 def test_only_one_person_is_asked_to_claim_a_bounced_refund(globe):
@@ -145,7 +210,7 @@ def test_only_one_person_is_asked_to_claim_a_bounced_refund(globe):
     await_wait(globe, passed_on, "payout")
     last = {mail["To"][:3]: text_of(mail) for mail in globe.news()}
     assert "pay it another way" in last["bob"] and "pay it another way" not in last["ann"]
-    assert "40.00 EUR didn’t reach your card" in last["ann"]
+    assert "€40 didn’t reach your card" in last["ann"]
 
 
 def test_a_reissue_to_the_same_holder_hides_no_debt(globe):
@@ -154,7 +219,7 @@ def test_a_reissue_to_the_same_holder_hides_no_debt(globe):
     again = globe.act(order, "reissue")
     globe.news()
     globe.act(again, "cancel")
-    globe.only("Your order is cancelled: Hamlet", "In all, 40.00 EUR")
+    globe.only("Your order is cancelled: Hamlet", "In all, €40")
 
 
 def test_the_payout_of_an_exchange_is_told_to_its_corrected_address(globe):
@@ -163,7 +228,7 @@ def test_the_payout_of_an_exchange_is_told_to_its_corrected_address(globe):
     await_wait(globe, order, "payout")
     globe.news()
     globe.pay_out(order)
-    assert globe.only("Your refund: Hamlet", "10.00 EUR")["To"] == "new@example.org"
+    assert globe.only("Your refund: Hamlet", "€10")["To"] == "new@example.org"
 
 
 def test_a_new_holder_is_not_promised_the_former_holders_money(globe):
@@ -173,20 +238,20 @@ def test_a_new_holder_is_not_promised_the_former_holders_money(globe):
     globe.news()
     globe.act(passed_on, "cancel")
     (message,) = globe.news()
-    assert "35.00 EUR" in text_of(message) and "40.00 EUR" not in text_of(message)
+    assert "€35" in text_of(message) and "€40" not in text_of(message)
 
 
 def test_a_moved_seats_refund_goes_to_its_show_and_its_corrected_address(globe):
     old = globe.buy(count=2, pay=SLOW_REFUND)
     globe.news()
     new = globe.exchange(old, globe.tosca)
-    message = globe.only("Your new tickets: Tosca", "Stalls A-1", "arranging a refund of 10.00 EUR")
+    message = globe.only("Your new tickets: Tosca", "seat 1", "arranging a refund of €10")
     assert codes_in(message) == codes_of(new, globe.read(old))
     globe.ask("PATCH", f"/orders/{new['order_id']}", {"holder": {"email": "new@example.org"}})
     assert codes_in(globe.only("Your tickets: Tosca")) == codes_of(new)
     globe.ask("PATCH", f"/events/{globe.tosca}", {"status": "cancelled"})
     wait_until(lambda: globe.read(new)["refund_owed"])
-    message = globe.only("The show is cancelled: Tosca", "arranging a refund of 30.00 EUR")
+    message = globe.only("The show is cancelled: Tosca", "arranging a refund of €30")
     assert message["To"] == "new@example.org" and not re.search("Hamlet|refunded", text_of(message))
 
 
@@ -195,10 +260,10 @@ def test_an_exchange_tells_its_difference_to_a_corrected_address(globe):
                            holder={"name": "Ann", "email": "new@example.org"})
     mail = globe.news()
     (message,) = [one for one in mail if one["To"] == "new@example.org"]
-    expect(message, "Your new tickets: Tosca", "We owe you 10.00 EUR")
+    expect(message, "Your new tickets: Tosca", "We owe you €10")
     assert [one["To"] for one in mail if "We owe you" in text_of(one)] == ["new@example.org"]
     globe.exchange(cheap, holder=cheap["holder"])
-    globe.only("Your new tickets: Hamlet", "paid a difference of 10.00 EUR", "Tosca, Thursday")
+    globe.only("Your new tickets: Hamlet", "paid a difference of €10", "Tosca, Thursday")
 
 
 def test_tickets_that_are_passed_on_are_not_called_cancelled(globe):
@@ -206,12 +271,12 @@ def test_tickets_that_are_passed_on_are_not_called_cancelled(globe):
     globe.news()
     new = globe.act(old, "reissue", **person("bob"))
     mail = by_name(globe.news())
-    expect(mail["ann"], "Tickets passed on: Hamlet", "Stalls A-1, Stalls A-2")
+    expect(mail["ann"], "Tickets passed on: Hamlet", "seat 1", "Stalls, row A, seat 2")
     assert "cancel" not in text_of(mail["ann"]) and codes_in(mail["bob"]) == codes_of(new)
     globe.act(new, "cancel", seat_ids=["S-A-1"])
     mail = by_name(globe.news())
-    expect(mail["bob"], "Your order has changed: Hamlet", "40.00 EUR to the card or account that")
-    expect(mail["ann"], "Your refund: Hamlet", "40.00 EUR", old["number"])
+    expect(mail["bob"], "Your order has changed: Hamlet", "€40 to the card or account that")
+    expect(mail["ann"], "Your refund: Hamlet", "€40", old["number"])
     assert not codes_in(mail["ann"]) and "ord_" not in text_of(mail["ann"])
 
 
@@ -221,7 +286,7 @@ def test_a_cancellation_names_only_its_own_seats(globe):
     globe.buy(seat_ids=["S-A-1"], pay="cash")
     globe.news()
     globe.act(order, "cancel")
-    assert "A-1" not in text_of(globe.only("Your order is cancelled: Hamlet", "Stalls A-2"))
+    assert "seat 1" not in text_of(globe.only("Your order is cancelled: Hamlet", "seat 2"))
 
 
 def test_every_cancellation_without_a_refund_says_so(globe):
@@ -269,7 +334,7 @@ def test_a_corrected_address_hears_of_the_difference_after_its_tickets_have_ende
                           holder={"name": "Ann", "email": "new@example.org"})
     late.act(order, "cancel")
     with late.mailing():
-        told = [one["To"] for one in late.news() if "We owe you 25.00" in text_of(one)]
+        told = [one["To"] for one in late.news() if "We owe you €25" in text_of(one)]
     assert told == ["new@example.org"]
 
 
@@ -315,11 +380,11 @@ def test_a_releases_outbox_is_sent_once(cluster, tmp_path):
     with globe.mailing():
         mail = by_name(globe.news())
     assert len(mail) == 5 and mail["ann"]["Message-ID"] == "<msg_tickets0@localhost>"
-    expect(mail["ann"], "Your new tickets: Hamlet", "owe you 25.00")
-    expect(mail["bob"], "Your order is cancelled: Hamlet", "owe you 80.00")
-    expect(mail["cy"], "Your refund: Hamlet", "owe you 5.00")
-    expect(mail["dee"], "Your order has changed: Hamlet", "owe you 40.00")
-    expect(mail["eve"], "Tickets passed on: Hamlet", "Stalls A-9")
+    expect(mail["ann"], "Your new tickets: Hamlet", "owe you €25")
+    expect(mail["bob"], "Your order is cancelled: Hamlet", "owe you €80")
+    expect(mail["cy"], "Your refund: Hamlet", "owe you €5")
+    expect(mail["dee"], "Your order has changed: Hamlet", "owe you €40")
+    expect(mail["eve"], "Tickets passed on: Hamlet", "Stalls, row A, seat 9")
 
 
 def test_a_crash_while_sending_loses_no_notice(cluster, tmp_path):
@@ -337,7 +402,8 @@ def test_a_crash_while_sending_loses_no_notice(cluster, tmp_path):
     (tmp_path / "sendmail").write_text(working)
     with globe.mailing():
         texts = [text_of(message) for message in globe.news()]
-    passages = ["Bob", "Cy", "work:\nStalls A-1", "work:\nStalls A-2", "3.00 EUR has been refunded"]
+    passages = ["Bob", "Cy", "work:\nStalls, row A, seat 1", "work:\nStalls, row A, seat 2",
+                "€3 has been refunded"]
     assert [sum(passage in text for text in texts) for passage in passages] == [1] * len(texts)
 
 
@@ -351,11 +417,11 @@ def test_a_payout_names_its_show_after_that_is_archived(start_cluster, tmp_path)
         wait_until(lambda: gauge(cluster, cluster.url, "orders_in_memory") == 1, "the archive")
         globe.news()
         globe.act(order, "refunds", amount=500)
-        assert not codes_in(globe.only("Your refund: Aida", "We owe you 5.00 EUR"))
+        assert not codes_in(globe.only("Your refund: Aida", "We owe you €5"))
     globe.pay_out(order)
     wait_until(lambda: gauge(cluster, cluster.url, "orders_in_memory") == 1, "the archive")
     with globe.mailing():
-        globe.only("Your refund: Aida", "5.00 EUR has been refunded")
+        globe.only("Your refund: Aida", "€5 has been refunded")
 
 
 @pytest.mark.slow
@@ -366,9 +432,9 @@ def test_a_disputed_refund_waits_for_the_bank(tmp_path_factory, tmp_path):
         wait_until(lambda: globe.read(order).get("disputed"))
         globe.news()
         globe.act(order, "cancel")
-        globe.only("Your order is cancelled: Hamlet", "40.00 EUR waits for the bank")
+        globe.only("Your order is cancelled: Hamlet", "€40 waits for the bank")
         end_dispute(globe, order)
-        globe.only("Your refund: Hamlet", "bank has already returned 40.00 EUR")
+        globe.only("Your refund: Hamlet", "bank has already returned €40")
 
 
 def correct(globe, dice, orders):
@@ -402,12 +468,12 @@ def audit(globe, orders, messages):
         everything = text + text_of(message, "html") + str(entries_in(message))
         assert set(re.findall(r"ord_\w+", everything)) <= {order["order_id"] for order in own}
         assert codes_in(message) <= codes_of(*own) and "refunded" not in text
-        for seats in re.findall(r"no longer \w+:\n(.+)", text):
-            for seat in seats.split(", "):
+        for seats in re.findall(r"no longer \w+:\n((?:.+\n)+)", text):
+            for seat in seats.splitlines():
                 codes.pop((name, seat), None)
-        codes |= {(name, seat): code for seat, code in re.findall(r"(Stalls \S+): (\w+)", text)}
-        owed[name] += cents(r"We owe you (\S+)", text)
-        assert cents(r"Adult, (\S+)", text) == cents(r"Total: (\S+)", text)
+        codes |= {(name, seat): code for seat, code in re.findall(r"(Stalls, .+): (\w+)", text)}
+        owed[name] += cents("We owe you", text)
+        assert cents("Adult,", text) == cents("Total:", text)
         for method, entry in entries_in(message).items():
             key = (name, entry["UID"].split("@")[0])
             calendar[key] = max(calendar.get(key, (0, "")), (entry["SEQUENCE"], method))
@@ -422,8 +488,9 @@ def audit(globe, orders, messages):
     assert not any(owed.values())
 
 
-def cents(pattern, text):
-    return sum(int(amount.replace(".", "")) for amount in re.findall(pattern, text))
+def cents(words, text):
+    amounts = re.findall(rf"{words} €(\d+)(?:\.(\d\d))?", text)
+    return sum(int(euros + (rest or "00")) for euros, rest in amounts)
 
 
 @pytest.mark.parametrize("is_late", [False, True], ids=["at once", "late"])

@@ -10,6 +10,7 @@ import uuid
 
 import pytest
 from aiosmtpd.controller import Controller
+from aiosmtpd.smtp import AuthResult
 from cluster import wait_until
 from commands import PROGRAMS, require, run, running
 from letters import parse, text_of
@@ -23,23 +24,33 @@ TITLE = "Œdipe, =?utf-8?q?x?=; <b> 劇場 " * 3
 class Post:
     """An SMTP server, and a show whose buyers it gets mail for."""
 
-    def __init__(self, cluster, folder):
+    def __init__(self, cluster, folder, port):
         self.cluster, self.ask, self.folder = cluster, cluster.ask, folder
         self.messages, self.refused, self.seats = [], set(), itertools.count(1)
+        # Providers refuse an account at its login, or only after a message's text.
+        self.port, self.login_refusal, self.text_refusal = port, None, None
         self.id = cluster.make_event(TITLE.strip(), HALL, {"S": 2550})
         self.event = f"/events/{self.id}"
         venue = self.ask("GET", self.event)["venue_id"]
         self.ask("PATCH", f"/venues/{venue}", {"time_zone": "Europe/Berlin"})
+
+    def log_in(self, *call):
+        is_right = call[-1].password == b"right" and not self.login_refusal
+        return AuthResult(success=is_right, handled=False, message=self.login_refusal)
 
     async def handle_RCPT(self, _server, _session, envelope, address, _options):  # noqa: N802
         if address.startswith("slow"):
             await asyncio.Event().wait()
         if address in self.refused:
             return "550 no such user"
+        if not address.isascii() and not envelope.smtp_utf8:
+            return "553 5.6.7 Must declare SMTPUTF8 to send unicode address"
         envelope.rcpt_tos.append(address)
         return "250 OK"
 
     async def handle_DATA(self, _server, _session, envelope):  # noqa: N802
+        if self.text_refusal:
+            return self.text_refusal
         self.messages.append((envelope.rcpt_tos, envelope.content))
         return "250 OK"
 
@@ -85,8 +96,9 @@ def post(cluster, tmp_path):
         f"#!/bin/sh\nexec {require('msmtp', 'msmtp')} --host=127.0.0.1 --port={port} "
         '--read-envelope-from "$@"\n')
     (tmp_path / "sendmail").chmod(0o755)
-    post = Post(cluster, tmp_path)
-    server = Controller(post, "127.0.0.1", port, ready_timeout=120)
+    post = Post(cluster, tmp_path, port)
+    server = Controller(post, "127.0.0.1", port, ready_timeout=120,
+                        authenticator=post.log_in, auth_require_tls=False)
     server.start()
     yield post
     server.stop()
@@ -98,26 +110,27 @@ def test_a_buyer_hears_of_everything_in_their_language_and_the_venues_time(post)
         tickets = post.wait("ann", "Ihre Tickets")
         assert tickets["Subject"] == f"Ihre Tickets: {TITLE.strip()}"
         assert tickets["From"].addresses[0].display_name == "Théâtre, Globe"
-        for wanted in (f"https://shop.example/#order/{order['order_id']}", "16. Januar 2031, 20:30",
-                       f"Stalls A-1: {order['tickets'][0]['code']}"):
+        for wanted in (f"https://shop.example/#order/{order['order_id']}",
+                       "16. Januar 2031 um 20:30",
+                       f"Stalls, Reihe A, Platz 1: {order['tickets'][0]['code']}"):
             assert wanted in text_of(tickets)
         entry = next(tickets.iter_attachments()).get_content().replace("\r\n ", "")
         assert "DTSTART:20310116T193000Z" in entry and "SUMMARY:Œdipe\\, =?utf-8?q?x?=\\;" in entry
         new = post.buy("ann", "de", exchange={"order_id": order["order_id"], "seat_ids": ["S-A-1"]})
         assert new["tickets"][0]["code"] in text_of(post.wait("ann", "Ihre neuen Tickets"))
         post.ask("POST", f"/orders/{new['order_id']}/refunds", {"amount": 550})
-        assert "5,50 EUR" in text_of(post.wait("ann", "Ihre Erstattung"))
+        assert "5,50\xa0€" in text_of(post.wait("ann", "Ihre Erstattung"))
         post.ask("PATCH", post.event, {"prices": {"S": 1}})
         post.ask("PATCH", post.event, {"starts_at": "2031-07-01T18:00:00Z"})
-        assert "1. Juli 2031, 20:00" in text_of(post.wait("ann", "Neuer Termin"))
+        assert "1. Juli 2031 um 20:00" in text_of(post.wait("ann", "Neuer Termin"))
         post.buy("bob")
         post.wait("bob", "Your tickets")
         post.ask("PATCH", post.event, {"status": "cancelled"})
         post.wait("ann", "Die Veranstaltung fällt aus")
-        assert "0.01 EUR" in text_of(post.wait("bob", "The show is cancelled"))
+        assert "€0.01" in text_of(post.wait("bob", "The show is cancelled"))
         wait_until(lambda: not list((post.folder / "cursor.outbox").iterdir()), "the outbox")
-        amounts = re.findall(r"(\S+) EUR (?:wurden|auf)", "".join(map(text_of, post.of("ann"))))
-        assert amounts == ["5,50", "20,00"]
+        amounts = re.findall(r"(\S+)\s€ (?:wurden|auf)", "".join(map(text_of, post.of("ann"))))
+        assert amounts == ["5,50", "20"]
         assert len(post.of("bob")) == 2
 
 
@@ -129,7 +142,7 @@ def test_everybody_whose_tickets_change_hears_of_it(post):
         post.ask("PATCH", path, {"reference": "no news"})
         post.ask("POST", f"{path}/cancel", {"seat_ids": ["S-A-98"], "refund": 0})
         text = text_of(wait_until(lambda: post.of("ann")[1:], "the change")[0])
-        assert "A-99: " in text and "no longer valid:\r\nStalls A-98\r" in text
+        assert "seat 99: " in text and "no longer valid:\r\nStalls, row A, seat 98\r" in text
         post.ask("PATCH", path, {"user_id": "bob", "holder": {"email": "bob@example.org"}})
         post.wait("bob", "Your tickets")
         post.ask("POST", f"{path}/reissue", {"holder": {"email": "cy@example.org"}})
@@ -146,12 +159,12 @@ def test_mail_follows_a_partial_exchange_a_corrected_address_and_a_renamed_venue
         post.ask("PATCH", f"/venues/{venue}", {"name": "The Rose"})
         post.buy("ann", exchange={"order_id": order["order_id"], "seat_ids": ["S-A-96"]})
         text = text_of(post.wait("ann", "Your new tickets"))
-        assert "A-97: " in text and "A-96: " not in text and "The Rose" in text
+        assert "seat 97: " in text and "seat 96: " not in text and "The Rose" in text
         for user, order in [("bob", post.buy("typo")), ("cy", post.buy("none", holder=None))]:
             path = f"/orders/{order['order_id']}"
             new = post.ask("POST", f"{path}/reissue", {"holder": {"email": f"{user}@example.org"}})
             post.ask("POST", f"/orders/{new['order_id']}/refunds", {"amount": 550})
-            assert re.search(r"\b5.50 EUR", text_of(post.wait(user, "Your refund")))
+            assert re.search(r"€5.50", text_of(post.wait(user, "Your refund")))
     assert not any("refund" in text_of(message) for message in post.of("typo"))
 
 
@@ -167,6 +180,7 @@ def test_wishes_flood_nobody_and_show_no_address_to_buyers(post):
             assert "holder" not in buyer.call("GET", path).json
         post.drain()
     assert len(post.of("ann")) == 3
+    assert re.search(r"until .*\d CES?T\.", text_of(post.of("ann")[0]))
 
 
 def test_every_buyer_gets_tickets_although_the_leader_and_the_program_are_killed(post):
@@ -264,7 +278,7 @@ def test_an_old_name_of_a_time_zone_works_without_its_file(post, monkeypatch):
     post.ask("PATCH", f"/venues/{venue}", {"time_zone": "Asia/Calcutta"})
     with post.mailing():
         post.buy("ravi")
-        assert "04:30 (Asia/Calcutta)" in text_of(post.wait("ravi", "Your tickets"))
+        assert "at 4:30\r" in text_of(post.wait("ravi", "Your tickets"))
 
 
 def test_mail_continues_from_the_restored_moment_with_or_without_its_cursor(post):

@@ -1,5 +1,8 @@
 import CommandSupport
 import HTTPProtocol
+import Primitives
+import SystemIO
+import TestSupport
 import Testing
 
 @testable import Followers
@@ -34,11 +37,11 @@ struct LetterTests {
 
     @Test func aReservationsNewPhoneNumberGetsNoLetterButItsNewAddressDoes() throws {
         let order = try buy(by: "reservation", person("Ann", address: "typo"))
-        try only("Your reservation: Hamlet", to: "typo", "80.00 EUR is due", "Stalls A-1, 40.00")
+        try only("Your reservation: Hamlet", to: "typo", "€80 is due", "Stalls, row A, seat 1: €40")
         try theatre.ask("PATCH /orders/\(order)", #""metadata":{"phone":"020 7946 0000"}"#)
         #expect(try theatre.mail().isEmpty)
         try theatre.ask("PATCH /orders/\(order)", person("Ann"))
-        #expect(try only("Your order has changed: Hamlet", "80.00 EUR is due").secrets.isEmpty)
+        #expect(try only("Your reservation: Hamlet", "€80 is due").secrets.isEmpty)
     }
 
     @Test func aReservationThatIsAlreadyPaidGetsOnlyItsTickets() throws {
@@ -50,7 +53,7 @@ struct LetterTests {
         let hold = try theatre.hold(2, at: hamlet, person("Ann"))
         for _ in 0..<2 {
             let order = try theatre.commit(hold, by: "reservation")
-            try only("Your reservation: Hamlet", "80.00 EUR is due")
+            try only("Your reservation: Hamlet", "€80 is due")
             try theatre.report("failed", of: order)
             try only("Your reservation has ended: Hamlet", "nothing to pay")
         }
@@ -80,9 +83,9 @@ struct LetterTests {
         let first = try theatre.commit(holds[0], by: "reservation")
         #expect(try theatre.mail().isEmpty)
         _ = try theatre.commit(holds[1], by: "reservation")
-        try only("Your reservation: Hamlet", "70.00 EUR is due", "Tosca")
+        try only("Your reservation: Hamlet", "€70 is due", "Tosca")
         try theatre.report("failed", of: first)
-        try only("Your reservation has ended: Hamlet", "30.00 EUR is due", "Tosca")
+        try only("Your reservation has ended: Hamlet", "€30 is due", "Tosca")
     }
 
     @Test func aReservationCannotClaimTheDatesOfAnotherSale() throws {
@@ -94,7 +97,7 @@ struct LetterTests {
         try theatre.ask(
             "PATCH /reservations/\(hold.word("hold_id"))", #""metadata":{"sale_holds":"\#(ids)"}"#)
         _ = try theatre.commit(hold, by: "reservation")
-        try only("Your reservation: Hamlet", "40.00 EUR is due")
+        try only("Your reservation: Hamlet", "€40 is due")
     }
 
     @Test(arguments: ["de", "fr", "es", "it"])
@@ -102,8 +105,38 @@ struct LetterTests {
         let holder =
             #""user_id":"u","holder":{"email":"Ann@example.org","language":"\#(language)"}"#
         _ = try buy(by: "reservation", holder)
-        let letter = try only("\(Wording(language: language).reserved): Hamlet")
-        #expect(letter.words.language == language && letter.paragraphs[0].contains("80,00 EUR"))
+        let letter = try only("\(Theatre.languages.wording(for: language).reserved): Hamlet")
+        #expect(letter.words.language == language && letter.paragraphs[0].contains("80\u{A0}€"))
+    }
+
+    // MARK: dates
+
+    @Test func anExchangeNamesTheFormerShowByTheDateThatItsTicketsHad() throws {
+        let order = try buy(by: "cash")
+        try only("Your tickets: Hamlet")
+        let exchange = #""exchange":{"order_id":"\#(order)","seat_ids":["S-A-1","S-A-2"]}"#
+        let hold = try theatre.hold(2, at: theatre.shows[1], "\(person("Ann")),\(exchange)")
+        _ = try theatre.commit(hold, by: "cash")
+        try theatre.ask("PATCH /events/\(hamlet)", #""starts_at":"2026-12-01T19:30:00Z""#)
+        try only("Your new tickets: Tosca", "Hamlet, Sunday, 29 November")
+    }
+
+    @Test(arguments: [("29T22", "–22:00"), ("30T01", " – Monday, 30 November 2026 at 1:00")])
+    func ticketsNameTheShowsEnd(end: String, text: String) throws {
+        try theatre.ask("PATCH /events/\(hamlet)", #""ends_at":"2026-11-\#(end):00:00Z""#)
+        _ = try buy(by: "cash")
+        try only("Your tickets: Hamlet", "at 19:30\(text) UTC")
+    }
+
+    @Test func theFileOfStartsDropsDamagedLinesAndPastShows() throws {
+        var disk = PosixDisk()
+        let (folder, now) = (try TemporaryDirectory(), WallTime(9_000_000_000))
+        let lines = "past 1 - shown\nhuge \(Int64.max) - shown\ncut \(now.rawValue) - sho"
+        try disk.writeFile("starts", in: folder.file(""), Array(lines.utf8))
+        var file = try KnownStartsFile(folder.file("starts"), at: now)
+        let starts = ["new": KnownStart(time: now, zone: "Europe/Rome", isAnnounced: true)]
+        try file.note(starts, at: now)
+        #expect(try KnownStartsFile(folder.file("starts"), at: now).starts == starts)
     }
 
     // MARK: money
@@ -114,7 +147,7 @@ struct LetterTests {
         try theatre.ask("POST /orders/\(order)/cancel", #""seat_ids":["S-A-1"]"#)
         try theatre.ask("PATCH /orders/\(order)", person("Bob"))
         let letters = try theatre.mail()
-        let owed = letters.filter { $0.text.contains("We owe you 40.00 EUR") }
+        let owed = letters.filter { $0.text.contains("We owe you €40") }
         #expect(owed.map(\.mailbox) == ["Ann"] && owed.flatMap(\.secrets).isEmpty)
         #expect(letters.contains { $0.mailbox == "Bob" && $0.tickets.count == 1 })
     }
@@ -127,7 +160,7 @@ struct LetterTests {
         try theatre.ask("PATCH /orders/\(paid)", person("Bob"))
         _ = try theatre.mail()
         try theatre.ask("POST /orders/\(kept)/cancel")
-        try only("Your order is cancelled: Hamlet", "40.00 EUR has been refunded")
+        try only("Your order is cancelled: Hamlet", "€40 has been refunded")
     }
 
     @Test func aRestartAfterACancellationsLetterDoesNotRepeatItsRefund() throws {
@@ -135,7 +168,7 @@ struct LetterTests {
         try only("Your tickets: Hamlet")
         try theatre.ask("POST /orders/\(order)/cancel")
         theatre.forgetsEachLetter = true
-        try only("Your order is cancelled: Hamlet", "We owe you 80.00 EUR")
+        try only("Your order is cancelled: Hamlet", "We owe you €80")
     }
 
     @Test(arguments: [false, true])
@@ -145,10 +178,10 @@ struct LetterTests {
         try theatre.endDispute(of: payment, as: "lost")
         try only("Your tickets: Hamlet")
         try theatre.ask("POST /orders/\(order)/cancel")
-        if !isLate { try only("Your order is cancelled: Hamlet", "already returned 80.00 EUR") }
+        if !isLate { try only("Your order is cancelled: Hamlet", "already returned €80") }
         try theatre.endDispute(of: payment, as: "won")
         let letters = try theatre.mail().map(\.text)
         #expect(letters.count == (isLate ? 2 : 1) && !letters.joined().contains("no refund"))
-        #expect(letters.last?.contains(/due again\.\s+80.00 EUR has been refunded/) == true)
+        #expect(letters.last?.contains(/due again\.\s+€80 has been refunded/) == true)
     }
 }

@@ -61,8 +61,8 @@ private struct Readers {
 
     private mutating func readSeats(in letter: Letter) {
         for paragraph in letter.paragraphs where paragraph.contains("no longer") {
-            let seats = paragraph.split(separator: "\n").dropFirst().first ?? ""
-            for seat in seats.split(separator: ", ") { codes[[letter.mailbox, "\(seat)"]] = nil }
+            let seats = paragraph.split(separator: "\n").dropFirst()
+            for seat in seats { codes[[letter.mailbox, "\(seat)"]] = nil }
         }
         for ticket in letter.tickets { codes[[letter.mailbox, ticket.seat]] = ticket.code }
         guard letter.heading != letter.words.refund else { return }
@@ -85,18 +85,22 @@ private struct Readers {
         }
         guard !debts.contains(where: { evening.disputed.contains($0.payment) }) else { return }
         let named = letter.paragraphs.filter { !$0.contains(/^In all|a difference|is due\./) }
-            .flatMap { $0.matches(of: /(\d+)\.(\d\d) EUR/) }.compactMap { Int64($0.1 + $0.2) }
+            .flatMap { $0.matches(of: /€(\d+)(?:\.(\d\d))?/) }.compactMap {
+                Int64("\($0.1)\($0.2 ?? "00")")
+            }
         #expect(named.reduce(0, +) == debts.reduce(0) { $0 + $1.amount }, "\(letter.text)")
     }
 
     private func check(_ order: JSONValue, of mailbox: String) {
-        let believed = order.seatIDs.map { codes[[mailbox, "Stalls \($0.dropFirst(2))"]] }
+        let believed = order.seatIDs.map {
+            codes[[mailbox, "Stalls, row A, seat \($0.dropFirst(4))"]]
+        }
         #expect(order.codes.isEmpty || believed == order.codes, "\(mailbox): \(order.seatIDs)")
         guard order["payment"]?["reservation"] != nil, order.time("confirmed_at") == nil else {
             return
         }
         let text = latest[[mailbox, "Order number: \(order.word("number"))"]]?.text ?? ""
-        let due = "\(order.money("amount") / 100).00 EUR is due"
+        let due = "€\(order.money("amount") / 100) is due"
         #expect(text.contains(order.isReservation ? due : "nothing to pay"), "\(order.seatIDs)")
     }
 }

@@ -1,6 +1,7 @@
 import CommandSupport
 import HTTPProtocol
 import Inventory
+import NodeRuntime
 import Primitives
 import TestSupport
 import Testing
@@ -13,6 +14,7 @@ final class Theatre {
     private let stage: NodeStage
     private let folder: TemporaryDirectory
     private var outbox: Outbox
+    private var known: KnownStartsFile
     private var told = Told()
     private var cursor = ""
     private var (counter, seatsSold) = (0, 0)
@@ -21,10 +23,13 @@ final class Theatre {
     /// Seats cost 40.00 at the first, and 30.00 at the second.
     private(set) var shows: [String] = []
 
+    static let languages = Languages(PageFiles.all)
+
     init() throws {
         stage = try NodeStage(Inventory(shardCount: 2), hasLimits: false)
         folder = try TemporaryDirectory()
         outbox = try Outbox(folder.file("outbox"))
+        known = try KnownStartsFile(folder.file("starts"), at: .zero)
         let rows = #"[{"id":"A","seats":{"from":1,"to":400}}]"#
         let hall = #""name":"Hall","sections":[{"id":"S","name":"Stalls","rows":\#(rows)}]"#
         let venue = try ask("POST /venues", hall).word("venue_id")
@@ -130,7 +135,8 @@ final class Theatre {
     /// The letters about all changes since the last call, except those that have to wait. Expects
     /// the same letters if changes are read again, or if an attempt is repeated.
     func mail() throws -> [Letter] {
-        let lookup = Lookup(try #require(Correspondent(typed: "box@localhost")), read: read)
+        let sender = try #require(Correspondent(typed: "box@localhost"))
+        let lookup = Lookup(sender, Self.languages, read: read)
         var again = cursor
         let notices = try changes(after: &cursor).flatMap(Notice.all)
         #expect(try changes(after: &again).flatMap(Notice.all) == notices)
@@ -140,14 +146,16 @@ final class Theatre {
         try outbox.add(notices.filter { !$0.subject.isEmpty })
         var letters: [Letter] = []
         for notice in outbox.due(at: .zero) {
-            let facts = try lookup.facts(for: notice, unsent: outbox.notices)
-            func write() throws -> Letter? {
-                try LetterWriter(notice: notice, facts: facts, told: told, shopURL: "").letter()
+            let facts = try lookup.facts(for: notice, starts: known.starts, unsent: outbox.notices)
+            func writer() -> LetterWriter {
+                LetterWriter(notice: notice, facts: facts, told: told, shopURL: "")
             }
             do {
-                if let letter = try write() {
+                let letter = try writer().letter()
+                try known.note(writer().knownStarts(after: letter), at: .zero)
+                if let letter {
                     told.note(letter, for: notice)
-                    #expect(try write()?.text == letter.text)
+                    #expect(try writer().letter()?.text == letter.text)
                     letters.append(letter)
                     if forgetsEachLetter { told = Told() }
                 }
@@ -176,7 +184,7 @@ extension Letter {
 
     /// Everything that opens an order or a door.
     var secrets: [String] {
-        let links = sections.map(\.link?.url) + calendar.map(\.link)
+        let links = sections.map(\.link?.url)
         return tickets.map(\.code)
             + links.compactMap { $0?.split(separator: "/").last }.map(String.init)
     }

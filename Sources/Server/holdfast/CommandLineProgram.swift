@@ -2,6 +2,7 @@ import CommandSupport
 import Followers
 import Inspection
 import NodeDirectory
+import NodeRuntime
 import Organizer
 import PaymentPrograms
 import SystemIO
@@ -21,7 +22,7 @@ enum CommandLineProgram {
             DrawCommand.command,
             BallotCommand.command,
             CertificateCommand.command,
-            WebhookCommand.command, MailCommand.command,
+            WebhookCommand.command, MailCommand.command { PageFiles.all },
             provider, VerifyCommand.command, HistoryCommand.command, LogCommand.command,
             StateCommand.command,
         ]

@@ -1,7 +1,7 @@
 """Usage: mail_provider.py FOLDER USER PASSWORD
 
 An SMTP server on 127.0.0.1:587 that insists on STARTTLS and a login. FOLDER has its certificate,
-and gets a file for each message."""
+and gets a file for each message: *.eml, or *.own if the sender writes to itself."""
 
 import signal
 import ssl
@@ -19,7 +19,8 @@ account = tuple(word.encode() for word in sys.argv[2:])
 class Inbox:
     async def handle_DATA(self, _server, _session, envelope):
         (folder / "draft").write_bytes(envelope.content)
-        (folder / "draft").rename(folder / f"{uuid.uuid4()}.eml")
+        ending = "own" if envelope.rcpt_tos == [envelope.mail_from] else "eml"
+        (folder / "draft").rename(folder / f"{uuid.uuid4()}.{ending}")
         return "250 OK"
 
 

@@ -195,6 +195,7 @@ def test_a_shop_with_its_own_certificate_sells_mails_and_admits(machine, browser
     assert len(APT) + 2 <= 5
     machine.run(f"{SIMULATED}; {INSTALL} {OWN_CERTIFICATE}", typed=MAIL_PASSWORD + "\n")
     assert call(machine, "/shop")["email_required"]
+    assert len(list(machine.root.glob("root/*.own"))) == 1
     faults = []
 
     key = machine.run("cat shop/admin-key").strip()

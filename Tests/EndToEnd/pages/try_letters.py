@@ -9,6 +9,7 @@ import pytest
 from commands import require, run
 from holdfast import Problem
 from letters import SHOP, Theatre, codes_of, parts_of, text_of
+from visit import visit
 
 MARKUP = '<img src="x"><\u0301i> &amp; "'
 # As typed, as stored, in another spelling, and as the mail server gets it.
@@ -58,6 +59,33 @@ def test_the_door_admits_the_codes_on_a_phones_screen(browser, globe, tmp_path, 
     assert set(codes) == codes_of(order)
     for code in codes:
         assert globe.ask("POST", f"/events/{globe.hamlet}/admissions", {"code": code})["seat_id"]
+
+
+@pytest.mark.parametrize("locale", ["en-GB", "en-US", "de", "fr", "es", "it"])
+def test_the_mail_writes_seats_money_and_times_as_the_web_ticket_does(browser, globe, locale):
+    def loosely(text):
+        """Versions of Chromium differ in spaces, and in the comma after a weekday."""
+        return " ".join(text.replace("day,", "day").split())
+
+    seats = ["1", None, {"id": "2a", "accessible": True}]
+    hall = [{"id": "", "name": "Circle", "rows": [{"id": "B", "seats": seats}]},
+            {"id": "P", "name": "אולם", "standing": 5}]
+    amounts = {"B-1": 4500, "B-2a": 1234550, "P-3": 0}
+    zone = "Europe/Dublin"
+    with visit(browser, globe.cluster.url, locale=locale, timezone_id=zone) as page:
+        for currency in ("EUR", "GBP", "KWD"):
+            event = globe.cluster.make_event(
+                currency, hall, {"*": 1}, currency=currency, starts_at="2031-07-01T18:30:00Z")
+            venue = globe.ask("GET", f"/events/{event}")["venue_id"]
+            globe.ask("PATCH", f"/venues/{venue}", {"time_zone": zone})
+            order = globe.buy(event=event, seat_ids=list(amounts), amounts=amounts,
+                              holder={"email": "a@example.org", "language": locale})
+            (message,) = globe.news()
+            page.goto(f"{globe.cluster.url}/#order/{order['order_id']}")
+            page.locator(".ticket h2", has_text=currency).first.wait_for()
+            facts = page.locator(".ticket :is(.when, .where, .price, .code)").all_inner_texts()
+            lines = set(map(loosely, re.split("<.*?>", text_of(message, "html"))))
+            assert len(facts) == 12 and {loosely(one.split("\n")[0]) for one in facts} <= lines
 
 
 def test_the_pages_have_the_apis_rule_for_addresses(browser, cluster):

@@ -33,10 +33,9 @@ def parts_of(message, kind):
 
 
 def codes_in(message):
-    found = [set(re.findall(r"\b[0-9A-Z]{20}\b", text_of(message, kind)))
-             for kind in ("plain", "html")]
-    assert found[0] == found[1]
-    return found[0]
+    codes = set(re.findall(r"\b[0-9A-Z]{20}\b", text_of(message)))
+    assert codes == set(re.findall(r">([0-9A-Z]{20})<", text_of(message, "html").replace(" ", "")))
+    return codes
 
 
 def codes_of(*orders):
@@ -138,4 +137,6 @@ class Theatre:
 def expect(message, subject, *passages):
     assert message["Subject"] == subject
     for kind, passage in itertools.product(("plain", "html"), passages):
-        assert passage in text_of(message, kind)
+        # "€4" must not pass for "€40" or "€4.50".
+        end = r"(?!\.?\d)" if passage[-1].isdigit() else ""
+        assert re.search(re.escape(passage) + end, text_of(message, kind))

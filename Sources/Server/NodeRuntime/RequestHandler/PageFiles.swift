@@ -1,8 +1,8 @@
 import CPages
 
 /// The web pages' files, which are embedded in the program.
-enum PageFiles {
-    static let all: [(path: String, bytes: [UInt8])] = {
+package enum PageFiles {
+    package static let all: [(path: String, bytes: [UInt8])] = {
         var count = 0
         let pages = UnsafeBufferPointer(start: holdfast_pages(&count), count: count)
         return pages.map { page in

@@ -13,21 +13,22 @@ extension LocalTime {
 
     /// The time in the zone, or in UTC if this machine doesn't know the zone.
     init(_ time: WallTime, in zone: String?) {
-        var (seconds, parts, name) = (Int(time.rawValue / 1_000), tm(), "UTC")
-        if let zone, let file = Self.file(ofZone: zone) {
+        var (seconds, parts) = (Int(time.rawValue / 1_000), tm())
+        let file = zone.flatMap(Self.file)
+        if let file {
             // The C library has only one zone at a time, and only this thread uses it.
             let former = Self.machineZone
             setenv("TZ", ":\(file)", 1)
             tzset()
             localtime_r(&seconds, &parts)
             setenv("TZ", former, 1)
-            name = zone
         } else {
             gmtime_r(&seconds, &parts)
         }
         self.init(
             year: parts.tm_year + 1_900, day: parts.tm_mday, hour: parts.tm_hour,
-            minute: parts.tm_min, month: Int(parts.tm_mon), weekday: Int(parts.tm_wday), zone: name)
+            minute: parts.tm_min, month: Int(parts.tm_mon), weekday: Int(parts.tm_wday),
+            zone: file == nil ? nil : String(cString: parts.tm_zone))
     }
 
     /// Browsers still use old names such as Asia/Calcutta. Debian 13 and Ubuntu 24.04 have no files

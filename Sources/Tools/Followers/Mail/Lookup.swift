@@ -9,6 +9,7 @@ final class Lookup {
     /// The document at a path. Nil if the cluster has forgotten it.
     private let read: (String) throws -> JSONValue?
     private let sender: Correspondent
+    private let languages: Languages
     /// By their ids. A stadium's document has megabytes.
     private var venues: [String: Show.Venue] = [:]
     /// By their events' ids.
@@ -17,15 +18,20 @@ final class Lookup {
 
     private static let linkedOrdersMax = 200
 
-    init(_ sender: Correspondent, read: @escaping (String) throws -> JSONValue?) {
-        (self.read, self.sender) = (read, sender)
+    init(
+        _ sender: Correspondent, _ languages: Languages,
+        read: @escaping (String) throws -> JSONValue?
+    ) {
+        (self.read, self.sender, self.languages) = (read, sender, languages)
     }
 
     /// Venues and shops are read once in a turn.
     func beginTurn() { (venues, shops) = ([:], [:]) }
 
     /// - Parameter unsent: the notices about an order that are still to be sent.
-    func facts(for notice: Notice, unsent: (String) -> [Notice]) throws -> Facts {
+    func facts(for notice: Notice, starts: [String: KnownStart], unsent: (String) -> [Notice])
+        throws -> Facts
+    {
         var facts = Facts()
         shows = [:]
         if notice.kind == .offer {
@@ -33,7 +39,7 @@ final class Lookup {
                 let wish = try read("/events/\(show.id)/wishes/\(notice.subject)")
             else { return facts }
             facts.wish = (wish, show)
-            facts.namedTime = wish.time("expires_at").map { LocalTime($0, in: show.zone) }
+            facts.offerEnd = wish.time("expires_at").map { LocalTime($0, in: show.zone) }
             return facts
         }
         var left = [notice.subject, notice.otherOrder][...]
@@ -46,13 +52,15 @@ final class Lookup {
                 continue
             }
             facts.orders[id] = order
+            if let address = order.holder.address,
+                let start = starts[KnownStart.key(of: order, for: address)]
+            {
+                facts.knownStarts[id] = (start, LocalTime(start.time, in: start.zone))
+            }
             facts.unsent += unsent(id)
             left += [order.formerID, order.nextID] + order.removals.map { $0["moved_to"]?.text }
         }
         guard let order = facts[notice.subject] else { return facts }
-        if notice.kind == .newDate {
-            facts.namedTime = LocalTime(WallTime(notice.number), in: order.show.zone)
-        }
         if notice.kind == .payer {
             let hold = try read("/reservations/\(order.document["hold_id"]?.text ?? "")")
             facts.isHandedOver = hold.map { Holder($0).user != order.holder.user } ?? false
@@ -87,10 +95,13 @@ final class Lookup {
             venues[place] = try read("/venues/\(place)").map(Show.Venue.init)
         }
         if shops[id] == nil { shops[id] = try read("/shop?event_id=\(id)") }
-        let localStart = LocalTime(start, in: event["time_zone"]?.text)
+        let zone = event["time_zone"]?.text
         shows[id] = venues[place].flatMap {
-            Show(event, localStart, $0, Seller(shops[id] ?? .null, sender, $0))
+            Show(
+                event, LocalTime(start, in: zone), $0,
+                Seller(shops[id] ?? .null, sender, $0, languages))
         }
+        shows[id]?.localEnd = event.time("ends_at").map { LocalTime($0, in: zone) }
         return shows[id]
     }
 

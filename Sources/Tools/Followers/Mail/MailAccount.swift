@@ -14,6 +14,8 @@ struct MailAccount {
     /// When the last `perMinuteMax` attempts began.
     private var attempts = Ring<MonotonicTime>()
     private var outage: Outage?
+    /// Until the server has taken a message, nothing shows that a refusal is the message's fault.
+    private var hasEverSent: Bool
     /// When the server last took a message.
     private var sentAt = MonotonicTime.zero
     /// The orders and wishes whose messages it has refused since, up to `refusalsMax`.
@@ -33,7 +35,9 @@ struct MailAccount {
     /// A server that restarts is away for less than this.
     private static let patience = Milliseconds.seconds(60)
 
-    init(perMinuteMax: Int?) { self.perMinuteMax = perMinuteMax }
+    init(perMinuteMax: Int?, hasEverSent: Bool = true) {
+        (self.perMinuteMax, self.hasEverSent) = (perMinuteMax, hasEverSent)
+    }
 
     /// - Parameter running: the number of messages under way.
     func isOpen(at now: MonotonicTime, running: Int) -> Bool {
@@ -47,7 +51,7 @@ struct MailAccount {
     }
 
     mutating func noteSent(after duration: Milliseconds, at now: MonotonicTime) {
-        (outage, sentAt, refusals) = (nil, now, [])
+        (outage, sentAt, refusals, hasEverSent) = (nil, now, [], true)
         if duration < Self.timeoutMin { timeout = Self.timeoutMin }
     }
 
@@ -59,12 +63,12 @@ struct MailAccount {
     ) -> Bool {
         if failure.cause == .timeout { timeout = min(timeout + timeout, Self.timeoutMax) }
         switch failure.cause {
-        case .account: return true
+        case .account, .password: return true
         case .sender, .timeout, .unclear: return !hasSent(since: firstFailedAt)
         case .refused, .deferred:
             if hasSent(since: firstFailedAt) { return false }
             if refusals.count < Self.refusalsMax { refusals.insert(subject) }
-            if refusals.count == Self.refusalsMax { return true }
+            if refusals.count == Self.refusalsMax || !hasEverSent { return true }
         case .address: break
         }
         // The server has answered, and the login has worked.
@@ -81,10 +85,15 @@ struct MailAccount {
     }
 
     func problem(at now: MonotonicTime) -> String? {
-        guard let outage,
-            [.account, .sender].contains(outage.failure.cause) || now > outage.since + Self.patience
-        else { return nil }
-        return "Buyers get no mail. Check the mail server, and the account's password and "
-            + "settings. Waiting messages then go out by themselves. \(outage.failure.reason)"
+        guard let outage else { return nil }
+        let failure = outage.failure
+        let isCertain =
+            [.account, .password, .sender].contains(failure.cause)
+            || failure.cause == .refused && !hasEverSent
+        guard isCertain || now > outage.since + Self.patience else { return nil }
+        let advice =
+            failure.advice ?? "Check the mail server, and the account's password and settings."
+        return "Buyers get no mail. \(advice) Waiting messages then go out by themselves. "
+            + failure.reason
     }
 }

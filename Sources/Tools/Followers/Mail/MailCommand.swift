@@ -7,6 +7,7 @@ package enum MailCommand {
     private static let help = """
         USAGE: holdfast mail --key-file FILE --cursor-file FILE --from ADDRESS --shop-url URL
                              [--url URL]... [--sendmail PROGRAM] [--per-minute N] [--group N]
+               holdfast mail --check --from ADDRESS [--sendmail PROGRAM]
 
         Follows GET /changes, and writes to buyers about their tickets, reservations, exchanges,
         refunds and offers, and about shows that move or are cancelled. A message can arrive twice,
@@ -26,12 +27,14 @@ package enum MailCommand {
           --sendmail PROGRAM  runs as `PROGRAM -t -i` for each message; /usr/sbin/sendmail by
                               default
           --per-minute N      the most messages that your mail provider takes in a minute
+          --check             only send one test message to the sender. Exits with 77 if the
+                              password is refused, and with 1 after another failure
 
         After SIGTERM or SIGINT, it exits with 0.
 
         """
 
-    package static var command: Subcommand {
+    package static func command(pages: @escaping @Sendable () -> EmbeddedPages) -> Subcommand {
         Subcommand(
             "mail", "send tickets, offers and news to buyers by email", help: help,
             CommandSyntax(
@@ -39,11 +42,18 @@ package enum MailCommand {
                     "--key-file", "--cursor-file", "--from", "--shop-url", "--sendmail", "--group",
                     "--per-minute",
                 ],
-                repeatable: ["--url"]), run)
+                repeatable: ["--url"], flags: ["--check"])
+        ) { try run($0, pages()) }
     }
 
-    private static func run(_ arguments: ParsedArguments) throws -> Int32 {
-        var follower = try MailFollower(arguments)
+    private static func run(_ arguments: ParsedArguments, _ pages: EmbeddedPages) throws -> Int32 {
+        guard let sender = Correspondent(typed: try arguments.needed("--from")) else {
+            throw UsageError("--from: must be an address, or a name and <address>")
+        }
+        if arguments.has("--check") {
+            return MailCheck.run(from: sender, through: try Sendmail(arguments))
+        }
+        var follower = try MailFollower(arguments, sender, Languages(pages))
         exitOnStopSignals()
         _ = LocalTime.machineZone
         follower.reader.reportOtherGroups()

@@ -1,12 +1,13 @@
 import CommandSupport
 import Primitives
+import SystemIO
 
 /// A program that takes a message as `sendmail -t -i` does. It does TLS and logs in.
 struct Sendmail {
     private let program: String
 
-    /// - Parameter name: a path, or a name that is looked up in `PATH`.
-    init(_ name: String) throws(CommandFailure) {
+    init(_ arguments: ParsedArguments) throws(CommandFailure) {
+        let name = arguments.value("--sendmail") ?? "/usr/sbin/sendmail"
         guard let path = ChildProcess.find(name) else {
             throw CommandFailure(
                 "\(name) is not a program. Install msmtp-mta, or name another with --sendmail")
@@ -36,7 +37,7 @@ extension ChildProcess {
     func result(within span: Milliseconds) -> Result<Void, MailFailure>? {
         switch end(within: span) {
         case nil: nil
-        case .killed: .failure(MailFailure(cause: .timeout, reason: "sendmail hung or crashed"))
+        case .killed: .failure(.hung)
         case .exited(0, _): .success(())
         case .exited(let code, let bytes):
             .failure(MailFailure(exitCode: code, output: String(decoding: bytes, as: UTF8.self)))

@@ -3,17 +3,19 @@ import Primitives
 
 /// A show in the iCalendar format (RFC 5545). An entry for the same show with a higher sequence
 /// replaces it, or takes it back (RFC 5546 §3.2.1 and §3.2.5).
+///
+/// It has no link to the tickets. People share calendars, and `CLASS` only states a wish that no
+/// calendar has to follow (RFC 5545 §3.8.1.3).
 struct CalendarEntry {
     let show: Show
-    /// Nil if the entry is taken back.
-    let link: String?
+    let isCancelled: Bool
 
     /// For a show without an end. Calendars would otherwise give it no length.
     private static let usualLength = Milliseconds.seconds(7_200)
 
-    var method: String { link == nil ? "CANCEL" : "PUBLISH" }
+    var method: String { isCancelled ? "CANCEL" : "PUBLISH" }
 
-    func bytes(from sender: Correspondent, at time: WallTime) -> [UInt8] {
+    func text(from sender: Correspondent, at time: WallTime) -> String {
         // Seconds since 2020, because it must fit 31 bits (RFC 5545 §3.3.8).
         let sequence = max(0, time.rawValue / 1_000 - 1_577_836_800)
         // A parameter has no escapes, and RFC 6868 gives `^` a meaning.
@@ -28,10 +30,11 @@ struct CalendarEntry {
                 "DTEND:\(Self.text(show.end ?? show.start + Self.usualLength))",
                 "SUMMARY:\(Self.escaped(show.title))",
                 "LOCATION:\(Self.escaped(show.place.joined(separator: ", ")))",
-            ] + (link.map { ["STATUS:CONFIRMED", "URL:\($0)"] } ?? ["STATUS:CANCELLED"])
-            + ["END:VEVENT", "END:VCALENDAR"]
+                "CLASS:PRIVATE", "STATUS:\(isCancelled ? "CANCELLED" : "CONFIRMED")",
+                "END:VEVENT", "END:VCALENDAR",
+            ]
         // A line has at most 75 bytes, and goes on after a space (§3.1).
-        return lines.flatMap { ($0.pieces(bytesMax: 74).joined(separator: "\r\n ") + "\r\n").utf8 }
+        return lines.map { $0.pieces(bytesMax: 74).joined(separator: "\n ") + "\n" }.joined()
     }
 
     private static func text(_ time: WallTime) -> String {

@@ -36,11 +36,12 @@ extension Letter {
             let picture = pictures[ticket.code].map {
                 "<img src=\"cid:\($0)\" width=\"232\" height=\"232\" alt=\"QR\"><br>"
             }
+            let code = ticket.code.pieces(bytesMax: 4).joined(separator: " ")
             html += """
                 <p style="border:1px solid #888888;border-radius:8px;padding:16px;text-align:center;
                 line-height:1.8;page-break-inside:avoid">
                 <b style="font-size:20px">\(ticket.seat.asHTML)</b><br>\(ticket.fare.asHTML)<br>
-                \(picture ?? "")<code style="font-size:16px">\(ticket.code.asHTML)</code></p>
+                \(picture ?? "")<code style="font-size:16px">\(code.asHTML)</code></p>
 
                 """
         }

@@ -39,7 +39,7 @@ struct MailMessage {
 
     /// - Parameters:
     ///   - pictures: PNG files, by their tickets' codes.
-    ///   - revisedAt: the time of its calendar entries.
+    ///   - revisedAt: its date, and the time of its calendar entries.
     init(
         _ letter: Letter, for notice: Notice, from sender: Correspondent,
         pictures: [String: [UInt8]], revisedAt: WallTime
@@ -49,9 +49,7 @@ struct MailMessage {
             guard let picture = pictures[ticket.code] else { continue }
             let id = "\(number).\(notice.id)@holdfast"
             names[ticket.code] = id
-            images.append(
-                ["Content-ID: <\(id)>"]
-                    + Self.file("ticket-\(number).png", "image/png", "inline", picture))
+            images.append(Self.image("ticket-\(number).png", id: id, picture))
         }
         let page = [Self.text("html", letter.html(pictures: names))] + images
         let versions = [
@@ -59,22 +57,39 @@ struct MailMessage {
             Self.multipart("related", "; type=\"text/html\"", page),
         ]
         let entries = letter.calendar.map {
-            Self.file(
-                $0.link == nil ? "cancel.ics" : "event.ics",
-                "text/calendar; charset=utf-8; method=\($0.method)", "attachment",
-                $0.bytes(from: sender, at: revisedAt))
+            let name = $0.isCancelled ? "cancel.ics" : "event.ics"
+            return ["Content-Disposition: attachment; filename=\"\(name)\""]
+                + Self.text("calendar; method=\($0.method)", $0.text(from: sender, at: revisedAt))
         }
-        var lines = [
-            "From: \(Self.phrase(sender.name ?? letter.seller.name))\n <\(sender.address)>",
-            "To: \(letter.recipient.inHeader)", "Subject: \(Self.words(letter.subject))",
-            "Date: \(Self.date(notice.at))", "Message-ID: <\(notice.id)@\(sender.domain)>",
-            "Auto-Submitted: auto-generated", "Content-Language: \(letter.words.language)",
-            "MIME-Version: 1.0",
-        ]
+        var lines = Self.head(
+            from: sender, or: letter.seller.name, to: letter.recipient.inHeader,
+            subject: letter.subject, id: notice.id, at: revisedAt)
+        lines += ["Content-Language: \(letter.words.language)"]
         if let address = letter.seller.replyAddress { lines += ["Reply-To: \(address.inHeader)"] }
         lines += Self.multipart(
             "mixed", "", [Self.multipart("alternative", "", versions)] + entries)
         bytes = Array((lines.joined(separator: "\n") + "\n").utf8)
+    }
+
+    /// A message from the sender to the sender.
+    init(testOf sender: Correspondent, at time: WallTime) {
+        let head = Self.head(
+            from: sender, or: "Holdfast", to: sender.address,
+            subject: "Your ticket shop can send mail", id: "test.\(time.rawValue)", at: time)
+        let body = Self.text("plain", "Holdfast sent this message to try your mail account.\n")
+        bytes = Array((head + body).joined(separator: "\n").utf8)
+    }
+
+    private static func head(
+        from sender: Correspondent, or name: String, to recipient: String, subject: String,
+        id: String, at time: WallTime
+    ) -> [String] {
+        [
+            "From: \(phrase(sender.name ?? name))\n <\(sender.address)>", "To: \(recipient)",
+            "Subject: \(isPlain(subject) ? folded(subject) : encoded(subject))",
+            "Date: \(date(time))", "Message-ID: <\(id)@\(sender.domain)>",
+            "Auto-Submitted: auto-generated", "MIME-Version: 1.0",
+        ]
     }
 
     private static func text(_ subtype: String, _ text: String) -> Part {
@@ -84,11 +99,10 @@ struct MailMessage {
         ]
     }
 
-    private static func file(_ name: String, _ type: String, _ place: String, _ bytes: [UInt8])
-        -> Part
-    {
+    private static func image(_ name: String, id: String, _ bytes: [UInt8]) -> Part {
         [
-            "Content-Type: \(type)", "Content-Disposition: \(place); filename=\"\(name)\"",
+            "Content-ID: <\(id)>", "Content-Type: image/png",
+            "Content-Disposition: inline; filename=\"\(name)\"",
             "Content-Transfer-Encoding: base64", "",
         ] + Base64.encode(bytes).pieces(bytesMax: 76)
     }
@@ -102,14 +116,30 @@ struct MailMessage {
             + parts.flatMap { ["--\(boundary)"] + $0 } + ["--\(boundary)--"]
     }
 
-    private static func phrase(_ name: String) -> String {
-        let isPlain = name.utf8.allSatisfy { isalnum(Int32($0)) != 0 || $0 == UInt8(ascii: " ") }
-        return isPlain ? name : encoded(name)
+    /// Spam filters count needless encoding against a message, as Rspamd's SUBJ_EXCESS_BASE64 and
+    /// FROM_EXCESS_BASE64 do. The limit keeps a line within 998 bytes, even with escapes.
+    private static func isPlain(_ text: String) -> Bool {
+        text.utf8.allSatisfy { 0x20..<0x7f ~= $0 } && !text.contains("=?") && text.utf8.count < 490
     }
 
-    private static func words(_ text: String) -> String {
-        let isPlain = text.utf8.allSatisfy { 0x20..<0x7f ~= $0 } && !text.contains("=?")
-        return isPlain && text.utf8.count < 70 ? text : encoded(text)
+    /// RFC 5322 §3.2.4.
+    private static func phrase(_ name: String) -> String {
+        guard isPlain(name) else { return encoded(name) }
+        if name.allSatisfy({ $0.isLetter || $0.isNumber || $0 == " " }) { return folded(name) }
+        return folded("\"\(name.replacing("\\", with: "\\\\").replacing("\"", with: "\\\""))\"")
+    }
+
+    /// RFC 5322 §2.2.3. With 69 characters, a line and the field's name stay within 78.
+    private static func folded(_ text: String) -> String {
+        var lines: [String] = []
+        for word in text.split(separator: " ") {
+            if let last = lines.last, last.count + word.count < 69 {
+                lines[lines.count - 1] += " \(word)"
+            } else {
+                lines.append(String(word))
+            }
+        }
+        return lines.joined(separator: "\n ")
     }
 
     /// RFC 2047 §2. With 39 bytes, a word and the field's name stay within 76 characters.

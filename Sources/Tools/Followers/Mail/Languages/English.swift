@@ -3,7 +3,6 @@ extension Wording {
         language: "en",
         tickets: "Your tickets",
         newTickets: "Your new tickets",
-        offer: "We have seats for you",
         newDate: "New date",
         showCancelled: "The show is cancelled",
         orderCancelled: "Your order is cancelled",
@@ -13,14 +12,13 @@ extension Wording {
         reserved: "Your reservation",
         released: "Your reservation has ended",
         order: "Order number:",
-        total: "Total:",
         open: "Open your tickets online",
         pay: "Pay or decline",
         questions: "If you have questions, contact us:",
         keep: "Show this mail at the door. Anyone who has its links or codes can use your "
             + "seats.",
-        issued: "These tickets were issued for you. They replace earlier ones, which no "
-            + "longer work.",
+        issued: "These tickets were issued for you.",
+        replaceEarlier: "They replace earlier ones, which no longer work.",
         replaced: "Your earlier tickets for these seats were replaced, and no longer work:",
         givenAway: "These tickets were passed on to another person or address, so your codes "
             + "for them no longer work:",
@@ -34,6 +32,8 @@ extension Wording {
                 + "office, with your order number. You get your tickets when you have paid."
         },
         moved: { "The show has moved from \($0) to \($1)." },
+        movedTo: { "The show has moved to \($0)." },
+        notMoved: { "The show still starts on \($0). We have corrected its calendar entry." },
         staysValid: "Your tickets stay valid.",
         staysReserved: "Your seats stay reserved.",
         notReserved: "Your reservation for these seats has ended, and you have nothing to pay:",
@@ -78,7 +78,13 @@ extension Wording {
             renewed: "The bank has reversed its decision on the disputed payment, so this refund "
                 + "has become due again.",
             nothing: "There is no refund for this cancellation."),
-        weekdays: "Sunday Monday Tuesday Wednesday Thursday Friday Saturday",
-        months: "January February March April May June July August September October November "
-            + "December", date: { "\($0), \($1) \($2) \($3)" })
+        notation: Notation(
+            weekdays: "Sunday Monday Tuesday Wednesday Thursday Friday Saturday",
+            months: "January February March April May June July August September October "
+                + "November December",
+            date: { "\($0), \($1) \($2) \($3) at" }, decimalMark: ".", groupMark: ",",
+            isSymbolFirst: true,
+            symbols: "AUD=A$ BRL=R$ CAD=CA$ CNY=CN¥ EUR=€ GBP=£ HKD=HK$ ILS=₪ INR=₹ JPY=¥ "
+                + "KRW=₩ MXN=MX$ NZD=NZ$ PHP=₱ TWD=NT$ USD=$ VND=₫ XAF=FCFA XCD=EC$ "
+                + "XOF=F\u{202F}CFA XPF=CFPF"))
 }

@@ -3,7 +3,6 @@ extension Wording {
         language: "fr",
         tickets: "Vos billets",
         newTickets: "Vos nouveaux billets",
-        offer: "Nous avons des places pour vous",
         newDate: "Nouvelle date",
         showCancelled: "L’événement est annulé",
         orderCancelled: "Votre commande est annulée",
@@ -13,14 +12,13 @@ extension Wording {
         reserved: "Votre réservation",
         released: "Votre réservation a pris fin",
         order: "Numéro de commande :",
-        total: "Total :",
         open: "Ouvrir vos billets en ligne",
         pay: "Payer ou refuser",
         questions: "Pour toute question, contactez-nous :",
         keep: "Présentez cet e-mail à l’entrée. Toute personne qui a ses liens ou ses "
             + "codes peut utiliser vos places.",
-        issued: "Ces billets ont été émis pour vous. Ils en remplacent d’autres, qui ne "
-            + "sont plus valables.",
+        issued: "Ces billets ont été émis pour vous.",
+        replaceEarlier: "Ils en remplacent d’autres, qui ne sont plus valables.",
         replaced:
             "Vos anciens billets pour ces places ont été remplacés et ne sont plus valables :",
         givenAway: "Ces billets ont été transférés à une autre personne ou adresse. Vos codes "
@@ -35,6 +33,8 @@ extension Wording {
                 + "avec votre numéro de commande. Vous recevrez ensuite vos billets."
         },
         moved: { "L’événement est déplacé du \($0) au \($1)." },
+        movedTo: { "L’événement est déplacé au \($0)." },
+        notMoved: { "L’événement a toujours lieu le \($0). Nous avons corrigé l’entrée d’agenda." },
         staysValid: "Vos billets restent valables.",
         staysReserved: "Vos places restent réservées.",
         notReserved: "Votre réservation de ces places est annulée, sans aucun frais.",
@@ -80,7 +80,13 @@ extension Wording {
             renewed: "La banque est revenue sur sa décision concernant le paiement contesté. "
                 + "Ce remboursement est donc redevenu exigible.",
             nothing: "Cette annulation ne donne pas lieu à un remboursement."),
-        weekdays: "dimanche lundi mardi mercredi jeudi vendredi samedi",
-        months: "janvier février mars avril mai juin juillet août septembre octobre novembre "
-            + "décembre", date: { "\($0) \($1 == 1 ? "1er" : "\($1)") \($2) \($3)" })
+        notation: Notation(
+            weekdays: "dimanche lundi mardi mercredi jeudi vendredi samedi",
+            months: "janvier février mars avril mai juin juillet août septembre octobre "
+                + "novembre décembre",
+            date: { "\($0) \($1) \($2) \($3) à" }, colon: "\u{A0}:", groupMark: "\u{202F}",
+            symbols: "ARS=$AR AUD=$AU BMD=$BM BND=$BN BRL=R$ BZD=$BZ CAD=$CA CLP=$CL COP=$CO "
+                + "EUR=€ FJD=$FJ FKP=£FK GBP=£GB GIP=£GI ILS=₪ INR=₹ KRW=₩ LBP=£LB MXN=$MX "
+                + "NAD=$NA NZD=$NZ SBD=$SB SGD=$SG SRD=$SR TTD=$TT USD=$US UYU=$UY VND=₫ "
+                + "WST=$WS XAF=FCFA XOF=F\u{202F}CFA XPF=FCFP"))
 }

@@ -3,7 +3,6 @@ extension Wording {
         language: "de",
         tickets: "Ihre Tickets",
         newTickets: "Ihre neuen Tickets",
-        offer: "Wir haben Plätze für Sie",
         newDate: "Neuer Termin",
         showCancelled: "Die Veranstaltung fällt aus",
         orderCancelled: "Ihre Bestellung ist storniert",
@@ -13,14 +12,13 @@ extension Wording {
         reserved: "Ihre Reservierung",
         released: "Ihre Reservierung ist aufgehoben",
         order: "Bestellnummer:",
-        total: "Summe:",
         open: "Tickets online öffnen",
         pay: "Bezahlen oder ablehnen",
         questions: "Bei Fragen erreichen Sie uns hier:",
         keep: "Zeigen Sie diese E-Mail am Einlass. Jeder, der die Links oder Codes hat, "
             + "kann Ihre Plätze nutzen.",
-        issued: "Diese Tickets wurden für Sie ausgestellt. Sie ersetzen frühere, die nicht "
-            + "mehr gelten.",
+        issued: "Diese Tickets wurden für Sie ausgestellt.",
+        replaceEarlier: "Sie ersetzen frühere, die nicht mehr gelten.",
         replaced: "Ihre bisherigen Tickets für diese Plätze wurden ersetzt und gelten nicht mehr:",
         givenAway: "Diese Tickets wurden an eine andere Person oder Adresse weitergegeben. "
             + "Ihre Codes dafür gelten nicht mehr:",
@@ -34,6 +32,8 @@ extension Wording {
                 + "Bestellnummer an der Kasse. Danach erhalten Sie Ihre Tickets."
         },
         moved: { "Die Veranstaltung wurde von \($0) auf \($1) verlegt." },
+        movedTo: { "Die Veranstaltung wurde auf \($0) verlegt." },
+        notMoved: { "Beginn ist weiterhin am \($0). Wir haben den Kalendereintrag korrigiert." },
         staysValid: "Ihre Tickets bleiben gültig.",
         staysReserved: "Ihre Plätze bleiben reserviert.",
         notReserved: "Ihre Reservierung für diese Plätze entfällt, und Sie zahlen nichts:",
@@ -83,8 +83,12 @@ extension Wording {
             renewed: "Die Bank hat ihre Entscheidung über die angefochtene Zahlung geändert. "
                 + "Deshalb ist diese Erstattung wieder fällig geworden.",
             nothing: "Für diese Stornierung gibt es keine Erstattung."),
-        weekdays: "Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag",
-        months:
-            "Januar Februar März April Mai Juni Juli August September Oktober November Dezember",
-        date: { "\($0), \($1). \($2) \($3)" })
+        notation: Notation(
+            weekdays: "Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag",
+            months: "Januar Februar März April Mai Juni Juli August September Oktober "
+                + "November Dezember",
+            date: { "\($0), \($1). \($2) \($3) um" },
+            symbols: "AUD=AU$ BRL=R$ CAD=CA$ CNY=CN¥ EUR=€ GBP=£ HKD=HK$ ILS=₪ INR=₹ JPY=¥ "
+                + "KRW=₩ MXN=MX$ NZD=NZ$ THB=฿ TWD=NT$ USD=$ VND=₫ XAF=FCFA XCD=EC$ "
+                + "XOF=F\u{202F}CFA XPF=CFPF"))
 }

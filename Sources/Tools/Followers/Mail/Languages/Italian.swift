@@ -3,7 +3,6 @@ extension Wording {
         language: "it",
         tickets: "I tuoi biglietti",
         newTickets: "I tuoi nuovi biglietti",
-        offer: "Abbiamo dei posti per te",
         newDate: "Nuova data",
         showCancelled: "L’evento è annullato",
         orderCancelled: "Il tuo ordine è annullato",
@@ -13,14 +12,13 @@ extension Wording {
         reserved: "La tua prenotazione",
         released: "La tua prenotazione è terminata",
         order: "Numero d’ordine:",
-        total: "Totale:",
         open: "Apri i tuoi biglietti online",
         pay: "Paga o rifiuta",
         questions: "Per qualsiasi domanda, contattaci:",
         keep: "Mostra questa e-mail all’ingresso. Chiunque abbia i suoi link o codici può "
             + "usare i tuoi posti.",
-        issued: "Questi biglietti sono stati emessi per te. Ne sostituiscono altri, che non "
-            + "sono più validi.",
+        issued: "Questi biglietti sono stati emessi per te.",
+        replaceEarlier: "Ne sostituiscono altri, che non sono più validi.",
         replaced: "I tuoi biglietti precedenti per questi posti sono stati sostituiti e non "
             + "sono più validi:",
         givenAway: "Questi biglietti sono stati trasferiti a un’altra persona o a un altro "
@@ -35,6 +33,8 @@ extension Wording {
                 + "numero d’ordine. Poi riceverai i biglietti."
         },
         moved: { "L’evento è stato spostato da \($0) a \($1)." },
+        movedTo: { "L’evento è stato spostato a \($0)." },
+        notMoved: { "L’evento resta fissato per \($0). Abbiamo corretto la voce del calendario." },
         staysValid: "I biglietti restano validi.",
         staysReserved: "I posti restano prenotati.",
         notReserved: "La prenotazione di questi posti è annullata, e non c’è nulla da pagare:",
@@ -81,7 +81,11 @@ extension Wording {
             renewed: "La banca ha cambiato la sua decisione sul pagamento contestato, quindi "
                 + "questo rimborso ti spetta di nuovo.",
             nothing: "Per questo annullamento non è previsto un rimborso."),
-        weekdays: "domenica lunedì martedì mercoledì giovedì venerdì sabato",
-        months: "gennaio febbraio marzo aprile maggio giugno luglio agosto settembre ottobre "
-            + "novembre dicembre", date: { "\($0) \($1) \($2) \($3)" })
+        notation: Notation(
+            weekdays: "domenica lunedì martedì mercoledì giovedì venerdì sabato",
+            months: "gennaio febbraio marzo aprile maggio giugno luglio agosto settembre ottobre "
+                + "novembre dicembre",
+            date: { "\($0) \($1) \($2) \($3) alle ore" }, groupedDigitsMin: 5,
+            symbols: "AUD=A$ CAD=CA$ CNY=CN¥ EUR=€ GBP=£ ILS=₪ NZD=NZ$ PHP=₱ THB=฿ XAF=FCFA "
+                + "XCD=EC$ XOF=F\u{202F}CFA XPF=CFPF"))
 }

@@ -3,7 +3,6 @@ extension Wording {
         language: "es",
         tickets: "Tus entradas",
         newTickets: "Tus nuevas entradas",
-        offer: "Tenemos entradas para ti",
         newDate: "Nueva fecha",
         showCancelled: "El evento se ha cancelado",
         orderCancelled: "Tu pedido se ha cancelado",
@@ -13,14 +12,13 @@ extension Wording {
         reserved: "Tu reserva",
         released: "Tu reserva ha finalizado",
         order: "Número de pedido:",
-        total: "Total:",
         open: "Abrir tus entradas en línea",
         pay: "Pagar o rechazar",
         questions: "Si tienes preguntas, contáctanos:",
         keep: "Muestra este correo en la puerta. Cualquiera que tenga sus enlaces o "
             + "códigos puede usar tus asientos.",
-        issued: "Estas entradas se han emitido para ti. Sustituyen a otras, que ya no son "
-            + "válidas.",
+        issued: "Estas entradas se han emitido para ti.",
+        replaceEarlier: "Sustituyen a otras, que ya no son válidas.",
         replaced: "Tus entradas anteriores para estos asientos se han sustituido y ya no son "
             + "válidas:",
         givenAway: "Estas entradas se han transferido a otra persona o dirección. Tus códigos "
@@ -35,6 +33,8 @@ extension Wording {
                 + "número de pedido. Después recibirás tus entradas."
         },
         moved: { "El evento pasa del \($0) al \($1)." },
+        movedTo: { "El evento pasa al \($0)." },
+        notMoved: { "El evento sigue siendo el \($0). Hemos corregido la cita del calendario." },
         staysValid: "Tus entradas siguen siendo válidas.",
         staysReserved: "Tu reserva se mantiene.",
         notReserved: "Tu reserva de estos asientos queda anulada, y no tienes que pagar nada:",
@@ -73,7 +73,10 @@ extension Wording {
             renewed: "El banco ha cambiado su decisión sobre el pago disputado, así que este "
                 + "reembolso vuelve a corresponderte.",
             nothing: "Esta cancelación no tiene reembolso."),
-        weekdays: "domingo lunes martes miércoles jueves viernes sábado",
-        months: "enero febrero marzo abril mayo junio julio agosto septiembre octubre noviembre "
-            + "diciembre", date: { "\($0), \($1) de \($2) de \($3)" })
+        notation: Notation(
+            weekdays: "domingo lunes martes miércoles jueves viernes sábado",
+            months: "enero febrero marzo abril mayo junio julio agosto septiembre octubre "
+                + "noviembre diciembre",
+            date: { "\($0), \($1) de \($2) de \($3)," }, groupedDigitsMin: 5,
+            symbols: "EUR=€ THB=฿ USD=US$ VND=₫ XPF=CFPF"))
 }

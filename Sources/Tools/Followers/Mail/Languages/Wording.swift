@@ -14,38 +14,46 @@ struct Wording {
 
     let language: String
     /// Headings.
-    let tickets, newTickets, offer, newDate, showCancelled, orderCancelled, refund: String
+    let tickets, newTickets, newDate, showCancelled, orderCancelled, refund: String
     let changed, passedOn, reserved, released: String
     /// Labels.
-    let order, total, open, pay, questions: String
-    let keep, issued, replaced, givenAway, notValid, validBelow, othersStay, ask: String
+    let order, open, pay, questions: String
+    let keep, issued, replaceEarlier, replaced, givenAway, notValid: String
+    let validBelow, othersStay, ask: String
     let payBy, toPay: Sentence
     let moved: @Sendable (_ former: String, _ new: String) -> String
+    let movedTo, notMoved: Sentence
     let staysValid, staysReserved, notReserved: String
     let money: Money
-    /// From Sunday, and from January.
-    let weekdays, months: String
-    let date:
-        @Sendable (_ weekday: Substring, _ day: Int32, _ month: Substring, _ year: Int32) -> String
+    var notation: Notation
+    /// `Languages` fills these in.
+    var page = PageWords()
 
-    func text(of time: LocalTime) -> String {
-        let day = date(
-            weekdays.split(separator: " ")[time.weekday], time.day,
-            months.split(separator: " ")[time.month], time.year)
-        let clock = [time.hour, time.minute].map { "\($0 / 10)\($0 % 10)" }.joined(separator: ":")
-        return "\(day), \(clock) (\(time.zone))"
+    func price(_ amount: Int64, in currency: Currency) -> String {
+        amount == 0 ? page.free : notation.text(of: amount, in: currency)
     }
 
-    func text(of amount: Int64, in currency: Currency) -> String {
-        let digits = currency.text(amount)
-        return "\(language == "en" ? digits : digits.replacing(".", with: ",")) \(currency.code)"
+    func name(ofSeat id: String, at show: Show) -> String {
+        show.seat(id).map(page.name) ?? id.oneLine
     }
 }
 
-extension Wording {
-    /// - Parameter language: a tag such as `de-CH`. Unknown languages get English.
-    init(language: String?) {
-        let wanted = language?.prefix(while: \.isLetter).lowercased()
-        self = [.german, .french, .spanish, .italian].first { $0.language == wanted } ?? .english
+/// All wordings, each with the words of its page.
+struct Languages {
+    private var all: [Wording] = [.english, .german, .french, .spanish, .italian]
+
+    init(_ pages: EmbeddedPages) {
+        for place in all.indices { all[place].page = PageWords(all[place].language, in: pages) }
+    }
+
+    /// - Parameter tag: such as `de-CH`. Unknown languages get English.
+    func wording(for tag: String?) -> Wording {
+        let parts = (tag ?? "").lowercased().split { !$0.isLetter }.map(String.init)
+        var words = all.first { $0.language == parts.first } ?? all[0]
+        if parts.starts(with: ["en", "us"]) {
+            words.notation.date = { "\($0), \($2) \($1), \($3) at" }
+            words.notation.hasTwelveHours = true
+        }
+        return words
     }
 }

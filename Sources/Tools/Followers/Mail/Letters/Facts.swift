@@ -9,8 +9,9 @@ struct Facts {
     /// False if one of those orders can't be read.
     var isComplete = true
     var wish: (document: JSONValue, show: Show)?
-    /// A show's former start, or the end of an offer.
-    var namedTime: LocalTime?
+    var offerEnd: LocalTime?
+    /// What the orders' holders last read, by the orders' ids.
+    var knownStarts: [String: (start: KnownStart, local: LocalTime)] = [:]
     /// The ids of ended orders whose address has other tickets for their show.
     var withOtherTickets: Set<String> = []
     /// The other dates of a subscription that are reserved for the same address.

@@ -8,7 +8,7 @@ extension Letter {
     /// Nil if the holder has no address.
     init?(_ heading: KeyPath<Wording, String>, to holder: Holder, about show: Show) {
         guard let address = holder.address else { return nil }
-        let words = Wording(language: holder.language ?? show.seller.language)
+        let words = show.seller.languages.wording(for: holder.language ?? show.seller.language)
         self.init(
             recipient: address, seller: show.seller, words: words, title: show.title,
             heading: words[keyPath: heading])
@@ -19,7 +19,8 @@ extension Letter {
     }
 
     func section(about show: Show, _ more: [String?]) -> Section {
-        let lines = [words.text(of: show.localStart)] + show.place + more.compactMap(\.self)
+        let time = words.notation.text(of: show.localStart, until: show.localEnd)
+        let lines = [time] + show.place + more.compactMap(\.self)
         return Section(title: show.title, lines: lines)
     }
 
@@ -33,28 +34,35 @@ extension Letter {
         var section = section(about: show, [number, (holder ?? order.holder).name])
         let fares = document.list("seats").map { seat in
             let type = seat.line("ticket_type").map { show.typeNames[$0] ?? $0 }
-            let price = seat["amount"]?.integer.map { words.text(of: $0, in: show.currency) }
+            let price = seat["amount"]?.integer.map { words.price($0, in: show.currency) }
             return [type, price].compactMap(\.self).joined(separator: ", ")
         }
         if order.isValid, let link {
             section.link = (words.open, link)
             section.tickets = zip(document.list("tickets"), fares).map { ticket, fare in
-                let seat = show.name(ofSeat: ticket["seat_id"]?.text ?? "")
+                let seat = words.name(ofSeat: ticket["seat_id"]?.text ?? "", at: show)
                 return Ticket(seat: seat, code: ticket.line("code") ?? "", fare: fare)
             }
         } else if order.isReserved {
-            section.lines += zip(document.seatIDs, fares).map { "\(show.name(ofSeat: $0)), \($1)" }
+            section.lines += zip(document.seatIDs, fares).map {
+                "\(words.name(ofSeat: $0, at: show)): \($1)"
+            }
         }
         if section.link != nil || order.isReserved {
-            let total = words.text(of: document.money("amount"), in: show.currency)
-            section.total = "\(words.total) \(total)" + (seller.priceNote.map { "\n\($0)" } ?? "")
+            let total = words.notation.text(of: document.money("amount"), in: show.currency)
+            section.total =
+                "\(words.page.total)\(words.notation.colon) \(total)"
+                + (seller.priceNote.map { "\n\($0)" } ?? "")
         }
         sections.append(section)
+        let key = KnownStart.key(of: order, for: recipient)
+        starts[key] = KnownStart(time: show.start, zone: show.zone)
     }
 
     /// Says that the seats no longer admit anybody.
     mutating func add(_ sentence: String, seats: [String], of show: Show) {
-        paragraphs.append("\(sentence)\n\(show.names(ofSeats: seats))")
+        let names = seats.map { words.name(ofSeat: $0, at: show) }
+        paragraphs.append(([sentence] + names).joined(separator: "\n"))
     }
 
     /// Says where the money is. Refunds in the same state are added up.
@@ -80,7 +88,9 @@ extension Letter {
     }
 
     mutating func add(_ sentence: Wording.Sentence, _ amount: Int64, _ show: Show) {
-        if amount > 0 { paragraphs.append(sentence(words.text(of: amount, in: show.currency))) }
+        if amount > 0 {
+            paragraphs.append(sentence(words.notation.text(of: amount, in: show.currency)))
+        }
     }
 }
 

@@ -27,6 +27,8 @@ struct Letter {
     var sections: [Section] = []
     var calendar: [CalendarEntry] = []
     var statements: [Told.Statement] = []
+    /// The starts that it shows, by their keys.
+    var starts: [String: KnownStart] = [:]
 
     var subject: String { "\(heading): \(title)" }
     var tickets: [Ticket] { sections.flatMap(\.tickets) }

@@ -8,7 +8,9 @@ extension LetterWriter {
     /// A subscription gets one letter for all its dates, because it is paid at once.
     func reservation(_ order: Booking) throws(TooEarly) -> Letter? {
         let isNew = notice.at == order.document.reservedAt
-        guard order.isReserved, var letter = Letter(isNew ? \.reserved : \.changed, to: order)
+        // A corrected address has had no letter that this one could change.
+        let isFirst = isNew || facts.knownStarts[order.id] == nil
+        guard order.isReserved, var letter = Letter(isFirst ? \.reserved : \.changed, to: order)
         else { return nil }
         if isNew, facts.awaitsDates { throw TooEarly(awaited: "the other dates") }
         add([order] + facts.otherDates, to: &letter)
@@ -34,7 +36,8 @@ extension LetterWriter {
         let dates = dates.sorted { ($0.show.start, $0.id) < ($1.show.start, $1.id) }
         let due = dates.reduce(0) { $0 + $1.document.money("amount") }
         let words = letter.words
-        letter.paragraphs.append(words.toPay(words.text(of: due, in: dates[0].show.currency)))
+        letter.paragraphs.append(
+            words.toPay(words.notation.text(of: due, in: dates[0].show.currency)))
         for date in dates { letter.add(date, link: nil) }
         // A new phone number or a note is no news.
         let state = dates.map { date in

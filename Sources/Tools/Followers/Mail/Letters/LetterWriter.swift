@@ -41,11 +41,13 @@ struct LetterWriter {
 
     private func offer() -> Letter? {
         guard let (wish, show) = facts.wish, wish["state"]?.text == "offered",
-            let end = facts.namedTime, var letter = Letter(\.offer, to: Holder(wish), about: show)
+            let end = facts.offerEnd,
+            var letter = Letter(\.page.offered, to: Holder(wish), about: show)
         else { return nil }
         let words = letter.words
-        letter.paragraphs = [words.payBy(words.text(of: end)), words.ask]
-        letter.sections = [letter.section(about: show, [show.names(ofSeats: wish.seatIDs)])]
+        letter.paragraphs = [words.payBy(words.notation.deadline(end)), words.ask]
+        let seats = wish.seatIDs.map { words.name(ofSeat: $0, at: show) }
+        letter.sections = [letter.section(about: show, seats)]
         letter.sections[0].link = (words.pay, "\(shopURL)/#event/\(show.id)/wish/\(notice.subject)")
         return letter
     }
@@ -61,13 +63,24 @@ struct LetterWriter {
     }
 
     private func newDate(_ order: Booking) -> Letter? {
-        // The show may have moved back since.
-        guard notice.number != order.show.start.rawValue, let former = facts.namedTime,
-            order.isValid || order.isReserved, var letter = Letter(\.newDate, to: order)
+        guard order.isValid || order.isReserved, var letter = Letter(\.newDate, to: order)
         else { return nil }
-        let words = letter.words
-        let moved = words.moved(words.text(of: former), words.text(of: order.show.localStart))
-        letter.paragraphs = ["\(moved) \(order.isValid ? words.staysValid : words.staysReserved)"]
+        let (words, show, known) = (letter.words, order.show, facts.knownStarts[order.id])
+        let new = words.notation.text(of: show.localStart)
+        let news: String
+        if let known, !known.local.readsLike(show.localStart) {
+            news = words.moved(words.notation.text(of: known.local), new)
+        } else if let known, known.start.time != show.start {
+            // The hall's zone was corrected. Only the calendar entry is wrong, because it has UTC.
+            guard order.isValid else { return nil }
+            (letter.heading, news) = (words.tickets, words.notMoved(new))
+        } else if known?.start.isAnnounced == true || notice.number == show.start.rawValue {
+            // An earlier letter has covered this move, or the show has moved back.
+            return nil
+        } else {
+            news = words.movedTo(new)
+        }
+        letter.paragraphs = ["\(news) \(order.isValid ? words.staysValid : words.staysReserved)"]
         addWithCalendar(order, to: &letter)
         return letter
     }
@@ -79,13 +92,17 @@ struct LetterWriter {
         }
         guard let former = facts[order.formerID], former.holder.has(letter.recipient) else {
             if order.isValid { letter.paragraphs = [letter.words.issued] }
+            if order.isValid, facts[order.formerID]?.holder.isSame(as: order.holder) != false {
+                letter.paragraphs[0] += " \(letter.words.replaceEarlier)"
+            }
             try addDifference(of: order, to: &letter)
             addWithCalendar(order, to: &letter)
             return letter.paragraphs.isEmpty ? nil : letter
         }
         letter.add(letter.words.replaced, seats: order.exchangedSeats, of: former.show)
         if former.show.id != order.show.id {
-            let date = letter.words.text(of: former.show.localStart)
+            let start = facts.knownStarts[former.id]?.local ?? former.show.localStart
+            let date = letter.words.notation.text(of: start)
             letter.paragraphs[0] += "\n\(former.show.title), \(date)"
         }
         try addDifference(of: order, to: &letter)
@@ -171,7 +188,7 @@ struct LetterWriter {
     private func addWithCalendar(_ order: Booking, to letter: inout Letter) {
         letter.add(order, link: link(to: order))
         guard order.isValid else { return }
-        letter.calendar.append(CalendarEntry(show: order.show, link: link(to: order)))
+        letter.calendar.append(CalendarEntry(show: order.show, isCancelled: false))
     }
 
     /// An address has one calendar entry for a show, however many orders it has.
@@ -179,7 +196,7 @@ struct LetterWriter {
         if facts.withOtherTickets.contains(order.id) {
             letter.paragraphs.append(letter.words.othersStay)
         } else {
-            letter.calendar.append(CalendarEntry(show: order.show, link: nil))
+            letter.calendar.append(CalendarEntry(show: order.show, isCancelled: true))
         }
     }
 }

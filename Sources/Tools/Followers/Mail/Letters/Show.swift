@@ -7,18 +7,25 @@ import Primitives
 struct Show {
     struct Venue {
         let name: String
-        /// Their names, by their ids.
-        let sections: [String: String]
+        let sections: [JSONValue]
 
         init(_ venue: JSONValue) {
-            (name, sections) = (venue.line("name") ?? "", venue.names(in: "sections"))
+            (name, sections) = (venue.line("name") ?? "", venue.list("sections"))
         }
+    }
+
+    struct Seat {
+        let section, label: String
+        /// Nil for a standing place.
+        var row: String?
+        var isAccessible = false
     }
 
     let id, title: String
     let start: WallTime
     let localStart: LocalTime
     let end: WallTime?
+    var localEnd: LocalTime?
     let zone: String?
     let currency: Currency
     let isCancelled: Bool
@@ -41,14 +48,30 @@ struct Show {
         typeNames = event.names(in: "ticket_types")
     }
 
-    /// `Stalls A-1` for `STALLS-A-1`.
-    func name(ofSeat id: String) -> String {
-        let section = id.prefix { $0 != "-" }
-        guard let name = venue.sections[String(section)], !name.isEmpty else { return id.oneLine }
-        return "\(name) \(id.dropFirst(section.count + 1))".oneLine
+    /// A seat's id joins its section, its row and its label with `-`.
+    func seat(_ id: String) -> Seat? {
+        func rest(of id: String, after part: JSONValue) -> String? {
+            guard let own = part["id"]?.text, !own.isEmpty else { return id }
+            guard id.utf8.starts(with: "\(own)-".utf8) else { return nil }
+            return String(decoding: id.utf8.dropFirst(own.utf8.count + 1), as: UTF8.self)
+        }
+        for section in venue.sections {
+            guard let place = rest(of: id, after: section), let name = section.line("name")
+            else { continue }
+            if let number = Int64(place), number <= section["standing"]?.integer ?? 0 {
+                return Seat(section: name, label: place)
+            }
+            for row in section.list("rows") {
+                guard let label = rest(of: place, after: row),
+                    let seat = row.list("seats").first(where: { ($0["id"] ?? $0).text == label })
+                else { continue }
+                return Seat(
+                    section: name, label: label.visible.oneLine, row: row.line("id"),
+                    isAccessible: seat["accessible"] != nil)
+            }
+        }
+        return nil
     }
-
-    func names(ofSeats ids: [String]) -> String { ids.map(name).joined(separator: ", ") }
 }
 
 /// A time as the venue's clocks show it.
@@ -56,19 +79,28 @@ struct LocalTime {
     let year, day, hour, minute: Int32
     /// 0 for January, and for Sunday.
     let month, weekday: Int
-    let zone: String
+    /// Such as `CET`. Nil if the zone is unknown, and the time is in UTC.
+    let zone: String?
+
+    func readsLike(_ other: LocalTime) -> Bool {
+        (year, month, day, hour, minute)
+            == (other.year, other.month, other.day, other.hour, other.minute)
+    }
 }
 
 /// The shop. The sender stands in for the facts that it lacks.
 struct Seller {
     let name: String
     let contact: [String]
-    /// The first address in the contact.
+    /// The first address in the contact that is ASCII. With any other, every message would need
+    /// SMTPUTF8 (RFC 6532).
     let replyAddress: EmailAddress?
     let color: UInt32
     let language, priceNote: String?
+    let languages: Languages
 
-    init(_ shop: JSONValue, _ sender: Correspondent, _ venue: Show.Venue) {
+    init(_ shop: JSONValue, _ sender: Correspondent, _ venue: Show.Venue, _ languages: Languages) {
+        self.languages = languages
         name = shop.line("name") ?? sender.name ?? venue.name
         let lines = shop.lines("contact")
         contact = lines.isEmpty ? [sender.address] : lines
@@ -78,7 +110,7 @@ struct Seller {
             .compactMap {
                 EmailAddress(String($0.last?.isPunctuation == true ? $0.dropLast() : $0))
             }
-            .first
+            .first { $0.inHeader.allSatisfy(\.isASCII) }
         color = shop.line("color").flatMap { UInt32($0.dropFirst(), radix: 16) } ?? 0x1F2937
         (language, priceNote) = (shop.line("language"), shop.line("price_note"))
     }

@@ -1,0 +1,62 @@
+import Primitives
+import SystemIO
+
+/// Keeps each `KnownStart` as a line `KEY MILLISECONDS ZONE shown|announced`. A key's last line
+/// counts. Without its line, a letter about a move names only the new date.
+struct KnownStartsFile {
+    private(set) var starts: [String: KnownStart] = [:]
+    private let path: String
+    private var disk = PosixDisk()
+    private var linesUntilRewrite = 0
+
+    /// A postponed show may get its new date long after the former one.
+    private static let ageMax = Milliseconds.seconds(90 * 86_400)
+    /// Beyond this, the earliest shows are forgotten.
+    private static let keptMax = 200_000
+
+    /// - Parameter path: with its folder.
+    init(_ path: String, at now: WallTime) throws(DiskError) {
+        self.path = path
+        let bytes = FileSystem.exists(path) ? try disk.readFile(path) : []
+        for line in bytes.split(separator: UInt8(ascii: "\n")) {
+            let words = String(decoding: line, as: UTF8.self).split(separator: " ").map(String.init)
+            // A crash may have cut the last line short.
+            guard words.count == 4, let time = Int64(words[1]), 0..<(1 << 48) ~= time,
+                ["shown", "announced"].contains(words[3])
+            else { continue }
+            starts[words[0]] = KnownStart(
+                time: WallTime(time), zone: words[2] == "-" ? nil : words[2],
+                isAnnounced: words[3] == "announced")
+        }
+        try rewrite(at: now)
+    }
+
+    /// The starts are durable when this returns.
+    mutating func note(_ told: [String: KnownStart], at now: WallTime) throws(DiskError) {
+        let new = told.filter { key, start in
+            start.isAnnounced || starts[key]?.time != start.time || starts[key]?.zone != start.zone
+        }
+        guard !new.isEmpty else { return }
+        starts.merge(new) { $1 }
+        linesUntilRewrite -= new.count
+        guard linesUntilRewrite > 0, FileSystem.exists(path) else { return try rewrite(at: now) }
+        let file = try disk.open(path, mode: .existing)
+        defer { disk.close(file) }
+        try disk.write(file, at: disk.size(file), new.flatMap(Self.line))
+        try disk.sync(file)
+    }
+
+    private mutating func rewrite(at now: WallTime) throws(DiskError) {
+        let kept = starts.filter { now < $0.value.time + Self.ageMax }
+            .sorted { ($0.value.time, $0.key) < ($1.value.time, $1.key) }.suffix(Self.keptMax)
+        starts = Dictionary(uniqueKeysWithValues: kept.map { ($0.key, $0.value) })
+        linesUntilRewrite = max(1_000, starts.count)
+        let name = String(path.split(separator: "/").last ?? "")
+        try disk.writeFile(name, in: String(path.dropLast(name.count)), kept.flatMap(Self.line))
+    }
+
+    private static func line(key: String, start: KnownStart) -> [UInt8] {
+        let state = start.isAnnounced ? "announced" : "shown"
+        return Array("\(key) \(start.time.rawValue) \(start.zone ?? "-") \(state)\n".utf8)
+    }
+}
