@@ -1,3 +1,5 @@
+import Primitives
+
 /// The web pages' files, which are embedded in the program.
 package typealias EmbeddedPages = [(path: String, bytes: [UInt8])]
 
@@ -15,7 +17,7 @@ struct PageWords {
         func literal(_ key: String, number: Int = 0, quote: Character = "\"") -> String {
             let entry = lines.drop { !$0.hasPrefix("  \(key):") }.prefix(3).joined()
             let pieces = entry.split(separator: quote)
-            guard pieces.count > 2 * number + 1 else { fatalError("\(path) lacks \(key)") }
+            invariant(pieces.count > 2 * number + 1, "\(path) lacks \(key)")
             return String(pieces[2 * number + 1])
         }
         (free, total, offered) = (literal("freeOfCharge"), literal("total"), literal("offered"))
