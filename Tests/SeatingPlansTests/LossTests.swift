@@ -4,10 +4,6 @@ import Testing
 
 /// Everything in a table that changes a sale is either read or named in a note.
 struct LossTests {
-    private func notes(_ text: String) throws -> String {
-        try PlanFile(Array(text.utf8)).notes.joined(separator: "\n")
-    }
-
     @Test(arguments: ["Aisle yes no", "End TRUE FALSE", "Klappsitz 1 0", "Bord oui non"])
     func aColumnOfYesAndNoDoesNotDivideARow(_ words: String) throws {
         let word = words.split(separator: " ")

@@ -26,3 +26,8 @@ func faults(_ bytes: [UInt8]) -> [String] {
         return error.faults.map(\.description)
     }
 }
+
+/// The file's notes, one on each line.
+func notes(_ text: String) throws -> String {
+    try PlanFile(Array(text.utf8)).notes.joined(separator: "\n")
+}

@@ -28,6 +28,16 @@ extension String {
     /// probably the same.
     var look: String { lowercased().filter { !$0.isWhitespace && $0 != "." } }
 
+    /// The words in lower case and without accents, also those of `camelCase`.
+    var plainWords: [String] {
+        var spaced = ""
+        for letter in excerpt {
+            if letter.isUppercase, spaced.last?.isLowercase == true { spaced.append(" ") }
+            spaced.append(letter)
+        }
+        return spaced.split { !$0.isLetter }.map { Column.letters(of: String($0)) }
+    }
+
     /// How a spreadsheet or another program damaged the text, so that it can't be an id. Nil if it
     /// is intact.
     var damage: String? {

@@ -59,7 +59,7 @@ enum Column: CaseIterable {
         }
     }
 
-    /// Names made of two words: `seat_row`, `Row No.`. A `seat_id` may be a database key.
+    /// Names made of two words: `seat_row`, `Row No.`.
     private var compounds: [String] {
         guard [.section, .row, .seat].contains(self) else { return [] }
         let endings = ["no", "nr", "num", "number", "nummer", "label", "name", "letter"]
@@ -68,8 +68,29 @@ enum Column: CaseIterable {
         }
     }
 
+    /// Names that only databases use.
+    private var databaseNames: String {
+        switch self {
+        case .section: "sec sect"
+        case .sectionName: "sectiontitle sectiondisplayname"
+        case .standing: "isstanding standingcapacity gacapacity isgeneraladmission"
+        case .quantity: "qty seatcount numseats numberofseats noofseats maxcapacity"
+        case .color: "sectioncolor sectioncolour"
+        case .row, .seat, .accessible: ""
+        }
+    }
+
     /// How certain a name is. If several cells name a column, the most certain one wins.
-    enum Rank: Comparable { case usual, other, lesser }
+    enum Rank: Comparable {
+        case usual, other
+        /// `section_code`, `num_fila`
+        case derived
+        /// `section_id`, which may be a number that only a database knows.
+        case key
+        case lesser
+        /// `level_id`, `seat_id`
+        case lesserKey
+    }
 
     private static let byName: [String: (column: Column, rank: Rank)] = {
         var all: [String: (column: Column, rank: Rank)] = [:]
@@ -82,6 +103,9 @@ enum Column: CaseIterable {
             for name in column.ambiguousNames.split(separator: " ") {
                 all[String(name)] = (column, .lesser)
             }
+            for name in column.databaseNames.split(separator: " ") {
+                all[String(name)] = (column, .derived)
+            }
             for name in column.names { all["\(name)"] = (column, .usual) }
         }
         return all
@@ -91,10 +115,24 @@ enum Column: CaseIterable {
     /// have a note (`Row (A to Z)`).
     static func named(by text: String) -> (column: Column, rank: Rank)? {
         let meanings = text.prefix { $0 != "(" }.split { "/|".contains($0) }.map {
-            byName[letters(of: String($0))]
+            let name = letters(of: String($0))
+            return byName[name] ?? derived(from: name)
         }
         guard meanings.allSatisfy({ $0?.column == meanings[0]?.column }) else { return nil }
         return meanings.compactMap(\.self).max { $0.rank < $1.rank }
+    }
+
+    /// Recognises a section, row or seat whose name has a database's prefix or suffix.
+    private static func derived(from name: String) -> (column: Column, rank: Rank)? {
+        for (stem, isKey) in NameAffixes.stems(of: name) {
+            guard let (column, rank) = byName[stem], [.section, .row, .seat].contains(column)
+            else { continue }
+            // `id_number` names no seat, but `seats.number` does.
+            if column == .seat, rank == .lesser, !name.hasPrefix("seat") { continue }
+            if rank == .lesser || isKey && column == .seat { return (column, .lesserKey) }
+            return (column, isKey ? .key : .derived)
+        }
+        return nil
     }
 
     static func isName(_ word: String, of column: Column) -> Bool {

@@ -11,7 +11,7 @@ struct DescribingColumns {
             .prefix(Self.columnsMax).map { DescribingColumn(at: $0, named: header.cells[$0]) }
     }
 
-    var notes: [String] { columns.flatMap(\.notes) }
+    var notes: [String] { columns.flatMap(\.allNotes) }
 
     /// The names of the columns in which wheelchair places were found.
     var used: [String] { columns.filter(\.hasMarked).map(\.name) }
@@ -39,18 +39,25 @@ private struct DescribingColumn {
 
     let name: String
     private(set) var hasMarked = false
-    private(set) var notes: [String] = []
+    private var notes: [String] = []
     private let index: Int
     private let subject: (trait: SeatTrait, isPlain: Bool)?
     private var losses: Set<String> = []
     /// The first value in each section, and in each row.
     private var firstValues: [[String]: String] = [:]
     private var mentions: [String: (trait: SeatTrait, isPlain: Bool)?] = [:]
+    private var varying: VaryingColumn
+
+    var allNotes: [String] {
+        guard notes.isEmpty, let loss = varying.loss else { return notes }
+        return ["\(name.excerpt) isn't read, so \(loss)"]
+    }
 
     init(at index: Int, named name: String) {
         self.index = index
         self.name = name.isEmpty ? "column \(index + 1)" : name
         subject = SeatTrait.mentioned(in: name)
+        varying = VaryingColumn(named: name)
     }
 
     mutating func read(_ line: TableLine, section: String, rows: [String], seats: Int) -> Bool {
@@ -90,6 +97,7 @@ private struct DescribingColumn {
     private mutating func compare(_ line: TableLine, section: String, rows: [String]) {
         let value = cell(of: line).look
         guard subject?.trait == .price else {
+            varying.read(value, section: section, row: rows.first ?? "")
             // A lone letter or digit may be part of a numbering.
             if value.count > 1, AccessibleWords.answer(value) == true {
                 note("these seats are sold like the others; a section sets them apart", line)

@@ -11,9 +11,7 @@ struct FileText {
         guard file.count <= PlanLimits.fileBytes else {
             throw PlanFaults("the file is larger than \(PlanLimits.fileBytes >> 20) MiB")
         }
-        if let format = Self.format(of: file) {
-            throw PlanFaults("this is \(format); save it as CSV and use that file")
-        }
+        try ForeignFormat.refuse(bySignature: file)
         if let text = file.decodedText {
             guard !String(decoding: text, as: UTF8.self).hasTooManyMarks else {
                 throw PlanFaults("the file has too many accents on one letter, or flags in a row")
@@ -49,16 +47,6 @@ struct FileText {
         while let last = bytes.last, last <= space || last == UInt8(ascii: "`") {
             bytes.removeLast()
         }
-    }
-
-    /// The format of a file that isn't a table, but that people mistake for one because a
-    /// spreadsheet opens it. Otherwise nil.
-    private static func format(of file: [UInt8]) -> String? {
-        if file.starts(with: [0x50, 0x4B, 3, 4]) {
-            return "a spreadsheet file or an archive"
-        }
-        if file.starts(with: [0xD0, 0xCF, 0x11, 0xE0]) { return "an old spreadsheet file" }
-        return file.starts(with: "%PDF".utf8) ? "a PDF" : nil
     }
 
     /// The characters of Windows-1252 where Latin-1 has control characters, from 80 to 9F (WHATWG

@@ -25,7 +25,8 @@ struct LoneNumbers {
 
     init(of header: TableHeader) {
         let name = header.columns[.seat].map { Column.letters(of: header.cells[$0]) } ?? ""
-        isOfLabels = ["number", "nummer", "no", "nr", "num", "label"].contains {
+        isOfLabels = ["number", "nummer", "no", "nr", "num", "nbr", "label", "id", "code"].contains
+        {
             name.hasSuffix($0) && Column.isName("\(name.dropLast($0.count))", of: .seat)
                 && !name.hasPrefix("seats")
         }

@@ -19,6 +19,7 @@ struct PlanBuilder {
 
     /// Added to the fault for a seat that appears twice.
     var repetitionAdvice = ""
+    var ignored = IgnoredMembers(besides: [])
     private(set) var faults: [PlanFault] = []
     private var sections: [Section] = []
     private var sectionIndexes: [String: Int] = [:]

@@ -14,9 +14,11 @@ package struct PlanFile: Sendable {
     }
 
     package let format: Format
-    package let plan: SeatingPlan
-    /// Notes for the user about anything that was left out or reinterpreted.
-    package let notes: [String]
+    package private(set) var plan: SeatingPlan
+    private let readingNotes: [String]
+
+    /// Notes for the user about anything that was left out or reinterpreted, or may sell badly.
+    package var notes: [String] { readingNotes + [plan.salesOrderNote].compactMap(\.self) }
 
     /// Reads a whole file. If anything can't be read, nothing is accepted.
     /// - Parameter drawingFault: says why the nodes would refuse a drawing's body, if they would.
@@ -24,9 +26,9 @@ package struct PlanFile: Sendable {
         let text = try FileText(bytes)
         let encoding = [text.note].compactMap(\.self)
         guard text.isJSON else {
-            let table = try TableReader.read(text.bytes)
+            let table = try Self.table(text.bytes)
             (format, plan) = (.table, table.plan)
-            notes = encoding + table.notes.map(\.lineForTerminal)
+            readingNotes = encoding + table.notes.map(\.lineForTerminal)
             return
         }
         let document = try Self.json(text.bytes)
@@ -35,14 +37,26 @@ package struct PlanFile: Sendable {
             $0["zones"] != nil
         }) {
             let read = try PretixReader.read(plan)
-            (format, self.plan, notes) = (.pretix, read.plan, encoding + read.notes)
+            (format, self.plan, readingNotes) = (.pretix, read.plan, encoding + read.notes)
         } else if document["sections"] != nil {
-            (format, plan, notes) = (.venue, try VenueReader.read(document), encoding)
+            let read = try VenueReader.read(document)
+            (format, plan, readingNotes) = (.venue, read.plan, encoding + read.notes)
             try plan.drawing?.check(as: plan.sections, fault: drawingFault)
         } else {
-            throw PlanFaults(
-                "this JSON is not a seating plan; it has neither \"zones\" nor \"sections\""
-            )
+            throw ForeignFormat.refusal(of: document)
+        }
+    }
+
+    /// Has "Best available" begin with these sections, given by id or name.
+    package mutating func sellFirst(_ sections: [String]) throws(PlanFaults) {
+        try plan.sellFirst(sections)
+    }
+
+    private static func table(
+        _ bytes: [UInt8]
+    ) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
+        do { return try TableReader.read(bytes) } catch {
+            throw ForeignFormat.refusal(ofText: bytes) ?? error
         }
     }
 

@@ -34,6 +34,8 @@ struct PretixReader {
         _ document: JSONValue
     ) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
         var reader = PretixReader()
+        reader.builder.ignored = IgnoredMembers(
+            besides: ["seat_guid", "uuid", "seat_number", "category"])
         let plan = JSONNode(document)
         for zone in reader.builder.elements("zones", of: plan) {
             guard !reader.builder.isFull else { break }
@@ -53,7 +55,7 @@ struct PretixReader {
         }
         var read = try reader.builder.plan(name: plan["name"]?.label)
         read.drawing = reader.drawing(of: rows, size: Position(plan["size"], "width", "height"))
-        return (read, reader.notes(isDrawn: read.drawing != nil))
+        return (read, reader.notes(isDrawn: read.drawing != nil) + reader.builder.ignored.notes)
     }
 
     /// The plan's own size grows, and everything moves, if something lies outside. Nil if the
@@ -125,6 +127,7 @@ struct PretixReader {
                         at: seat.place)
                     continue
                 }
+                builder.ignored.read(seat)
                 let category = seat["category"]?.label ?? ""
                 seats.append(
                     Seat(

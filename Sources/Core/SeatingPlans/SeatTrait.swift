@@ -13,22 +13,29 @@ enum SeatTrait: CaseIterable {
         case .view: "view restrict obstruct pillar sicht eingeschrankt saule visib"
         case .availability:
             "status avail unavail blocked reserv sold sale sellable bookable kill killed hold held "
-                + "house broken disabled active inactive gesperrt verkauf verfugbar bloqu"
+                + "house broken disabled active inactive gesperrt verkauf verfugbar bloqu "
+                + "enabled locked deleted removed hidden booked occupied taken forsale onsale"
         case .aisle: "aisle gang gangway gangplatz gap allee pasillo corridoio gangpad"
         case .price:
             "price pricing preis prix precio prezzo prijs cena cost tarif categ cat kateg kat pk "
-                + "class klasse band type typ seattype kind art platzart platzkateg"
+                + "class klasse band type typ kind art platzart platzkateg fee surcharge "
+                + "amount fare zuschlag"
         }
     }
 
     private static let allStems = allCases.map { ($0, $0.stems.split(separator: " ")) }
     private static let fillers = Set(
         ("is seat seats space spaces place places spot position bay user access platz fauteuil "
-            + "silla de sedia a").split(separator: " ").map(String.init))
+            + "silla de sedia a has flag").split(separator: " ").map(String.init))
 
     /// The trait that a text mentions, and whether the text says nothing else, such as "not".
     static func mentioned(in text: String) -> (trait: SeatTrait, isPlain: Bool)? {
-        let words = text.excerpt.split { !$0.isLetter }.map { Column.letters(of: String($0)) }
+        // PostgreSQL turns `isBlocked` into `isblocked`.
+        let words = text.plainWords.replacing(["wheel", "chair"], with: ["wheelchair"]).map {
+            word in
+            let prefix = ["is", "has", "seat"].first { word.hasPrefix($0) }?.count ?? 0
+            return word.count > prefix + 3 ? String(word.dropFirst(prefix)) : word
+        }
         // German joins its words.
         if words.contains(where: { $0.hasPrefix("rollstuhlbegleit") }) { return (.companion, true) }
         for (trait, stems) in allStems {

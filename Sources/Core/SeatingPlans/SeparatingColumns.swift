@@ -24,7 +24,8 @@ struct SeparatingColumns {
             guard !header.columns.values.contains(index), SeatTrait.mentioned(in: cell) == nil,
                 !Self.descriptions.contains(where: name.contains)
             else { continue }
-            columns.append((index, Self.placeNames.contains(name)))
+            let stems = NameAffixes.stems(of: name).map(\.stem) + [name]
+            columns.append((index, stems.contains(where: Self.placeNames.contains)))
         }
     }
 

@@ -22,6 +22,17 @@ struct TableHeader {
 
     var hasSections: Bool { columns[.section] != nil || columns[.sectionName] != nil }
 
+    /// Notes about rows and seats that may be named by a database's keys.
+    var notes: [String] {
+        [(Column.row, "Row"), (.seat, "Seat")].compactMap { column, name in
+            guard let cell = columns[column].map({ cells[$0] }),
+                [.key, .lesserKey].contains(Column.named(by: cell)?.rank)
+            else { return nil }
+            return "tickets show \(cell.excerpt) as the \(name.lowercased()); if the signs in the "
+                + "hall differ, add a column named \(name)"
+        }
+    }
+
     /// Whether the rows' column has its Czech or Slovak name.
     let isCzech: Bool
 
@@ -39,7 +50,7 @@ struct TableHeader {
                 // A single name may be a title. The header is then the line with more cells.
                 let count = Set(names.map(\.column)).count
                 let score = (count, count == 1 ? record.cells.count : 0)
-                if names.contains(where: { $0.rank != .lesser }), score > best?.score ?? (0, 0) {
+                if names.contains(where: { $0.rank < .lesser }), score > best?.score ?? (0, 0) {
                     best = (score, record, separator)
                 }
             }
@@ -101,16 +112,19 @@ struct TableHeader {
             let indexes = names.indices.filter {
                 names[$0]?.column == column && names[$0]?.rank == rank
             }
-            columns[column] = indexes[0]
+            // A `zone_id` beside a `section_id` is a price, or a group of sections.
+            let section = indexes.first { Column.letters(of: cells[$0]).contains("section") }
+            columns[column] = section ?? indexes[0]
             let advice =
                 "means the same as \"\(cells[indexes[0]].excerpt)\"; rename or remove one of them"
-            for index in indexes.dropFirst() where rank != .lesser {
+            for index in indexes.dropFirst() where rank < .derived {
                 faults.append(fault(cells[index], advice))
             }
         }
         // A Rang is a tier in German, but a row in French.
         let words = cells.map(Column.letters)
-        if columns[.row] == nil, let rang = words.firstIndex(of: "rang"), let seat = columns[.seat],
+        let hasRow = columns[.row].map { names[$0]?.rank != .key } ?? false
+        if !hasRow, let rang = words.firstIndex(of: "rang"), let seat = columns[.seat],
             ["place", "siege", "fauteuil", "numero"].contains(where: words[seat].hasPrefix)
         {
             columns[.row] = rang

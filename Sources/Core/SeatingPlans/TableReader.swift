@@ -61,7 +61,7 @@ struct TableReader {
         let used = describing.used
         let ignored = (header.unread + unnamed.names).filter { !used.contains($0) }
         if !ignored.isEmpty { notes.append("ignored columns: \(ignored.joined(separator: ", "))") }
-        notes += describing.notes
+        notes += header.notes + describing.notes
         if let note = loneNumbers.note { notes.append(note) }
         if !doubtfulLabels.isEmpty {
             let shown = doubtfulLabels.prefix(5).joined(separator: ", ")

@@ -2,8 +2,11 @@ import HTTPProtocol
 
 /// Reads a body of `POST /venues`, or a venue from the API's answer.
 enum VenueReader {
-    static func read(_ document: JSONValue) throws(PlanFaults) -> SeatingPlan {
+    static func read(_ document: JSONValue) throws(PlanFaults) -> (
+        plan: SeatingPlan, notes: [String]
+    ) {
         var builder = PlanBuilder()
+        builder.ignored = IgnoredMembers(besides: ["id", "name", "color", "accessible"])
         let venue = JSONNode(document)
         var ids: Set<String> = []
         for section in builder.elements("sections", of: venue) {
@@ -33,7 +36,7 @@ enum VenueReader {
         }
         var plan = try builder.plan(name: venue["name"]?.label)
         if let node = venue["drawing"] { plan.drawing = try PlanDrawing(node, of: plan.sections) }
-        return plan
+        return (plan, builder.ignored.notes)
     }
 }
 
@@ -41,7 +44,10 @@ extension PlanBuilder {
     fileprivate mutating func add(_ row: JSONNode, of section: SectionText) {
         requireKnown(["id", "seats"], of: row)
         guard let id = label("id", of: row) else { return }
-        guard let seats = row["seats"], let places = places(seats, row) else { return }
+        guard let seats = row["seats"] else {
+            return complain("the row has no \"seats\"", value: id, at: row.place)
+        }
+        guard let places = places(seats, row) else { return }
         guard places.seatCount > 0 else {
             return complain("the row has no seats", value: id, at: row.place)
         }
@@ -67,6 +73,10 @@ extension PlanBuilder {
                 places.appendAisle()
             } else if let label = (seat["id"] ?? seat).label {
                 let isAccessible = seat["accessible"]?.value == .boolean(true)
+                if let mark = seat["accessible"], !isAccessible, mark.value != .boolean(false) {
+                    complain("must be true or false", at: mark.place)
+                }
+                requireKnown(["id", "accessible"], of: seat)
                 places.append(LabelRun(label), isAccessible: isAccessible)
             } else {
                 complain(
@@ -81,6 +91,7 @@ extension PlanBuilder {
     /// Notes members that are probably misspelt, because the API refuses them, too.
     fileprivate mutating func requireKnown(_ names: [StaticString], of node: JSONNode) {
         guard case .object(let members) = node.value else { return }
+        ignored.read(node)
         for member in members where !names.contains(where: { "\($0)" == member.key }) {
             guard let name = similarName(to: member.key, among: names) else { continue }
             complain("\"\(member.key.excerpt)\" is unknown; use \"\(name)\"", at: node.place)

@@ -8,8 +8,9 @@ import SystemIO
 struct SeatFile {
     let name: String
     private let timeZone: String?
+    private let address: String?
     private let path: String
-    private let file: PlanFile
+    private var file: PlanFile
 
     /// Reports every invalid line before it throws.
     init(_ arguments: ParsedArguments) throws {
@@ -17,12 +18,14 @@ struct SeatFile {
         let bytes = try readFile(path == "-" ? "/dev/stdin" : path)
         do throws(PlanFaults) {
             file = try PlanFile(bytes)
+            try file.sellFirst(arguments.values("--first"))
         } catch {
             throw Self.failure(error, of: path, arguments.form)
         }
         name = arguments.value("--name") ?? file.plan.name ?? Self.name(of: path)
-        timeZone =
-            arguments.value("--time-zone") ?? (try? JSONValue(parsing: bytes))?["time_zone"]?.text
+        let document = try? JSONValue(parsing: bytes, dialect: .configuration)
+        timeZone = arguments.value("--time-zone") ?? document?["time_zone"]?.text
+        address = document?["address"]?.text
     }
 
     /// The file's name, without its folders and its extension.
@@ -52,12 +55,22 @@ struct SeatFile {
     /// One line for each value that was reinterpreted.
     var notes: String { file.notes.map { "note: \($0)\n" }.joined() }
 
+    /// Which seats go first, and how to change that.
+    var salesOrder: String {
+        let option = file.plan.sections.count > 1 ? "use --first SECTION, or " : ""
+        let advice = "For a venue with another order, \(option)reorder the file."
+        return file.plan.salesOrder.map { "\($0).\n\(advice)\n" } ?? ""
+    }
+
     /// The body of `POST /venues`.
     var body: [UInt8] {
         let body = file.plan.body(name: name)
-        guard let timeZone else { return body }
-        let zone = jsonBody { $0.field("time_zone", timeZone) }
-        return Self.joined(zone, body)
+        guard timeZone != nil || address != nil else { return body }
+        let place = jsonBody { place in
+            if let timeZone { place.field("time_zone", timeZone) }
+            if let address { place.field("address", address) }
+        }
+        return Self.joined(place, body)
     }
 
     /// The body with its `"drawing"`, if it has one. This is a file in the venue format.
@@ -114,6 +127,7 @@ struct SeatFile {
             "The file has a drawing, with every seat's position and \($0.shapeCount) "
                 + "\($0.shapeCount == 1 ? "shape" : "shapes").\n"
         }
-        return "\(name): \(summary)\n" + textTable(head, rows) + (drawing ?? "") + notes
+        return "\(name): \(summary)\n" + textTable(head, rows) + (drawing ?? "") + salesOrder
+            + notes
     }
 }

@@ -25,6 +25,8 @@ package enum VenueCommand {
           --name NAME        the venue's name; by default the plan's, or the file's
           --time-zone ZONE   such as Europe/Berlin. Buyers see the times of the venue's events in
                              this zone. With `edit`, `none` removes it
+          --first SECTION    `check`, `add`: "Best available" begins with this section. Repeat it
+                             for the next ones. The others keep the file's order
           --key WORD         `add`: create another venue from the same file
           --group N          `add`: the group that has the venue and its events, 0 by default
 
@@ -35,9 +37,12 @@ package enum VenueCommand {
             "venue", "check and add venues from a table of seats or a pretix plan",
             help: help,
             verbs: [
-                .init("check", ["FILE"], options: ["--name", "--time-zone"], check),
                 .init(
-                    "add", ["FILE"], options: ["--name", "--time-zone", "--key", "--group"], add),
+                    "check", ["FILE"], options: ["--name", "--time-zone"], repeatable: ["--first"],
+                    check),
+                .init(
+                    "add", ["FILE"], options: ["--name", "--time-zone", "--key", "--group"],
+                    repeatable: ["--first"], add),
                 .init("draw", ["VENUE", "FILE"], draw),
                 .init("edit", ["VENUE"], options: ["--name", "--time-zone"], edit),
                 .init("list", [], list),
@@ -47,14 +52,16 @@ package enum VenueCommand {
     private static func check(_ arguments: ParsedArguments) throws {
         let file = try SeatFile(arguments)
         switch arguments.form {
-        case .json: writeToStandardOutput(json: file.bodyWithDrawing)
+        case .json:
+            writeToStandardError(file.salesOrder + file.notes)
+            writeToStandardOutput(json: file.bodyWithDrawing)
         case .text: writeToStandardOutput(file.table)
         }
     }
 
     private static func add(_ arguments: ParsedArguments) throws {
         let file = try SeatFile(arguments)
-        writeToStandardError(file.notes)
+        writeToStandardError(file.salesOrder + file.notes)
         let client = try OrganizerClient(arguments)
         let group: UInt8? = try arguments.integer("--group")
         // A cluster without groups would ignore the parameter.

@@ -7,6 +7,7 @@ import { tooLarge } from "./faults.js";
 import { capacityText, plain, seatCountMax } from "./hall.js";
 import { hallFrom, seatCount } from "./reading.js";
 import { explain } from "./saving.js";
+import { sectionsOf } from "./writing.js";
 
 /** @typedef {import("./hall.js").Hall} Hall */
 
@@ -18,9 +19,25 @@ const entry = (label, input) => make("label.stacked", {}, make("span", {}, label
 const list = (look, texts) =>
   texts.length > 0 && make(`ul.${look}`, {}, texts.map((text) => make("li", {}, text)));
 
-/** @param {Hall} hall */
-const summary = (hall) => list("tally", hall.sections.map(({ key, name }) =>
-  `${name}: ${capacityText(hall.items.filter((item) => item.section === key))}`));
+/**
+ * The sections, in the order in which they are sold.
+ * @param {Hall} hall @param {(hall: Hall) => void} [reorder]
+ */
+function summary(hall, reorder) {
+  const [first, ...later] = sectionsOf(hall).filter(({ standing }) => !standing);
+  const lines = hall.sections.map((section) => {
+    const { key, name } = section, others = hall.sections.filter((one) => one !== section);
+    return make("li", {},
+      `${name}: ${capacityText(hall.items.filter((item) => item.section === key))}`,
+      reorder && later.some((one) => one.key === key) && Object.assign(
+        button("Sell first", () => reorder({ ...hall, sections: [section, ...others] })),
+        { ariaLabel: `Sell first: ${name}` }));
+  });
+  const rest = later.length ? ", and fills each section to its last row before the next" : "";
+  return make("div", {}, first && make("p", {}, `“Best available” begins with ${first.name}, row `
+    + `${first.rows[0].id}${rest}. You can’t change this order after saving.`),
+  make("ul.tally", {}, lines));
+}
 
 /**
  * Spreadsheets also save UTF-16 and Windows-1252.
@@ -48,7 +65,8 @@ export function showImport(parent, ask, group, board) {
   const result = make("div.result", { role: "status" });
   const pasted = make("textarea", { rows: 6, placeholder: example, oninput: () => offer() });
   const file = make("input", { type: "file", onchange: async () => {
-    if (file.files[0]) await read(await textOf(file.files[0]));
+    // The API refuses a text with NUL before it can name the file's format.
+    if (file.files[0]) await read((await textOf(file.files[0])).replaceAll("\0", "\x01"));
   } });
   // Without this, choosing the same file again after correcting it isn't a change.
   file.onclick = () => { file.value = ""; };
@@ -67,6 +85,16 @@ export function showImport(parent, ask, group, board) {
     next.textContent = hall ? "Use these seats" : "Read the table";
     fill(result, inside);
   }
+  /** @param {Hall} hall @param {string[]} notes */
+  function preview(hall, notes) {
+    const reorder = (/** @type {Hall} */ changed) => {
+      preview(changed, notes.filter((note) => !note.startsWith("in the file's order")));
+      next.focus({ preventScroll: true });
+    };
+    offer(hall, make("strong", {}, `Found ${capacityText(hall.items)}`), summary(hall, reorder),
+      list("remarks", notes), desk.hall.sections.length > 0
+        && make("p.aside", {}, "These seats replace your drawing. You can undo that."));
+  }
   /** @param {string} text */
   async function read(text) {
     if (!text.trim()) return offer(undefined, list("wrong", ["Paste a table or open a file."]));
@@ -80,10 +108,7 @@ export function showImport(parent, ask, group, board) {
       if (count > seatCountMax) {
         return offer(undefined, list("wrong", [`${tooLarge(count)} Use “holdfast venue add”.`]));
       }
-      const hall = hallFrom(venue, drawing, false);
-      offer(hall, make("strong", {}, `Found ${capacityText(hall.items)}`), summary(hall),
-        list("remarks", notes), desk.hall.sections.length > 0
-          && make("p.aside", {}, "These seats replace your drawing. You can undo that."));
+      preview(hallFrom(venue, drawing, false), notes);
     } catch (error) {
       if (asked !== round || !element.isConnected) return;
       /** @type {{message: string}[] | undefined} */

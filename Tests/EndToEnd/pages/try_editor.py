@@ -12,6 +12,7 @@ NO_DRAWING, CHANGED, UNREADABLE, DEAD_NODE = 404, 412, 422, 503
 MODEL_CHECKS = pathlib.Path(__file__).with_name("editor_model.js")
 TABLE = ("Section\tRow\tSeat\tAccessible\tStanding\n"
          "Stalls\tA,B\t1-4, aisle, 5-8\t1,2\t\nPit\t\t\t\t50")
+BLOCKS = "sectionId,Row,Seats\nLeft,A,1-4\nCentre,A,5-14\nRight,A,15-18"
 
 
 @contextlib.contextmanager
@@ -245,6 +246,25 @@ def test_a_table_is_imported_as_a_hall(browser, cluster):
         venue, _ = saved(page, cluster, "Table Club")
     expected = cluster.ask("POST", "/seating-plans", {"text": TABLE})["venue"]
     assert rows_of(venue) == rows_of(expected)
+
+
+def test_an_import_says_which_seats_go_first_and_lets_that_change(browser, cluster):
+    with editor(browser, cluster, refusals=[UNREADABLE], phone=True) as page:
+        press(page, "Import")
+        page.get_by_label("Or open a table").set_input_files(
+            {"name": "hall.png", "mimeType": "image/png", "buffer": page.screenshot()})
+        see(page, "this is a picture")
+        page.get_by_label("Paste a table").fill(BLOCKS)
+        press(page, "Read the table")
+        see(page, "begins with Left, row A")
+        see(page, "before it offers Centre")
+        press(page, "Sell first: Centre")
+        expect(page.locator(".remarks")).to_be_hidden()
+        see(page, "begins with Centre, row A")
+        press(page, "Use these seats")
+        name_and_save(page, "Three Blocks")
+        venue, _ = saved(page, cluster, "Three Blocks")
+    assert [section["id"] for section in venue["sections"]] == ["Centre", "Left", "Right"]
 
 
 def test_large_halls_are_edited_up_to_the_limit(browser, cluster):

@@ -1,0 +1,54 @@
+/// Says what a sale loses with an ignored column whose values differ within a section, although
+/// they mention no `SeatTrait`.
+struct VaryingColumn {
+    private static let losses: [(words: Set<String>, loss: String)] = [
+        (
+            ["rank", "ranking", "priority", "score", "quality", "best", "sort", "sortorder"],
+            "the first lines are sold first; sort the lines by this column to keep its order"
+        ),
+        (
+            ["entrance", "door", "gate", "eingang", "entree", "puerta", "ingresso", "ingang"],
+            "tickets name no entrance; make it a part of the section's name"
+        ),
+        (
+            ["x", "y", "posx", "posy", "xpos", "ypos", "position", "col"],
+            "seats are neighbours in the order of the lines; write aisle at each gap, and arrange "
+                + "the map in the hall editor"
+        ),
+    ]
+
+    /// The loss that the column's name stands for.
+    private let namedLoss: String?
+    private let mayNameParts: Bool
+    /// The first value in each row, by section.
+    private var values: [String: [String: String]] = [:]
+    private var variesInARow = false
+
+    init(named name: String) {
+        let words = name.plainWords
+        namedLoss = Self.losses.first { !$0.words.isDisjoint(with: words) }?.loss
+        mayNameParts = Set(words).isDisjoint(with: ["remark", "remarks", "created", "updated"])
+    }
+
+    mutating func read(_ value: String, section: String, row: String) {
+        guard !value.isEmpty, !variesInARow else { return }
+        if let first = values[section]?[row] {
+            variesInARow = first != value
+        } else {
+            values[section, default: [:]][row] = value
+        }
+    }
+
+    var loss: String? {
+        guard !variesInARow else { return namedLoss }
+        let divided = values.values.map(\.values).filter { Set($0).count > 1 }
+        guard namedLoss == nil else { return divided.isEmpty ? nil : namedLoss }
+        // If each row has its own number, that is a key.
+        let hasParts = divided.contains {
+            Set($0).count < $0.count || !$0.joined().contains(where: \.isNumber)
+        }
+        guard mayNameParts, hasParts else { return nil }
+        return "rows that differ in it are sold as one section; if they are different parts of "
+            + "the hall, tell them apart in a column named Section"
+    }
+}

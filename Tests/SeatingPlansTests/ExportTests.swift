@@ -1,0 +1,104 @@
+import API
+import SeatingPlans
+import Testing
+
+/// Files that databases and other programs have written.
+struct ExportTests {
+    @Test(
+        arguments: [
+            "sectionId,rowNumber,seatNumber", "SECTION_ID,ROW_ID,SEAT_ID", "sec,row,seat",
+            "section_code,row_code,seat_code", "fk_section,row_nbr,seat_nbr", "level_id,row,seat",
+            "venue_section_id,seats.row,seats.number", "id_zona,num_fila,numero_de_asiento",
+            "Bereichs-ID,Reihe,Platz", "vak_id,rijnummer,stoelnummer", "Seating area,Row,Seat",
+        ])
+    func columnsAreRecognisedAsDatabasesSpellThem(_ header: String) throws {
+        let lines = "\n1,FLOOR,A,1\n2,FLOOR,A,2\n3,GALLERY,C,1\n4,GALLERY,C,2"
+        #expect(try body("id,\(header)\(lines)") == body("id,Section,Row,Seat\(lines)"))
+    }
+
+    @Test(
+        arguments: [
+            "section_id,section,row,seat", "section_id,section_code,row,seat",
+            "row_id,section,row_label,seat", "seat_id,section,row,number",
+            "category,section_id,row,seat", "zone_id,section_id,row,seat", "row_id,Zone,Rang,Place",
+        ])
+    func theMoreCertainOfTwoColumnsIsRead(_ header: String) throws {
+        #expect(try body("\(header)\n7,S,A,1-2") == body("Section,Row,Seat\nS,A,1-2"))
+    }
+
+    @Test func keysThatServeAsSeatNumbersGetANote() throws {
+        #expect(try notes("row,seat_id\nA,1\nA,2").contains("tickets show seat_id"))
+    }
+
+    @Test(arguments: ["isAccessible", "ISACCESSIBLE", "hasWheelchairAccess", "ada_flag"])
+    func flagsMarkWheelchairPlaces(_ name: String) throws {
+        let lines = "\nA,1,1\nA,2,0"
+        #expect(try body("Row,Seat,\(name)\(lines)") == body("Row,Seat,Accessible\(lines)"))
+    }
+
+    @Test(
+        arguments: [
+            ("isBlocked", "0 1", "block them"), ("enabled", "1 0", "block them"),
+            ("hasRestrictedView", "0 1", "the view"), ("basePrice", "30 20", "own prices"),
+            ("Surcharge", "0 5", "own prices"), ("Location", "Stalls Balcony", "named Section"),
+            ("partId", "11 12", "named Section"), ("sortOrder", "2 1", "sort the lines"),
+            ("Entrance", "North South", "entrance"), ("posY", "10 20", "hall editor"),
+        ])
+    func anIgnoredColumnSaysWhatIsLost(_ name: String, _ values: String, _ advice: String) throws {
+        let value = values.split(separator: " ")
+        let text = "Row,Seat,\(name)\nA,1-4,\(value[0])\nB,1-4,\(value[0])\nC,1-4,\(value[1])"
+        #expect(try notes(text).contains(advice))
+    }
+
+    @Test func keysAndConstantsAreOnlyListed() throws {
+        let text = "id,uuid,venue,Row,Seat\n1,a1,Hall,A,1-4\n2,b2,Hall,B,1-4"
+        #expect(try notes(text) == "ignored columns: id, uuid, venue")
+    }
+
+    @Test func aCountBesideTheFirstSeatIsRefused() {
+        #expect(faults("row,seat,seatCount\nA,1,12").first?.contains("doesn't match") == true)
+    }
+
+    @Test(
+        arguments: [
+            (#"{"venueType": "MIXED", "subChart": {}}"#, "seats.io"),
+            (#"{"A-1": [{"labels": {}, "objectType": "seat"}]}"#, "seats.io"),
+            (#"{"type": "FeatureCollection", "features": []}"#, "GeoJSON"),
+            (#"[{"row": "A", "seat": 1}]"#, "list of seats"), (#"{"a": 1}"#, "JSON"),
+            ("<?xml version=\"1.0\"?>\n<svg/>", "SVG"), ("<!DOCTYPE html>", "web page"),
+            ("<?xml version=\"1.0\"?><seats/>", "XML"), ("‰PNG\r\n", "picture"),
+            ("  0\r\nSECTION\r\n  2\r\nHEADER", "CAD"), ("{\\rtf1", "RTF"), ("%PDF-1.7", "PDF"),
+            ("-- dump\nINSERT INTO seats (id,row,seat,x) VALUES", "SQL"),
+        ])
+    func aForeignFormatIsNamedWithWhatToBring(_ text: String, _ name: String) {
+        let fault = faults(text).joined()
+        #expect(fault.contains(name) && fault.contains("Section, Row and Seat"))
+    }
+
+    private func venue(row: String) -> String {
+        #"{"sections": [{"id": "S", "name": "S", "rows": [{"id": "A", "seats": ["1"]}, \#(row)]}]}"#
+    }
+
+    @Test(arguments: [#""chairs": ["1"]"#, #""seats": [{"id": "1", "accessible": "yes"}]"#])
+    func jsonThatWouldLoseARowOrAWheelchairPlaceIsRefused(_ members: String) {
+        #expect(faults(venue(row: #"{"id": "B", \#(members)}"#)).count == 1)
+    }
+
+    @Test func ignoredMembersOfJSONSayWhatIsLost() throws {
+        let row = #"{"id": "B", "seats": [{"id": "1", "blocked": true}]}"#
+        #expect(try notes(venue(row: row)).contains("block them"))
+    }
+
+    @Test(
+        arguments: [
+            ("Left Centre Right", "Centre"), ("Rechts Links Mitte", "Mitte"),
+            ("Balcony Stalls", "Stalls"), ("STALLS_REAR STALLS_FRONT", "STALLS_FRONT"),
+            ("Centre Left Right", nil), ("Stalls Balcony", nil), ("Left Right", nil),
+            ("Stalls-left Balcony-centre", nil),
+        ])
+    func aBetterSectionThatIsSoldLaterGetsANote(_ names: String, _ better: String?) throws {
+        let lines = names.split(separator: " ").map { "\n\($0),A,1-4" }.joined()
+        let notes = try notes("Section,Row,Seat" + lines)
+        #expect(better.map { notes.contains("before it offers \($0)") } ?? notes.isEmpty)
+    }
+}
