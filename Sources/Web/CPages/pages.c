@@ -17,530 +17,546 @@ static const unsigned char page_2[] = {
 };
 
 static const unsigned char page_3[] = {
-#embed "../buyer/choice.js"
+#embed "../buyer/browser.js"
 };
 
 static const unsigned char page_4[] = {
-#embed "../buyer/clock.js"
+#embed "../buyer/changes.js"
 };
 
 static const unsigned char page_5[] = {
-#embed "../buyer/colour.js"
+#embed "../buyer/choice.js"
 };
 
 static const unsigned char page_6[] = {
-#embed "../buyer/embed.js"
+#embed "../buyer/clock.js"
 };
 
 static const unsigned char page_7[] = {
-#embed "../buyer/event.js"
+#embed "../buyer/colour.js"
 };
 
 static const unsigned char page_8[] = {
-#embed "../buyer/first.js"
+#embed "../buyer/embed.js"
 };
 
 static const unsigned char page_9[] = {
-#embed "../buyer/frame.css"
+#embed "../buyer/event.js"
 };
 
 static const unsigned char page_10[] = {
-#embed "../buyer/frame.html"
+#embed "../buyer/first.js"
 };
 
 static const unsigned char page_11[] = {
-#embed "../buyer/frame.js"
+#embed "../buyer/frame.css"
 };
 
 static const unsigned char page_12[] = {
-#embed "../buyer/geometry.js"
+#embed "../buyer/frame.html"
 };
 
 static const unsigned char page_13[] = {
-#embed "../buyer/gestures.js"
+#embed "../buyer/frame.js"
 };
 
 static const unsigned char page_14[] = {
-#embed "../buyer/hall.js"
+#embed "../buyer/geometry.js"
 };
 
 static const unsigned char page_15[] = {
-#embed "../buyer/holder.js"
+#embed "../buyer/gestures.js"
 };
 
 static const unsigned char page_16[] = {
-#embed "../buyer/home.js"
+#embed "../buyer/hall.js"
 };
 
 static const unsigned char page_17[] = {
-#embed "../buyer/identity.js"
+#embed "../buyer/holder.js"
 };
 
 static const unsigned char page_18[] = {
-#embed "../buyer/index.html"
+#embed "../buyer/home.js"
 };
 
 static const unsigned char page_19[] = {
-#embed "../buyer/language.js"
+#embed "../buyer/identity.js"
 };
 
 static const unsigned char page_20[] = {
-#embed "../buyer/lettering.js"
+#embed "../buyer/index.html"
 };
 
 static const unsigned char page_21[] = {
-#embed "../buyer/list.js"
+#embed "../buyer/language.js"
 };
 
 static const unsigned char page_22[] = {
-#embed "../buyer/map.js"
+#embed "../buyer/lettering.js"
 };
 
 static const unsigned char page_23[] = {
-#embed "../buyer/memory.js"
+#embed "../buyer/list.js"
 };
 
 static const unsigned char page_24[] = {
-#embed "../buyer/offers.js"
+#embed "../buyer/map.js"
 };
 
 static const unsigned char page_25[] = {
-#embed "../buyer/offline.js"
+#embed "../buyer/memory.js"
 };
 
 static const unsigned char page_26[] = {
-#embed "../buyer/order.js"
+#embed "../buyer/news.js"
 };
 
 static const unsigned char page_27[] = {
-#embed "../buyer/orphans.js"
+#embed "../buyer/offers.js"
 };
 
 static const unsigned char page_28[] = {
-#embed "../buyer/paint.js"
+#embed "../buyer/offline.js"
 };
 
 static const unsigned char page_29[] = {
-#embed "../buyer/picker.js"
+#embed "../buyer/order.js"
 };
 
 static const unsigned char page_30[] = {
-#embed "../buyer/plan.js"
+#embed "../buyer/orphans.js"
 };
 
 static const unsigned char page_31[] = {
-#embed "../buyer/play.js"
+#embed "../buyer/paint.js"
 };
 
 static const unsigned char page_32[] = {
-#embed "../buyer/presale.js"
+#embed "../buyer/picker.js"
 };
 
 static const unsigned char page_33[] = {
-#embed "../buyer/progress.js"
+#embed "../buyer/plan.js"
 };
 
 static const unsigned char page_34[] = {
-#embed "../buyer/purchase.js"
+#embed "../buyer/play.js"
 };
 
 static const unsigned char page_35[] = {
-#embed "../buyer/qr.js"
+#embed "../buyer/presale.js"
 };
 
 static const unsigned char page_36[] = {
-#embed "../buyer/queue.js"
+#embed "../buyer/progress.js"
 };
 
 static const unsigned char page_37[] = {
-#embed "../buyer/reach.js"
+#embed "../buyer/purchase.js"
 };
 
 static const unsigned char page_38[] = {
-#embed "../buyer/resend.js"
+#embed "../buyer/qr.js"
 };
 
 static const unsigned char page_39[] = {
-#embed "../buyer/sale.js"
+#embed "../buyer/queue.js"
 };
 
 static const unsigned char page_40[] = {
-#embed "../buyer/seats.js"
+#embed "../buyer/reach.js"
 };
 
 static const unsigned char page_41[] = {
-#embed "../buyer/selection.js"
+#embed "../buyer/resend.js"
 };
 
 static const unsigned char page_42[] = {
-#embed "../buyer/shelf.js"
+#embed "../buyer/sale.js"
 };
 
 static const unsigned char page_43[] = {
-#embed "../buyer/shop.css"
+#embed "../buyer/seats.js"
 };
 
 static const unsigned char page_44[] = {
-#embed "../buyer/shop.js"
+#embed "../buyer/selection.js"
 };
 
 static const unsigned char page_45[] = {
-#embed "../buyer/strings.de.js"
+#embed "../buyer/shelf.js"
 };
 
 static const unsigned char page_46[] = {
-#embed "../buyer/strings.en.js"
+#embed "../buyer/shop.css"
 };
 
 static const unsigned char page_47[] = {
-#embed "../buyer/strings.es.js"
+#embed "../buyer/shop.js"
 };
 
 static const unsigned char page_48[] = {
-#embed "../buyer/strings.fr.js"
+#embed "../buyer/strings.de.js"
 };
 
 static const unsigned char page_49[] = {
-#embed "../buyer/strings.it.js"
+#embed "../buyer/strings.en.js"
 };
 
 static const unsigned char page_50[] = {
-#embed "../buyer/style.css"
+#embed "../buyer/strings.es.js"
 };
 
 static const unsigned char page_51[] = {
-#embed "../buyer/switcher.js"
+#embed "../buyer/strings.fr.js"
 };
 
 static const unsigned char page_52[] = {
-#embed "../buyer/ticket.js"
+#embed "../buyer/strings.it.js"
 };
 
 static const unsigned char page_53[] = {
-#embed "../buyer/trouble.js"
+#embed "../buyer/style.css"
 };
 
 static const unsigned char page_54[] = {
-#embed "../buyer/unpaid.js"
+#embed "../buyer/switcher.js"
 };
 
 static const unsigned char page_55[] = {
-#embed "../buyer/venue.js"
+#embed "../buyer/ticket.js"
 };
 
 static const unsigned char page_56[] = {
-#embed "../buyer/wish.js"
+#embed "../buyer/trouble.js"
 };
 
 static const unsigned char page_57[] = {
-#embed "../buyer/wishes.js"
+#embed "../buyer/unpaid.js"
 };
 
 static const unsigned char page_58[] = {
-#embed "../buyer/words.js"
+#embed "../buyer/venue.js"
 };
 
 static const unsigned char page_59[] = {
-#embed "../buyer/worker.js"
+#embed "../buyer/wish.js"
 };
 
 static const unsigned char page_60[] = {
-#embed "../common/address.js"
+#embed "../buyer/wishes.js"
 };
 
 static const unsigned char page_61[] = {
-#embed "../common/api.js"
+#embed "../buyer/words.js"
 };
 
 static const unsigned char page_62[] = {
-#embed "../common/commit.js"
+#embed "../buyer/worker.js"
 };
 
 static const unsigned char page_63[] = {
-#embed "../common/dom.js"
+#embed "../common/address.js"
 };
 
 static const unsigned char page_64[] = {
-#embed "../common/groups.js"
+#embed "../common/api.js"
 };
 
 static const unsigned char page_65[] = {
-#embed "../common/health.js"
+#embed "../common/commit.js"
 };
 
 static const unsigned char page_66[] = {
-#embed "../common/times.js"
+#embed "../common/dom.js"
 };
 
 static const unsigned char page_67[] = {
-#embed "../common/trial.js"
+#embed "../common/grouping.js"
 };
 
 static const unsigned char page_68[] = {
-#embed "../demo/earnest.svg"
+#embed "../common/groups.js"
 };
 
 static const unsigned char page_69[] = {
-#embed "../demo/ghosts.svg"
+#embed "../common/health.js"
 };
 
 static const unsigned char page_70[] = {
-#embed "../demo/logo.svg"
+#embed "../common/times.js"
 };
 
 static const unsigned char page_71[] = {
-#embed "../demo/snow-queen.svg"
+#embed "../common/trial.js"
 };
 
 static const unsigned char page_72[] = {
-#embed "../demo/tempest.svg"
+#embed "../demo/earnest.svg"
 };
 
 static const unsigned char page_73[] = {
-#embed "../demo/terms.txt"
+#embed "../demo/ghosts.svg"
 };
 
 static const unsigned char page_74[] = {
-#embed "../door/app.js"
+#embed "../demo/logo.svg"
 };
 
 static const unsigned char page_75[] = {
-#embed "../door/camera.js"
+#embed "../demo/snow-queen.svg"
 };
 
 static const unsigned char page_76[] = {
-#embed "../door/decoder.js"
+#embed "../demo/tempest.svg"
 };
 
 static const unsigned char page_77[] = {
-#embed "../door/entry.js"
+#embed "../demo/terms.txt"
 };
 
 static const unsigned char page_78[] = {
-#embed "../door/gate.js"
+#embed "../door/app.js"
 };
 
 static const unsigned char page_79[] = {
-#embed "../door/guests.js"
+#embed "../door/camera.js"
 };
 
 static const unsigned char page_80[] = {
-#embed "../door/index.html"
+#embed "../door/decoder.js"
 };
 
 static const unsigned char page_81[] = {
-#embed "../door/keyboard.js"
+#embed "../door/entry.js"
 };
 
 static const unsigned char page_82[] = {
-#embed "../door/party.js"
+#embed "../door/gate.js"
 };
 
 static const unsigned char page_83[] = {
-#embed "../door/scanner.js"
+#embed "../door/guests.js"
 };
 
 static const unsigned char page_84[] = {
-#embed "../door/session.js"
+#embed "../door/index.html"
 };
 
 static const unsigned char page_85[] = {
-#embed "../door/setup.js"
+#embed "../door/keyboard.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "../door/store.js"
+#embed "../door/party.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "../door/style.css"
+#embed "../door/scanner.js"
 };
 
 static const unsigned char page_88[] = {
-#embed "../door/sync.js"
+#embed "../door/session.js"
 };
 
 static const unsigned char page_89[] = {
-#embed "../door/verdict.js"
+#embed "../door/setup.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "../door/words.js"
+#embed "../door/store.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "../door/worker.js"
+#embed "../door/style.css"
 };
 
 static const unsigned char page_92[] = {
-#embed "../editor/board.js"
+#embed "../door/sync.js"
 };
 
 static const unsigned char page_93[] = {
-#embed "../editor/controls.js"
+#embed "../door/verdict.js"
 };
 
 static const unsigned char page_94[] = {
-#embed "../editor/desk.js"
+#embed "../door/words.js"
 };
 
 static const unsigned char page_95[] = {
-#embed "../editor/dialogs.js"
+#embed "../door/worker.js"
 };
 
 static const unsigned char page_96[] = {
-#embed "../editor/editor.js"
+#embed "../editor/board.js"
 };
 
 static const unsigned char page_97[] = {
-#embed "../editor/edits.js"
+#embed "../editor/controls.js"
 };
 
 static const unsigned char page_98[] = {
-#embed "../editor/faults.js"
+#embed "../editor/desk.js"
 };
 
 static const unsigned char page_99[] = {
-#embed "../editor/geometry.js"
+#embed "../editor/dialogs.js"
 };
 
 static const unsigned char page_100[] = {
-#embed "../editor/hall.js"
+#embed "../editor/editor.js"
 };
 
 static const unsigned char page_101[] = {
-#embed "../editor/handles.js"
+#embed "../editor/edits.js"
 };
 
 static const unsigned char page_102[] = {
-#embed "../editor/keys.js"
+#embed "../editor/faults.js"
 };
 
 static const unsigned char page_103[] = {
-#embed "../editor/layout.js"
+#embed "../editor/geometry.js"
 };
 
 static const unsigned char page_104[] = {
-#embed "../editor/numbering.js"
+#embed "../editor/hall.js"
 };
 
 static const unsigned char page_105[] = {
-#embed "../editor/paint.js"
+#embed "../editor/handles.js"
 };
 
 static const unsigned char page_106[] = {
-#embed "../editor/panel.js"
+#embed "../editor/keys.js"
 };
 
 static const unsigned char page_107[] = {
-#embed "../editor/parts.js"
+#embed "../editor/layout.js"
 };
 
 static const unsigned char page_108[] = {
-#embed "../editor/picking.js"
+#embed "../editor/numbering.js"
 };
 
 static const unsigned char page_109[] = {
-#embed "../editor/reading.js"
+#embed "../editor/paint.js"
 };
 
 static const unsigned char page_110[] = {
-#embed "../editor/saving.js"
+#embed "../editor/panel.js"
 };
 
 static const unsigned char page_111[] = {
-#embed "../editor/style.css"
+#embed "../editor/parts.js"
 };
 
 static const unsigned char page_112[] = {
-#embed "../editor/writing.js"
+#embed "../editor/picking.js"
 };
 
 static const unsigned char page_113[] = {
-#embed "../operator/app.js"
+#embed "../editor/reading.js"
 };
 
 static const unsigned char page_114[] = {
-#embed "../operator/ask.js"
+#embed "../editor/saving.js"
 };
 
 static const unsigned char page_115[] = {
-#embed "../operator/audit.js"
+#embed "../editor/style.css"
 };
 
 static const unsigned char page_116[] = {
-#embed "../operator/charts.js"
+#embed "../editor/writing.js"
 };
 
 static const unsigned char page_117[] = {
-#embed "../operator/crowd.js"
+#embed "../operator/app.js"
 };
 
 static const unsigned char page_118[] = {
-#embed "../operator/day.js"
+#embed "../operator/ask.js"
 };
 
 static const unsigned char page_119[] = {
-#embed "../operator/drill.js"
+#embed "../operator/audit.js"
 };
 
 static const unsigned char page_120[] = {
-#embed "../operator/event.js"
+#embed "../operator/charts.js"
 };
 
 static const unsigned char page_121[] = {
-#embed "../operator/group.js"
+#embed "../operator/crowd.js"
 };
 
 static const unsigned char page_122[] = {
-#embed "../operator/hall.js"
+#embed "../operator/day.js"
 };
 
 static const unsigned char page_123[] = {
-#embed "../operator/history.js"
+#embed "../operator/drill.js"
 };
 
 static const unsigned char page_124[] = {
-#embed "../operator/index.html"
+#embed "../operator/event.js"
 };
 
 static const unsigned char page_125[] = {
-#embed "../operator/live.js"
+#embed "../operator/group.js"
 };
 
 static const unsigned char page_126[] = {
-#embed "../operator/members.js"
+#embed "../operator/hall.js"
 };
 
 static const unsigned char page_127[] = {
-#embed "../operator/metrics.js"
+#embed "../operator/history.js"
 };
 
 static const unsigned char page_128[] = {
-#embed "../operator/minutes.js"
+#embed "../operator/index.html"
 };
 
 static const unsigned char page_129[] = {
-#embed "../operator/nodes.js"
+#embed "../operator/live.js"
 };
 
 static const unsigned char page_130[] = {
-#embed "../operator/overview.js"
+#embed "../operator/members.js"
 };
 
 static const unsigned char page_131[] = {
-#embed "../operator/queue.js"
+#embed "../operator/metrics.js"
 };
 
 static const unsigned char page_132[] = {
-#embed "../operator/rates.js"
+#embed "../operator/minutes.js"
 };
 
 static const unsigned char page_133[] = {
-#embed "../operator/runbook.js"
+#embed "../operator/nodes.js"
 };
 
 static const unsigned char page_134[] = {
+#embed "../operator/overview.js"
+};
+
+static const unsigned char page_135[] = {
+#embed "../operator/queue.js"
+};
+
+static const unsigned char page_136[] = {
+#embed "../operator/rates.js"
+};
+
+static const unsigned char page_137[] = {
+#embed "../operator/runbook.js"
+};
+
+static const unsigned char page_138[] = {
 #embed "../../Documentation/Operations/Runbook/Backups.md"
 ,
 #embed "../../Documentation/Operations/Runbook/Cluster.md"
@@ -564,307 +580,307 @@ static const unsigned char page_134[] = {
 #embed "../../Documentation/Operations/Runbook/Upgrade.md"
 };
 
-static const unsigned char page_135[] = {
+static const unsigned char page_139[] = {
 #embed "../operator/session.js"
 };
 
-static const unsigned char page_136[] = {
+static const unsigned char page_140[] = {
 #embed "../operator/strings.de.js"
 };
 
-static const unsigned char page_137[] = {
+static const unsigned char page_141[] = {
 #embed "../operator/strings.en.js"
 };
 
-static const unsigned char page_138[] = {
+static const unsigned char page_142[] = {
 #embed "../operator/style.css"
 };
 
-static const unsigned char page_139[] = {
+static const unsigned char page_143[] = {
 #embed "../operator/tally.js"
 };
 
-static const unsigned char page_140[] = {
+static const unsigned char page_144[] = {
 #embed "../operator/trial.js"
 };
 
-static const unsigned char page_141[] = {
+static const unsigned char page_145[] = {
 #embed "../operator/verdict.js"
 };
 
-static const unsigned char page_142[] = {
+static const unsigned char page_146[] = {
 #embed "../operator/watch.js"
 };
 
-static const unsigned char page_143[] = {
+static const unsigned char page_147[] = {
 #embed "../operator/words.js"
 };
 
-static const unsigned char page_144[] = {
+static const unsigned char page_148[] = {
 #embed "../organizer/admissions.js"
 };
 
-static const unsigned char page_145[] = {
+static const unsigned char page_149[] = {
 #embed "../organizer/allotments.js"
 };
 
-static const unsigned char page_146[] = {
+static const unsigned char page_150[] = {
 #embed "../organizer/amounts.js"
 };
 
-static const unsigned char page_147[] = {
+static const unsigned char page_151[] = {
 #embed "../organizer/app.js"
 };
 
-static const unsigned char page_148[] = {
+static const unsigned char page_152[] = {
 #embed "../organizer/basket.js"
 };
 
-static const unsigned char page_149[] = {
+static const unsigned char page_153[] = {
 #embed "../organizer/booking.js"
 };
 
-static const unsigned char page_150[] = {
+static const unsigned char page_154[] = {
 #embed "../organizer/cancel.js"
 };
 
-static const unsigned char page_151[] = {
+static const unsigned char page_155[] = {
 #embed "../organizer/cashiers.js"
 };
 
-static const unsigned char page_152[] = {
+static const unsigned char page_156[] = {
 #embed "../organizer/change.js"
 };
 
-static const unsigned char page_153[] = {
+static const unsigned char page_157[] = {
 #embed "../organizer/checkout.js"
 };
 
-static const unsigned char page_154[] = {
+static const unsigned char page_158[] = {
 #embed "../organizer/contacts.js"
 };
 
-static const unsigned char page_155[] = {
+static const unsigned char page_159[] = {
 #embed "../organizer/controls.js"
 };
 
-static const unsigned char page_156[] = {
+static const unsigned char page_160[] = {
 #embed "../organizer/corrections.js"
 };
 
-static const unsigned char page_157[] = {
+static const unsigned char page_161[] = {
 #embed "../organizer/counter.js"
 };
 
-static const unsigned char page_158[] = {
+static const unsigned char page_162[] = {
 #embed "../organizer/details.js"
 };
 
-static const unsigned char page_159[] = {
+static const unsigned char page_163[] = {
 #embed "../organizer/doubts.js"
 };
 
-static const unsigned char page_160[] = {
+static const unsigned char page_164[] = {
 #embed "../organizer/downloads.js"
 };
 
-static const unsigned char page_161[] = {
+static const unsigned char page_165[] = {
 #embed "../organizer/fields.js"
 };
 
-static const unsigned char page_162[] = {
+static const unsigned char page_166[] = {
 #embed "../organizer/figures.js"
 };
 
-static const unsigned char page_163[] = {
+static const unsigned char page_167[] = {
 #embed "../organizer/halls.js"
 };
 
-static const unsigned char page_164[] = {
+static const unsigned char page_168[] = {
 #embed "../organizer/holding.js"
 };
 
-static const unsigned char page_165[] = {
+static const unsigned char page_169[] = {
 #embed "../organizer/holds.js"
 };
 
-static const unsigned char page_166[] = {
+static const unsigned char page_170[] = {
 #embed "../organizer/index.html"
 };
 
-static const unsigned char page_167[] = {
+static const unsigned char page_171[] = {
 #embed "../organizer/ledger.js"
 };
 
-static const unsigned char page_168[] = {
+static const unsigned char page_172[] = {
 #embed "../organizer/lines.js"
 };
 
-static const unsigned char page_169[] = {
+static const unsigned char page_173[] = {
 #embed "../organizer/lists.js"
 };
 
-static const unsigned char page_170[] = {
+static const unsigned char page_174[] = {
 #embed "../organizer/newshow.js"
 };
 
-static const unsigned char page_171[] = {
+static const unsigned char page_175[] = {
 #embed "../organizer/order.js"
 };
 
-static const unsigned char page_172[] = {
+static const unsigned char page_176[] = {
 #embed "../organizer/orders.js"
 };
 
-static const unsigned char page_173[] = {
+static const unsigned char page_177[] = {
 #embed "../organizer/payouts.js"
 };
 
-static const unsigned char page_174[] = {
+static const unsigned char page_178[] = {
 #embed "../organizer/pictures.js"
 };
 
-static const unsigned char page_175[] = {
+static const unsigned char page_179[] = {
 #embed "../organizer/presales.js"
 };
 
-static const unsigned char page_176[] = {
+static const unsigned char page_180[] = {
 #embed "../organizer/prices.js"
 };
 
-static const unsigned char page_177[] = {
+static const unsigned char page_181[] = {
 #embed "../organizer/problems.js"
 };
 
-static const unsigned char page_178[] = {
+static const unsigned char page_182[] = {
 #embed "../organizer/queue.js"
 };
 
-static const unsigned char page_179[] = {
+static const unsigned char page_183[] = {
 #embed "../organizer/reseating.js"
 };
 
-static const unsigned char page_180[] = {
+static const unsigned char page_184[] = {
 #embed "../organizer/reservations.js"
 };
 
-static const unsigned char page_181[] = {
+static const unsigned char page_185[] = {
 #embed "../organizer/run.js"
 };
 
-static const unsigned char page_182[] = {
+static const unsigned char page_186[] = {
 #embed "../organizer/runchanges.js"
 };
 
-static const unsigned char page_183[] = {
+static const unsigned char page_187[] = {
 #embed "../organizer/runlists.js"
 };
 
-static const unsigned char page_184[] = {
+static const unsigned char page_188[] = {
 #embed "../organizer/sale.js"
 };
 
-static const unsigned char page_185[] = {
+static const unsigned char page_189[] = {
 #embed "../organizer/sales.js"
 };
 
-static const unsigned char page_186[] = {
+static const unsigned char page_190[] = {
 #embed "../organizer/saving.js"
 };
 
-static const unsigned char page_187[] = {
+static const unsigned char page_191[] = {
 #embed "../organizer/season.js"
 };
 
-static const unsigned char page_188[] = {
+static const unsigned char page_192[] = {
 #embed "../organizer/seating.js"
 };
 
-static const unsigned char page_189[] = {
+static const unsigned char page_193[] = {
 #embed "../organizer/session.js"
 };
 
-static const unsigned char page_190[] = {
+static const unsigned char page_194[] = {
 #embed "../organizer/shop.js"
 };
 
-static const unsigned char page_191[] = {
+static const unsigned char page_195[] = {
 #embed "../organizer/show.js"
 };
 
-static const unsigned char page_192[] = {
+static const unsigned char page_196[] = {
 #embed "../organizer/shows.js"
 };
 
-static const unsigned char page_193[] = {
+static const unsigned char page_197[] = {
 #embed "../organizer/signin.js"
 };
 
-static const unsigned char page_194[] = {
+static const unsigned char page_198[] = {
 #embed "../organizer/status.js"
 };
 
-static const unsigned char page_195[] = {
+static const unsigned char page_199[] = {
 #embed "../organizer/style.css"
 };
 
-static const unsigned char page_196[] = {
+static const unsigned char page_200[] = {
 #embed "../organizer/subscriptions.js"
 };
 
-static const unsigned char page_197[] = {
+static const unsigned char page_201[] = {
 #embed "../organizer/takings.js"
 };
 
-static const unsigned char page_198[] = {
+static const unsigned char page_202[] = {
 #embed "../organizer/ticks.js"
 };
 
-static const unsigned char page_199[] = {
+static const unsigned char page_203[] = {
 #embed "../organizer/till.js"
 };
 
-static const unsigned char page_200[] = {
+static const unsigned char page_204[] = {
 #embed "../organizer/types.js"
 };
 
-static const unsigned char page_201[] = {
+static const unsigned char page_205[] = {
 #embed "../organizer/unfinished.js"
 };
 
-static const unsigned char page_202[] = {
+static const unsigned char page_206[] = {
 #embed "../organizer/used.js"
 };
 
-static const unsigned char page_203[] = {
+static const unsigned char page_207[] = {
 #embed "../organizer/wishes.js"
 };
 
-static const unsigned char page_204[] = {
+static const unsigned char page_208[] = {
 #embed "../organizer/zones.js"
 };
 
-static const unsigned char page_205[] = {
+static const unsigned char page_209[] = {
 #embed "../payment/form.js"
 };
 
-static const unsigned char page_206[] = {
+static const unsigned char page_210[] = {
 #embed "../payment/own.js"
 };
 
-static const unsigned char page_207[] = {
+static const unsigned char page_211[] = {
 #embed "../payment/razorpay.js"
 };
 
-static const unsigned char page_208[] = {
+static const unsigned char page_212[] = {
 #embed "../payment/script.js"
 };
 
-static const unsigned char page_209[] = {
+static const unsigned char page_213[] = {
 #embed "../payment/simulated.js"
 };
 
-static const unsigned char page_210[] = {
+static const unsigned char page_214[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -872,214 +888,218 @@ static const struct holdfast_page pages[] = {
     {"buyer/about.js", page_0, sizeof page_0},
     {"buyer/app.js", page_1, sizeof page_1},
     {"buyer/basket.js", page_2, sizeof page_2},
-    {"buyer/choice.js", page_3, sizeof page_3},
-    {"buyer/clock.js", page_4, sizeof page_4},
-    {"buyer/colour.js", page_5, sizeof page_5},
-    {"buyer/embed.js", page_6, sizeof page_6},
-    {"buyer/event.js", page_7, sizeof page_7},
-    {"buyer/first.js", page_8, sizeof page_8},
-    {"buyer/frame.css", page_9, sizeof page_9},
-    {"buyer/frame.html", page_10, sizeof page_10},
-    {"buyer/frame.js", page_11, sizeof page_11},
-    {"buyer/geometry.js", page_12, sizeof page_12},
-    {"buyer/gestures.js", page_13, sizeof page_13},
-    {"buyer/hall.js", page_14, sizeof page_14},
-    {"buyer/holder.js", page_15, sizeof page_15},
-    {"buyer/home.js", page_16, sizeof page_16},
-    {"buyer/identity.js", page_17, sizeof page_17},
-    {"buyer/index.html", page_18, sizeof page_18},
-    {"buyer/language.js", page_19, sizeof page_19},
-    {"buyer/lettering.js", page_20, sizeof page_20},
-    {"buyer/list.js", page_21, sizeof page_21},
-    {"buyer/map.js", page_22, sizeof page_22},
-    {"buyer/memory.js", page_23, sizeof page_23},
-    {"buyer/offers.js", page_24, sizeof page_24},
-    {"buyer/offline.js", page_25, sizeof page_25},
-    {"buyer/order.js", page_26, sizeof page_26},
-    {"buyer/orphans.js", page_27, sizeof page_27},
-    {"buyer/paint.js", page_28, sizeof page_28},
-    {"buyer/picker.js", page_29, sizeof page_29},
-    {"buyer/plan.js", page_30, sizeof page_30},
-    {"buyer/play.js", page_31, sizeof page_31},
-    {"buyer/presale.js", page_32, sizeof page_32},
-    {"buyer/progress.js", page_33, sizeof page_33},
-    {"buyer/purchase.js", page_34, sizeof page_34},
-    {"buyer/qr.js", page_35, sizeof page_35},
-    {"buyer/queue.js", page_36, sizeof page_36},
-    {"buyer/reach.js", page_37, sizeof page_37},
-    {"buyer/resend.js", page_38, sizeof page_38},
-    {"buyer/sale.js", page_39, sizeof page_39},
-    {"buyer/seats.js", page_40, sizeof page_40},
-    {"buyer/selection.js", page_41, sizeof page_41},
-    {"buyer/shelf.js", page_42, sizeof page_42},
-    {"buyer/shop.css", page_43, sizeof page_43},
-    {"buyer/shop.js", page_44, sizeof page_44},
-    {"buyer/strings.de.js", page_45, sizeof page_45},
-    {"buyer/strings.en.js", page_46, sizeof page_46},
-    {"buyer/strings.es.js", page_47, sizeof page_47},
-    {"buyer/strings.fr.js", page_48, sizeof page_48},
-    {"buyer/strings.it.js", page_49, sizeof page_49},
-    {"buyer/style.css", page_50, sizeof page_50},
-    {"buyer/switcher.js", page_51, sizeof page_51},
-    {"buyer/ticket.js", page_52, sizeof page_52},
-    {"buyer/trouble.js", page_53, sizeof page_53},
-    {"buyer/unpaid.js", page_54, sizeof page_54},
-    {"buyer/venue.js", page_55, sizeof page_55},
-    {"buyer/wish.js", page_56, sizeof page_56},
-    {"buyer/wishes.js", page_57, sizeof page_57},
-    {"buyer/words.js", page_58, sizeof page_58},
-    {"buyer/worker.js", page_59, sizeof page_59},
-    {"common/address.js", page_60, sizeof page_60},
-    {"common/api.js", page_61, sizeof page_61},
-    {"common/commit.js", page_62, sizeof page_62},
-    {"common/dom.js", page_63, sizeof page_63},
-    {"common/groups.js", page_64, sizeof page_64},
-    {"common/health.js", page_65, sizeof page_65},
-    {"common/times.js", page_66, sizeof page_66},
-    {"common/trial.js", page_67, sizeof page_67},
-    {"demo/earnest.svg", page_68, sizeof page_68},
-    {"demo/ghosts.svg", page_69, sizeof page_69},
-    {"demo/logo.svg", page_70, sizeof page_70},
-    {"demo/snow-queen.svg", page_71, sizeof page_71},
-    {"demo/tempest.svg", page_72, sizeof page_72},
-    {"demo/terms.txt", page_73, sizeof page_73},
-    {"door/app.js", page_74, sizeof page_74},
-    {"door/camera.js", page_75, sizeof page_75},
-    {"door/decoder.js", page_76, sizeof page_76},
-    {"door/entry.js", page_77, sizeof page_77},
-    {"door/gate.js", page_78, sizeof page_78},
-    {"door/guests.js", page_79, sizeof page_79},
-    {"door/index.html", page_80, sizeof page_80},
-    {"door/keyboard.js", page_81, sizeof page_81},
-    {"door/party.js", page_82, sizeof page_82},
-    {"door/scanner.js", page_83, sizeof page_83},
-    {"door/session.js", page_84, sizeof page_84},
-    {"door/setup.js", page_85, sizeof page_85},
-    {"door/store.js", page_86, sizeof page_86},
-    {"door/style.css", page_87, sizeof page_87},
-    {"door/sync.js", page_88, sizeof page_88},
-    {"door/verdict.js", page_89, sizeof page_89},
-    {"door/words.js", page_90, sizeof page_90},
-    {"door/worker.js", page_91, sizeof page_91},
-    {"editor/board.js", page_92, sizeof page_92},
-    {"editor/controls.js", page_93, sizeof page_93},
-    {"editor/desk.js", page_94, sizeof page_94},
-    {"editor/dialogs.js", page_95, sizeof page_95},
-    {"editor/editor.js", page_96, sizeof page_96},
-    {"editor/edits.js", page_97, sizeof page_97},
-    {"editor/faults.js", page_98, sizeof page_98},
-    {"editor/geometry.js", page_99, sizeof page_99},
-    {"editor/hall.js", page_100, sizeof page_100},
-    {"editor/handles.js", page_101, sizeof page_101},
-    {"editor/keys.js", page_102, sizeof page_102},
-    {"editor/layout.js", page_103, sizeof page_103},
-    {"editor/numbering.js", page_104, sizeof page_104},
-    {"editor/paint.js", page_105, sizeof page_105},
-    {"editor/panel.js", page_106, sizeof page_106},
-    {"editor/parts.js", page_107, sizeof page_107},
-    {"editor/picking.js", page_108, sizeof page_108},
-    {"editor/reading.js", page_109, sizeof page_109},
-    {"editor/saving.js", page_110, sizeof page_110},
-    {"editor/style.css", page_111, sizeof page_111},
-    {"editor/writing.js", page_112, sizeof page_112},
-    {"operator/app.js", page_113, sizeof page_113},
-    {"operator/ask.js", page_114, sizeof page_114},
-    {"operator/audit.js", page_115, sizeof page_115},
-    {"operator/charts.js", page_116, sizeof page_116},
-    {"operator/crowd.js", page_117, sizeof page_117},
-    {"operator/day.js", page_118, sizeof page_118},
-    {"operator/drill.js", page_119, sizeof page_119},
-    {"operator/event.js", page_120, sizeof page_120},
-    {"operator/group.js", page_121, sizeof page_121},
-    {"operator/hall.js", page_122, sizeof page_122},
-    {"operator/history.js", page_123, sizeof page_123},
-    {"operator/index.html", page_124, sizeof page_124},
-    {"operator/live.js", page_125, sizeof page_125},
-    {"operator/members.js", page_126, sizeof page_126},
-    {"operator/metrics.js", page_127, sizeof page_127},
-    {"operator/minutes.js", page_128, sizeof page_128},
-    {"operator/nodes.js", page_129, sizeof page_129},
-    {"operator/overview.js", page_130, sizeof page_130},
-    {"operator/queue.js", page_131, sizeof page_131},
-    {"operator/rates.js", page_132, sizeof page_132},
-    {"operator/runbook.js", page_133, sizeof page_133},
-    {"operator/runbook.txt", page_134, sizeof page_134},
-    {"operator/session.js", page_135, sizeof page_135},
-    {"operator/strings.de.js", page_136, sizeof page_136},
-    {"operator/strings.en.js", page_137, sizeof page_137},
-    {"operator/style.css", page_138, sizeof page_138},
-    {"operator/tally.js", page_139, sizeof page_139},
-    {"operator/trial.js", page_140, sizeof page_140},
-    {"operator/verdict.js", page_141, sizeof page_141},
-    {"operator/watch.js", page_142, sizeof page_142},
-    {"operator/words.js", page_143, sizeof page_143},
-    {"organizer/admissions.js", page_144, sizeof page_144},
-    {"organizer/allotments.js", page_145, sizeof page_145},
-    {"organizer/amounts.js", page_146, sizeof page_146},
-    {"organizer/app.js", page_147, sizeof page_147},
-    {"organizer/basket.js", page_148, sizeof page_148},
-    {"organizer/booking.js", page_149, sizeof page_149},
-    {"organizer/cancel.js", page_150, sizeof page_150},
-    {"organizer/cashiers.js", page_151, sizeof page_151},
-    {"organizer/change.js", page_152, sizeof page_152},
-    {"organizer/checkout.js", page_153, sizeof page_153},
-    {"organizer/contacts.js", page_154, sizeof page_154},
-    {"organizer/controls.js", page_155, sizeof page_155},
-    {"organizer/corrections.js", page_156, sizeof page_156},
-    {"organizer/counter.js", page_157, sizeof page_157},
-    {"organizer/details.js", page_158, sizeof page_158},
-    {"organizer/doubts.js", page_159, sizeof page_159},
-    {"organizer/downloads.js", page_160, sizeof page_160},
-    {"organizer/fields.js", page_161, sizeof page_161},
-    {"organizer/figures.js", page_162, sizeof page_162},
-    {"organizer/halls.js", page_163, sizeof page_163},
-    {"organizer/holding.js", page_164, sizeof page_164},
-    {"organizer/holds.js", page_165, sizeof page_165},
-    {"organizer/index.html", page_166, sizeof page_166},
-    {"organizer/ledger.js", page_167, sizeof page_167},
-    {"organizer/lines.js", page_168, sizeof page_168},
-    {"organizer/lists.js", page_169, sizeof page_169},
-    {"organizer/newshow.js", page_170, sizeof page_170},
-    {"organizer/order.js", page_171, sizeof page_171},
-    {"organizer/orders.js", page_172, sizeof page_172},
-    {"organizer/payouts.js", page_173, sizeof page_173},
-    {"organizer/pictures.js", page_174, sizeof page_174},
-    {"organizer/presales.js", page_175, sizeof page_175},
-    {"organizer/prices.js", page_176, sizeof page_176},
-    {"organizer/problems.js", page_177, sizeof page_177},
-    {"organizer/queue.js", page_178, sizeof page_178},
-    {"organizer/reseating.js", page_179, sizeof page_179},
-    {"organizer/reservations.js", page_180, sizeof page_180},
-    {"organizer/run.js", page_181, sizeof page_181},
-    {"organizer/runchanges.js", page_182, sizeof page_182},
-    {"organizer/runlists.js", page_183, sizeof page_183},
-    {"organizer/sale.js", page_184, sizeof page_184},
-    {"organizer/sales.js", page_185, sizeof page_185},
-    {"organizer/saving.js", page_186, sizeof page_186},
-    {"organizer/season.js", page_187, sizeof page_187},
-    {"organizer/seating.js", page_188, sizeof page_188},
-    {"organizer/session.js", page_189, sizeof page_189},
-    {"organizer/shop.js", page_190, sizeof page_190},
-    {"organizer/show.js", page_191, sizeof page_191},
-    {"organizer/shows.js", page_192, sizeof page_192},
-    {"organizer/signin.js", page_193, sizeof page_193},
-    {"organizer/status.js", page_194, sizeof page_194},
-    {"organizer/style.css", page_195, sizeof page_195},
-    {"organizer/subscriptions.js", page_196, sizeof page_196},
-    {"organizer/takings.js", page_197, sizeof page_197},
-    {"organizer/ticks.js", page_198, sizeof page_198},
-    {"organizer/till.js", page_199, sizeof page_199},
-    {"organizer/types.js", page_200, sizeof page_200},
-    {"organizer/unfinished.js", page_201, sizeof page_201},
-    {"organizer/used.js", page_202, sizeof page_202},
-    {"organizer/wishes.js", page_203, sizeof page_203},
-    {"organizer/zones.js", page_204, sizeof page_204},
-    {"payment/form.js", page_205, sizeof page_205},
-    {"payment/own.js", page_206, sizeof page_206},
-    {"payment/razorpay.js", page_207, sizeof page_207},
-    {"payment/script.js", page_208, sizeof page_208},
-    {"payment/simulated.js", page_209, sizeof page_209},
-    {"payment/stripe.js", page_210, sizeof page_210},
+    {"buyer/browser.js", page_3, sizeof page_3},
+    {"buyer/changes.js", page_4, sizeof page_4},
+    {"buyer/choice.js", page_5, sizeof page_5},
+    {"buyer/clock.js", page_6, sizeof page_6},
+    {"buyer/colour.js", page_7, sizeof page_7},
+    {"buyer/embed.js", page_8, sizeof page_8},
+    {"buyer/event.js", page_9, sizeof page_9},
+    {"buyer/first.js", page_10, sizeof page_10},
+    {"buyer/frame.css", page_11, sizeof page_11},
+    {"buyer/frame.html", page_12, sizeof page_12},
+    {"buyer/frame.js", page_13, sizeof page_13},
+    {"buyer/geometry.js", page_14, sizeof page_14},
+    {"buyer/gestures.js", page_15, sizeof page_15},
+    {"buyer/hall.js", page_16, sizeof page_16},
+    {"buyer/holder.js", page_17, sizeof page_17},
+    {"buyer/home.js", page_18, sizeof page_18},
+    {"buyer/identity.js", page_19, sizeof page_19},
+    {"buyer/index.html", page_20, sizeof page_20},
+    {"buyer/language.js", page_21, sizeof page_21},
+    {"buyer/lettering.js", page_22, sizeof page_22},
+    {"buyer/list.js", page_23, sizeof page_23},
+    {"buyer/map.js", page_24, sizeof page_24},
+    {"buyer/memory.js", page_25, sizeof page_25},
+    {"buyer/news.js", page_26, sizeof page_26},
+    {"buyer/offers.js", page_27, sizeof page_27},
+    {"buyer/offline.js", page_28, sizeof page_28},
+    {"buyer/order.js", page_29, sizeof page_29},
+    {"buyer/orphans.js", page_30, sizeof page_30},
+    {"buyer/paint.js", page_31, sizeof page_31},
+    {"buyer/picker.js", page_32, sizeof page_32},
+    {"buyer/plan.js", page_33, sizeof page_33},
+    {"buyer/play.js", page_34, sizeof page_34},
+    {"buyer/presale.js", page_35, sizeof page_35},
+    {"buyer/progress.js", page_36, sizeof page_36},
+    {"buyer/purchase.js", page_37, sizeof page_37},
+    {"buyer/qr.js", page_38, sizeof page_38},
+    {"buyer/queue.js", page_39, sizeof page_39},
+    {"buyer/reach.js", page_40, sizeof page_40},
+    {"buyer/resend.js", page_41, sizeof page_41},
+    {"buyer/sale.js", page_42, sizeof page_42},
+    {"buyer/seats.js", page_43, sizeof page_43},
+    {"buyer/selection.js", page_44, sizeof page_44},
+    {"buyer/shelf.js", page_45, sizeof page_45},
+    {"buyer/shop.css", page_46, sizeof page_46},
+    {"buyer/shop.js", page_47, sizeof page_47},
+    {"buyer/strings.de.js", page_48, sizeof page_48},
+    {"buyer/strings.en.js", page_49, sizeof page_49},
+    {"buyer/strings.es.js", page_50, sizeof page_50},
+    {"buyer/strings.fr.js", page_51, sizeof page_51},
+    {"buyer/strings.it.js", page_52, sizeof page_52},
+    {"buyer/style.css", page_53, sizeof page_53},
+    {"buyer/switcher.js", page_54, sizeof page_54},
+    {"buyer/ticket.js", page_55, sizeof page_55},
+    {"buyer/trouble.js", page_56, sizeof page_56},
+    {"buyer/unpaid.js", page_57, sizeof page_57},
+    {"buyer/venue.js", page_58, sizeof page_58},
+    {"buyer/wish.js", page_59, sizeof page_59},
+    {"buyer/wishes.js", page_60, sizeof page_60},
+    {"buyer/words.js", page_61, sizeof page_61},
+    {"buyer/worker.js", page_62, sizeof page_62},
+    {"common/address.js", page_63, sizeof page_63},
+    {"common/api.js", page_64, sizeof page_64},
+    {"common/commit.js", page_65, sizeof page_65},
+    {"common/dom.js", page_66, sizeof page_66},
+    {"common/grouping.js", page_67, sizeof page_67},
+    {"common/groups.js", page_68, sizeof page_68},
+    {"common/health.js", page_69, sizeof page_69},
+    {"common/times.js", page_70, sizeof page_70},
+    {"common/trial.js", page_71, sizeof page_71},
+    {"demo/earnest.svg", page_72, sizeof page_72},
+    {"demo/ghosts.svg", page_73, sizeof page_73},
+    {"demo/logo.svg", page_74, sizeof page_74},
+    {"demo/snow-queen.svg", page_75, sizeof page_75},
+    {"demo/tempest.svg", page_76, sizeof page_76},
+    {"demo/terms.txt", page_77, sizeof page_77},
+    {"door/app.js", page_78, sizeof page_78},
+    {"door/camera.js", page_79, sizeof page_79},
+    {"door/decoder.js", page_80, sizeof page_80},
+    {"door/entry.js", page_81, sizeof page_81},
+    {"door/gate.js", page_82, sizeof page_82},
+    {"door/guests.js", page_83, sizeof page_83},
+    {"door/index.html", page_84, sizeof page_84},
+    {"door/keyboard.js", page_85, sizeof page_85},
+    {"door/party.js", page_86, sizeof page_86},
+    {"door/scanner.js", page_87, sizeof page_87},
+    {"door/session.js", page_88, sizeof page_88},
+    {"door/setup.js", page_89, sizeof page_89},
+    {"door/store.js", page_90, sizeof page_90},
+    {"door/style.css", page_91, sizeof page_91},
+    {"door/sync.js", page_92, sizeof page_92},
+    {"door/verdict.js", page_93, sizeof page_93},
+    {"door/words.js", page_94, sizeof page_94},
+    {"door/worker.js", page_95, sizeof page_95},
+    {"editor/board.js", page_96, sizeof page_96},
+    {"editor/controls.js", page_97, sizeof page_97},
+    {"editor/desk.js", page_98, sizeof page_98},
+    {"editor/dialogs.js", page_99, sizeof page_99},
+    {"editor/editor.js", page_100, sizeof page_100},
+    {"editor/edits.js", page_101, sizeof page_101},
+    {"editor/faults.js", page_102, sizeof page_102},
+    {"editor/geometry.js", page_103, sizeof page_103},
+    {"editor/hall.js", page_104, sizeof page_104},
+    {"editor/handles.js", page_105, sizeof page_105},
+    {"editor/keys.js", page_106, sizeof page_106},
+    {"editor/layout.js", page_107, sizeof page_107},
+    {"editor/numbering.js", page_108, sizeof page_108},
+    {"editor/paint.js", page_109, sizeof page_109},
+    {"editor/panel.js", page_110, sizeof page_110},
+    {"editor/parts.js", page_111, sizeof page_111},
+    {"editor/picking.js", page_112, sizeof page_112},
+    {"editor/reading.js", page_113, sizeof page_113},
+    {"editor/saving.js", page_114, sizeof page_114},
+    {"editor/style.css", page_115, sizeof page_115},
+    {"editor/writing.js", page_116, sizeof page_116},
+    {"operator/app.js", page_117, sizeof page_117},
+    {"operator/ask.js", page_118, sizeof page_118},
+    {"operator/audit.js", page_119, sizeof page_119},
+    {"operator/charts.js", page_120, sizeof page_120},
+    {"operator/crowd.js", page_121, sizeof page_121},
+    {"operator/day.js", page_122, sizeof page_122},
+    {"operator/drill.js", page_123, sizeof page_123},
+    {"operator/event.js", page_124, sizeof page_124},
+    {"operator/group.js", page_125, sizeof page_125},
+    {"operator/hall.js", page_126, sizeof page_126},
+    {"operator/history.js", page_127, sizeof page_127},
+    {"operator/index.html", page_128, sizeof page_128},
+    {"operator/live.js", page_129, sizeof page_129},
+    {"operator/members.js", page_130, sizeof page_130},
+    {"operator/metrics.js", page_131, sizeof page_131},
+    {"operator/minutes.js", page_132, sizeof page_132},
+    {"operator/nodes.js", page_133, sizeof page_133},
+    {"operator/overview.js", page_134, sizeof page_134},
+    {"operator/queue.js", page_135, sizeof page_135},
+    {"operator/rates.js", page_136, sizeof page_136},
+    {"operator/runbook.js", page_137, sizeof page_137},
+    {"operator/runbook.txt", page_138, sizeof page_138},
+    {"operator/session.js", page_139, sizeof page_139},
+    {"operator/strings.de.js", page_140, sizeof page_140},
+    {"operator/strings.en.js", page_141, sizeof page_141},
+    {"operator/style.css", page_142, sizeof page_142},
+    {"operator/tally.js", page_143, sizeof page_143},
+    {"operator/trial.js", page_144, sizeof page_144},
+    {"operator/verdict.js", page_145, sizeof page_145},
+    {"operator/watch.js", page_146, sizeof page_146},
+    {"operator/words.js", page_147, sizeof page_147},
+    {"organizer/admissions.js", page_148, sizeof page_148},
+    {"organizer/allotments.js", page_149, sizeof page_149},
+    {"organizer/amounts.js", page_150, sizeof page_150},
+    {"organizer/app.js", page_151, sizeof page_151},
+    {"organizer/basket.js", page_152, sizeof page_152},
+    {"organizer/booking.js", page_153, sizeof page_153},
+    {"organizer/cancel.js", page_154, sizeof page_154},
+    {"organizer/cashiers.js", page_155, sizeof page_155},
+    {"organizer/change.js", page_156, sizeof page_156},
+    {"organizer/checkout.js", page_157, sizeof page_157},
+    {"organizer/contacts.js", page_158, sizeof page_158},
+    {"organizer/controls.js", page_159, sizeof page_159},
+    {"organizer/corrections.js", page_160, sizeof page_160},
+    {"organizer/counter.js", page_161, sizeof page_161},
+    {"organizer/details.js", page_162, sizeof page_162},
+    {"organizer/doubts.js", page_163, sizeof page_163},
+    {"organizer/downloads.js", page_164, sizeof page_164},
+    {"organizer/fields.js", page_165, sizeof page_165},
+    {"organizer/figures.js", page_166, sizeof page_166},
+    {"organizer/halls.js", page_167, sizeof page_167},
+    {"organizer/holding.js", page_168, sizeof page_168},
+    {"organizer/holds.js", page_169, sizeof page_169},
+    {"organizer/index.html", page_170, sizeof page_170},
+    {"organizer/ledger.js", page_171, sizeof page_171},
+    {"organizer/lines.js", page_172, sizeof page_172},
+    {"organizer/lists.js", page_173, sizeof page_173},
+    {"organizer/newshow.js", page_174, sizeof page_174},
+    {"organizer/order.js", page_175, sizeof page_175},
+    {"organizer/orders.js", page_176, sizeof page_176},
+    {"organizer/payouts.js", page_177, sizeof page_177},
+    {"organizer/pictures.js", page_178, sizeof page_178},
+    {"organizer/presales.js", page_179, sizeof page_179},
+    {"organizer/prices.js", page_180, sizeof page_180},
+    {"organizer/problems.js", page_181, sizeof page_181},
+    {"organizer/queue.js", page_182, sizeof page_182},
+    {"organizer/reseating.js", page_183, sizeof page_183},
+    {"organizer/reservations.js", page_184, sizeof page_184},
+    {"organizer/run.js", page_185, sizeof page_185},
+    {"organizer/runchanges.js", page_186, sizeof page_186},
+    {"organizer/runlists.js", page_187, sizeof page_187},
+    {"organizer/sale.js", page_188, sizeof page_188},
+    {"organizer/sales.js", page_189, sizeof page_189},
+    {"organizer/saving.js", page_190, sizeof page_190},
+    {"organizer/season.js", page_191, sizeof page_191},
+    {"organizer/seating.js", page_192, sizeof page_192},
+    {"organizer/session.js", page_193, sizeof page_193},
+    {"organizer/shop.js", page_194, sizeof page_194},
+    {"organizer/show.js", page_195, sizeof page_195},
+    {"organizer/shows.js", page_196, sizeof page_196},
+    {"organizer/signin.js", page_197, sizeof page_197},
+    {"organizer/status.js", page_198, sizeof page_198},
+    {"organizer/style.css", page_199, sizeof page_199},
+    {"organizer/subscriptions.js", page_200, sizeof page_200},
+    {"organizer/takings.js", page_201, sizeof page_201},
+    {"organizer/ticks.js", page_202, sizeof page_202},
+    {"organizer/till.js", page_203, sizeof page_203},
+    {"organizer/types.js", page_204, sizeof page_204},
+    {"organizer/unfinished.js", page_205, sizeof page_205},
+    {"organizer/used.js", page_206, sizeof page_206},
+    {"organizer/wishes.js", page_207, sizeof page_207},
+    {"organizer/zones.js", page_208, sizeof page_208},
+    {"payment/form.js", page_209, sizeof page_209},
+    {"payment/own.js", page_210, sizeof page_210},
+    {"payment/razorpay.js", page_211, sizeof page_211},
+    {"payment/script.js", page_212, sizeof page_212},
+    {"payment/simulated.js", page_213, sizeof page_213},
+    {"payment/stripe.js", page_214, sizeof page_214},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -1,8 +1,9 @@
 // A basket: seats that are held, the time that is left, and the payment.
 import { Refusal } from "../common/api.js";
 import { PaymentForm } from "../payment/form.js";
+import { isMoved } from "./changes.js";
 import { countdown, everySecond, secondsUntil } from "./clock.js";
-import { announce, fill, make } from "../common/dom.js";
+import { announce, fill, make, onEnter } from "../common/dom.js";
 import { HolderForm } from "./holder.js";
 import { catchUp } from "./memory.js";
 import { asking, givenUp, waiting } from "./progress.js";
@@ -20,6 +21,7 @@ const spokenSeconds = [300, 120, 60];
 export class Basket {
   element = make("section.card.basket");
   #heading = make("h2", { tabIndex: -1, id: "basket" }, words.basket);
+  #when = make("p.when");
   #timeLabel = make("span");
   #time = make("strong.time", { role: "timer" });
   #alert = alertBox();
@@ -34,13 +36,20 @@ export class Basket {
   /** Ticket types that the buyer has chosen and the server has yet to confirm, by seat. */
   #wantedTypes = new Map();
 
-  /** Calls `changed()` when it has other seats, `ended(isLapsed)` when it has none. */
-  constructor(purchase, hold, { event, venue, shop, signal }, { changed, ended }) {
-    Object.assign(this, { purchase, hold, event, venue, shop, changed, ended });
+  /**
+   * Calls `changed()` when it has other seats, `ended(isLapsed)` when it has none. It awaits
+   * `readEvent()` before a payment.
+   */
+  constructor(purchase, hold, { event, venue, shop, signal }, { changed, ended, readEvent }) {
+    Object.assign(this, { purchase, hold, venue, shop, changed, ended, readEvent });
+    this.setEvent(event);
     this.#form = new PaymentForm(event.event_id);
     this.#holder = new HolderForm(event.event_id, undefined, shop.email_required);
-    this.element.append(this.#heading, make("p.when", {}, shortTime(event)), this.#clock,
+    this.element.append(this.#heading, this.#when, this.#clock,
       this.#above, this.#holder.element, this.#form.element, this.#alert.box, this.#below);
+    // Enter leads on to the provider's form or to the button, because only the button may pay.
+    onEnter(this.element, () => this.#holder.check()
+      && this.element.querySelector(".form:not([hidden]) iframe, #pay")?.focus());
     signal.addEventListener("abort", () => this.close());
     everySecond(() => this.#tick(), this.#closing.signal);
     // The page was reloaded during the payment, or the buyer comes back from his bank.
@@ -55,6 +64,11 @@ export class Basket {
   /** The buyer won't approve the payment, and the basket only waits for its end. */
   get isGivenUp() {
     return Boolean(this.purchase.isGivenUp);
+  }
+
+  setEvent(event) {
+    this.event = event;
+    this.#when.textContent = shortTime(event);
   }
 
   take(hold) {
@@ -227,12 +241,13 @@ export class Basket {
     // The button doesn't show the new total yet.
     if (this.#wantedTypes.size > 0) return;
     if (!this.#holder.check()) return;
-    const holder = this.#holder.change();
+    const holder = this.#holder.change(), agreed = this.event;
     this.#isPaying = true;
     let token;
     try {
       token = await this.#form.token();
-      await checkConnection(this.purchase);
+      await Promise.all([checkConnection(this.purchase), this.readEvent()]);
+      if (isMoved(agreed, this.event)) throw new Explained(words.checkNewDate);
       if (holder !== undefined) this.hold = await setHolder(this.purchase, holder);
       this.#holder.forgetDraft();
     } catch (error) {

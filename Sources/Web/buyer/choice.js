@@ -3,7 +3,7 @@ import { announce, fill, make } from "../common/dom.js";
 import { choiceOf, keepChoice } from "./memory.js";
 import { sideBySide } from "./offers.js";
 import { shifted } from "./orphans.js";
-import { free, nearest } from "./seats.js";
+import { free, held, nearest } from "./seats.js";
 import { alertBox, button } from "./trouble.js";
 import { alone, priceText, words } from "./words.js";
 
@@ -28,6 +28,8 @@ export class Choice {
   #isShiftDeclined = false;
   /** @type {number[] | undefined} the selection that the buyer has given up for a shift */
   #beforeShift;
+  /** The seats of a basket that has run out, for as long as the map still shows them as held. */
+  #lapsed = [];
 
   /** Calls `hold(numbers)` for what is wanted, `changed()` when it is other seats. */
   constructor(scene, event, hold, changed) {
@@ -57,6 +59,19 @@ export class Choice {
     this.scene.chosen.clear();
     for (const seat of seats) this.scene.chosen.add(seat);
     this.#forgetTrouble();
+  }
+
+  /** Selects the seats of a basket that has run out. */
+  resume(seats) {
+    this.set(seats);
+    this.#lapsed = seats;
+  }
+
+  /** The selected seats that the map shows as taken. */
+  findTaken() {
+    const { chosen, seats: { states } } = this.scene;
+    this.#lapsed = this.#lapsed.filter((seat) => states[seat] === held);
+    return [...chosen].filter((seat) => states[seat] !== free && !this.#lapsed.includes(seat));
   }
 
   #forgetTrouble() {
@@ -105,7 +120,6 @@ export class Choice {
         : group ? words.sideBySide(group.length) : words.nearestApart;
     fill(this.#offer, make("p", {}, offer));
     this.changed();
-    document.getElementById("hold")?.focus();
   }
 
   #priceOf(seats) {

@@ -6,6 +6,7 @@ import { billing } from "./about.js";
 import { countdown, everySecond, learnTime, secondsUntil, serverTime } from "./clock.js";
 import { fill, make } from "../common/dom.js";
 import { hasToken } from "./identity.js";
+import { showNews } from "./news.js";
 import { otherDates, playOf } from "./play.js";
 import { codeForm, keepCode, linkedPresale } from "./presale.js";
 import { Sale } from "./sale.js";
@@ -41,19 +42,35 @@ export async function show(main, id, signal) {
   const presale = linkedPresale();
   // A presale may begin before the public sale, and only its holds tell when.
   if (presale) event.on_sale_at = null;
-  const sale = new Sale(event, signal);
+  const sale = new Sale(event, signal, () => tell());
   const view = make("div.sale", {}, sale.side, sale.hall);
   const when = make("p");
-  let shown;
+  const tellNews = showNews(id, signal);
+  let shown, top = billing(event, when, sale.place);
+  const showEvent = (now) => {
+    if (shown && ["name", "image_url", "description"].some((key) => shown[key] !== now[key])) {
+      const old = top;
+      top = billing(now, when, sale.place);
+      old.replaceWith(top);
+      document.title = now.name;
+    }
+    when.textContent = showTime(now);
+    tellNews(now);
+    shown = now;
+  };
   const tell = () => {
-    if (shown !== sale.event) when.textContent = showTime(sale.event);
-    shown = sale.event;
+    if (shown !== sale.event) showEvent(sale.event);
     // The page's clock may be a second ahead, and a buyer who is told to go on mustn't be refused.
     const state = saleState(sale.event, serverTime() - 1_000);
     const text = state === "onSale" ? "" : state === "coming" ? onSaleFrom(sale.event)
       : words[state];
-    if (reason.textContent !== text) reason.textContent = text;
     notice.hidden = !text;
+    if (reason.textContent !== text) {
+      reason.textContent = text;
+      // A basket can still be paid, unless the event is cancelled.
+      const mayPay = state !== "cancelled" && view.querySelector(".basket");
+      if (!mayPay) notice.scrollIntoView({ block: "nearest" });
+    }
     const seconds = state === "coming" ? secondsUntil(sale.event.on_sale_at) : 0;
     time.textContent = seconds > 0 && seconds < 3_600
       ? `${words.beginsIn} ${countdown(seconds)}.` : "";
@@ -68,8 +85,7 @@ export async function show(main, id, signal) {
   // Before the sale and in a waiting room, the code is the only way to seats.
   const isCodeFirst = event.waiting_room || saleState(event, serverTime()) === "coming";
   const code = !presale && !view.matches(".over") && codeForm(id, playOf(event));
-  fill(main, unpaidBaskets(signal, (one) => one.event === id).element,
-    billing(event, when, sale.place),
+  fill(main, unpaidBaskets(signal, (one) => one.event === id).element, top,
     presale && make("p.note", {}, words.presale(presale.allotment)), notice, isCodeFirst && code,
     view);
   // Without a token, a closed sale refuses the question, and holds too.

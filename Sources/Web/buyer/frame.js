@@ -3,6 +3,7 @@
 import { call, everyCall, Refusal } from "../common/api.js";
 import { fill, make, write } from "../common/dom.js";
 import { areReadsOpen, isOpenSale } from "../common/settings.js";
+import { changeNotice, isRepriced } from "./changes.js";
 import { everySecond, learnTime, serverTime } from "./clock.js";
 import { Hall } from "./hall.js";
 import { loadDrawing } from "./plan.js";
@@ -28,6 +29,7 @@ const retryMs = 5_000;
 const { port1: port, port2: elementsPort } = new MessageChannel();
 const report = (/** @type {Report} */ message) => port.postMessage(message);
 const view = make("div.embedded");
+const news = changeNotice();
 const [arrival] = /** @type {PerformanceNavigationTiming[]} */ (
   performance.getEntriesByType("navigation"));
 const sharesOneConnection = /^h[23]/.test(arrival?.nextHopProtocol);
@@ -99,6 +101,7 @@ function show(scene, signal) {
   const place = make("section.hall"), notice = make("p.note", { role: "status" });
   const own = selection = new SeatSelection(scene, (summary) => {
     settings.selected = summary.seat_ids;
+    scene.seats.watchesEvent = scene.chosen.size + scene.mine.size > 0;
     hall.redraw(scene.mine.size > 0);
     report({ selection: { ...summary, allotment }, serial: settings.serial });
   }, signal);
@@ -115,16 +118,23 @@ function show(scene, signal) {
     place.hidden = ["cancelled", "ended", "past"].includes(state);
     own.setClosed(place.hidden);
   };
-  fill(view, notice, place, own.element);
+  fill(view, news.element, notice, place, own.element);
   own.configure(settings, true);
   showState();
   everySecond(showState, signal);
-  document.title = `${words.chooseYourself}: ${venue.event.name}, ${showTime(venue.event)}`;
-  report({ title: document.title, isReady: true });
+  showEvent(venue);
+  report({ isReady: true });
   return () => {
     hall.update();
     own.update();
   };
+}
+
+/** @param {Venue} venue */
+function showEvent({ event }) {
+  news.update(event);
+  document.title = `${words.chooseYourself}: ${event.name}, ${showTime(event)}`;
+  report({ title: document.title });
 }
 
 /**
@@ -132,14 +142,16 @@ function show(scene, signal) {
  * @param {Scene} scene @param {() => void} update @param {AbortSignal} signal
  */
 function follow({ venue, seats, allotment }, update, signal) {
-  const terms = () => JSON.stringify([venue.event.prices, venue.event.ticket_types ?? []]);
-  const shownTerms = terms();
+  const first = venue.event;
   return new Promise((resolve, reject) => {
     const tell = (/** @type {string} */ what, /** @type {unknown} */ data) => {
       if (signal.aborted) return;
       if (what === "refused") reject(data);
-      if (what === "event") venue.event = data;
-      if (what === "event" && terms() !== shownTerms) start();
+      if (what === "event") {
+        venue.event = data;
+        showEvent(venue);
+      }
+      if (what === "event" && isRepriced(first, venue.event)) start();
       else update();
     };
     // The stream knows only the public map.

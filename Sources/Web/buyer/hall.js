@@ -1,5 +1,6 @@
 // Where seats are chosen by hand: the map, what its signs mean, and the same seats as a list.
 import { fill, make } from "../common/dom.js";
+import { groupBy } from "../common/grouping.js";
 import { describe, describeSection, SeatList } from "./list.js";
 import { SeatMap } from "./map.js";
 import { priceClass } from "./paint.js";
@@ -88,7 +89,7 @@ export class Hall {
     const { venue, currency } = this.scene;
     const sign = (kind, text) => make("li", {}, make(`i.sign.${kind}`), text);
     // Prices that share a colour: from the lowest to the highest.
-    const colours = Map.groupBy(venue.prices, (price) => priceClass(venue, price));
+    const colours = groupBy(venue.prices, (price) => priceClass(venue, price));
     const range = (prices) => [...new Set([prices[0], prices.at(-1)])]
       .map((price) => priceText(price, currency)).join(" – ");
     return make("ul.legend", {},

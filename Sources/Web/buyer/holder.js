@@ -1,7 +1,7 @@
 // The buyer's name and email at checkout. The tab keeps them until the server has them. Both are
 // optional, unless the shop requires the email.
 import { EMAIL_FIELD, emailAddress } from "../common/address.js";
-import { make } from "../common/dom.js";
+import { make, onEnter } from "../common/dom.js";
 import { sendsMail } from "../common/settings.js";
 import { draftOf, keepDraft } from "./memory.js";
 import { alertBox } from "./trouble.js";
@@ -12,7 +12,7 @@ import { language, words } from "./words.js";
 export const emailInput = () => input({ autocomplete: "email", ...EMAIL_FIELD });
 
 export class HolderForm {
-  #name = input({ autocomplete: "name", maxLength: 75 });
+  #name = input({ autocomplete: "name", maxLength: 75, enterKeyHint: "next" });
   #email = emailInput();
   #alert = alertBox();
   #drafts;
@@ -27,6 +27,7 @@ export class HolderForm {
       if (draft !== null) field.value = draft;
       field.oninput = () => keepDraft(key, field.value);
     }
+    onEnter(this.#name, () => this.#email.focus());
     this.#email.required = isEmailRequired;
     const name = make("label", {}, isEmailRequired ? words.nameOptional : words.holderName,
       this.#name);

@@ -1,6 +1,6 @@
 // What is on, and what this browser has bought or still holds.
 import { call } from "../common/api.js";
-import { fill, make } from "../common/dom.js";
+import { fill, make, onEnter } from "../common/dom.js";
 import { MergedList } from "../common/groups.js";
 import { isUpcoming, listedFrom, playCard, playOf } from "./play.js";
 import { finderLink } from "./resend.js";
@@ -82,6 +82,8 @@ export async function show(main, _, signal) {
     clearTimeout(typing);
     typing = setTimeout(() => loadMore(start()), 250);
   };
+  // A phone's keyboard covers the results.
+  onEnter(search, () => search.blur());
   const mine = make("div.shelf");
   fill(main, location.hash === "#back" && make("p.note", { role: "status" }, words.paidElsewhere),
     mine, make("div.heading", {}, make("h1", {}, words.events), finderLink()), search,

@@ -154,6 +154,14 @@ export class SeatMap {
     this.#go(this.#within(box, { x, y, scale }, 0), flightMs);
   }
 
+  /** Moves a seat into the view, and returns its distance from the top of the window. */
+  showSeat(seat) {
+    const { venue } = this.scene, x = venue.x[seat], y = venue.y[seat];
+    this.#go({ ...this.#camera, x, y }, 0);
+    const { top, height } = this.canvas.getBoundingClientRect();
+    return top + height / 2 + (y - this.#camera.y) * this.#camera.scale;
+  }
+
   #move(dx, dy) {
     const { x, y, scale } = this.#camera;
     this.#go({ x: x - dx / scale, y: y - dy / scale, scale }, 0);

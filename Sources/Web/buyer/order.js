@@ -3,8 +3,10 @@
 import { emailAddress } from "../common/address.js";
 import { call, fetchAnywhere, pause } from "../common/api.js";
 import { announce, fill, make } from "../common/dom.js";
+import { groupBy } from "../common/grouping.js";
 import { sendsMail } from "../common/settings.js";
 import { purchases, ticketShown } from "./memory.js";
+import { showNews } from "./news.js";
 import { copyAfterMs, copyOf, dropCopy, keepCopy } from "./offline.js";
 import { despiteLimits, noteOutcome } from "./purchase.js";
 import { shopOf, showShop } from "./shop.js";
@@ -20,7 +22,7 @@ const refundLooksMax = 5;
 const thanksMs = 1_800_000;
 
 export async function show(main, id, signal) {
-  let shown, refundLooks = 0;
+  let shown, tellNews, refundLooks = 0;
   const unpaid = unpaidBaskets(signal, ({ pendingOrder }) => pendingOrder === id).element;
   async function update() {
     const view = await despiteLimits(() => load(id, signal), signal);
@@ -30,6 +32,8 @@ export async function show(main, id, signal) {
     const state = JSON.stringify([orders, shop, parts.map(({ event, isPast }) => [event, isPast])]);
     if (state !== shown) draw(main, view, unpaid);
     shown = state;
+    const bought = parts.find((part) => part.order === orders[0] && admits(part))?.event;
+    if (bought) (tellNews ??= showNews(bought.event_id, signal))(bought, false);
     keepCopy(id, view);
     const isRefunding = openRefunds(orders).some((one) => one.waits_for === "provider");
     refundLooks = isRefunding ? refundLooks + 1 : 0;
@@ -119,7 +123,7 @@ const returned = ({ refunded, refund_owed: owed = refunded }) => Math.max(0, ref
 /** What is owed to the order's present holder, why it waits, and who has to act. */
 function owedNotes(orders) {
   const own = openRefunds(orders).filter((one) => !one.former_holder);
-  return Array.from(Map.groupBy(own, (one) => one.waits_for), ([wait, some]) =>
+  return Array.from(groupBy(own, (one) => one.waits_for), ([wait, some]) =>
     make("p.note", { role: "status" },
       words.owed(money(some.reduce((sum, one) => sum + one.amount, 0), orders[0].currency)), " ",
       words.owedBecause[wait]));

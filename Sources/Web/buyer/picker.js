@@ -1,6 +1,6 @@
 // Seats that the server chooses: how many, what the buyer wishes, and what they will cost. The
 // same form joins a waiting list or ballot.
-import { fill, make } from "../common/dom.js";
+import { fill, make, onEnter } from "../common/dom.js";
 import { quote, whyNoSeats } from "./offers.js";
 import { alertBox, button } from "./trouble.js";
 import { priceText, words } from "./words.js";
@@ -45,8 +45,15 @@ export class Picker {
       button(this.#label, () => this.#ask(this.#wish(), this.price), this.#alert.tell,
         { kind: "main", id: "find" }),
       this.#hint, this.wishes, this.#alert.box, this.#offer, this.#invitation);
+    onEnter(this.#invitation, () => this.#invitation.querySelector("#wish-join").click());
     this.element.classList.toggle("early", !scene.seats);
     this.#setQuantity(this.quantity);
+  }
+
+  /** The organizer may change the limit during the sale. */
+  setLimit({ seatsMax, limit }) {
+    Object.assign(this, { seatsMax, limit });
+    if (this.quantity > seatsMax) this.#setQuantity(this.quantity);
   }
 
   #setQuantity(wanted) {

@@ -1,7 +1,7 @@
 // A presale, which buyers reach by its code or a link: #event/evt_…/presale/NAME/CODE. The API
 // calls it an allotment, and its seats look blocked to everybody else.
 import { call, pause, Refusal } from "../common/api.js";
-import { make } from "../common/dom.js";
+import { make, onEnter } from "../common/dom.js";
 import { draftOf, keepDraft } from "./memory.js";
 import { AllotmentSeats } from "./seats.js";
 import { alertBox, button, Explained } from "./trouble.js";
@@ -37,7 +37,7 @@ export function codeForm(event, play) {
     if (!map?.allotment) throw new Explained(words.codeUnknown);
     location.hash = `#event/${event}/presale/${encodeURIComponent(map.allotment)}/${code}`;
   }, tell);
-  input.onkeydown = ({ key }) => { if (key === "Enter") use.click(); };
+  onEnter(input, () => use.click());
   return make("details.holder.presale", { open: Boolean(input.value) },
     make("summary", {}, words.haveCode), make("label", {}, words.presaleCode, input), box, use);
 }

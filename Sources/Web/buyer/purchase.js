@@ -122,6 +122,14 @@ export async function drop(purchase) {
 export const checkConnection = (purchase) =>
   ask("GET", `/reservations/${purchase.hold}`, navigator.onLine ? {} : { patienceMs: 0 });
 
+/** The ids of the seats that this browser holds or has bought for an event, in any tab. */
+export async function ownSeats(event) {
+  const answers = await Promise.allSettled(
+    purchases().filter((one) => one.event === event && one.hold).map(checkConnection));
+  return answers.flatMap(({ value }) =>
+    (!value || ["released", "expired"].includes(value.body.status) ? [] : value.body.seat_ids));
+}
+
 /** The buyer turns away from a payment that waits for them, or comes back to it. */
 export const setGivenUp = (purchase, isGivenUp) => remember(Object.assign(purchase, { isGivenUp }));
 

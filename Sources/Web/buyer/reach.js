@@ -26,3 +26,18 @@ export function keepInReach(hall, selection) {
     return scrollBy(0, Math.max(0, y + clearancePixels - selection.getBoundingClientRect().top));
   };
 }
+
+/**
+ * Shows a seat that the page has selected, in the part of the window that the selection leaves
+ * free. Buyers who use the list stay there if it shows a selected seat.
+ * @param {import("./hall.js").Hall} hall @param {number} seat @param {HTMLElement} selection
+ */
+export function uncover({ map, list }, seat, selection) {
+  const onMap = map?.showSeat(seat);
+  const button = list.element.querySelector("[open] [open] [open] .seat[aria-pressed=true]");
+  const y = button ? button.getBoundingClientRect().top + button.offsetHeight / 2 : onMap;
+  if (y === undefined || getComputedStyle(selection).position !== "fixed") return;
+  const from = document.querySelector(".changed")?.clientHeight ?? 0;
+  const to = selection.getBoundingClientRect().top;
+  if (y < from + clearancePixels || y > to - clearancePixels) scrollBy(0, y - (from + to) / 2);
+}

@@ -2,7 +2,7 @@
 // one. The answer is the same for every address, so it reveals no buyer.
 import { emailAddress } from "../common/address.js";
 import { call } from "../common/api.js";
-import { fill, make } from "../common/dom.js";
+import { fill, make, onEnter } from "../common/dom.js";
 import { MergedList } from "../common/groups.js";
 import { isOpenSale, sendsMail } from "../common/settings.js";
 import { emailInput } from "./holder.js";
@@ -39,7 +39,7 @@ function form(event, signal) {
     done.textContent = await resend({ address, name: name.value, event, asked }, signal);
   }, tell, { kind: "main" });
   email.oninput = () => { asked = new Set(); };
-  email.onkeydown = name.onkeydown = ({ key }) => { if (key === "Enter") send.click(); };
+  for (const field of [email, name]) onEnter(field, () => send.click());
   return make("div.card.holder", {}, make("label", {}, words.boughtWith, email),
     make("label", {}, words.whichEvent, name), box, send, done);
 }

@@ -1,8 +1,9 @@
 // The sale of one event: what this buyer holds, what he has chosen, and where he chooses. The parts
 // have their own modules; this one tells each what the others did.
-import { call, NoAnswer } from "../common/api.js";
+import { call, NoAnswer, pause } from "../common/api.js";
 import { fares } from "./about.js";
 import { Basket } from "./basket.js";
+import { isRepriced } from "./changes.js";
 import { Choice, seatLimit } from "./choice.js";
 import { everySecond, secondsUntil, serverTime } from "./clock.js";
 import { announce, fill, make } from "../common/dom.js";
@@ -11,10 +12,12 @@ import { isPaidHere, onOtherTab, purchases } from "./memory.js";
 import { Picker } from "./picker.js";
 import { loadDrawing } from "./plan.js";
 import { linkedPresale, PresaleSeats } from "./presale.js";
-import { addSeats, begin, despiteLimits, isPaying, openOrderOf, restore } from "./purchase.js";
+import {
+  addSeats, begin, despiteLimits, isPaying, openOrderOf, ownSeats, restore,
+} from "./purchase.js";
 import { endOfTurn, waitForTurn } from "./queue.js";
-import { keepInReach } from "./reach.js";
-import { Seats } from "./seats.js";
+import { keepInReach, uncover } from "./reach.js";
+import { pollEveryMs, Seats } from "./seats.js";
 import { shopOf } from "./shop.js";
 import { explain, Explained } from "./trouble.js";
 import { Venue } from "./venue.js";
@@ -43,9 +46,13 @@ export class Sale {
   #hasTurn = false;
   /** Refusals of what an earlier visit had asked for. */
   #refusals = [];
+  #fares;
+  #isReserving = false;
+  #isCheckingChoice = false;
 
-  constructor(event, signal) {
-    Object.assign(this, { event, signal });
+  /** Calls `showEvent()` when `event` is a newer version. */
+  constructor(event, signal, showEvent) {
+    Object.assign(this, { event, signal, showEvent });
     this.wishes = new Wishes(this);
     fill(this.side, this.#news, this.wishes.element, this.#shelf);
   }
@@ -62,6 +69,10 @@ export class Sale {
   /** Without those whose payment the buyer has given up. */
   get #wantedBaskets() {
     return [...this.#baskets.values()].filter((basket) => !basket.isGivenUp);
+  }
+
+  get #hasUnansweredHold() {
+    return purchases().some(({ event, hold }) => event === this.event.event_id && !hold);
   }
 
   /** Why a hold is gone that the buyer didn't release. A cancelled event has its own notice. */
@@ -81,6 +92,7 @@ export class Sale {
   async open(below) {
     await this.#restore(() => true);
     this.wishes.follow();
+    this.#pollEvent();
     // What another tab has yet to be answered is that tab's.
     onOtherTab(() => this.#restore((purchase) => purchase.hold), this.signal);
     // A draft is the organizer's preview, which has to show the hall.
@@ -93,7 +105,8 @@ export class Sale {
   async #loadVenue() {
     this.venueLoading ??= call("GET", `/venues/${this.event.venue_id}`);
     const { body } = await this.venueLoading;
-    this.place.textContent = [body.name, body.address].filter(Boolean).join(" · ");
+    const address = this.event.venue_address ?? body.address;
+    this.place.textContent = [body.name, address].filter(Boolean).join(" · ");
     this.venue ??= new Venue(body.sections, this.event);
     return this.venue;
   }
@@ -125,43 +138,70 @@ export class Sale {
     this.scene = {
       venue, seats, drawing, currency: event.currency, chosen: new Set(), mine: new Set(),
     };
-    this.choice = new Choice(this.scene, event, (numbers) => this.#hold(numbers),
-      () => this.#changed());
-    this.picker?.element.remove();
-    this.picker = new Picker(this.scene, this.choice, (pick) => this.#begin({ pick }),
-      () => this.wishes.update());
-    this.wishes.update();
+    this.choice = new Choice(this.scene, event, (numbers) => {
+      this.#isReserving = true;
+      return this.#hold(numbers).finally(() => { this.#isReserving = false; });
+    }, () => this.#changed());
     this.#until = until;
-    const keepSelectionInReach = keepInReach(this.hall, this.choice.element);
-    const view = new Hall(this.hall, this.scene, {
-      choose: (seat) => {
-        this.choice.toggle(seat);
-        keepSelectionInReach();
-      },
-      enter: (section) => this.picker.choosePlace(section),
-    }, signal);
-    this.view = view;
     // Baskets stay where they are: a payment form that is moved loads again, and is empty.
     const priceNote = make("p.hint", { hidden: true });
     shopOf(event.event_id).then(({ price_note: note }) =>
       Object.assign(priceNote, { textContent: note, hidden: !note }));
-    this.side.append(...[until && this.#showTurn(), this.picker.element, this.choice.element,
-      fares(venue), priceNote, below].filter(Boolean));
-    this.#changed();
+    this.side.append(
+      ...[until && this.#showTurn(), this.choice.element, priceNote, below].filter(Boolean));
+    this.keepSelectionInReach = keepInReach(this.hall, this.choice.element);
+    this.#showPrices();
     for (const { request, error } of this.#refusals) {
       await this.#refused(request, error).catch(() => this.#tell(explain(error)));
     }
+    // The event may have changed since the waiting room's last poll.
+    if (until) seats.mayHaveMissedEvent = true;
+    everySecond(() => this.#checkChoice(), signal);
     seats.follow((what, data, isPolled) => {
       if (what === "seats") {
-        view.update();
+        this.view.update();
         this.picker.update();
         this.choice.offerShift();
+        this.#checkChoice();
       }
       if (what === "event") this.#eventChanged(data, isPolled).catch(() => {});
       // A waiting room was opened meanwhile. It has to wait for those who are about to pay.
       const isNewLine = what === "queue" && data.state !== "off" && until === undefined;
       if (isNewLine && !this.#baskets.size && !this.#isDraft) reopen();
     }, signal);
+  }
+
+  /** Builds the parts that show prices: the hall, the picker and the ticket types. */
+  #showPrices() {
+    this.picker?.element.remove();
+    this.picker = new Picker(this.scene, this.choice, (pick) => this.#begin({ pick }),
+      () => this.wishes.update());
+    this.choice.element.before(this.picker.element);
+    this.#fares?.remove();
+    this.#fares = fares(this.venue);
+    if (this.#fares) this.choice.element.after(this.#fares);
+    this.view = new Hall(this.hall, this.scene, {
+      choose: (seat) => {
+        this.choice.toggle(seat);
+        this.keepSelectionInReach();
+      },
+      enter: (section) => this.picker.choosePlace(section),
+    }, this.signal);
+    this.#changed();
+  }
+
+  /** A waiting room and a presale have no stream that would bring the event's changes. */
+  async #pollEvent() {
+    for (await pause(pollEveryMs); !this.signal.aborted; await pause(pollEveryMs)) {
+      if (this.view && !this.isPresale) return;
+      if (!document.hidden) await this.#readEvent("?cached=true");
+    }
+  }
+
+  /** If there is no answer, the page keeps what it knows. */
+  #readEvent(query = "") {
+    return call("GET", `/events/${this.event.event_id}${query}`, { patienceMs: 0 })
+      .then(({ body }) => this.#eventChanged(body, true)).catch(() => {});
   }
 
   /** A turn ends while people look on. Who has a basket then isn't disturbed. */
@@ -181,18 +221,39 @@ export class Sale {
   }
 
   async #eventChanged(event, isPolled = false) {
-    const prices = (one) => JSON.stringify([one.prices, one.ticket_types ?? []]);
-    const needsView = prices(event) !== prices(this.event) || (this.#isDraft && event.waiting_room);
+    // A cache may be behind what the page has read before a payment.
+    if (this.signal.aborted || (isPolled && event.revision < this.event.revision)) return;
+    const hasNewPrices = isRepriced(this.event, event);
+    // A new view would empty a basket's payment form.
+    const needsView = (hasNewPrices && !this.#baskets.size)
+      || (this.#isDraft && event.waiting_room && !this.isPresale);
     // No cache knows a buyer's turn, so polls ask for it only if that may matter.
     const asksForTurn = this.#until && (!isPolled || event.status !== this.event.status
       || Math.abs(Date.parse(this.#until) - serverTime()) < turnCheckMs);
-    this.event = event;
+    this.event = this.isPresale ? { ...event, on_sale_at: null } : event;
     if (needsView) reopen();
+    else this.#applyEvent(hasNewPrices);
     // The server is releasing their holds. A payment shows its own end.
     for (const basket of this.#baskets.values()) {
       if (event.status === "cancelled" && basket.canChange) this.#end(basket);
     }
     if (asksForTurn) this.#until = await endOfTurn(event.event_id, this.#until);
+  }
+
+  #applyEvent(hasNewPrices) {
+    const { event, venue } = this;
+    this.showEvent();
+    if (!venue) return;
+    venue.event = event;
+    this.#loadVenue();
+    if (this.choice) Object.assign(this.choice, seatLimit(event));
+    this.picker?.setLimit(seatLimit(event));
+    if (hasNewPrices) venue.reprice();
+    if (hasNewPrices && this.view) this.#showPrices();
+    for (const basket of this.#baskets.values()) {
+      basket.setEvent(event);
+      if (hasNewPrices && basket.canChange) basket.take(basket.hold);
+    }
   }
 
   /** Takes up what is remembered: baskets of earlier visits and of other tabs. */
@@ -230,12 +291,13 @@ export class Sale {
     if (this.signal.aborted || this.#baskets.has(purchase.key)) return undefined;
     const basket = new Basket(purchase, hold, this, {
       changed: () => this.#changed(),
+      readEvent: () => this.#readEvent(),
       ended: (isLapsed) => {
         const why = isLapsed ? this.#whyLapsed(purchase) : words.dropped;
         this.#end(basket);
         this.#tell(why);
         // What took too long can be held again, if nobody else has.
-        if (isLapsed && why) this.choice?.set(this.venue.numbers(basket.hold.seat_ids));
+        if (isLapsed && why) this.choice?.resume(this.venue.numbers(basket.hold.seat_ids));
         this.#changed();
       },
     });
@@ -281,11 +343,9 @@ export class Sale {
    * have been done. Returns whether there is a basket now.
    */
   async #catchUp() {
-    const isOpen = () =>
-      purchases().some(({ event, hold }) => event === this.event.event_id && !hold);
-    if (!isOpen()) return false;
+    if (!this.#hasUnansweredHold) return false;
     await this.#restore(() => true);
-    if (isOpen()) throw new NoAnswer();
+    if (this.#hasUnansweredHold) throw new NoAnswer();
     return this.#wantedBaskets.length > 0;
   }
 
@@ -313,7 +373,31 @@ export class Sale {
     if (request.pick) return this.picker.refuse(request.pick, error.problem.available ?? 0);
     this.picker.update();
     const lost = venue.numbers(error.problem.conflicts.map((conflict) => conflict.seat_id));
-    return this.choice.refuse(venue.numbers(request.seat_ids), lost);
+    this.#replace(venue.numbers(request.seat_ids), lost);
+    return document.getElementById("hold")?.focus();
+  }
+
+  /** Replaces selected seats as soon as the map shows that somebody else has them. */
+  async #checkChoice() {
+    // The map may show the buyer's own hold before its answer arrives, here or in another tab.
+    const mustWait = () => this.#isReserving || this.#hasUnansweredHold || this.signal.aborted;
+    const taken = this.choice.findTaken(), { chosen } = this.scene;
+    if (!taken.length || this.#isCheckingChoice || mustWait()) return;
+    this.#isCheckingChoice = true;
+    const own = this.venue.numbers(await ownSeats(this.event.event_id));
+    this.#isCheckingChoice = false;
+    if (mustWait()) return;
+    if (own.filter((seat) => chosen.delete(seat)).length) this.#restore(({ hold }) => hold);
+    const lost = this.choice.findTaken().filter((seat) => taken.includes(seat));
+    if (lost.length) this.#replace([...chosen].sort((one, other) => one - other), lost);
+    else this.#changed();
+  }
+
+  #replace(wanted, lost) {
+    this.choice.refuse(wanted, lost);
+    const seat = [...this.scene.chosen].find((one) => !wanted.includes(one));
+    const isTyping = document.activeElement?.matches("input, iframe");
+    if (seat !== undefined && !isTyping) uncover(this.view, seat, this.choice.element);
   }
 
   /** Seats are chosen, held or given back: what shows them is told. */
@@ -325,6 +409,7 @@ export class Sale {
     for (const { hold } of baskets) {
       for (const seat of this.venue.numbers(hold.seat_ids)) mine.add(seat);
     }
+    this.scene.seats.watchesEvent = hasBasket || this.scene.chosen.size > 0;
     this.picker.element.hidden = hasBasket;
     this.choice.show(hasBasket);
     this.picker.update();

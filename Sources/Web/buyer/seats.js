@@ -4,7 +4,7 @@ import { call, fetchAnywhere, pause, Refusal } from "../common/api.js";
 export const free = 0, held = 1, booked = 2, blocked = 3;
 const letters = "AHBX";
 /** A map from an edge is less than four seconds old, so the page's is less than ten. */
-const pollEveryMs = 6_000;
+export const pollEveryMs = 6_000;
 /** In a crowd, only every fifth poll reads the event too, because it rarely changes. */
 const pollsPerEvent = 5;
 /** The least time until the next attempt at a stream, after one, two, and more refusals. */
@@ -20,6 +20,8 @@ export class Seats {
   query = "";
   /** Whether to read the event once a stream is open. Streams repeat only the seats' changes. */
   mayHaveMissedEvent = document.hidden;
+  /** Whether every poll reads the event, because the buyer is about to buy. */
+  watchesEvent = false;
   #eventsTold = 0;
   #refusals = 0;
   #polls = 0;
@@ -136,7 +138,7 @@ export class Seats {
       (await call("GET", path, { headers: this.authorization, signal, patienceMs: 0 })).body;
     await this.load(signal);
     tell("seats", null);
-    if (!readsEvent) return;
+    if (!readsEvent && !this.watchesEvent) return;
     const event = await read(`/events/${this.event}?cached=true`);
     tell("event", event, true);
     if (event.waiting_room) tell("queue", await read(`/events/${this.event}/queue`));

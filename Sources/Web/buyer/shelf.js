@@ -1,6 +1,7 @@
 // The buyer's own baskets, tickets and wishes above the list of events, as the server knows them.
 import { call, pause } from "../common/api.js";
 import { make } from "../common/dom.js";
+import { groupBy } from "../common/grouping.js";
 import { purchases, wishedEvents } from "./memory.js";
 import { copyAfterMs, copyOf } from "./offline.js";
 import { withSuccessors } from "./order.js";
@@ -50,7 +51,7 @@ async function orderCards(id, read) {
   const parts = await Promise.race([fresh, late]);
   const cards = parts.map((part) => ({ show: part.event, why: whyVoid(part) }));
   // Seats that are left count for more than returned seats of the same evening.
-  return [...Map.groupBy(cards, ({ show }) => show.event_id).values()].map((same) => {
+  return [...groupBy(cards, ({ show }) => show.event_id).values()].map((same) => {
     const { show, why } = same.find((one) => !one.why) ?? same[0];
     return card(why ? "a.card.void" : "a.card", `#order/${id}`, show, why ?? words.toTicket);
   });

@@ -58,6 +58,13 @@ export default {
   draft: "Vorschau: Diese Veranstaltung ist noch nicht im Verkauf.",
   paused: "Der Verkauf ist unterbrochen. Sobald es weitergeht, sehen Sie es hier.",
   ended: "Der Verkauf ist beendet.",
+  showMoved: (time) => `Die Veranstaltung wurde verschoben. Neuer Beginn: ${time}.`,
+  showRenamed: (name) => `Die Veranstaltung heißt jetzt „${name}“.`,
+  newAddress: (address) => `Neue Adresse: ${address}.`,
+  newPrices: "Die Preise haben sich geändert. Bereits reservierte Plätze behalten ihren Preis.",
+  checkNewDate: "Es wurde nichts gebucht oder bezahlt. "
+    + "Bitte prüfen Sie den neuen Termin und bestätigen Sie erneut.",
+  understood: "OK",
   notOnSale: "Diese Plätze sind zurzeit nicht im Verkauf.",
   past: "Diese Veranstaltung ist vorbei.",
   cancelled: "Diese Veranstaltung wurde abgesagt. Wenn Sie bezahlt haben, bekommen Sie Ihr Geld "

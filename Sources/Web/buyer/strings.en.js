@@ -58,6 +58,13 @@ export default {
   draft: "Preview: this event isn’t on sale yet.",
   paused: "Ticket sales are paused. This page updates as soon as they resume.",
   ended: "Ticket sales have ended.",
+  showMoved: (time) => `This event has been rescheduled. It now starts on ${time}.`,
+  showRenamed: (name) => `The event is now called “${name}”.`,
+  newAddress: (address) => `The address is now ${address}.`,
+  newPrices: "Ticket prices have changed. Seats that you’ve already reserved keep their price.",
+  checkNewDate: "Nothing was booked or charged. "
+    + "Please check the new date and time, and confirm again.",
+  understood: "OK",
   notOnSale: "These seats aren’t on sale right now.",
   past: "This event is over.",
   cancelled: "This event has been cancelled. If you’ve paid, you’ll get your money back.",

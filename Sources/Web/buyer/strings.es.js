@@ -61,6 +61,13 @@ const words = {
   draft: "Vista previa: este evento aún no está a la venta.",
   paused: "La venta está en pausa. Esta página se actualizará en cuanto se reanude.",
   ended: "La venta ha terminado.",
+  showMoved: (time) => `El evento se ha reprogramado. Ahora empieza el ${time}.`,
+  showRenamed: (name) => `El evento se llama ahora «${name}».`,
+  newAddress: (address) => `Nueva dirección: ${address}.`,
+  newPrices: "Los precios han cambiado. Los asientos ya reservados mantienen su precio.",
+  checkNewDate: "No se ha comprado ni cobrado nada. "
+    + "Revisa la nueva fecha y hora, y vuelve a confirmar.",
+  understood: "Entendido",
   notOnSale: "Estos asientos no están a la venta en este momento.",
   past: "Este evento ya ha terminado.",
   cancelled: "Este evento se ha cancelado. Si ya has pagado, te devolveremos el dinero.",

@@ -60,6 +60,13 @@ const words = {
   draft: "Aperçu\u00a0: cet événement n’est pas encore en vente.",
   paused: "La vente est suspendue. Cette page se met à jour dès qu’elle reprend.",
   ended: "La vente est terminée.",
+  showMoved: (time) => `Cet événement a été reprogrammé. Il commence le ${time}.`,
+  showRenamed: (name) => `L’événement s’appelle désormais «\u00a0${name}\u00a0».`,
+  newAddress: (address) => `Nouvelle adresse\u00a0: ${address}.`,
+  newPrices: "Les tarifs ont changé. Les places déjà réservées gardent leur prix.",
+  checkNewDate: "Rien n’a été commandé ni débité. "
+    + "Vérifiez la nouvelle date et l’heure, puis confirmez à nouveau.",
+  understood: "OK",
   notOnSale: "Ces places ne sont pas en vente actuellement.",
   past: "Cet événement est passé.",
   cancelled: "Cet événement est annulé. Si vous avez payé, vous serez remboursé.",

@@ -59,6 +59,13 @@ const words = {
   draft: "Anteprima: questo evento non è ancora in vendita.",
   paused: "La vendita è sospesa. Questa pagina si aggiorna appena riprende.",
   ended: "La vendita è terminata.",
+  showMoved: (time) => `L’evento è stato riprogrammato. Nuovo inizio: ${time}.`,
+  showRenamed: (name) => `L’evento ora si chiama «${name}».`,
+  newAddress: (address) => `Nuovo indirizzo: ${address}.`,
+  newPrices: "I prezzi sono cambiati. I posti già riservati mantengono il loro prezzo.",
+  checkNewDate: "Non è stato acquistato né addebitato nulla. "
+    + "Controlla la nuova data e l’ora e conferma di nuovo.",
+  understood: "OK",
   notOnSale: "Questi posti non sono in vendita al momento.",
   past: "Questo evento si è concluso.",
   cancelled: "Questo evento è stato annullato. Se hai già pagato, sarai rimborsato.",

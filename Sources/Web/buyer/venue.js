@@ -11,7 +11,6 @@ function priceIn(prices, section, row) {
 export class Venue {
   /** @param layout the sections of `GET /venues/{id}`; @param event has the prices */
   constructor(layout, event) {
-    this.event = event;
     this.sections = [];
     this.labels = [];
     /** Numbers of the seats for people who need an accessible one. */
@@ -34,7 +33,13 @@ export class Venue {
     this.sectionOf = new Uint16Array(this.count);
     this.sections.forEach((one, index) =>
       this.sectionOf.fill(index, one.first, one.first + one.count));
-    this.#setPrices(event.ticket_types?.[0]);
+    this.event = event;
+    this.reprice();
+  }
+
+  /** After `event` has got other prices. */
+  reprice() {
+    this.#setPrices(this.event.ticket_types?.[0]);
   }
 
   #add(seat) {

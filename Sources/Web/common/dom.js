@@ -58,3 +58,17 @@ export function list(parent, items, keyOf, build, update) {
   });
   for (const child of old.values()) child.remove();
 }
+
+/**
+ * Calls `act` when Enter is pressed in a field of `element`. A key that is held down does nothing
+ * there, because it would go on to press the button that `act` leads to.
+ * @param {HTMLElement} element @param {(field: HTMLInputElement) => void} act
+ */
+export function onEnter(element, act) {
+  element.addEventListener("keydown", (event) => {
+    if (event.key !== "Enter" || event.isComposing || event.defaultPrevented) return;
+    const isField = event.target instanceof HTMLInputElement;
+    if (isField || event.repeat) event.preventDefault();
+    if (isField && !event.repeat) act(event.target);
+  });
+}

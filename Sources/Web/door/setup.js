@@ -1,6 +1,6 @@
 // The two views before scanning: the key, and then the gate and the show.
 import { NoAnswer, Refusal } from "../common/api.js";
-import { fill, make } from "../common/dom.js";
+import { fill, make, onEnter } from "../common/dom.js";
 import { eachGroup, inGroup, MergedList, notAnswering } from "../common/groups.js";
 import { ask, change, readShow, settings } from "./session.js";
 import { state } from "./sync.js";
@@ -103,6 +103,8 @@ export function showSetup(main, onDone, problem, signal) {
       shows.hasMore && make("li.hint", {}, "Search to find later shows."));
   }
   search.oninput = () => find().catch(fail);
+  // A phone's keyboard covers the shows.
+  for (const field of [gate, search]) onEnter(field, () => field.blur());
   const signOut = () => {
     change({ key: undefined, formerKeys: undefined, show: undefined });
     onDone();

@@ -1,6 +1,6 @@
 // Seats that the public can't buy: presales, which are the API's allotments, and blocked seats.
 import { blocked, free } from "../buyer/seats.js";
-import { fill, make } from "../common/dom.js";
+import { fill, make, onEnter } from "../common/dom.js";
 import { block, isClosed, setPresale } from "./allotments.js";
 import {
   button, card, choice, copyLink, counted, entry, form, hint, input, link, Mistake, note, question,
@@ -214,6 +214,7 @@ function manyAtOnce(seats, chosen, redraw) {
     for (const seat of some) chosen[isOn ? "add" : "delete"](seat);
     redraw();
   };
+  onEnter(count, () => turn(true));
   return make("div.part.stack", {}, entry("Section or row", group), entry("How many seats", count),
     make("div.actions", {}, button("Select", () => turn(true)),
       button("Deselect", () => turn(false))));

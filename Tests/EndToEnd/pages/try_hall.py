@@ -167,7 +167,9 @@ def test_a_lost_seat_is_replaced_by_the_nearest(browser, cluster):
     """When a section sells out, the drawing says what is nearest, or else the layout's order."""
     for is_drawn, nearest in ((True, "Stalls, row A, seat 12"), (False, "Side, row Z, seat 1")):
         event = make_hall(cluster, is_drawn)
-        with visit(browser, "about:blank", refusals=[409]) as page:
+        with visit(browser, "about:blank", refusals=[409, 503]) as page:
+            # Only the refused hold tells this page of the loss.
+            page.route("**/stream", lambda route: route.abort())
             enter(page, cluster, event)
             for summary in ("Choose from a list", "Table", "Row 1"):
                 page.locator("summary", has_text=summary).click()

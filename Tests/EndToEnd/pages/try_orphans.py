@@ -80,12 +80,11 @@ def test_a_buyer_accepts_one_shift_and_declines_another(browser, cluster):
 
 def test_a_shift_follows_the_map_and_is_undone_if_its_seat_is_lost(browser, cluster):
     event = cluster.make_event("Race", HALL, PRICES)
-    with open_event(browser, cluster, event, [409]) as page:
+    with open_event(browser, cluster, event) as page:
         choose(page, 5, 6)
         sell(cluster, event, 3)
         press(page, "Take seat 4 instead of 6")
         sell(cluster, event, 4)
-        press(page, "Reserve 2 seats")
         see(page, "The seats that you chose first")
         press(page, "Reserve 2 seats")
         see_seats(page, 5, 6)

@@ -119,11 +119,10 @@ def test_a_party_that_loses_a_seat_is_offered_seats_together(browser, cluster):
     hall = [{"id": "STALLS", "name": "Stalls", "rows": [
         {"id": "A", "seats": ["1", "2", "3", "4", None, "5", "6", "7", "8", "9"]}]}]
     event = cluster.make_event("Race", hall, {"*": 4500})
-    with open_event(browser, cluster, event, refusals=[409]) as page:
+    with open_event(browser, cluster, event) as page:
         reserve_three = page.get_by_role("button", name="Reserve 3 seats · €135")
         choose(page, 1, 2, 3)
         take(cluster, event, 2)
-        reserve_three.click()
         page.get_by_text("No longer available: Stalls, row A, seat 2.").wait_for()
         page.get_by_text("closest 3 seats side by side").wait_for()
         expect(page.locator(".chosen li > span:first-child")).to_have_text(
@@ -132,7 +131,6 @@ def test_a_party_that_loses_a_seat_is_offered_seats_together(browser, cluster):
         page.set_viewport_size({"width": 320, "height": 640})
         expect(reserve_three).to_be_in_viewport(ratio=1)
         take(cluster, event, 7)
-        reserve_three.click()
         page.get_by_text("aren’t enough seats left side by side").wait_for()
         reserve_three.click()
         see_seats(page, 5, 6, 8)
