@@ -108,10 +108,6 @@ extension FeatureLevel {
     var storesDateHistory: Bool { self >= .eleventh }
     /// Whether movements of money never change, and a lost dispute settles the refunds it covers.
     package var keepsLedger: Bool { self >= .eleventh }
-    /// Whether a request for lost tickets finds every spelling of its address.
-    var matchesAddressKeys: Bool { self >= .eleventh }
-    /// Whether commands may have sellers' ticket types, a report's method and a shop's language.
-    package var hasBoxOfficeFields: Bool { self >= .eleventh }
     /// Whether an order remembers that its holder was erased.
     var marksErasedHolders: Bool { self >= .eleventh }
     /// Whether an order can give back the fees of the orders that it has replaced.
@@ -152,16 +148,8 @@ extension FeatureLevel {
     package var hasSignedCommands: Bool { self >= .ninth }
     package var hasMoves: Bool { self >= .ninth }
     package var hasSellerExemptions: Bool { self >= .ninth }
-    package var hasDeclineCauses: Bool { self >= .ninth }
     package var hasFares: Bool { self >= .ninth }
     package var hasHistoriesInTags: Bool { self >= .ninth }
     package var hasDisputes: Bool { self >= .ninth }
-    package var hasShowEnds: Bool { self >= .ninth }
-    package var hasAllotmentEnds: Bool { self >= .tenth }
     package var hasLanguages: Bool { self >= .tenth }
-    package var hasNamedWishes: Bool { self >= .tenth }
-    package var hasScheduledCancellations: Bool { self >= .tenth }
-    package var hasDescriptions: Bool { self >= .tenth }
-    package var hasExpectedAmounts: Bool { self >= .twelfth }
-    package var hasPayoutMethods: Bool { self >= .twelfth }
 }

@@ -13,6 +13,17 @@ package protocol NumberedFieldVisitor {
     mutating func added<Value: FieldValue>(
         _ number: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel
     ) throws(Fault)
+    /// The same, for a field that doesn't make its request wait for the end of an upgrade.
+    mutating func added<Value: FieldValue>(
+        _ number: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel,
+        before fallback: FieldFallback) throws(Fault)
+}
+
+extension NumberedFieldVisitor {
+    package mutating func added<Value: FieldValue>(
+        _ number: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel,
+        before _: FieldFallback
+    ) throws(Fault) { try added(number, name, &value, since: level) }
 }
 
 /// Added fields follow their command's other fields, each after this tag. No kind has the highest

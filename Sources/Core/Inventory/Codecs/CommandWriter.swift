@@ -99,6 +99,8 @@ struct CommandMeasure: CommandVisitor {
     /// At least as many bytes as `CommandWriter` writes.
     private(set) var bytesMax = 0
     private(set) var level = FeatureLevel.first
+    /// The highest level of a field that is set, among those that are `ignoredWithWarning`.
+    private(set) var levelOfLenientFields = FeatureLevel.first
 
     mutating func begin(_ kind: CommandKind, of _: ShardID) {
         bytesMax += 3
@@ -110,6 +112,16 @@ struct CommandMeasure: CommandVisitor {
     ) {
         if value != nil { level = max(level, first) }
         numbered(number, name, &value)
+    }
+
+    mutating func added<Value: FieldValue>(
+        _ number: UInt8, _ name: StaticString, _ value: inout Value?, since first: FeatureLevel,
+        before fallback: FieldFallback
+    ) {
+        if value != nil, fallback == .ignoredWithWarning {
+            levelOfLenientFields = max(levelOfLenientFields, first)
+        }
+        added(number, name, &value, since: first)
     }
 
     mutating func number<Number: FixedWidthInteger>(_: StaticString, _: inout Number) {
@@ -177,7 +189,7 @@ extension Command {
     /// At least the command's size in the log.
     package var encodedBytesMax: Int { measure.bytesMax }
 
-    private var measure: CommandMeasure {
+    var measure: CommandMeasure {
         var measure = CommandMeasure()
         visit(&measure)
         return measure

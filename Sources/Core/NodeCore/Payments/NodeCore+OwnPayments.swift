@@ -15,7 +15,7 @@ extension NodeCore {
         switch call.request {
         case .create(let payment) where isUnpayable(payment):
             let refusal = ObservePayment.nothingPaid(for: payment.id, .requestRefused)
-                .readable(at: members.featureLevel)
+                .withReadableCause(at: members.featureLevel)
             enqueue(.shard(payment.id.shard, .observePayment(refusal)), &effects)
             return true
         case .refund where takesOwnPayments && !configuration.hasPaymentProgram:

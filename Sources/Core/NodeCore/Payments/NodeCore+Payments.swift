@@ -192,10 +192,10 @@ extension NodeCore {
         case .mismatched(let payment, let found):
             effects.events.append(.paymentMismatched(payment, found: found))
         case .observed(let observation):
-            let word = observation.readable(at: members.featureLevel)
+            let word = observation.withReadableCause(at: members.featureLevel)
             enqueue(.shard(word.payment.shard, .observePayment(word)), &effects)
-        case .refunded(var observation):
-            if !members.featureLevel.keepsLedger { observation.wait = nil }
+        case .refunded(let report):
+            let observation = report.readable(at: members.featureLevel)
             // Older members don't know that refunds can fail, so the provider is asked again later.
             guard observation.word == .succeeded || members.featureLevel.hasFailedRefunds else {
                 payments.postpone(observation.refund)
@@ -221,7 +221,9 @@ extension NodeCore {
         }
         let report = ObserveRefund(refund: id, reference: "", word: .delayed, wait: wait)
         let command = Command.shard(id.shard, .observeRefund(report))
-        if members.featureLevel.keepsLedger, judge(command) == nil { enqueue(command, &effects) }
+        if members.featureLevel >= report.featureLevel, judge(command) == nil {
+            enqueue(command, &effects)
+        }
     }
 
     /// The buyer is told what to do only once the log has the provider's id for the payment.

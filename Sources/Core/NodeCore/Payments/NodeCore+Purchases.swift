@@ -4,11 +4,11 @@ import Primitives
 /// Turns a commit into the command that begins its payment.
 extension NodeCore {
     mutating func plan(_ payment: NewPayment) -> Plan {
-        if payment.expectedAmount != nil, !members.featureLevel.hasExpectedAmounts {
+        let command = command(of: payment)
+        if members.featureLevel.ignoresField(of: command) {
             return .answer(.unavailable(.membersAreOlder))
         }
         let shard = payment.hold.shard
-        let command = command(of: payment)
         // Only new payments can exceed the limit. Repeated requests are answered as usual.
         if isOurs(payment.hold), inventory.paymentCount(ofHold: payment.hold) >= Self.paymentsMax,
             judge(.shard(shard, command)) == nil

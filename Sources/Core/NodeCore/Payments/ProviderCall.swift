@@ -126,9 +126,9 @@ extension ObservePayment {
             refund: payment.refund, cause: cause)
     }
 
-    /// The same command in a form that members of this level can read.
-    func readable(at level: FeatureLevel) -> ObservePayment {
-        guard !level.hasDeclineCauses else { return self }
+    /// The same command with a cause that members of this level can read.
+    func withReadableCause(at level: FeatureLevel) -> ObservePayment {
+        guard cause != .declined, level < featureLevel else { return self }
         var observation = self
         observation.cause = .declined
         return observation

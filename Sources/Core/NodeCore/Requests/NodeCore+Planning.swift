@@ -89,7 +89,7 @@ extension NodeCore {
 
     private mutating func plan(_ command: Shop) -> Plan {
         var shop = command
-        if !members.featureLevel.hasBoxOfficeFields, shop.language == "" { shop.language = nil }
+        shop.omit(\.language, if: "", at: members.featureLevel)
         return requiringLevel(.propose(.system(.setShop(shop))), shop.featureLevel)
     }
 
@@ -283,7 +283,7 @@ extension NodeCore {
             guard let observation = ObservePayment(payment: id, found: found) else {
                 return .answer(.outcome(.done))
             }
-            let word = observation.readable(at: members.featureLevel)
+            let word = observation.withReadableCause(at: members.featureLevel)
             // A buyer who has released the hold gets the money back.
             if word.status == .succeeded, found.isAsked(by: payment),
                 inventory.hold(payment.hold)?.status != .released,
@@ -304,7 +304,8 @@ extension NodeCore {
             else { return keep(notice) }
             let observation = ObserveRefund(
                 refund: refund, reference: reference, word: hasFailed ? .failed : .succeeded,
-                wait: notice.isDisputed && members.featureLevel.keepsLedger ? .dispute : nil)
+                wait: notice.isDisputed ? .dispute : nil
+            ).readable(at: members.featureLevel)
             return proposal(.observeRefund(observation), of: refund, .refund)
         case .dispute(let id, let found):
             // Providers disable an endpoint that doesn't accept their webhooks for a day.

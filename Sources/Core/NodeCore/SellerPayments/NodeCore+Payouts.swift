@@ -15,12 +15,10 @@ extension NodeCore {
     }
 
     mutating func plan(_ report: SettlePayment) -> Plan {
-        if report.expectedAmount != nil, !members.featureLevel.hasExpectedAmounts {
+        if members.featureLevel.ignoresField(of: .settlePayment(report)) {
             return .answer(.unavailable(.membersAreOlder))
         }
-        var settlement = report
-        // Earlier versions ignore the method.
-        if !members.featureLevel.hasBoxOfficeFields { settlement.method = nil }
+        let settlement = report.readable(at: members.featureLevel)
         let plan = proposal(.settlePayment(settlement), of: report.payment, .payment)
         guard report.isPaid, let step = pledge(forLate: report.payment, report.reference) else {
             return plan
@@ -37,14 +35,14 @@ extension NodeCore {
     mutating func planPayout(
         of id: RefundID, _ reference: String, method: String?, by owner: String? = nil
     ) -> Plan {
-        guard method == nil || members.featureLevel.hasPayoutMethods else {
+        var word = ObserveRefund(refund: id, reference: reference, word: .paidOut)
+        word.method = method
+        if members.featureLevel.ignoresField(of: .observeRefund(word)) {
             return .answer(.unavailable(.membersAreOlder))
         }
         guard isOurs(id), let refund = inventory.refund(id), !refund.isPassedOn else {
             return .refuse(.notFound(.refund))
         }
-        var word = ObserveRefund(refund: id, reference: reference, word: .paidOut)
-        word.method = method
         // Only two simultaneous reports need the rule in the log, so this works at every level.
         if let owner,
             case .refused(.refundPaid)? = inventory.judge(

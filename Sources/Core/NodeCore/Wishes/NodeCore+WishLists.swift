@@ -48,7 +48,7 @@ extension NodeCore {
         }
         (command.pick.sections, command.sectionNames) = (sections.sorted(), [])
         // Older versions ignore a holder, too.
-        if !members.featureLevel.hasNamedWishes { command.holder = nil }
+        if members.featureLevel < command.featureLevel { command.holder = nil }
         command.isBeyondQuota = false
         let plan = proposal(.feature(.wishes(.make(command))), of: wish.event, .event)
         let stamp = clocks.log?.stamp(at: now.monotonic) ?? now.wall

@@ -25,7 +25,7 @@ package struct SetAllotment: Hashable, Sendable {
     /// A client that sends back the whole allotment removes `then`, which older members can't read.
     package func withoutIdleRemoval(at level: FeatureLevel) -> SetAllotment {
         var change = self
-        if !level.hasAllotmentEnds, then == .some(nil) { change.then = nil }
+        change.omit(\.then, if: nil, at: level)
         return change
     }
 }

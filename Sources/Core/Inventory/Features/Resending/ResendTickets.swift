@@ -19,13 +19,7 @@ package struct ResendTickets: Hashable, Sendable {
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added(1, "address_key", &key, since: .eleventh)
-    }
-
-    package func readable(at level: FeatureLevel) -> Self {
-        var readable = self
-        if !level.matchesAddressKeys { readable.key = nil }
-        return readable
+        try visitor.added(1, "address_key", &key, since: .eleventh, before: .omitted)
     }
 
     /// The hash by which addresses are compared.

@@ -41,7 +41,8 @@ package struct BeginPayment: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.added(1, "reservation", &isReservation, since: .eleventh)
-        try visitor.added(2, "expected_amount", &expectedAmount, since: .twelfth)
+        try visitor.added(
+            2, "expected_amount", &expectedAmount, since: .twelfth, before: .ignoredWithWarning)
         try visitor.added(3, "inherited", &inherited, since: .twelfth)
     }
 }
@@ -167,7 +168,7 @@ package struct ObserveRefund: Hashable, Sendable {
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added(1, "waits_for", &wait, since: .eleventh)
-        try visitor.added(2, "method", &method, since: .twelfth)
+        try visitor.added(1, "waits_for", &wait, since: .eleventh, before: .omitted)
+        try visitor.added(2, "method", &method, since: .twelfth, before: .ignoredWithWarning)
     }
 }

@@ -71,19 +71,18 @@ package struct AmendEvent: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.added(1, "sellers_only_types", &sellersTypes, since: .eleventh)
-        try visitor.added(2, "public_types", &publicTypes, since: .eleventh)
+        try visitor.added(2, "public_types", &publicTypes, since: .eleventh, before: .omitted)
     }
 
     /// The same change without the removal of fields that no event has at this level. A client that
     /// sends back the whole event asks to remove them, and older members couldn't read that.
     package func withoutIdleRemovals(at level: FeatureLevel) -> AmendEvent {
-        var change = self
-        if !level.hasScheduledCancellations, cancelAt == .some(nil) { change.cancelAt = nil }
-        if !level.hasDescriptions, description == .some(nil) { change.description = nil }
-        if !level.hasDescriptions, imageURL == .some(nil) { change.imageURL = nil }
-        if !level.hasShowEnds, endsAt == .some(nil) { change.endsAt = nil }
-        if !level.hasFares, ticketTypes == [] { change.ticketTypes = nil }
-        if !level.hasBoxOfficeFields { change.publicTypes = nil }
+        var change = readable(at: level)
+        change.omit(\.cancelAt, if: nil, at: level)
+        change.omit(\.description, if: nil, at: level)
+        change.omit(\.imageURL, if: nil, at: level)
+        change.omit(\.endsAt, if: nil, at: level)
+        change.omit(\.ticketTypes, if: [], at: level)
         return change
     }
 }

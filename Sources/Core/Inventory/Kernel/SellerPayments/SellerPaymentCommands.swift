@@ -35,7 +35,8 @@ package struct BookPaid: Hashable, Sendable {
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added(1, "expected_amount", &expectedAmount, since: .twelfth)
+        try visitor.added(
+            1, "expected_amount", &expectedAmount, since: .twelfth, before: .ignoredWithWarning)
         try visitor.added(2, "inherited", &inherited, since: .twelfth)
     }
 }
@@ -61,8 +62,9 @@ package struct SettlePayment: Hashable, Sendable {
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added(1, "method", &method, since: .eleventh)
-        try visitor.added(2, "expected_amount", &expectedAmount, since: .twelfth)
+        try visitor.added(1, "method", &method, since: .eleventh, before: .omitted)
+        try visitor.added(
+            2, "expected_amount", &expectedAmount, since: .twelfth, before: .ignoredWithWarning)
         try visitor.added(3, "inherited", &inherited, since: .twelfth)
     }
 }
