@@ -17,14 +17,16 @@ extension RouteGroup {
                 ]
             ) { request, _ throws(Problem) in .write(try request.newVenue()) },
             Route(
-                .readVenue, .get, "/venues/{id}", [.id(VenueID.self)], for: .buyer, "Read a venue",
-                [.read, .long, .tagged, .forDoor], answers: [.json(.ok, .venue)]
+                .readVenue, .get, "/venues/{id}", [.id(VenueID.self)], for: .buyer,
+                also: [.doorKeys, .otherEvents, .openReads], "Read a venue",
+                [.read, .long, .tagged], answers: [.json(.ok, .venue)]
             ) { request, _ throws(Problem) in
                 try request.read(.venue(try request.id(.venue)))
             },
             Route(
                 .readLayout, .get, "/layouts/{hash}", [.layoutHash], for: .buyer,
-                "Read a layout by its hash", [.read, .long, .tagged],
+                also: [.otherEvents, .openReads], "Read a layout by its hash",
+                [.read, .long, .tagged],
                 answers: [.json(.ok, .layout)]
             ) { request, _ throws(Problem) in
                 guard let hash = Layout.hash(ofText: request.incoming.parameter) else {
@@ -41,8 +43,9 @@ extension RouteGroup {
                 ]
             ) { request, _ throws(Problem) in .write(try request.newEvent()) },
             Route(
-                .listEvents, .get, "/events", for: .buyer, "List events by start time",
-                [.read, .long, .tagged, .forDoor],
+                .listEvents, .get, "/events", for: .buyer,
+                also: [.doorKeys, .otherEvents, .openReads], "List events by start time",
+                [.read, .long, .tagged],
                 query: [
                     DescribedParameter("from", .time),
                     DescribedParameter("to", .time),
@@ -70,8 +73,8 @@ extension RouteGroup {
                 return .submit(.read(.events(events), .linearizable))
             },
             Route(
-                .readEvent, .get, "/events/{id}", for: .buyer, "Read an event",
-                [.read, .long, .tagged, .forDoor],
+                .readEvent, .get, "/events/{id}", for: .buyer, also: [.doorKeys, .openReads],
+                "Read an event", [.read, .long, .tagged],
                 query: [DescribedParameter("cached", .oneOf(["true"]))],
                 answers: [.json(.ok, .event)]
             ) { request, _ throws(Problem) in

@@ -18,8 +18,8 @@ extension RouteGroup {
             },
             Route(
                 .readCertificate, .get, "/events/{id}/certificates/{name}",
-                [.id(EventID.self), .id(CertificateID.self)], for: .open, limit: .reads,
-                "Read a certificate", [.read, .long], answers: [.other("text/plain")]
+                [.id(EventID.self), .id(CertificateID.self)], for: .open, also: .otherEvents,
+                limit: .reads, "Read a certificate", [.read, .long], answers: [.other("text/plain")]
             ) { request, _ throws(Problem) in
                 let (event, name) = try request.incoming.eventAndName()
                 guard let id = CertificateID(name) else { throw CertificateFault.notFound.problem }

@@ -28,7 +28,7 @@ package struct APIConfiguration: Equatable, Sendable {
     package var watched: [WatchedProgram] = []
     /// Whether buyers need no key.
     package var openSales = false
-    /// Whether the reads that `isOpenRead` names need no key.
+    /// Whether the routes that grant `openReads` need no key.
     package var openReads = false
     /// Origins whose pages may make buyers' calls, besides this API's own.
     package var corsOrigins: [WebOrigin] = []

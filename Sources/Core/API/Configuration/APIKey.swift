@@ -40,47 +40,6 @@ package enum Caller: Hashable, Sendable {
     case holder(of: String)
 }
 
-/// The key that a request needs.
-package enum Access: Hashable, Sendable {
-    /// None. The request proves itself, like a webhook with its signature, or asks for something
-    /// public, such as whether the node is healthy. Programs that probe this can't keep secrets.
-    case open
-    /// A key only if the configuration requires it.
-    case monitoring
-    /// A buyer's key, or none in an open sale.
-    case buyer
-    /// A buyer's key, even in an open sale, because the answer has data that nobody may find by
-    /// guessing.
-    case keyedBuyer
-    /// For the programs that follow a cluster.
-    case sellerOrOperator
-    case seller
-    case organizer
-    /// For actions that both an event's organizer and an operator may need in a rush.
-    case organizerOrOperator
-    case door
-    case `operator`
-    case admin
-}
-
-extension KeyRole {
-    /// Whether the role is enough for this access.
-    package func permits(_ access: Access) -> Bool {
-        switch (self, access) {
-        case (.admin, _), (_, .open): true
-        case (.buyer, .buyer), (.seller, .buyer), (.seller, .seller): true
-        case (.buyer, .keyedBuyer), (.seller, .keyedBuyer), (.organizer, .keyedBuyer): true
-        case (.organizer, .buyer), (.organizer, .seller), (.organizer, .organizer): true
-        case (.organizer, .organizerOrOperator), (.operator, .organizerOrOperator): true
-        case (.operator, .operator), (.operator, .monitoring), (.monitoring, .monitoring): true
-        case (_, .sellerOrOperator): permits(.seller) || permits(.operator)
-        case (.door, .door), (.organizer, .door): true
-        case (.buyer, _), (.seller, _), (.organizer, _), (.operator, _), (.monitoring, _): false
-        case (.door, _): false
-        }
-    }
-}
-
 extension ArraySlice<UInt8> {
     /// The key in this value of an `Authorization` header. The scheme may have any case.
     var bearerToken: ArraySlice<UInt8>? {

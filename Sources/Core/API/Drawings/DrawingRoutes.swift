@@ -21,7 +21,8 @@ extension RouteGroup {
             },
             Route(
                 .readDrawing, .get, "/venues/{id}/drawing", [.id(VenueID.self)], for: .buyer,
-                "Read where a venue's seats are", [.read, .long, .tagged],
+                also: [.otherEvents, .openReads], "Read where a venue's seats are",
+                [.read, .long, .tagged],
                 answers: [.json(.ok, .drawing)]
             ) { request, _ throws(Problem) in
                 try request.read(.feature(.drawing(try request.id(.venue))))

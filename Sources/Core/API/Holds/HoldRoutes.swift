@@ -17,8 +17,8 @@ extension RouteGroup {
                 ]
             ) { request, draw throws(Problem) in .write(try request.newHold(draw)) },
             Route(
-                .listUserHolds, .get, "/events/{id}/reservations", for: .keyedBuyer,
-                "List a user's live holds, or everybody's", [.read, .long, .forOwnUser],
+                .listUserHolds, .get, "/events/{id}/reservations", for: .keyedBuyer, also: .ownUser,
+                "List a user's live holds, or everybody's", [.read, .long],
                 query: [
                     DescribedParameter("user_id", .text()), .limit(QueryParameters.orderCounts),
                     .cursor,

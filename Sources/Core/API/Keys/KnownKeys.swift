@@ -62,7 +62,9 @@ extension Incoming {
         switch operation {
         case .administer: return operation
         case .read(let read, let consistency):
-            return issued.map { .read(.by($0, read), consistency) } ?? operation
+            guard let issued else { return operation }
+            let requester = route.grants.contains(.otherEvents) ? issued.forAllEvents : issued
+            return .read(.by(requester, read), consistency)
         case .write(let write):
             if let issued { return .write(.by(issued, write)) }
             guard let role, role != .buyer else { return operation }

@@ -7,8 +7,8 @@ extension RouteGroup {
     static let orders = RouteGroup(
         routes: [
             Route(
-                .readOrder, .get, "/orders/{id}", [.id(OrderID.self)], for: .buyer, "Read an order",
-                [.read],
+                .readOrder, .get, "/orders/{id}", [.id(OrderID.self)], for: .buyer,
+                also: .openReads, "Read an order", [.read],
                 query: [
                     DescribedParameter(
                         "expand", .word.saying("`history` adds removals and refunds, for sellers."))
@@ -48,9 +48,10 @@ extension RouteGroup {
                     .orderReplaced,
                 ]
             ) { request, draw throws(Problem) in try request.cancellation(draw) },
+            // For a token of one event, the answer leaves out other events' orders.
             Route(
                 .listUserOrders, .get, "/users/{id}/orders", [.text()], for: .admin,
-                "List a user's orders", [.read, .long, .anyName, .forOwnUser],
+                also: [.ownUser, .otherEvents], "List a user's orders", [.read, .long, .anyName],
                 query: [.limit(QueryParameters.orderCounts), .cursor],
                 answers: [.json(.ok, .orderPage)]
             ) { request, _ throws(Problem) in

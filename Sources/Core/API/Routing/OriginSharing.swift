@@ -71,9 +71,7 @@ extension APIConfiguration {
     /// The page that may read the answer to a request. Nil if no page of another origin ever may.
     /// If a member's node has stopped, its page may continue with another member.
     func sharing(of route: Route, with head: RequestHead) -> OriginSharing? {
-        let isForBuyers =
-            route.access == .buyer
-            || !route.traits.isDisjoint(with: [.forBuyersPages, .forOwnUser])
+        let isForBuyers = route.isOpenToTokens || route.traits.contains(.forBuyersPages)
         let isForStaff =
             route.limit?.broad == .backOffice || route.traits.contains(.forOperatorsPage)
         guard isForBuyers || isForStaff else { return nil }

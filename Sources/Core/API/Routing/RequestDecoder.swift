@@ -182,7 +182,7 @@ package final class RequestDecoder: Sendable {
             guard KnownKeys.mayHaveIssued(text),
                 let issued = try? keys()?.credential(of: text),
                 route.endpoint == .readPageFile
-                    || route.endpoint.scope != .common && issued.issued?.organization != nil
+                    || (route.hasID || route.isAboutCluster) && issued.issued?.organization != nil
             else { return Credential() }
             found = issued
         } else if !configuration.tokenSecrets.isEmpty, let keys = keys(),
@@ -200,14 +200,14 @@ package final class RequestDecoder: Sendable {
         guard !needsKey || found.role.map(route.isOpen) == true else {
             throw Problem(.forbidden, "The API key's role doesn't permit this call.")
         }
-        guard found.issued?.organization == nil || route.endpoint.scope != .cluster else {
+        guard found.issued?.organization == nil || !route.isAboutCluster else {
             throw Problem(.forbidden, "An organization's key can't make calls about the cluster.")
         }
         return found
     }
 
     private func permit(_ token: Credential, toCall route: Route) throws(Problem) -> Credential {
-        guard route.access == .buyer || route.traits.contains(.forOwnUser) else {
+        guard route.isOpenToTokens else {
             throw Problem(.forbidden, "A buyer's token doesn't permit this call.")
         }
         return token
@@ -260,18 +260,6 @@ package final class RequestDecoder: Sendable {
         throw Problem(
             .unsupportedMediaType,
             "Requests from another site's pages must have Content-Type: application/json.")
-    }
-}
-
-extension APIConfiguration {
-    func needsKey(for route: Route) -> Bool {
-        switch route.access {
-        case .open: false
-        case .monitoring: !openMonitoring
-        case .buyer: !(openSales || openReads && route.isOpenRead)
-        case .keyedBuyer, .seller, .organizer, .organizerOrOperator, .door, .operator, .admin: true
-        case .sellerOrOperator: true
-        }
     }
 }
 

@@ -8,6 +8,7 @@ final class Route: Sendable {
     let method: HTTPMethod
     let path: StaticString
     let access: Access
+    let grants: Grants
     /// The class whose limits apply.
     let limit: CallClass?
     let traits: Traits
@@ -53,10 +54,6 @@ final class Route: Sendable {
         static let forBuyersPages = Traits(rawValue: 32)
         /// The operator's page calls it on each member.
         static let forOperatorsPage = Traits(rawValue: 64)
-        /// A scanner needs it, too.
-        static let forDoor = Traits(rawValue: 128)
-        /// A buyer's token opens it for the token's own user.
-        static let forOwnUser = Traits(rawValue: 256)
     }
 
     /// How a request's body is read.
@@ -71,10 +68,10 @@ final class Route: Sendable {
 
     init(
         _ endpoint: Endpoint, _ method: HTTPMethod, _ path: StaticString,
-        _ segments: [Schema] = [.id(EventID.self)], for access: Access, limit: CallClass? = nil,
-        _ summary: String, _ traits: Traits = [], query: [DescribedParameter] = [],
-        headers: [DescribedParameter] = [], body: Body = .ignored, answers: [DescribedAnswer],
-        refusals: [ProblemCode] = [],
+        _ segments: [Schema] = [.id(EventID.self)], for access: Access, also grants: Grants = [],
+        limit: CallClass? = nil, _ summary: String, _ traits: Traits = [],
+        query: [DescribedParameter] = [], headers: [DescribedParameter] = [],
+        body: Body = .ignored, answers: [DescribedAnswer], refusals: [ProblemCode] = [],
         decide: @escaping Decide
     ) {
         self.endpoint = endpoint
@@ -82,6 +79,7 @@ final class Route: Sendable {
         self.path = path
         self.segments = segments
         self.access = access
+        self.grants = grants
         self.limit = limit ?? access.usualLimit
         self.traits = traits
         hasID =
@@ -101,12 +99,6 @@ final class Route: Sendable {
 extension Route {
     var isRead: Bool { traits.contains(.read) }
 
-    /// Whether the answer is the same for all buyers, or is the order that a mail links to.
-    var isOpenRead: Bool {
-        access == .buyer && traits.contains(.tagged) || endpoint == .followEvent
-            || endpoint == .readOrder
-    }
-
     /// Whether the call may keep a thread busy for milliseconds, without changing anything.
     var waitsForTurn: Bool {
         traits.contains(.long) && method == .get
@@ -116,10 +108,6 @@ extension Route {
     /// Whether the answer is a list that is made anew for each request.
     var isList: Bool {
         access != .buyer && access != .open || query.contains { "\($0.name)" == "limit" }
-    }
-
-    func isOpen(to role: KeyRole) -> Bool {
-        role.permits(access) || role == .door && traits.contains(.forDoor)
     }
 
     /// Whether a node that isn't the leader may redirect the client.

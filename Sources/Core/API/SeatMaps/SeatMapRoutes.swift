@@ -17,9 +17,8 @@ extension RouteGroup {
                 return .write(try request.body(BlockBody()).operation(at: event))
             },
             Route(
-                .readSeatMap, .get, "/events/{id}/seatmap", for: .buyer,
-                "Read which seats are free",
-                [.read, .long, .tagged],
+                .readSeatMap, .get, "/events/{id}/seatmap", for: .buyer, also: .openReads,
+                "Read which seats are free", [.read, .long, .tagged],
                 query: [
                     DescribedParameter("include", .oneOf(["availability"])),
                     .allotment, .allotmentCode,
@@ -28,8 +27,9 @@ extension RouteGroup {
                 refusals: [.eventArchived, .forbidden]
             ) { request, _ throws(Problem) in try request.readSeatMap() },
             Route(
-                .followEvent, .get, "/events/{id}/stream", for: .buyer, "Follow an event's seats",
-                [.read, .long], headers: [DescribedParameter("Last-Event-ID", .word)],
+                .followEvent, .get, "/events/{id}/stream", for: .buyer, also: .openReads,
+                "Follow an event's seats", [.read, .long],
+                headers: [DescribedParameter("Last-Event-ID", .word)],
                 answers: [.other("text/event-stream")], refusals: [.eventArchived]
             ) { request, _ throws(Problem) in
                 let event: EventID = try request.id(.event)

@@ -17,8 +17,9 @@ extension RouteGroup {
                 return .write(.setShop(body.shop))
             },
             Route(
-                .readShop, .get, "/shop", for: .buyer, "Read the seller's name, terms and contact",
-                [.read, .tagged], query: [DescribedParameter("event_id", .id(EventID.self))],
+                .readShop, .get, "/shop", for: .buyer, also: [.otherEvents, .openReads],
+                "Read the seller's name, terms and contact", [.read, .tagged],
+                query: [DescribedParameter("event_id", .id(EventID.self))],
                 answers: [.json(.ok, .shop)], refusals: [.notFound]
             ) { request, _ throws(Problem) in
                 let query = try request.query()

@@ -18,8 +18,8 @@ extension RouteGroup {
                 return .write(.setQueue(settings.command(at: event, secret)))
             },
             Route(
-                .readQueue, .get, "/events/{id}/queue", for: .open, limit: .queue,
-                "Read a waiting room's status", [.read, .long, .forBuyersPages],
+                .readQueue, .get, "/events/{id}/queue", for: .open, also: .otherEvents,
+                limit: .queue, "Read a waiting room's status", [.read, .long, .forBuyersPages],
                 answers: [.json(.ok, .queue)]
             ) { request, _ throws(Problem) in
                 try request.read(.queue(try request.id(.event)))
@@ -45,8 +45,9 @@ extension RouteGroup {
                 return try request.read(.ticket(ticket, of: event))
             },
             Route(
-                .listDrawEntries, .get, "/events/{id}/queue/entries", for: .open, limit: .queue,
-                "List the entries in a draw", [.long], answers: [.other("text/plain")],
+                .listDrawEntries, .get, "/events/{id}/queue/entries", for: .open,
+                also: .otherEvents, limit: .queue, "List the entries in a draw", [.long],
+                answers: [.other("text/plain")],
                 refusals: [.eventArchived, .notOnSale]
             ) { request, draw throws(Problem) in
                 try request.read(.drawEntries(try request.id(.event), from: 0))

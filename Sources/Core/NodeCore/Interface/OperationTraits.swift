@@ -1,7 +1,6 @@
 import Inventory
 
-/// What the node must know about an operation before it looks at the details. No field has a
-/// default, so a new operation doesn't compile until its rights are decided.
+/// What the node must know about an operation before it looks at the details.
 struct OperationTraits {
     /// What the operation names. A key of an organization may only name what belongs to it.
     enum Subject {
@@ -26,94 +25,44 @@ struct OperationTraits {
         case own
     }
 
-    /// The right of a buyer's token with the claim `event`, and of a door key with an `event_id`.
-    enum EventKeyRight { case refused, ownEvent, anyEvent }
-
-    /// The right of a key below the role `organizer`, provided that the route admits its role.
-    enum SellerRight {
-        case anySale, ownSales
-        /// Keys from the configuration may act on any sale, and the event's log names them.
-        case ownSalesIfIssued
-        /// A reservation belongs to all tills until it is paid.
-        case ownSalesOrReservations
-    }
-
     let subject: Subject
     let precedence: Precedence
-    let eventKeys: EventKeyRight
-    var sellers: SellerRight
 
-    fileprivate init(
-        _ subject: Subject, _ precedence: Precedence, eventKeys: EventKeyRight, sellers: SellerRight
-    ) {
+    fileprivate init(_ subject: Subject, _ precedence: Precedence) {
         (self.subject, self.precedence) = (subject, precedence)
-        (self.eventKeys, self.sellers) = (eventKeys, sellers)
     }
 }
 
 extension WriteOperation {
     var traits: OperationTraits {
         switch self {
-        case .createVenue: .init(.own, .backOffice, eventKeys: .refused, sellers: .anySale)
-        case .amendVenue(let change):
-            .init(.venue(change.venue), .backOffice, eventKeys: .refused, sellers: .anySale)
-        case .setDrawing(let drawing):
-            .init(.venue(drawing.venue), .backOffice, eventKeys: .refused, sellers: .anySale)
-        case .setShop(let shop):
-            .init(.shop(of: shop.organization), .backOffice, eventKeys: .refused, sellers: .anySale)
-        case .createEvent(let event):
-            .init(.venue(event.venue), .backOffice, eventKeys: .refused, sellers: .anySale)
+        case .createVenue: .init(.own, .backOffice)
+        case .amendVenue(let change): .init(.venue(change.venue), .backOffice)
+        case .setDrawing(let drawing): .init(.venue(drawing.venue), .backOffice)
+        case .setShop(let shop): .init(.shop(of: shop.organization), .backOffice)
+        case .createEvent(let event): .init(.venue(event.venue), .backOffice)
         // It must be possible to stop a sale even during its greatest rush.
-        case .amendEvent(let change, _):
-            .init(.event(change.event), .payment, eventKeys: .refused, sellers: .anySale)
-        case .setBlocked(let event, _, _, _):
-            .init(.event(event), .backOffice, eventKeys: .refused, sellers: .anySale)
+        case .amendEvent(let change, _): .init(.event(change.event), .payment)
+        case .setBlocked(let event, _, _, _): .init(.event(event), .backOffice)
         case .feature(let command):
-            switch command {
-            case .allotments, .certificate, .resend, .door(.admit), .door(.letOut),
-                .waitingRoom(.set), .waitingRoom(.join), .waitingRoom(.admit), .wishes(.set),
-                .wishes(.make), .wishes(.withdraw):
-                .init(
-                    .event(command.traits.event), command.traits.isUrgent ? .payment : .backOffice,
-                    eventKeys: .ownEvent, sellers: .anySale)
-            }
-        // With prices of its own, an exchange could refund any order in full.
+            .init(.event(command.traits.event), command.traits.isUrgent ? .payment : .backOffice)
         case .hold(let hold):
             .init(
                 hold.options?.exchange.map { .exchange($0.order, at: hold.event) }
-                    ?? .event(hold.event), .sale, eventKeys: .ownEvent,
-                sellers: hold.amounts == nil ? .anySale : .ownSalesIfIssued)
-        case .amendHold(let change):
-            .init(
-                .changingHold(change.hold), .sale, eventKeys: .ownEvent,
-                sellers: change.amounts.isEmpty ? .anySale : .ownSalesIfIssued)
-        case .releaseHold(let hold):
-            .init(.hold(hold), .payment, eventKeys: .ownEvent, sellers: .anySale)
-        case .purchase(let payment):
-            .init(.changingHold(payment.hold), .payment, eventKeys: .ownEvent, sellers: .anySale)
-        case .cancelOrder(let order, _, _, _):
-            .init(.order(order), .backOffice, eventKeys: .refused, sellers: .ownSales)
-        case .giveOrder(let change):
-            .init(
-                .order(change.order), .backOffice, eventKeys: .refused,
-                sellers: .ownSalesOrReservations)
-        case .correctOrder(let change):
-            .init(.order(change.order), .backOffice, eventKeys: .refused, sellers: .ownSales)
-        case .erasePersonalData(let erasure):
-            .init(.personalData(erasure), .backOffice, eventKeys: .refused, sellers: .anySale)
-        case .settlePayment(let word):
-            .init(
-                .payment(word.payment), .payment, eventKeys: .refused,
-                sellers: word.isPaid ? .anySale : .ownSalesIfIssued)
-        case .payOutRefund(let refund, _, _):
-            .init(.refund(refund), .payment, eventKeys: .refused, sellers: .ownSales)
-        case .webhook(let notice):
-            .init(.notice(notice.subject), .payment, eventKeys: .refused, sellers: .anySale)
-        case .keys(.issue(let key)):
-            .init(.key(.issue(key)), .backOffice, eventKeys: .refused, sellers: .anySale)
+                    ?? .event(hold.event), .sale)
+        case .amendHold(let change): .init(.changingHold(change.hold), .sale)
+        case .releaseHold(let hold): .init(.hold(hold), .payment)
+        case .purchase(let payment): .init(.changingHold(payment.hold), .payment)
+        case .cancelOrder(let order, _, _, _): .init(.order(order), .backOffice)
+        case .giveOrder(let change): .init(.order(change.order), .backOffice)
+        case .correctOrder(let change): .init(.order(change.order), .backOffice)
+        case .erasePersonalData(let erasure): .init(.personalData(erasure), .backOffice)
+        case .settlePayment(let word): .init(.payment(word.payment), .payment)
+        case .payOutRefund(let refund, _, _): .init(.refund(refund), .payment)
+        case .webhook(let notice): .init(.notice(notice.subject), .payment)
+        case .keys(.issue(let key)): .init(.key(.issue(key)), .backOffice)
         // A stolen key may be the cause of the rush.
-        case .keys(.revoke(let key)):
-            .init(.key(.revoke(key)), .payment, eventKeys: .refused, sellers: .anySale)
+        case .keys(.revoke(let key)): .init(.key(.revoke(key)), .payment)
         // Both operations of `remembered` name the same things.
         case .remembered(let operation, _), .by(_, let operation): operation.traits
         }
@@ -123,35 +72,27 @@ extension WriteOperation {
 extension ReadOperation {
     var traits: OperationTraits {
         switch self {
-        case .venue(let venue), .feature(.drawing(let venue)):
-            .init(.venue(venue), .sale, eventKeys: .anyEvent, sellers: .anySale)
-        case .layout(let hash):
-            .init(.layout(hash: hash), .sale, eventKeys: .anyEvent, sellers: .anySale)
+        case .venue(let venue), .feature(.drawing(let venue)): .init(.venue(venue), .sale)
+        case .layout(let hash): .init(.layout(hash: hash), .sale)
         case .event(let event), .seatMap(let event, _), .followedSeats(let event),
             .userHolds(_, let event), .feature(.waitingRoom(.ticket(_, let event))),
-            .feature(.wishes(let event, .list)), .feature(.wishes(let event, .wish)):
-            .init(.event(event), .sale, eventKeys: .ownEvent, sellers: .anySale)
-        case .feature(.waitingRoom(.queue(let event))), .feature(.shop(let event?)):
-            .init(.event(event), .sale, eventKeys: .anyEvent, sellers: .anySale)
+            .feature(.wishes(let event, .list)), .feature(.wishes(let event, .wish)),
+            .feature(.waitingRoom(.queue(let event))), .feature(.shop(let event?)):
+            .init(.event(event), .sale)
         case .feature(.door(let event, _)), .feature(.wishes(let event, .lines)),
             .feature(.wishes(let event, .hall)), .feature(.wishes(let event, .openWishes)),
-            .liveHolds(let event, _, _):
-            .init(.event(event), .backOffice, eventKeys: .ownEvent, sellers: .anySale)
-        case .feature(.allotments(let event)), .feature(.seatHistory(_, let event)),
+            .liveHolds(let event, _, _),
+            .feature(.allotments(let event)), .feature(.seatHistory(_, let event)),
             .feature(.eventLog(let event, _, _)), .feature(.certificate(_, let event, _)),
             .feature(.waitingRoom(.drawEntries(let event, _))):
-            .init(.event(event), .backOffice, eventKeys: .anyEvent, sellers: .anySale)
-        case .eventOrders(let query):
-            .init(.event(query.event), .backOffice, eventKeys: .anyEvent, sellers: .anySale)
-        case .hold(let hold): .init(.hold(hold), .sale, eventKeys: .ownEvent, sellers: .anySale)
-        case .order(let order): .init(.order(order), .sale, eventKeys: .ownEvent, sellers: .anySale)
-        case .events, .feature(.keys(.catchUp)), .feature(.shop(nil)):
-            .init(.own, .sale, eventKeys: .anyEvent, sellers: .anySale)
-        // For a key of one event, the answer leaves out other events' orders.
-        case .orders, .changes, .feature(.venues), .feature(.keys(.list)):
-            .init(.own, .backOffice, eventKeys: .anyEvent, sellers: .anySale)
-        case .feature(.ledger), .feature(.openRefunds):
-            .init(.own, .backOffice, eventKeys: .refused, sellers: .anySale)
+            .init(.event(event), .backOffice)
+        case .eventOrders(let query): .init(.event(query.event), .backOffice)
+        case .hold(let hold): .init(.hold(hold), .sale)
+        case .order(let order): .init(.order(order), .sale)
+        case .events, .feature(.keys(.catchUp)), .feature(.shop(nil)): .init(.own, .sale)
+        case .orders, .changes, .feature(.venues), .feature(.keys(.list)), .feature(.ledger),
+            .feature(.openRefunds):
+            .init(.own, .backOffice)
         case .by(_, let operation): operation.traits
         }
     }

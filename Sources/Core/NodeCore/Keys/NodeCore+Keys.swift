@@ -27,6 +27,14 @@ package final class Requester: Sendable {
         self.maySell = maySell
         self.mayOrganize = mayOrganize
     }
+
+    /// The same requester without the limit to one event.
+    package var forAllEvents: Requester {
+        guard event != nil else { return self }
+        return Requester(
+            name: Owner(owner).name, organization: organization, issuedKey: issuedKey,
+            maySell: maySell, mayOrganize: mayOrganize)
+    }
 }
 
 package enum KeyRead: Sendable {
@@ -65,9 +73,13 @@ extension NodeCore {
 
     /// Plans a write if the requester may make it, and signs its command.
     mutating func plan(_ operation: WriteOperation, by requester: Requester) -> Plan {
-        var traits = operation.traits
-        if namesSellersType(operation) { traits.sellers = .ownSalesIfIssued }
+        let traits = operation.traits
         if let refusal = refusal(of: traits, to: requester) { return .refuse(refusal) }
+        if !requester.mayOrganize, needsOwnSale(operation, about: traits.subject, requester),
+            let refusal = refusal(of: traits.subject, toSeller: requester.owner)
+        {
+            return .refuse(refusal)
+        }
         guard case .payOutRefund(let id, let reference, let method) = operation else {
             return signed(plan(operation), by: requester)
         }

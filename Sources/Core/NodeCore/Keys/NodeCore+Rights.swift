@@ -1,10 +1,12 @@
 import Inventory
 import Primitives
 
+/// A route in `API` says which keys may make its call. The rules here keep those keys to what is
+/// theirs. They go by an operation's subject, so they apply to a new operation by themselves.
 extension NodeCore {
-    private typealias Subject = OperationTraits.Subject
+    typealias Subject = OperationTraits.Subject
 
-    /// Why the requester may not ask for the operation. Nil if they may.
+    /// Why the requester may not name the operation's subject. Nil if they may.
     func refusal(of traits: OperationTraits, to requester: Requester) -> Refusal? {
         // The request handler has checked the key, too. But a request may wait for a long time, and
         // the handler's copy of the keys may be older than the state that decides the request.
@@ -18,19 +20,31 @@ extension NodeCore {
         {
             return refusal
         }
-        if let event = requester.event, traits.eventKeys != .anyEvent {
-            guard traits.eventKeys == .ownEvent, isPart(traits.subject, of: event) else {
-                return .feature(.keys(.otherEvent))
-            }
+        guard let event = requester.event, !isPart(traits.subject, of: event) else { return nil }
+        return .feature(.keys(.otherEvent))
+    }
+
+    /// Whether a key below the role `organizer` may make this write only for a sale of its own.
+    /// With payments and holds, keys from the configuration may act on any sale, and the event's
+    /// log names them. This is only `mutating` because Swift might otherwise copy the core.
+    mutating func needsOwnSale(
+        _ operation: WriteOperation, about subject: Subject, _ requester: Requester
+    ) -> Bool {
+        switch subject {
+        case .order(let id):
+            // A reservation belongs to all tills until it is paid.
+            guard case .giveOrder = operation else { return true }
+            return !(isOurs(id) && inventory.isReserved(id))
+        case .refund: return true
+        case .payment:
+            if case .settlePayment(let report) = operation, report.isPaid { return false }
+            return requester.issuedKey != nil
+        // With prices of its own, an exchange could refund any order in full.
+        case .exchange, .hold, .changingHold:
+            return requester.issuedKey != nil
+                && (operation.setsPrices || namesSellersType(operation))
+        case .venue, .layout, .event, .shop, .personalData, .key, .notice, .own: return false
         }
-        if requester.mayOrganize || traits.sellers == .anySale { return nil }
-        if traits.sellers == .ownSalesIfIssued, requester.issuedKey == nil { return nil }
-        if traits.sellers == .ownSalesOrReservations, case .order(let id) = traits.subject,
-            isOurs(id), inventory.isReserved(id)
-        {
-            return nil
-        }
-        return refusal(of: traits.subject, toSeller: requester.owner)
     }
 
     /// Anything that isn't the organization's gets the same refusal, whether it exists or not.
@@ -77,7 +91,7 @@ extension NodeCore {
     }
 
     /// Nil unless the subject belongs to another seller's sale.
-    private func refusal(of subject: Subject, toSeller seller: String) -> Refusal? {
+    func refusal(of subject: Subject, toSeller seller: String) -> Refusal? {
         let isOwn: Bool?
         switch subject {
         case .order(let id):
@@ -95,5 +109,14 @@ extension NodeCore {
         case .venue, .layout, .event, .shop, .personalData, .key, .notice, .own: return nil
         }
         return isOwn == false ? .feature(.soldByAnother) : nil
+    }
+}
+
+extension WriteOperation {
+    fileprivate var setsPrices: Bool {
+        if case .remembered(let first, _) = self { return first.setsPrices }
+        if case .hold(let hold) = self { return hold.amounts != nil }
+        if case .amendHold(let change) = self { return !change.amounts.isEmpty }
+        return false
     }
 }
