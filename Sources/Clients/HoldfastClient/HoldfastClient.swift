@@ -55,3 +55,6 @@ public struct HoldfastClient: Sendable {
         self.transport = transport
     }
 }
+
+/// The time limit passed before any node reported the request's outcome. It may have taken effect.
+public struct NoAnswer: Error, Hashable, Sendable {}

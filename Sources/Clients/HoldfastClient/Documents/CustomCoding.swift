@@ -1,0 +1,59 @@
+// The documents that no schema gives. The other files in this folder are generated.
+
+/// A change to a field that can also be removed.
+public enum FieldChange<Value: Encodable & Hashable & Sendable>: Encodable, Hashable, Sendable {
+    case set(Value)
+    case remove
+
+    public func encode(to encoder: any Encoder) throws {
+        var container = encoder.singleValueContainer()
+        switch self {
+        case .set(let value): try container.encode(value)
+        case .remove: try container.encodeNil()
+        }
+    }
+}
+
+extension SeatMap {
+    public struct Seat: Decodable, Hashable, Sendable {
+        public let id: String
+        public let accessible: Bool
+
+        private enum CodingKeys: CodingKey { case id, accessible }
+
+        /// An ordinary seat is only its label.
+        public init(from decoder: any Decoder) throws {
+            let fields = try? decoder.container(keyedBy: CodingKeys.self)
+            id = try fields?.decode(String.self, forKey: .id) ?? String(from: decoder)
+            accessible = try fields?.decodeIfPresent(Bool.self, forKey: .accessible) ?? false
+        }
+    }
+}
+
+/// Adds the idempotency key to a body.
+struct KeyedRequest<Fields: Encodable>: Encodable {
+    enum Name: String, CodingKey {
+        case hold = "client_reservation_id"
+        case payment = "idempotency_key"
+    }
+
+    let fields: Fields
+    let name: Name
+    let key: String
+
+    func encode(to encoder: any Encoder) throws {
+        try fields.encode(to: encoder)
+        var container = encoder.container(keyedBy: Name.self)
+        try container.encode(key, forKey: name)
+    }
+}
+
+struct CancellationRequest: Encodable {
+    let seatIDs: [String]?
+    let refund: Int64?
+
+    private enum CodingKeys: String, CodingKey {
+        case seatIDs = "seat_ids"
+        case refund
+    }
+}
