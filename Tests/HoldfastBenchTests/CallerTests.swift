@@ -54,7 +54,6 @@ private final class Calls {
     }
 
     func abandon() { caller?.abandon() }
-    func forgetCaller() { caller = nil }
 }
 
 struct CallerTests {
@@ -143,17 +142,14 @@ struct CallerTests {
                 ? .answer(.created, body: #"{"venue_id":"ven_1"}"#)
                 : .answer(.unprocessableContent, body: #"{"code":"invalid_field"}"#)
         }
-        let client = BlockingClient(loop: loop, nodes: ClusterNodes([only.address]))
-        let key = try #require(AdminKey(file: Array("key".utf8)))
-        let id = try client.create(
-            "/venues", "venue_id", key: key, idempotencyKey: "1", body: Array("{}".utf8))
+        let driver = try Driver(at: [only])
+        let id = try driver.create("/venues", "venue_id", part: "1", body: Array("{}".utf8))
         #expect(id == "ven_1")
         #expect(
             throws: BenchError.unexpected(
                 call: "POST /events", status: 422, body: #"{"code":"invalid_field"}"#)
         ) {
-            try client.create(
-                "/events", "event_id", key: key, idempotencyKey: "2", body: Array("{}".utf8))
+            try driver.create("/events", "event_id", part: "2", body: Array("{}".utf8))
         }
     }
 

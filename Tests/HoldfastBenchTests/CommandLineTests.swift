@@ -6,11 +6,11 @@ import Testing
 
 struct CommandLineTests {
     private func sale(_ arguments: String...) throws(BenchError) -> SaleOptions {
-        try SaleCommand.parse(arguments[...]).0
+        try SaleOptions().parse(arguments[...]).0
     }
 
     private func holds(_ arguments: String...) throws(BenchError) -> LoadOptions {
-        try LoadCommand.parse(.holds, arguments[...]).0
+        try LoadOptions(kind: .holds).parse(arguments[...]).0
     }
 
     @Test func omittedOptionsHaveTheirDefaults() throws {
@@ -34,14 +34,14 @@ struct CommandLineTests {
         #expect(options.buyers == 7 && options.thinkMax == .zero && options.seed == 9)
         #expect(options.limit == .seconds(60) && options.stadium == .small)
         let load = try holds("--connections", "8", "--count", "500", "--watch", "5,6")
-        let paced = try LoadCommand.parse(
-            .purchase, ["--rate", "50", "--seconds", "2", "--seats", "4", "--ttl", "9"]
+        let paced = try LoadOptions(kind: .purchase).parse(
+            ["--rate", "50", "--seconds", "2", "--seats", "4", "--ttl", "9"]
         ).0
         #expect(paced.kind == .purchase && paced.pace == .perSecond(50) && paced.holdsMax == 150)
         #expect(paced.offer.seatsPerHold == 4 && paced.ttlSeconds == 9)
         let many = try holds("--event-seats", "1000", "--events", "16").offer
         #expect(many.stadium.seatCount == 1_000 && many.eventsAtOnce == 16)
-        let sellout = try LoadCommand.parse(.sellout, ["--seats", "10"]).0
+        let sellout = try LoadOptions(kind: .sellout).parse(["--seats", "10"]).0
         #expect(sellout.length == .count(8_250) && sellout.offer.stadium == .full)
         #expect(load.watched == [ProcessNumber(5), ProcessNumber(6)])
         #expect(load.connections == 8 && load.length == .count(500) && load.holdsMax == 500)
@@ -53,8 +53,8 @@ struct CommandLineTests {
     }
 
     @Test func theReportCanBeJSON() throws {
-        #expect(try LoadCommand.parse(.holds, ["--json"]).1 == .json)
-        #expect(try SaleCommand.parse([]).1 == .text)
+        #expect(try LoadOptions(kind: .holds).parse(["--json"]).1 == .json)
+        #expect(try SaleOptions().parse([]).1 == .text)
     }
 
     @Test(arguments: [
@@ -64,7 +64,7 @@ struct CommandLineTests {
     ])
     func aUsageErrorNamesTheOption(arguments: [String]) {
         #expect {
-            try SaleCommand.parse(arguments[...])
+            try SaleOptions().parse(arguments[...])
         } throws: { error in
             guard case .usage(let reason) = error as? BenchError else { return false }
             let option = arguments[0].split(separator: "=")[0]

@@ -56,14 +56,13 @@ struct LatencyHistogramTests {
     @Test func noQuantileExceedsTheLongestSpan() {
         var histogram = LatencyHistogram()
         histogram.record(Nanoseconds(1_000_001))
-        let summary = LatencySummary(histogram)
-        #expect(summary.p50 == Nanoseconds(1_000_001))
-        #expect(summary.p999 == summary.longest)
+        #expect(histogram.p50 == Nanoseconds(1_000_001))
+        #expect(histogram.p999 == histogram.longest)
     }
 
     @Test func anEmptyHistogramReportsZeros() {
-        let summary = LatencySummary(LatencyHistogram())
-        #expect(summary.p50 == .zero && summary.longest == .zero)
-        #expect(summary.text == "p50 0.00  p95 0.00  p99 0.00  p99.9 0.00  max 0.00")
+        let histogram = LatencyHistogram()
+        #expect(histogram.p50 == .zero && histogram.longest == .zero)
+        #expect(histogram.text == "p50 0.00  p95 0.00  p99 0.00  p99.9 0.00  max 0.00")
     }
 }

@@ -9,7 +9,6 @@ import Testing
 
 struct LoadRunTests {
     private let loop: EventLoop
-    private let quiet = Progress { _ in }
 
     init() throws { loop = try EventLoop(wakeup: Wakeup()) }
 
@@ -22,14 +21,14 @@ struct LoadRunTests {
 
     private func run(
         _ count: Int, connections: Int, at node: TestNode
-    ) -> LoadReport {
-        run(options(count, connections: connections), eventIDs: ["evt_1"], at: node)
+    ) throws -> LoadReport {
+        try run(options(count, connections: connections), eventIDs: ["evt_1"], at: node)
     }
 
     private func run(
         _ options: LoadOptions, eventIDs: [String], at node: TestNode
-    ) -> LoadReport {
-        measure(HoldWorkload(options, eventIDs: eventIDs, run: "r"), options, at: node)
+    ) throws -> LoadReport {
+        try measure(HoldWorkload(options, eventIDs: eventIDs, run: "r"), options, at: node)
     }
 
     @Test(arguments: [1, 5]) func aRunRequestsEachHoldOnce(pipelined: Int) throws {
@@ -46,7 +45,7 @@ struct LoadRunTests {
         }
         var options = options(250, connections: 8)
         options.pipelined = pipelined
-        let report = run(options, eventIDs: ["evt_1"], at: node)
+        let report = try run(options, eventIDs: ["evt_1"], at: node)
         #expect(report.isClean)
         #expect(report.figures.good == 250)
         #expect(keys.count == 250 && seats.count == 500)
@@ -61,7 +60,7 @@ struct LoadRunTests {
             return .answer(
                 asked % 5 == 0 ? .conflict : asked % 7 == 0 ? .unprocessableContent : .created)
         }
-        let report = run(70, connections: 1, at: node)
+        let report = try run(70, connections: 1, at: node)
         #expect(report.figures.refused == 14)
         #expect(report.figures.errors == [422: 8])
         #expect(report.figures.good == 48)
@@ -75,7 +74,7 @@ struct LoadRunTests {
             asked[body, default: 0] += 1
             return asked.count % 10 == 0 && asked[body] == 1 ? .hangUp : .answer(.created)
         }
-        let report = run(100, connections: 4, at: node)
+        let report = try run(100, connections: 4, at: node)
         #expect(report.figures.good == 100)
         #expect(asked.count == 100)
         #expect(report.tally.lost == asked.values.count { $0 > 1 })
@@ -93,7 +92,7 @@ struct LoadRunTests {
         }
         var options = options(100, connections: 2)
         options.pipelined = 7
-        let report = run(options, eventIDs: ["evt_1"], at: node)
+        let report = try run(options, eventIDs: ["evt_1"], at: node)
         #expect(report.figures.good == 100)
         #expect(asked.count == 100)
         #expect(report.tally.lost == 5 && report.tally.unavailable == 5)
@@ -104,7 +103,7 @@ struct LoadRunTests {
         var options = LoadOptions()
         options.connections = 2
         options.length = .count(5)
-        let report = run(options, eventIDs: [], at: node)
+        let report = try run(options, eventIDs: [], at: node)
         #expect(report.figures.good == 0 && node.requestCount == 0)
     }
 
@@ -126,7 +125,7 @@ struct LoadRunTests {
         options.length = .seconds(10)
         options.pace = .perSecond(5_000)
         options.watched = [ProcessNumber(Int(getpid()))]
-        let report = measure(ShortLoad(), options, at: node)
+        let report = try measure(ShortLoad(), options, at: node)
         #expect(report.watchedCPUPerAnswer.count == 1)
         #expect(report.isClean)
     }
@@ -142,11 +141,8 @@ struct LoadRunTests {
             default: return .answer(.noContent, body: "")
             }
         }
-        let key = try #require(AdminKey(file: Array("key".utf8)))
-        let load = try LoadSetup(
-            loop: loop, nodes: ClusterNodes([node.address]),
-            options: options(40_001, connections: 1), key: key, run: "r", progress: quiet
-        ).prepare()
+        let options = options(40_001, connections: 1)
+        let load = try LoadSetup(driver: Driver(at: [node]), options: options).prepare()
         #expect(paths == ["/venues", "/events", "/events", "/healthz", "/cluster/flush"])
         var request: [UInt8] = []
         #expect(load.next(on: 0, to: &request) == .leader)
@@ -161,7 +157,7 @@ struct LoadRunTests {
         }
         var options = options(200, connections: 2)
         options.pace = .perSecond(1_000)
-        let report = run(options, eventIDs: ["evt_1"], at: node)
+        let report = try run(options, eventIDs: ["evt_1"], at: node)
         #expect(report.figures.good == 200 && report.figures.unasked == 0)
         // The request that waited for the client's timeout was late, and delayed no other.
         #expect(report.latency.longest >= Nanoseconds(1_000_000_000))
@@ -180,7 +176,7 @@ struct LoadRunTests {
         options.connections = 4
         options.length = .seconds(1)
         options.pace = .perSecond(100)
-        let report = run(options, eventIDs: ["evt_1"], at: node)
+        let report = try run(options, eventIDs: ["evt_1"], at: node)
         #expect(report.figures.late >= 1)
         #expect(report.latency.longest >= Nanoseconds(1_000_000_000))
     }
@@ -197,7 +193,7 @@ struct LoadRunTests {
         var options = options(50, connections: 1)
         options.pace = .perSecond(1_000)
         let holds = HoldWorkload(options, eventIDs: ["evt_1"], run: "r")
-        let report = measure(PurchaseWorkload(holds), options, at: node)
+        let report = try measure(PurchaseWorkload(holds), options, at: node)
         #expect(report.figures.good == 50)
         #expect(report.latency.p50 >= Nanoseconds(500_000_000))
     }
@@ -213,7 +209,7 @@ struct LoadRunTests {
         }
         let options = options(2, connections: 1)
         let holds = HoldWorkload(options, eventIDs: ["evt_1"], run: "r")
-        let report = measure(PurchaseWorkload(holds), options, at: node)
+        let report = try measure(PurchaseWorkload(holds), options, at: node)
         #expect(report.figures.good == 2 && report.isClean)
         #expect(
             paths.filter { $0.hasSuffix("/commit") } == [
@@ -232,7 +228,7 @@ struct LoadRunTests {
         let load = MixedWorkload(
             (3, ReadWorkload.knownSeatMaps(eventID: "evt_1", nodes: nodes)),
             (1, ReadWorkload.browsing(nodes: nodes)))
-        let report = measure(load, options(400, connections: 2), at: node)
+        let report = try measure(load, options(400, connections: 2), at: node)
         #expect(report.isClean && report.figures.good == 400)
         let (maps, lists) = (asked["/events/evt_1/seatmap"] ?? 0, asked["/events"] ?? 0)
         #expect(abs(maps - 300) <= 4 && abs(lists - 100) <= 4, "\(asked)")
@@ -246,10 +242,10 @@ struct LoadRunTests {
         options.pace = .perSecond(500)
         options.offer.whenSoldOut = .sameSeats
         var reports: [LoadReport] = []
-        LoadRun(
-            loop: loop, nodes: ClusterNodes([node.address]), options: options,
-            workload: HoldWorkload(options, eventIDs: ["evt_1"], run: "r"), progress: quiet
-        ).run { reports.append($0) }
+        let holds = HoldWorkload(options, eventIDs: ["evt_1"], run: "r")
+        LoadRun(try Driver(at: [node]), options: options, workload: holds).run {
+            reports.append($0)
+        }
         #expect(reports.count == 2)
         #expect(reports[0].figures.endedAt <= reports[1].figures.startedAt)
         #expect(reports.map(\.figures.good).reduce(0, +) <= node.requestCount)
@@ -260,12 +256,9 @@ struct LoadRunTests {
 /// The report of a load that is measured once.
 private func measure(
     _ workload: any Workload, _ options: LoadOptions, at node: TestNode
-) -> LoadReport {
+) throws -> LoadReport {
     var reports: [LoadReport] = []
-    LoadRun(
-        loop: node.loop, nodes: ClusterNodes([node.address]), options: options,
-        workload: workload, progress: Progress { _ in }
-    ).run { reports.append($0) }
+    LoadRun(try Driver(at: [node]), options: options, workload: workload).run { reports.append($0) }
     #expect(reports.count == 1)
     return reports[0]
 }
@@ -285,46 +278,38 @@ struct ArrivalScheduleTests {
 }
 
 struct ReadRoundTests {
-    private let loop: EventLoop
+    private let clock = ManualClock()
+    private let noOrders = TestNode.Reply.answer(.ok, body: #"{"data":[]}"#)
 
-    init() throws { loop = try EventLoop(wakeup: Wakeup()) }
+    private func readOrders(of users: [String], at nodes: [TestNode]) throws -> Evidence {
+        let auditor = Auditor(
+            driver: try Driver(at: nodes), provider: nodes[0].address, hall: .small,
+            eventID: "evt_1", earlierCharges: [])
+        return auditor.readOrders(of: users, until: nodes[0].loop.now + .seconds(10))
+    }
 
     @Test func everyReadIsMadeOnceAndAllNodesShareThem() throws {
+        let loop = try EventLoop(wakeup: Wakeup(), clock: .manual(clock))
+        var askedNodes: [String: [Int]] = [:]
         let nodes = try (0..<3).map { number in
-            try TestNode(loop) { .answer(.ok, body: "\(number) \($0.pathText)") }
+            try TestNode(loop) { request in
+                askedNodes[request.pathText, default: []].append(number)
+                return noOrders
+            }
         }
-        var bodies: [Int: String] = [:]
-        let round = ReadRound(
-            loop: loop, nodes: ClusterNodes(nodes.map(\.address)), callers: 4)
-        round.run(
-            30, until: SystemClock.monotonicNow() + .seconds(10), progress: Progress { _ in },
-            "things"
-        ) { number, bytes in
-            bytes.appendRequest("GET", "/things/\(number)")
-        } read: { number, status, body in
-            #expect(status == 200 && bodies[number] == nil)
-            bodies[number] = String(decoding: body, as: UTF8.self)
-        }
-        #expect(round.finished == 30)
-        for number in 0..<30 { #expect(bodies[number] == "\(number % 3) /things/\(number)") }
-        #expect(nodes.allSatisfy { $0.requestCount == 10 })
+        let users = (0..<90).map { "\($0)" }
+        #expect(try readOrders(of: users, at: nodes).orders.map(\.user).sorted() == users.sorted())
+        for user in 0..<90 { #expect(askedNodes["/users/\(user)/orders"] == [user % 3]) }
     }
 
     @Test func aReadRoundEndsAtItsDeadline() throws {
-        let clock = ManualClock()
         let loop = try EventLoop(wakeup: Wakeup(), clock: .manual(clock))
         let node = try TestNode(loop) { request in
-            // Requested by the caller whose first read was answered.
-            if request.pathText == "/2" { clock.advance(by: .seconds(10)) }
-            return request.pathText == "/0" ? .answer(.ok) : .silence
+            // Requested on the connection whose first read was answered.
+            if request.pathText == "/users/64/orders" { clock.advance(by: .seconds(10)) }
+            return request.pathText == "/users/0/orders" ? noOrders : .silence
         }
-        let round = ReadRound(loop: loop, nodes: ClusterNodes([node.address]), callers: 2)
-        round.run(
-            5, until: loop.now + .seconds(10), progress: Progress { _ in }, "things"
-        ) { number, bytes in
-            bytes.appendRequest("GET", "/\(number)")
-        } read: { _, _, _ in
-        }
-        #expect(round.finished == 1)
+        let evidence = try readOrders(of: (0..<70).map { "\($0)" }, at: [node])
+        #expect(evidence.failures.kinds.map(\.examples) == [["1 of 70 users"]])
     }
 }

@@ -23,7 +23,6 @@ struct SaleTests {
         let cluster = try ModelCluster(
             loop, stadium: stadium, ttl: ttl, faults, defect: defect)
         var options = SaleOptions()
-        options.nodes = cluster.nodes.map(\.address)
         options.provider = cluster.provider
         options.stadium = stadium
         options.buyers = 12
@@ -32,9 +31,9 @@ struct SaleTests {
         options.limit = limit
         options.refundsLimit = Milliseconds(100)
         options.progressFile = progressFile
-        let key = try #require(AdminKey(file: Array("key".utf8)))
-        let report = try SaleCommand.run(
-            options, key: key, name: "test", loop: loop, progress: Progress { _ in })
+        let driver = try Driver(at: cluster.nodes)
+        let door = DirectVisitorSource(options, run: driver.name)
+        let report = try SaleFixture(driver, options).sell(at: driver.nodes, to: door)
         return (report, cluster.inventory)
     }
 

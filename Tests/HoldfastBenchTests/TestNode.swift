@@ -1,9 +1,10 @@
 import HTTPProtocol
 import HTTPConnections
 import Primitives
-import Synchronization
 import SystemIO
 import Testing
+
+@testable import holdfast_bench
 
 /// A fake node: an HTTP server whose every answer the test decides.
 final class TestNode: HTTPService {
@@ -18,8 +19,6 @@ final class TestNode: HTTPService {
         case silence
     }
 
-    private static let nodes = Atomic(0)
-
     let loop: EventLoop
     private var server: HTTPServer<TestNode>?
     private var isFlushDue = false
@@ -30,16 +29,11 @@ final class TestNode: HTTPService {
     init(_ loop: EventLoop, _ reply: @escaping (IncomingRequest) -> Reply) throws {
         self.loop = loop
         self.reply = reply
-        // Each node has its own address, so nothing else listens on its port once it is dead.
-        let number = UInt32(Self.nodes.add(1, ordering: .relaxed).newValue)
-        let listener = try ListeningSocket(at: .ipv4(0x7F03_0000 + number, port: 0))
+        let listener = try ListeningSocket(at: .ipv4(0x7F00_0001, port: 0))
         address = listener.address
         server = try HTTPServer(
             loop: loop, listener: listener, limits: HTTPServerLimits(), service: self)
     }
-
-    /// Simulates a crash. The port refuses connections from now on.
-    func die() { server = nil }
 
     func screen(_ head: RequestHead, on _: ConnectionID) -> Screening {
         .accept(bodyBytesMax: 1 << 20)
@@ -87,4 +81,13 @@ final class TestNode: HTTPService {
 
 extension IncomingRequest {
     var pathText: String { String(decoding: head.path, as: UTF8.self) }
+}
+
+extension Driver {
+    /// Shows no progress.
+    init(at nodes: [TestNode]) throws {
+        self.init(
+            loop: nodes[0].loop, nodes: ClusterNodes(nodes.map(\.address)),
+            key: try #require(AdminKey(file: Array("key".utf8))), progress: Progress { _ in })
+    }
 }

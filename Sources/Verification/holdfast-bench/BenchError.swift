@@ -26,13 +26,5 @@ enum BenchError: Error, Hashable, Sendable, CustomStringConvertible {
         }
     }
 
-    static func unexpected(
-        _ call: String, _ answer: (status: UInt16, body: [UInt8])
-    ) -> BenchError {
-        .unexpected(
-            call: call, status: answer.status,
-            body: String(decoding: answer.body.prefix(400), as: UTF8.self))
-    }
-
     init(_ error: SystemError) { self = .system("\(error)") }
 }

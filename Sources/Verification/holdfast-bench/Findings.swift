@@ -48,14 +48,17 @@ struct Findings: Hashable, Sendable {
         }.joined()
     }
 
-    /// Writes one object for each kind.
-    func writeFindings(to array: inout JSONArrayWriter) {
-        for kind in kinds {
-            array.object { object in
-                object.field("title", kind.title)
-                object.field("count", kind.count)
-                object.array("examples") { array in
-                    for example in kind.examples { array.element(example) }
+    /// Writes their number, and one object for each kind.
+    func writeFindings(to report: inout JSONObjectWriter) {
+        report.field("findings", count)
+        report.array("off") { array in
+            for kind in kinds {
+                array.object { object in
+                    object.field("title", kind.title)
+                    object.field("count", kind.count)
+                    object.array("examples") { array in
+                        for example in kind.examples { array.element(example) }
+                    }
                 }
             }
         }

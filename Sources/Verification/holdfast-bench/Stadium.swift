@@ -92,8 +92,7 @@ struct Stadium: Hashable, Sendable {
 
     /// The body of `POST /venues`.
     func venueBody(name: String) -> [UInt8] {
-        var body: [UInt8] = []
-        body.appendJSONObject { venue in
+        jsonObject { venue in
             venue.field("name", name)
             venue.array("sections") { array in
                 for section in 0..<sections {
@@ -101,7 +100,6 @@ struct Stadium: Hashable, Sendable {
                 }
             }
         }
-        return body
     }
 
     /// The body of `POST /events`.
@@ -109,8 +107,7 @@ struct Stadium: Hashable, Sendable {
         name: String, venueID: String, startsAt: WallTime, onSaleAt: WallTime? = nil,
         holdTTLSeconds: ClosedRange<Int>
     ) -> [UInt8] {
-        var body: [UInt8] = []
-        body.appendJSONObject { event in
+        jsonObject { event in
             event.field("name", name)
             event.field("venue_id", venueID)
             event.field("starts_at", startsAt.text)
@@ -127,7 +124,6 @@ struct Stadium: Hashable, Sendable {
                 ttl.field("max", holdTTLSeconds.upperBound)
             }
         }
-        return body
     }
 
     private func writeSection(_ section: Int, to object: inout JSONObjectWriter) {

@@ -82,7 +82,7 @@ struct CrowdTests {
     @Test func everybodyJoinsAndSomeJoinTwice() throws {
         let crowd = Crowd(300, run: "r")
         let workload = CrowdJoinWorkload(
-            crowd, path: path, until: SystemClock.monotonicNow() + .seconds(60), connections: 1)
+            crowd, path: path, until: SystemClock.monotonicNow() + .seconds(60))
         var asked: [String: Int] = [:]
         var bytes: [UInt8] = []
         while workload.next(on: 0, to: &bytes) != nil {
@@ -138,7 +138,7 @@ struct CrowdTests {
                 while let visitor = line.next() { visitors.append(visitor) }
             }
         }
-        turn { visitors.count == 3 && line.looks > 12 }
+        turn { visitors.count == 3 && line.figures.looks > 12 }
         #expect(Set(visitors.map(\.ticket)) == Set([3, 2, 7].map(ticket)))
         #expect(line.waitingCount == 3 && line.users.count == 3)
         line.leave(visitors[0], with: nil)
@@ -150,7 +150,7 @@ struct CrowdTests {
     }
 
     @Test func everyCrowdOptionIsParsed() throws {
-        let options = try CrowdCommand.parse([
+        let options = try CrowdOptions().parse([
             "--edges", "127.0.0.1:4", "--people", "5000", "--join-seconds=2", "--stay", "400",
             "--listeners", "7", "--admit", "30", "--buyers", "9", "--watch", "5", "--small",
         ]).0
@@ -159,7 +159,7 @@ struct CrowdTests {
         #expect(options.admittedPerSecond == 30 && options.sale.buyers == 9)
         #expect(options.sale.stadium == .small && options.watched == [ProcessNumber(5)])
         #expect(throws: BenchError.usage("--stay must not exceed --people, 200")) {
-            try CrowdCommand.parse(["--people", "200"])
+            try CrowdOptions().parse(["--people", "200"])
         }
     }
 }

@@ -4,15 +4,12 @@ import SystemIO
 /// Reads everything that the nodes and the payment provider know about a sale, and repeats until it
 /// is consistent or time runs out. Refunds take a while, and are retried when they fail.
 struct Auditor {
-    let loop: EventLoop
-    let nodes: ClusterNodes
+    let driver: Driver
     let provider: SocketAddress
-    let key: AdminKey
     let hall: Stadium
     let eventID: String
     /// Attempts that were charged before this run, and so aren't ours.
     let earlierCharges: Set<String>
-    let progress: Progress
 
     private static var callersMax: Int { 64 }
 
@@ -24,52 +21,55 @@ struct Auditor {
         let settled = min(SystemClock.monotonicNow() + settlingMax, deadline)
         while true {
             var evidence = readOrders(of: users, until: deadline)
-            try readMaps(&evidence)
-            evidence.charges = try Charge.list(loop, provider)
+            evidence.maps = try driver.nodes.places.map(readMap)
+            evidence.charges = try Charge.list(driver.loop, provider)
                 .filter { !earlierCharges.contains($0.attemptID) }
             let audit = SaleAudit(evidence, promises, in: hall)
-            guard !audit.findings.isEmpty, loop.now < settled else { return audit }
-            progress.show("waiting for \(audit.findings.count) orders, refunds or seats to settle")
-            let again = loop.now + .seconds(1)
-            while loop.now < again { loop.turn(waitingAtMost: Milliseconds(100)) }
+            guard !audit.findings.isEmpty, driver.loop.now < settled else { return audit }
+            driver.progress.show(
+                "waiting for \(audit.findings.count) orders, refunds or seats to settle")
+            driver.loop.run(until: driver.loop.now + .seconds(1))
         }
     }
 
     /// Reads each user's orders from one node, rotating through the nodes.
-    private func readOrders(of users: [String], until deadline: MonotonicTime) -> Evidence {
+    func readOrders(of users: [String], until deadline: MonotonicTime) -> Evidence {
         var evidence = Evidence()
-        let round = ReadRound(loop: loop, nodes: nodes, callers: min(users.count, Self.callersMax))
-        round.run(
-            users.count, until: deadline, progress: progress, "reading orders by user",
-            write: { number, bytes in
-                bytes.appendRequest(
-                    "GET", "/users/\(users[number])/orders?consistency=linearizable", key: key)
-            },
-            read: { number, status, body in
-                guard status == 200, let orders = OrderReceipt.list(body, hall) else {
-                    return evidence.failures.add(
-                        "a user's orders can't be read", "status \(status)")
-                }
-                evidence.orders.append((users[number], orders))
-            })
-        if round.finished < users.count {
+        var finished = 0
+        let reads = Lane<Int>(
+            loop: driver.loop, nodes: driver.nodes, connections: Self.callersMax, persists: true
+        ) { number, caller in
+            let path = "/users/\(users[number])/orders?consistency=linearizable"
+            caller.call(.node(NodePlace(number % driver.nodes.addresses.count))) {
+                $0.appendRequest("GET", path, key: driver.key)
+            }
+        } answered: { number, status, body in
+            finished += 1
+            guard status == 200, let orders = OrderReceipt.list([UInt8](copying: body), hall) else {
+                return evidence.failures.add("a user's orders can't be read", "status \(status)")
+            }
+            evidence.orders.append((users[number], orders))
+        }
+        for number in users.indices { reads.add(number) }
+        driver.loop.run(until: deadline) {
+            driver.progress.tick { _ in
+                "reading orders by user: \(grouped(finished)) of \(grouped(users.count))"
+            }
+            return !reads.isIdle
+        }
+        if !reads.abandon().isEmpty {
             evidence.failures.add(
-                "the audit did not finish in time", "\(round.finished) of \(users.count) users")
+                "the audit did not finish in time", "\(finished) of \(users.count) users")
         }
         return evidence
     }
 
-    private func readMaps(_ evidence: inout Evidence) throws(BenchError) {
-        let client = BlockingClient(loop: loop, nodes: nodes)
-        for node in nodes.places {
-            let what = "the seat map of the node at \(nodes.address(of: node))"
-            let answer = try client.perform(what, .node(node)) {
-                $0.appendSeatMapRequest(eventID: eventID)
-            }
-            guard answer.status == 200,
-                let map = SeatMap(answer.body, seatCount: hall.seatCount)
-            else { throw .unexpected(call: what, status: answer.status, body: "") }
-            evidence.maps.append(map)
+    private func readMap(at node: NodePlace) throws(BenchError) -> SeatMap {
+        let what = "the seat map of the node at \(driver.nodes.address(of: node))"
+        return try driver.client.expect(200, what, .node(node)) {
+            $0.appendSeatMapRequest(eventID: eventID)
+        } reading: {
+            SeatMap($0, seatCount: hall.seatCount)
         }
     }
 }

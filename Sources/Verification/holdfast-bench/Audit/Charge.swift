@@ -13,12 +13,9 @@ struct Charge: Hashable, Sendable {
         _ loop: EventLoop, _ provider: SocketAddress
     ) throws(BenchError) -> [Charge] {
         let client = BlockingClient(loop: loop, nodes: ClusterNodes([provider]))
-        let what = "GET /charges of the provider"
-        let answer = try client.perform(what) { $0.appendRequest("GET", "/charges") }
-        guard answer.status == 200, let list = list(answer.body) else {
-            throw .unexpected(call: what, status: answer.status, body: "")
-        }
-        return list
+        return try client.expect(
+            200, "GET /charges of the provider", .leader, { $0.appendRequest("GET", "/charges") },
+            reading: list)
     }
 
     /// Parses the answer to `GET /charges`. Returns nil if it is malformed.

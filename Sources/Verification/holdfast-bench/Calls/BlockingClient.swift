@@ -1,4 +1,3 @@
-import HTTPProtocol
 import Primitives
 import SystemIO
 
@@ -39,21 +38,17 @@ final class BlockingClient {
         }
     }
 
-    /// Creates a venue or an event and returns its id, the field `idField` of the answer.
-    func create(
-        _ path: String, _ idField: String, key: AdminKey, idempotencyKey: String, body: [UInt8]
-    ) throws(BenchError) -> String {
-        let what = "POST \(path)"
-        let answer = try perform(what) {
-            $0.appendRequest(
-                "POST", path, key: key, idempotencyKey: idempotencyKey, body: body)
+    /// Makes a call whose answer must have this status, and a body that `read` understands.
+    func expect<Value>(
+        _ status: UInt16, _ what: String, _ destination: Destination = .leader,
+        _ write: (inout [UInt8]) -> Void, reading read: ([UInt8]) -> Value? = { _ in () }
+    ) throws(BenchError) -> Value {
+        let answer = try perform(what, destination, write)
+        guard answer.status == status, let value = read(answer.body) else {
+            let start = String(decoding: answer.body.prefix(400), as: UTF8.self)
+            throw .unexpected(call: what, status: answer.status, body: start)
         }
-        guard answer.status == 201, let value = try? JSONValue(parsing: answer.body),
-            let id = value[idField]?.text
-        else {
-            throw .unexpected(what, answer)
-        }
-        return id
+        return value
     }
 }
 

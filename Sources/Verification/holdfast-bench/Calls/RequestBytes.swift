@@ -1,3 +1,4 @@
+import HTTPProtocol
 import Primitives
 import SystemIO
 
@@ -41,6 +42,12 @@ extension [UInt8] {
         append(contentsOf: key.text.utf8)
         append("\r\n")
     }
+}
+
+func jsonObject(_ write: (inout JSONObjectWriter) -> Void) -> [UInt8] {
+    var bytes: [UInt8] = []
+    bytes.appendJSONObject(write)
+    return bytes
 }
 
 /// A key for creating venues and events, cancelling orders and listing a user's orders.

@@ -5,6 +5,8 @@ extension BenchError: CommandLineFailure {}
 typealias Arguments = CommandLineReader<BenchError>
 
 extension Arguments {
+    var notAnOption: BenchError { .usage("unknown option '\(option)'") }
+
     /// The option's value as comma-separated process ids.
     mutating func processes() throws(BenchError) -> [ProcessNumber] {
         let text = try value()
@@ -35,12 +37,4 @@ extension Arguments {
             return address
         }
     }
-}
-
-/// Where a report goes.
-enum ReportForm: Hashable, Sendable {
-    /// For people, on standard output.
-    case text
-    /// One line of JSON on standard output. The text for people goes to standard error.
-    case json
 }

@@ -1,6 +1,7 @@
 import SystemIO
 
 /// `holdfast-bench COMMAND …`.
+@main
 enum BenchProgram {
     private static let help = """
         holdfast-bench: load a Holdfast cluster, and verify the results
@@ -8,7 +9,7 @@ enum BenchProgram {
         USAGE: holdfast-bench COMMAND [OPTIONS]
 
         COMMANDS
-        \(WorkloadKind.allCases.map { $0.line }.joined(separator: "\n"))
+        \(WorkloadKind.allCases.map(line).joined(separator: "\n"))
           peak        hold, pay and browse at fixed rates, as browsers do
           follow      follow the seats of an event on many connections
           crowd       fill a waiting room, then sell a stadium to the people it admits
@@ -21,82 +22,50 @@ enum BenchProgram {
 
         """
 
-    /// Runs the command in the arguments, which exclude the program's name. Returns the exit code.
-    static func run(_ arguments: [String]) -> Int32 {
-        let rest = arguments.dropFirst()
-        if asksForHelp(rest) {
-            if let kind = arguments.first.flatMap(WorkloadKind.init) {
-                return answer(LoadCommand.help(kind))
-            }
-            switch arguments.first {
-            case "peak": return answer(PeakCommand.help)
-            case "follow": return answer(FollowCommand.help)
-            case "crowd": return answer(CrowdCommand.help)
-            case "sale": return answer(SaleCommand.help)
-            default: return answer(help)
-            }
-        }
+    private static func line(of kind: WorkloadKind) -> String {
+        "  \(kind.rawValue.padded(to: 12))\(kind.summary), and measure"
+    }
+
+    static func main() {
         do throws(BenchError) {
-            if let kind = arguments.first.flatMap(WorkloadKind.init) {
-                return exitCode(try LoadCommand.run(kind, rest))
-            }
-            switch arguments.first {
-            case "peak": return exitCode(try PeakCommand.run(rest))
-            case "follow": return exitCode(try FollowCommand.run(rest))
-            case "crowd": return exitCode(try CrowdCommand.run(rest))
-            case "sale": return exitCode(try SaleCommand.run(rest))
-            case "help", "--help", "-h": return answer(help)
-            case nil: throw .usage("missing command")
-            case let unknown?: throw .usage("unknown command '\(unknown)'")
-            }
+            let isClean = try run(CommandLine.arguments.dropFirst())
+            exitAtOnce(isClean ? ExitCode.success : ExitCode.failure)
         } catch {
-            complain("holdfast-bench: \(error)\n")
-            guard case .usage = error else { return ExitCode.failure }
-            complain("See `holdfast-bench --help`.\n")
-            return ExitCode.usage
+            writeToStandardError("holdfast-bench: \(error)\n")
+            guard case .usage = error else { exitAtOnce(ExitCode.failure) }
+            writeToStandardError("See `holdfast-bench --help`.\n")
+            exitAtOnce(ExitCode.usage)
         }
     }
 
-    private static func exitCode(_ isClean: Bool) -> Int32 {
-        isClean ? ExitCode.success : ExitCode.failure
-    }
-
-    private static func answer(_ text: String) -> Int32 {
-        writeToStandardOutput(text)
-        return ExitCode.success
-    }
-
-    static func print(_ form: ReportForm, text: String, json: String) {
-        switch form {
-        case .text:
-            writeToStandardOutput(text)
-        case .json:
-            complain(text)
-            writeToStandardOutput(json)
+    private static func command(named name: String) -> (any BenchCommand)? {
+        switch name {
+        case "peak": PeakSetup()
+        case "follow": FollowCommand()
+        case "crowd": CrowdOptions()
+        case "sale": SaleOptions()
+        default: WorkloadKind(rawValue: name).map { LoadOptions(kind: $0) }
         }
     }
 
-    private static func complain(_ text: String) { writeToStandardError(text) }
-
-    /// Creates an event loop on this thread.
-    static func loop() throws(BenchError) -> EventLoop {
-        do throws(SystemError) {
-            return try EventLoop(wakeup: try Wakeup())
-        } catch {
-            throw BenchError(error)
+    /// - Returns: whether the run found nothing wrong.
+    private static func run(_ arguments: ArraySlice<String>) throws(BenchError) -> Bool {
+        guard let name = arguments.first else { throw .usage("missing command") }
+        let defaults = command(named: name)
+        if name == "help" || asksForHelp(arguments) {
+            writeToStandardOutput(defaults?.help ?? help)
+            return true
         }
-    }
-
-    /// A random name that makes this run's keys unique.
-    static func drawRunName() -> String {
-        var random = SecureRandom()
-        return String(random.nextUInt64() >> 32, radix: 36)
-    }
-}
-
-extension WorkloadKind {
-    /// Its line in the list of commands.
-    fileprivate var line: String {
-        "  \(rawValue)\(String(repeating: " ", count: 12 - rawValue.count))\(summary), and measure"
+        guard let defaults else { throw .usage("unknown command '\(name)'") }
+        let (command, form) = try defaults.parse(arguments.dropFirst())
+        let loop: EventLoop
+        do { loop = try EventLoop(wakeup: Wakeup()) } catch { throw BenchError(error) }
+        var isClean = true
+        try command.run(on: loop, at: ClusterNodes(command.nodes)) { report in
+            if form == .json { writeToStandardError(report.text) }
+            writeToStandardOutput(form == .json ? report.json : report.text)
+            isClean = isClean && report.isClean
+        }
+        return isClean
     }
 }

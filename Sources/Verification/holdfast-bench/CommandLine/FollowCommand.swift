@@ -1,10 +1,14 @@
 import HTTPProtocol
-import Primitives
 import SystemIO
 
 /// `holdfast-bench follow`.
-enum FollowCommand {
-    static let help = """
+struct FollowCommand: BenchCommand {
+    var event: String?
+    var nodes = [ClusterNodes.local[0]]
+    var connections = 1_000
+    var seconds = 10
+
+    let help = """
         holdfast-bench follow: follow the seats of an event on many connections
 
         USAGE: holdfast-bench follow --event ID [OPTIONS]
@@ -22,59 +26,41 @@ enum FollowCommand {
 
         """
 
-    static func run(_ arguments: ArraySlice<String>) throws(BenchError) -> Bool {
-        var arguments = Arguments(arguments)
-        var event: String?
-        var nodes = [ClusterNodes.local[0]]
-        var (connections, seconds) = (1_000, 10)
-        var form = ReportForm.text
-        while let option = try arguments.next() {
-            switch option {
-            case "--event": event = try arguments.value()
-            case "--nodes": nodes = try arguments.addresses()
-            case "--connections": connections = try arguments.integer(in: 1...60_000)
-            case "--seconds": seconds = try arguments.integer(in: 1...600)
-            case "--json": form = .json
-            default: throw .usage("unknown option '\(option)'")
-            }
+    mutating func readOption(_ arguments: inout Arguments) throws(BenchError) {
+        switch arguments.option {
+        case "--nodes": nodes = try arguments.addresses()
+        case "--event": event = try arguments.value()
+        case "--connections": connections = try arguments.integer(in: 1...60_000)
+        case "--seconds": seconds = try arguments.integer(in: 1...600)
+        default: throw arguments.notAnOption
         }
+    }
+
+    func run(on loop: EventLoop, at nodes: ClusterNodes, show: ShowReport) throws(BenchError) {
         guard let event else { throw .usage("--event is required") }
-        let progress = Progress()
-        let loop = try BenchProgram.loop()
-        let figures: FollowRun.Figures
-        do throws(SystemError) {
-            figures = try FollowRun(loop: loop, event: event, connections: connections).run(
-                at: nodes, for: .seconds(Int64(seconds))
-            ) { progress.show("\(grouped(connections)) connections listen") }
-        } catch {
-            throw BenchError(error)
-        }
-        BenchProgram.print(
-            form, text: figures.text(seconds: seconds), json: figures.json(seconds: seconds))
-        return figures.lost == 0 && figures.connections == connections
+        let run = FollowRun(loop: loop, event: event, connections: connections, seconds: seconds)
+        do { show(try run.run(at: nodes.addresses)) } catch { throw BenchError(error) }
     }
 }
 
-extension FollowRun.Figures {
-    fileprivate func text(seconds: Int) -> String {
+extension FollowRun.Figures: Report {
+    var isClean: Bool { lost == 0 && connections == connectionsWanted }
+
+    var text: String {
         """
         followers        \(grouped(connections)), \(grouped(lost)) lost
         pieces           \(grouped(Int(pauses.count) / seconds)) a second, \
         \(grouped(bytes / seconds / 1_024)) KiB a second
-        silence (ms)     \(LatencySummary(pauses).text)
+        silence (ms)     \(pauses.text)
 
         """
     }
 
-    fileprivate func json(seconds: Int) -> String {
-        var bytes: [UInt8] = []
-        bytes.appendJSONObject { report in
-            report.field("followers", connections)
-            report.field("lost", lost)
-            report.field("pieces_per_second", Int(pauses.count) / seconds)
-            report.field("bytes_per_second", self.bytes / seconds)
-            report.object("silence_us") { LatencySummary(pauses).writeLatencies(to: &$0) }
-        }
-        return String(decoding: bytes, as: UTF8.self) + "\n"
+    func writeFields(to report: inout JSONObjectWriter) {
+        report.field("followers", connections)
+        report.field("lost", lost)
+        report.field("pieces_per_second", Int(pauses.count) / seconds)
+        report.field("bytes_per_second", bytes / seconds)
+        report.object("silence_us") { pauses.writeLatencies(to: &$0) }
     }
 }

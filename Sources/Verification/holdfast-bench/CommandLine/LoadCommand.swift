@@ -2,8 +2,8 @@ import Primitives
 import SystemIO
 
 /// `holdfast-bench holds` and similar commands, which measure one kind of request or a mixture.
-enum LoadCommand {
-    static func help(_ kind: WorkloadKind) -> String {
+extension LoadOptions: BenchCommand {
+    var help: String {
         """
         holdfast-bench \(kind.rawValue): \(kind.summary)
 
@@ -51,78 +51,55 @@ enum LoadCommand {
         """
     }
 
-    /// - Returns: whether the run found no problems.
-    static func run(
-        _ kind: WorkloadKind, _ arguments: ArraySlice<String>
-    ) throws(BenchError) -> Bool {
-        let (options, form) = try parse(kind, arguments)
-        let progress = Progress()
-        let loop = try BenchProgram.loop()
-        let nodes = ClusterNodes(options.nodes)
-        let setup = LoadSetup(
-            loop: loop, nodes: nodes, options: options, key: try AdminKey.read(options.keyFile),
-            run: BenchProgram.drawRunName(), progress: progress)
-        let workload = try setup.prepare()
-        progress.show("\(options.connections) connections ask")
-        var isClean = true
-        LoadRun(
-            loop: loop, nodes: nodes, options: options, workload: workload, progress: progress
-        ).run { report in
-            BenchProgram.print(form, text: report.text, json: report.json)
-            isClean = isClean && report.isClean
+    mutating func readOption(_ arguments: inout Arguments) throws(BenchError) {
+        switch arguments.option {
+        case "--nodes": nodes = try arguments.addresses()
+        case "--key-file": keyFile = try arguments.value()
+        case "--group": group = try arguments.integer(in: 0...255)
+        case "--connections": connections = try arguments.integer(in: 1...10_000)
+        case "--pipeline": pipelined = try arguments.integer(in: 1...64)
+        case "--idle": idleConnections = try arguments.integer(in: 0...60_000)
+        case "--seconds": length = .seconds(try arguments.integer(in: 1...600))
+        case "--repeat": spans = try arguments.integer(in: 1...1_000)
+        case "--count": length = .count(try arguments.integer(in: 1...50_000_000))
+        case "--rate": pace = .perSecond(try arguments.integer(in: 1...100_000))
+        case "--seats": offer.seatsPerHold = try arguments.integer(in: 1...10)
+        case "--pick": offer.arePicked = true
+        case "--named": offer.areNamed = true
+        case "--browser": tokenSecretFile = try arguments.value()
+        case "--cash": paysCash = true
+        case "--paying": shopFolder = try arguments.value()
+        case "--ttl": ttlSeconds = try arguments.integer(in: 1...900)
+        case "--event-seats":
+            offer.stadium = Stadium(
+                about: try arguments.integer(in: 1_000...1_000_000))
+        case "--events": offer.eventsAtOnce = try arguments.integer(in: 1...10_000)
+        case "--again": offer.whenSoldOut = .sameSeats
+        case "--watch": watched = try arguments.processes()
+        default: throw arguments.notAnOption
         }
-        return isClean
     }
 
-    static func parse(
-        _ kind: WorkloadKind, _ arguments: ArraySlice<String>
-    ) throws(BenchError) -> (LoadOptions, ReportForm) {
-        var arguments = Arguments(arguments)
-        var options = LoadOptions()
-        options.kind = kind
-        var form = ReportForm.text
-        while let option = try arguments.next() {
-            switch option {
-            case "--nodes": options.nodes = try arguments.addresses()
-            case "--key-file": options.keyFile = try arguments.value()
-            case "--group": options.group = try arguments.integer(in: 0...255)
-            case "--connections": options.connections = try arguments.integer(in: 1...10_000)
-            case "--pipeline": options.pipelined = try arguments.integer(in: 1...64)
-            case "--idle": options.idleConnections = try arguments.integer(in: 0...60_000)
-            case "--seconds": options.length = .seconds(try arguments.integer(in: 1...600))
-            case "--repeat": options.spans = try arguments.integer(in: 1...1_000)
-            case "--count": options.length = .count(try arguments.integer(in: 1...50_000_000))
-            case "--rate": options.pace = .perSecond(try arguments.integer(in: 1...100_000))
-            case "--seats": options.offer.seatsPerHold = try arguments.integer(in: 1...10)
-            case "--pick": options.offer.arePicked = true
-            case "--named": options.offer.areNamed = true
-            case "--browser": options.tokenSecretFile = try arguments.value()
-            case "--cash": options.paysCash = true
-            case "--paying": options.shopFolder = try arguments.value()
-            case "--ttl": options.ttlSeconds = try arguments.integer(in: 1...900)
-            case "--event-seats":
-                options.offer.stadium = Stadium(
-                    about: try arguments.integer(in: 1_000...1_000_000))
-            case "--events": options.offer.eventsAtOnce = try arguments.integer(in: 1...10_000)
-            case "--again": options.offer.whenSoldOut = .sameSeats
-            case "--watch": options.watched = try arguments.processes()
-            case "--json": form = .json
-            default: throw .usage("unknown option '\(option)'")
-            }
-        }
-        if options.pipelined > 1 {
-            guard ![.purchase, .sellout, .mixed].contains(kind), options.pace == .asAnswered else {
+    mutating func finishOptions() throws(BenchError) {
+        if pipelined > 1 {
+            guard ![.purchase, .sellout, .mixed].contains(kind), pace == .asAnswered else {
                 throw .usage("--pipeline can't be used with this command or with --rate")
             }
         }
-        if options.shopFolder != nil, options.paysCash || options.tokenSecretFile != nil {
+        if shopFolder != nil, paysCash || tokenSecretFile != nil {
             throw .usage("--paying can't be used with --cash or --browser")
         }
         if kind == .sellout {
-            options.offer.stadium = .full
-            options.length = .count(options.offer.holdsPerEvent)
+            offer.stadium = .full
+            length = .count(offer.holdsPerEvent)
         }
-        return (options, form)
+    }
+
+    func run(on loop: EventLoop, at nodes: ClusterNodes, show: ShowReport) throws(BenchError) {
+        let driver = Driver(loop: loop, nodes: nodes, key: try AdminKey.read(keyFile))
+        let workload = try LoadSetup(driver: driver, options: self).prepare()
+        driver.progress.show("\(connections) connections ask")
+        LoadRun(driver, options: self, workload: workload).run(show)
     }
 }
 

@@ -1,9 +1,9 @@
-import Primitives
 import SystemIO
 
 /// `holdfast-bench peak`.
-enum PeakCommand {
-    static let help = """
+extension PeakSetup: BenchCommand {
+    var help: String {
+        """
         holdfast-bench peak: hold, pay and browse at fixed rates, as browsers do
 
         USAGE: holdfast-bench peak --browser FILE [OPTIONS]
@@ -52,37 +52,31 @@ enum PeakCommand {
           --json            print the report as one line of JSON, and text to standard error
 
         """
+    }
 
-    static func run(_ arguments: ArraySlice<String>) throws(BenchError) -> Bool {
-        var arguments = Arguments(arguments)
-        var (setup, form) = (PeakSetup(), ReportForm.text)
-        while let option = try arguments.next() {
-            switch option {
-            case "--browser": setup.options.tokenSecretFile = try arguments.value()
-            case "--nodes": setup.options.nodes = try arguments.addresses()
-            case "--key-file": setup.options.keyFile = try arguments.value()
-            case "--share": setup.mix.percent = try arguments.integer(in: 1...2_000)
-            case "--reads": setup.mix.wholeReadsPerSecond = try arguments.integer(in: 0...100_000)
-            case "--visitors": setup.mix.visitors = try arguments.integer(in: 0...1_000_000)
-            case "--streams": setup.streamsMax = try arguments.integer(in: 0...60_000)
-            case "--bank-ms": setup.bankMilliseconds = try arguments.integer(in: 1...60_000)
-            case "--ttl": setup.options.ttlSeconds = try arguments.integer(in: 1...900)
-            case "--sell-out": setup.mix.sellsOut = true
-            case "--unpaid": setup.mix.isPaid = false
-            case "--at-once": setup.isAtOnce = true
-            case "--slowdown": setup.mix.slowdown = try arguments.integer(in: 1...1_000)
-            case "--connections": setup.connections = try arguments.integer(in: 1...10_000)
-            case "--seconds": setup.seconds = try arguments.integer(in: 1...600)
-            case "--watch": setup.options.watched = try arguments.processes()
-            case "--json": form = .json
-            default: throw .usage("unknown option '\(option)'")
-            }
+    var nodes: [SocketAddress] { options.nodes }
+
+    mutating func readOption(_ arguments: inout Arguments) throws(BenchError) {
+        switch arguments.option {
+        case "--share": mix.percent = try arguments.integer(in: 1...2_000)
+        case "--reads": mix.wholeReadsPerSecond = try arguments.integer(in: 0...100_000)
+        case "--visitors": mix.visitors = try arguments.integer(in: 0...1_000_000)
+        case "--streams": streamsMax = try arguments.integer(in: 0...60_000)
+        case "--bank-ms": bankMilliseconds = try arguments.integer(in: 1...60_000)
+        case "--sell-out": mix.sellsOut = true
+        case "--unpaid": mix.isPaid = false
+        case "--at-once": isAtOnce = true
+        case "--slowdown": mix.slowdown = try arguments.integer(in: 1...1_000)
+        case "--connections": connections = try arguments.integer(in: 1...10_000)
+        case "--seconds": seconds = try arguments.integer(in: 1...600)
+        case "--browser", "--nodes", "--key-file", "--ttl", "--watch":
+            try options.readOption(&arguments)
+        default: throw arguments.notAnOption
         }
-        let (run, isAtOnce) = (try setup.prepareRun(), setup.isAtOnce)
-        let report = isAtOnce ? run.runAtOnce() : run.run()
-        let booked = grouped(report.figures.checkouts.good)
-        let text = isAtOnce ? "\(booked) booked in \(report.span.secondsText) s\n" : report.text
-        BenchProgram.print(form, text: text, json: report.json)
-        return report.isClean
+    }
+
+    func run(on loop: EventLoop, at nodes: ClusterNodes, show: ShowReport) throws(BenchError) {
+        let run = try prepareRun(loop, nodes)
+        show(isAtOnce ? run.runAtOnce() : run.run())
     }
 }

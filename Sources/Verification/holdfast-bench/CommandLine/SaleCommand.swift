@@ -2,8 +2,9 @@ import Primitives
 import SystemIO
 
 /// `holdfast-bench sale`.
-enum SaleCommand {
-    static let help = """
+extension SaleOptions: BenchCommand {
+    var help: String {
+        """
         holdfast-bench sale: sell out a stadium, then verify every acknowledged result
 
         USAGE: holdfast-bench sale [OPTIONS]
@@ -33,54 +34,31 @@ enum SaleCommand {
                                 error
 
         """
-
-    /// - Returns: whether the run found no problems.
-    static func run(_ arguments: ArraySlice<String>) throws(BenchError) -> Bool {
-        let (options, form) = try parse(arguments)
-        let report = try run(
-            options, key: try AdminKey.read(options.keyFile), name: BenchProgram.drawRunName(),
-            loop: try BenchProgram.loop(),
-            progress: Progress())
-        BenchProgram.print(form, text: report.text, json: report.json)
-        return report.isClean
     }
 
-    /// Sells and audits.
-    /// - Parameter name: makes this run's keys unique.
-    static func run(
-        _ options: SaleOptions, key: AdminKey, name: String, loop: EventLoop, progress: Progress
-    ) throws(BenchError) -> SaleReport {
-        let ground = try SaleFixture(
-            options, key: key, name: name, loop: loop, progress: progress)
-        return try ground.sell(at: ground.nodes, to: DirectVisitorSource(options, run: name))
-    }
+    var small: SaleOptions { SaleOptions(stadium: .small, buyers: 24) }
 
-    static func parse(
-        _ arguments: ArraySlice<String>
-    ) throws(BenchError) -> (SaleOptions, ReportForm) {
-        var arguments = Arguments(arguments)
-        var options = SaleOptions()
-        var buyers: Int?
-        var form = ReportForm.text
-        while let option = try arguments.next() {
-            switch option {
-            case "--nodes": options.nodes = try arguments.addresses()
-            case "--key-file": options.keyFile = try arguments.value()
-            case "--provider": options.provider = try arguments.address()
-            case "--till": options.tillFile = try arguments.value()
-            case "--small": options.stadium = .small
-            case "--buyers": buyers = try arguments.integer(in: 1...4_000)
-            case "--think-ms":
-                options.thinkMax = Milliseconds(Int64(try arguments.integer(in: 0...60_000)))
-            case "--seed": options.seed = UInt64(try arguments.integer(in: 0...Int.max))
-            case "--progress-file": options.progressFile = try arguments.value()
-            case "--seconds-max":
-                options.limit = .seconds(Int64(try arguments.integer(in: 1...3_600)))
-            case "--json": form = .json
-            default: throw .usage("unknown option '\(option)'")
-            }
+    mutating func readOption(_ arguments: inout Arguments) throws(BenchError) {
+        switch arguments.option {
+        case "--nodes": nodes = try arguments.addresses()
+        case "--key-file": keyFile = try arguments.value()
+        case "--provider": provider = try arguments.address()
+        case "--till": tillFile = try arguments.value()
+        case "--small": break
+        case "--buyers": buyers = try arguments.integer(in: 1...4_000)
+        case "--think-ms":
+            thinkMax = Milliseconds(Int64(try arguments.integer(in: 0...60_000)))
+        case "--seed": seed = UInt64(try arguments.integer(in: 0...Int.max))
+        case "--progress-file": progressFile = try arguments.value()
+        case "--seconds-max":
+            limit = .seconds(Int64(try arguments.integer(in: 1...3_600)))
+        default: throw arguments.notAnOption
         }
-        options.buyers = buyers ?? (options.stadium == .small ? 24 : options.buyers)
-        return (options, form)
+    }
+
+    func run(on loop: EventLoop, at nodes: ClusterNodes, show: ShowReport) throws(BenchError) {
+        let driver = Driver(loop: loop, nodes: nodes, key: try AdminKey.read(keyFile))
+        let door = DirectVisitorSource(self, run: driver.name)
+        show(try SaleFixture(driver, self).sell(at: nodes, to: door))
     }
 }

@@ -3,7 +3,9 @@ import SystemIO
 
 /// Follows the seats of one event on many connections, and measures when each receives data.
 final class FollowRun {
-    struct Figures {
+    struct Figures: Sendable {
+        let seconds: Int
+        let connectionsWanted: Int
         var connections = 0
         /// Connections that a node closed or refused.
         var lost = 0
@@ -17,10 +19,11 @@ final class FollowRun {
     /// By follower: when data last arrived, or when the connection was lost. Nil before the first
     /// data.
     private var heardAt: [MonotonicTime?]
-    private var figures = Figures()
+    private var figures: Figures
     private var isMeasuring = false
 
-    init(loop: EventLoop, event: String, connections: Int) {
+    init(loop: EventLoop, event: String, connections: Int, seconds: Int) {
+        figures = Figures(seconds: seconds, connectionsWanted: connections)
         self.loop = loop
         streams = EventStreams(loop: loop, event: event, followers: connections)
         heardAt = Array(repeating: nil, count: connections)
@@ -31,25 +34,19 @@ final class FollowRun {
         }
     }
 
-    /// - Parameter ready: called when all are connected, before the measured time begins.
-    func run(
-        at nodes: [SocketAddress], for span: Milliseconds, ready: () -> Void
-    ) throws(SystemError) -> Figures {
+    func run(at nodes: [SocketAddress]) throws(SystemError) -> Figures {
+        let progress = Progress()
         var opened = 0
         while opened < heardAt.count {
             // Connects in groups, because a server's backlog is limited.
             let group = opened..<min(heardAt.count, opened + 500)
             for follower in group { try streams.open(follower, at: nodes[follower % nodes.count]) }
             opened = group.upperBound
-            let deadline = loop.now + .seconds(10)
-            while loop.now < deadline, heardAt[group].contains(nil) {
-                loop.turn(waitingAtMost: Milliseconds(10))
-            }
+            loop.run(until: loop.now + .seconds(10)) { heardAt[group].contains(nil) }
         }
-        ready()
+        progress.show("\(grouped(opened)) connections listen")
         isMeasuring = true
-        let end = loop.now + span
-        while loop.now < end { loop.turn(waitingAtMost: Milliseconds(10)) }
+        loop.run(until: loop.now + .seconds(Int64(figures.seconds)))
         figures.connections = streams.openCount
         return figures
     }

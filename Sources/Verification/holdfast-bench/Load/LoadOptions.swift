@@ -1,4 +1,3 @@
-import Primitives
 import SystemIO
 
 /// The options of the commands that measure one kind of request.
@@ -48,13 +47,6 @@ struct LoadOptions: Hashable, Sendable {
     static var warmUpSeconds: Int { 1 }
     /// The rate that seats are prepared for. It exceeds what the development machine reaches.
     static var holdsPerSecondMax: Int { 60_000 }
-
-    /// Reads the secret for tokens. Nil if requests are to be bare.
-    func browsers(run: String) throws(BenchError) -> Browsers? {
-        guard let tokenSecretFile else { return nil }
-        let secret = try AdminKey.read(tokenSecretFile).text
-        return Browsers(secret: Array(secret.utf8), run: run, now: SystemClock.wallNow())
-    }
 
     /// The number of holds to prepare seats for.
     var holdsMax: Int {

@@ -59,22 +59,14 @@ struct LoadFigures: Sendable {
 }
 
 /// The report that a load command prints.
-struct LoadReport: Sendable {
+struct LoadReport: Report {
     /// The label for good answers, such as `holds accepted`.
     let goal: String
     let figures: LoadFigures
     let connections: Int
     let tally: CallTally
-    let latency: LatencySummary
 
-    init(goal: String, figures: LoadFigures, connections: Int, tally: CallTally) {
-        self.goal = goal
-        self.figures = figures
-        self.connections = connections
-        self.tally = tally
-        latency = LatencySummary(figures.latency)
-    }
-
+    var latency: LatencyHistogram { figures.latency }
     var span: Nanoseconds { Nanoseconds(from: figures.startedAt, to: figures.endedAt) }
     var perSecond: Int { rate(figures.good, in: span) }
 
@@ -102,7 +94,6 @@ struct LoadReport: Sendable {
         }.joined()
     }
 
-    /// For people.
     var text: String {
         """
         \(goal.padded(to: 16)) \(grouped(figures.good)) in \(span.secondsText) s: \
@@ -116,13 +107,6 @@ struct LoadReport: Sendable {
         retries          \(tally.text)
         \(watchedText)
         """
-    }
-
-    /// For programs: one line.
-    var json: String {
-        var bytes: [UInt8] = []
-        bytes.appendJSONObject { writeFields(to: &$0) }
-        return String(decoding: bytes, as: UTF8.self) + "\n"
     }
 
     func writeFields(to report: inout JSONObjectWriter) {
@@ -159,16 +143,6 @@ extension String {
 extension Nanoseconds {
     /// Such as `8.7`, in microseconds.
     var oneDecimal: String { decimal(Int(rawValue), unit: 1_000, places: 1) }
-}
-
-extension LatencySummary {
-    func writeLatencies(to object: inout JSONObjectWriter) {
-        object.field("p50", p50.microseconds)
-        object.field("p95", p95.microseconds)
-        object.field("p99", p99.microseconds)
-        object.field("p999", p999.microseconds)
-        object.field("max", longest.microseconds)
-    }
 }
 
 extension CallTally {

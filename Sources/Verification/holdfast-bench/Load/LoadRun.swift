@@ -22,11 +22,11 @@ final class LoadRun {
         init(_ caller: Caller) { self.caller = caller }
     }
 
-    private let loop: EventLoop
-    private let nodes: ClusterNodes
+    private let driver: Driver
+    private var loop: EventLoop { driver.loop }
+    private var nodes: ClusterNodes { driver.nodes }
     private let options: LoadOptions
     private let workload: any Workload
-    private let progress: Progress
     private var clients: [Client] = []
     private var idleCallers: [Caller] = []
     /// In a paced run, the connections that wait for the next request to be due.
@@ -45,16 +45,11 @@ final class LoadRun {
 
     private static var drainLimit: Milliseconds { .seconds(20) }
 
-    init(
-        loop: EventLoop, nodes: ClusterNodes, options: LoadOptions, workload: any Workload,
-        progress: Progress
-    ) {
-        self.loop = loop
-        self.nodes = nodes
+    init(_ driver: Driver, options: LoadOptions, workload: any Workload) {
+        self.driver = driver
         self.options = options
         spansLeft = options.spans
         self.workload = workload
-        self.progress = progress
     }
 
     /// Runs to the end and reports each span as soon as it is over.
@@ -69,7 +64,9 @@ final class LoadRun {
         while isBusy, !drainIsLate {
             loop.turn(waitingAtMost: Milliseconds(schedule == nil ? 100 : 1))
             sendDueRequests(at: SystemClock.monotonicNow())
-            progress.tick { "\(grouped($0.perSecond(figures.good))) \(workload.goal) a second" }
+            driver.progress.tick {
+                "\(grouped($0.perSecond(figures.good))) \(workload.goal) a second"
+            }
             for report in reports { hand(report) }
             reports = []
         }
@@ -99,7 +96,7 @@ final class LoadRun {
             }
             while group.contains(where: \.isCalling) { loop.turn(waitingAtMost: Milliseconds(10)) }
             idleCallers += group
-            progress.tick { _ in "\(grouped(idleCallers.count)) idle connections" }
+            driver.progress.tick { _ in "\(grouped(idleCallers.count)) idle connections" }
         }
     }
 

@@ -54,8 +54,7 @@ final class PurchaseWorkload: Workload {
         if let browsers = holds.browsers, case .provider = payee {
             return browsers.appendCommit(of: hold.id, buyer: buyer, to: &bytes)
         }
-        var body: [UInt8] = []
-        body.appendJSONObject { object in
+        let body = jsonObject { object in
             object.field("idempotency_key", hold.id)
             switch payee {
             case .provider: object.field("payment_token", "tok_visa")

@@ -1,3 +1,4 @@
+import HTTPProtocol
 import Primitives
 
 /// A histogram of durations with fixed relative precision. Each bucket is 1/128 as wide as its
@@ -51,19 +52,18 @@ struct LatencyHistogram: Sendable {
 }
 
 /// The figures of a histogram that a report shows.
-struct LatencySummary: Hashable, Sendable {
-    let p50: Nanoseconds
-    let p95: Nanoseconds
-    let p99: Nanoseconds
-    let p999: Nanoseconds
-    let longest: Nanoseconds
+extension LatencyHistogram {
+    var p50: Nanoseconds { quantile(perMille: 500) }
+    var p95: Nanoseconds { quantile(perMille: 950) }
+    var p99: Nanoseconds { quantile(perMille: 990) }
+    var p999: Nanoseconds { quantile(perMille: 999) }
 
-    init(_ histogram: LatencyHistogram) {
-        p50 = histogram.quantile(perMille: 500)
-        p95 = histogram.quantile(perMille: 950)
-        p99 = histogram.quantile(perMille: 990)
-        p999 = histogram.quantile(perMille: 999)
-        longest = histogram.longest
+    func writeLatencies(to object: inout JSONObjectWriter) {
+        object.field("p50", p50.microseconds)
+        object.field("p95", p95.microseconds)
+        object.field("p99", p99.microseconds)
+        object.field("p999", p999.microseconds)
+        object.field("max", longest.microseconds)
     }
 
     /// Such as `p50 2.91  p95 5.20  p99 8.11  p99.9 14.02  max 31.20`, in milliseconds.

@@ -17,10 +17,11 @@ struct PeakFigures: Sendable {
 }
 
 /// The report that `holdfast-bench peak` prints.
-struct PeakReport: Sendable {
+struct PeakReport: Report {
     let mix: PeakMix
     let figures: PeakFigures
     let span: Nanoseconds
+    var isAtOnce = false
     var processorTimes: [(name: String, time: Nanoseconds)] = []
 
     static var latencyMax: Milliseconds { .seconds(2) }
@@ -50,7 +51,7 @@ struct PeakReport: Sendable {
         for (name, offered, figures) in kinds {
             let all = figures.answers + figures.late + figures.unanswered
             if figures.refused * 100 > all * Self.refusedPercentMax { return "\(name) refused" }
-            let p99 = figures.latency.quantile(perMille: 990)
+            let p99 = figures.latency.p99
             if p99.microseconds >= Self.latencyMax.rawValue * 1_000 { return "\(name) too slow" }
             if rate(figures.good * 100, in: span) < offered * Self.completedPercentMin {
                 return "\(name) fall behind"
@@ -68,8 +69,10 @@ struct PeakReport: Sendable {
         rate(figures.audience.streamBytesByNode.max() ?? 0, in: span)
     }
 
-    /// For people.
     var text: String {
+        if isAtOnce {
+            return "\(grouped(figures.checkouts.good)) booked in \(span.secondsText) s\n"
+        }
         var text = "\(mix.percent) % of the peak for \(span.secondsText) s: \(verdict)\n"
         for (name, offered, figures) in kinds where offered + figures.answers > 0 {
             let goal = offered > 0 ? " of \(grouped(offered))" : ""
@@ -77,7 +80,7 @@ struct PeakReport: Sendable {
                 \(name.padded(to: 16)) \(grouped(rate(figures.good, in: span)))\(goal) \
                 a second; refused \(grouped(figures.refused)), \
                 unanswered \(grouped(figures.unanswered)), errors \(figures.errorsText)
-                  latency (ms)   \(LatencySummary(figures.latency).text)
+                  latency (ms)   \(figures.latency.text)
 
                 """
         }
@@ -95,33 +98,28 @@ struct PeakReport: Sendable {
         return text
     }
 
-    /// For programs: one line, in which no two fields have the same name.
-    var json: String {
-        var bytes: [UInt8] = []
-        bytes.appendJSONObject { report in
-            report.field("percent", mix.percent)
-            report.field("verdict", verdict)
-            report.field("duration_us", span.microseconds)
-            report.field("booked", figures.checkouts.good)
-            report.field("sold_out_per_second", rate(figures.soldOut, in: span))
-            report.field("visitors", mix.visitors)
-            report.field("oldest_map_us", figures.audience.oldestMap.microseconds)
-            report.field("streams", figures.audience.streams)
-            report.field("streams_refused", figures.audience.streamsRefused)
-            report.field("stream_bytes_per_second", streamBytesPerSecond)
-            report.field("stream_bytes_busiest_second", figures.audience.busiestSecondBytes)
-            for (name, _, figures) in kinds {
-                let p99 = figures.latency.quantile(perMille: 990)
-                report.field(key: "\(name)_per_second", rate(figures.good, in: span))
-                report.field(key: "\(name)_refused", figures.refused)
-                report.field(key: "\(name)_unanswered", figures.unanswered)
-                report.field(key: "\(name)_errors", figures.errorCount)
-                report.field(key: "\(name)_p99_us", p99.microseconds)
-            }
-            for (name, time) in processorTimes {
-                report.field(key: "\(name)_millicores", millicores(time))
-            }
+    /// No two fields have the same name.
+    func writeFields(to report: inout JSONObjectWriter) {
+        report.field("percent", mix.percent)
+        report.field("verdict", verdict)
+        report.field("duration_us", span.microseconds)
+        report.field("booked", figures.checkouts.good)
+        report.field("sold_out_per_second", rate(figures.soldOut, in: span))
+        report.field("visitors", mix.visitors)
+        report.field("oldest_map_us", figures.audience.oldestMap.microseconds)
+        report.field("streams", figures.audience.streams)
+        report.field("streams_refused", figures.audience.streamsRefused)
+        report.field("stream_bytes_per_second", streamBytesPerSecond)
+        report.field("stream_bytes_busiest_second", figures.audience.busiestSecondBytes)
+        for (name, _, figures) in kinds {
+            report.field(key: "\(name)_per_second", rate(figures.good, in: span))
+            report.field(key: "\(name)_refused", figures.refused)
+            report.field(key: "\(name)_unanswered", figures.unanswered)
+            report.field(key: "\(name)_errors", figures.errorCount)
+            report.field(key: "\(name)_p99_us", figures.latency.p99.microseconds)
         }
-        return String(decoding: bytes, as: UTF8.self) + "\n"
+        for (name, time) in processorTimes {
+            report.field(key: "\(name)_millicores", millicores(time))
+        }
     }
 }

@@ -59,12 +59,12 @@ struct PeakRun {
         // With the page's pause, the result would be rounded up by as much as a second.
         traffic.paymentPause = Milliseconds(200)
         for _ in 0..<mix.holdsPerSecond { traffic.addBuyer(dueAt: loop.now) }
-        while traffic.isCalling, loop.now < deadline { loop.turn(waitingAtMost: Milliseconds(10)) }
+        loop.run(until: deadline) { traffic.isCalling }
         let startedAt = SystemClock.monotonicNow()
         while !traffic.isFinished, loop.now < deadline { turn() }
         let span = Nanoseconds(from: startedAt, to: SystemClock.monotonicNow())
         traffic.abandon()
-        return PeakReport(mix: mix, figures: traffic.figures, span: span)
+        return PeakReport(mix: mix, figures: traffic.figures, span: span, isAtOnce: true)
     }
 
     private func turn() {

@@ -15,8 +15,7 @@ struct PeakSetup {
         mix.holdsPerSecond * (isAtOnce ? 1 : PeakRun.warmUpSeconds(for: mix) + seconds)
     }
 
-    func prepareRun() throws(BenchError) -> PeakRun {
-        let (loop, nodes) = (try BenchProgram.loop(), ClusterNodes(options.nodes))
+    func prepareRun(_ loop: EventLoop, _ nodes: ClusterNodes) throws(BenchError) -> PeakRun {
         let (holds, browsers) = try open(try stadiumOffer(), loop, nodes)
         let smallHall = mix.sellsOut ? try open(smallOffer, loop, nodes).holds : nil
         let traffic = PeakTraffic(
@@ -60,17 +59,15 @@ struct PeakSetup {
     ) throws(BenchError) -> (holds: HoldWorkload, browsers: Browsers) {
         var options = options
         (options.offer, options.length) = (offer, .count(holdCount))
-        let run = BenchProgram.drawRunName()
-        guard var browsers = try options.browsers(run: run) else {
-            throw .usage("--browser is required")
-        }
+        guard let file = options.tokenSecretFile else { throw .usage("--browser is required") }
+        let driver = Driver(loop: loop, nodes: nodes, key: try AdminKey.read(options.keyFile))
+        var browsers = try driver.browsers(secretFile: file)
         browsers.namesAddresses = true
         if let bankMilliseconds { browsers.paymentToken = "tok_slow_\(bankMilliseconds)" }
-        let setup = LoadSetup(
-            loop: loop, nodes: nodes, options: options, key: try AdminKey.read(options.keyFile),
-            run: run, progress: Progress())
+        let setup = LoadSetup(driver: driver, options: options)
         let events = try setup.createEvents()
         try setup.flush()
-        return (HoldWorkload(options, eventIDs: events, run: run, browsers: browsers), browsers)
+        let holds = HoldWorkload(options, eventIDs: events, run: driver.name, browsers: browsers)
+        return (holds, browsers)
     }
 }

@@ -3,43 +3,33 @@ import SystemIO
 
 /// A dedicated stadium and event, to sell and to audit.
 struct SaleFixture {
-    let loop: EventLoop
-    let nodes: ClusterNodes
     let writer: SaleWriter
-    let client: BlockingClient
+    private let driver: Driver
     private let options: SaleOptions
-    private let progress: Progress
     private let venueID: String
     /// Attempts that were charged before this run, and so aren't ours.
     private let earlierCharges: Set<String>
 
     /// Creates both in the cluster.
-    /// - Parameters:
-    ///   - name: makes this run's keys unique.
-    ///   - onSaleAt: when the sale begins. Nil means now.
-    init(
-        _ options: SaleOptions, key: AdminKey, name: String, onSaleAt: WallTime? = nil,
-        loop: EventLoop, progress: Progress
-    ) throws(BenchError) {
+    /// - Parameter onSaleAt: when the sale begins. Nil means now.
+    init(_ driver: Driver, _ options: SaleOptions, onSaleAt: WallTime? = nil) throws(BenchError) {
         let stadium = options.stadium
-        self.loop = loop
+        let name = driver.name
+        self.driver = driver
         self.options = options
-        self.progress = progress
-        nodes = ClusterNodes(options.nodes)
-        client = BlockingClient(loop: loop, nodes: nodes)
-        progress.show("loading \(grouped(stadium.seatCount)) seats")
-        earlierCharges = Set(try Charge.list(loop, options.provider).map(\.attemptID))
-        venueID = try client.create(
-            "/venues", "venue_id", key: key, idempotencyKey: "\(name)-venue",
+        driver.progress.show("loading \(grouped(stadium.seatCount)) seats")
+        earlierCharges = Set(try Charge.list(driver.loop, options.provider).map(\.attemptID))
+        venueID = try driver.create(
+            "/venues", "venue_id", part: "venue",
             body: stadium.venueBody(name: "Stadium \(name)"))
-        let eventID = try client.create(
-            "/events", "event_id", key: key, idempotencyKey: "\(name)-event",
+        let eventID = try driver.create(
+            "/events", "event_id", part: "event",
             body: stadium.eventBody(
                 name: "Final \(name)", venueID: venueID,
                 startsAt: SystemClock.wallNow() + .seconds(30 * 86_400), onSaleAt: onSaleAt,
                 holdTTLSeconds: Int(options.holdTTL.rawValue / 1_000)...60))
         writer = SaleWriter(
-            eventID: eventID, run: name, stadium: stadium, key: key,
+            eventID: eventID, run: name, stadium: stadium, key: driver.key,
             cards: options.tillFile == nil ? .simulated : .stripe)
     }
 
@@ -49,23 +39,19 @@ struct SaleFixture {
         at front: ClusterNodes, to door: any VisitorSource
     ) throws(BenchError) -> SaleReport {
         let deadline = SystemClock.monotonicNow() + options.limit
-        var progressFile: ProgressFile?
-        if let path = options.progressFile { progressFile = try ProgressFile(path) }
-        var till: Till?
-        if let path = options.tillFile { till = try Till(path) }
-        let sale = SaleRun(
-            loop: loop, nodes: front, options: options, writer: writer, progress: progress,
-            progressFile: progressFile, till: till, door: door)
+        let sale = try SaleRun(driver, at: front, options: options, writer: writer, door: door)
         front.tally = CallTally()
         sale.run(until: deadline)
         let tally = front.tally
         let auditor = Auditor(
-            loop: loop, nodes: nodes, provider: options.provider, key: writer.key,
-            hall: options.stadium, eventID: writer.eventID, earlierCharges: earlierCharges,
-            progress: progress)
+            driver: driver, provider: options.provider, hall: options.stadium,
+            eventID: writer.eventID, earlierCharges: earlierCharges)
         let audit = try auditor.audit(
             sale.promises, of: door.users, settlingMax: options.refundsLimit, until: deadline)
+        var findings = sale.findings
+        findings.add(audit.findings)
         return SaleReport(
-            options, venueID: venueID, eventID: writer.eventID, sale, audit, tally)
+            stadium: options.stadium, venueID: venueID, eventID: writer.eventID,
+            figures: sale.figures, tally: tally, audit: audit, findings: findings)
     }
 }

@@ -42,16 +42,16 @@ final class SaleRun {
     private static var findingsMax: Int { 100 }
 
     init(
-        loop: EventLoop, nodes: ClusterNodes, options: SaleOptions, writer: SaleWriter,
-        progress: Progress, progressFile: ProgressFile?, till: Till?, door: any VisitorSource
-    ) {
-        self.loop = loop
+        _ driver: Driver, at nodes: ClusterNodes, options: SaleOptions, writer: SaleWriter,
+        door: any VisitorSource
+    ) throws(BenchError) {
+        loop = driver.loop
         self.nodes = nodes
         self.options = options
         self.writer = writer
-        self.progress = progress
-        self.progressFile = progressFile
-        self.till = till
+        progress = driver.progress
+        progressFile = try options.progressFile.map(ProgressFile.init)
+        till = try options.tillFile.map(Till.init)
         self.door = door
         pool = SeatPool(seatCount: options.stadium.seatCount)
         random = PRNG(seed: options.seed)

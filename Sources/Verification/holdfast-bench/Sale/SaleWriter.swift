@@ -19,7 +19,7 @@ struct SaleWriter: Sendable {
         case .purchase(let method, let attempt):
             bytes.appendRequest(
                 "POST", hold + "/commit", key: cards.token(for: method) == nil ? key : nil,
-                body: body { object in
+                body: jsonObject { object in
                     writeCall(method, of: session, to: &object)
                     object.field("idempotency_key", "\(run)-\(number)-pay-\(attempt)")
                 })
@@ -28,14 +28,14 @@ struct SaleWriter: Sendable {
         case .reportPaid(let payment):
             bytes.appendRequest(
                 "POST", "/payments/\(payment)", key: key,
-                body: body { object in
+                body: jsonObject { object in
                     object.field("status", "succeeded")
                     object.field("reference", reference(of: number))
                 })
         case .drop(let seat):
             bytes.appendRequest(
                 "PATCH", hold, idempotencyKey: "\(run)-\(number)-drop",
-                body: body { object in
+                body: jsonObject { object in
                     object.array("release_seat_ids") { $0.element(stadium.name(of: seat)) }
                 })
         case .release:
@@ -70,7 +70,7 @@ struct SaleWriter: Sendable {
     }
 
     private func holdBody(_ session: BuyerSession) -> [UInt8] {
-        body { object in
+        jsonObject { object in
             object.field("client_reservation_id", "\(run)-\(session.plan.number)")
             object.field("user_id", session.visitor.user)
             if let ticket = session.visitor.ticket { object.field("queue_ticket", ticket) }
@@ -78,12 +78,6 @@ struct SaleWriter: Sendable {
                 for seat in session.plan.seats { array.element(stadium.name(of: seat)) }
             }
         }
-    }
-
-    private func body(_ write: (inout JSONObjectWriter) -> Void) -> [UInt8] {
-        var bytes: [UInt8] = []
-        bytes.appendJSONObject(write)
-        return bytes
     }
 }
 

@@ -4,7 +4,7 @@ import SystemIO
 /// The options of `holdfast-bench crowd`.
 struct CrowdOptions: Hashable, Sendable {
     /// The sale that the crowd waits for.
-    var sale = SaleOptions()
+    var sale = SaleOptions(buyers: 600)
     /// The addresses that buyers call. If empty, they call the nodes directly.
     var edges: [SocketAddress] = []
     /// How many people join before the sale, if the cluster accepts them in time.
@@ -24,10 +24,8 @@ struct CrowdOptions: Hashable, Sendable {
     /// Processes whose CPU time is measured while people read their places.
     var watched: [ProcessNumber] = []
 
-    init() { sale.buyers = 600 }
-
     /// A run that takes only seconds.
-    static var small: CrowdOptions {
+    var small: CrowdOptions {
         var options = CrowdOptions()
         options.sale.stadium = .small
         options.sale.buyers = 100

@@ -49,19 +49,13 @@ struct CrowdGroups: Sendable {
 
 /// Figures about polls and reconnects while people waited.
 struct LineFigures: Sendable {
-    let looks: Int
-    let latency: LatencySummary
-    let reconnects: Int
-
-    init(_ line: WaitingLine) {
-        looks = line.looks
-        latency = LatencySummary(line.lookLatency)
-        reconnects = line.reconnects
-    }
+    var looks = 0
+    var latency = LatencyHistogram()
+    var reconnects = 0
 }
 
 /// The report that `holdfast-bench crowd` prints.
-struct CrowdReport: Sendable {
+struct CrowdReport: Report {
     let options: CrowdOptions
     let sale: SaleReport
     let joined: LoadReport
@@ -74,7 +68,6 @@ struct CrowdReport: Sendable {
 
     var isClean: Bool { findings.isEmpty }
 
-    /// The report for people to read.
     var text: String {
         let byNumber = groups.byNumber.map {
             "  places \(grouped($0.range.lowerBound)) to \(grouped($0.range.upperBound)): "
@@ -104,24 +97,19 @@ struct CrowdReport: Sendable {
 
     private func percent(_ share: Int) -> String { decimal(share, unit: 10, places: 1) + " %" }
 
-    /// The report for programs: one line, which includes the sale's fields.
-    var json: String {
-        var bytes: [UInt8] = []
-        bytes.appendJSONObject { report in
-            sale.writeFields(to: &report)
-            report.object("joins") { joined.writeFields(to: &$0) }
-            report.object("places") { numbered.writeFields(to: &$0) }
-            report.field("served", serving)
-            report.field("looks", line.looks)
-            report.object("look_latency_us") { line.latency.writeLatencies(to: &$0) }
-            report.field("reconnects", line.reconnects)
-            report.field("turned_away", jumpers)
-            report.array("by_number") { groups.byNumber.writePhases(to: &$0) }
-            report.array("by_arrival") { groups.byArrival.writePhases(to: &$0) }
-            report.field("findings", findings.count)
-            report.array("off") { findings.writeFindings(to: &$0) }
-        }
-        return String(decoding: bytes, as: UTF8.self) + "\n"
+    /// Includes the sale's fields.
+    func writeFields(to report: inout JSONObjectWriter) {
+        sale.writeFigures(to: &report)
+        report.object("joins") { joined.writeFields(to: &$0) }
+        report.object("places") { numbered.writeFields(to: &$0) }
+        report.field("served", serving)
+        report.field("looks", line.looks)
+        report.object("look_latency_us") { line.latency.writeLatencies(to: &$0) }
+        report.field("reconnects", line.reconnects)
+        report.field("turned_away", jumpers)
+        report.array("by_number") { groups.byNumber.writePhases(to: &$0) }
+        report.array("by_arrival") { groups.byArrival.writePhases(to: &$0) }
+        findings.writeFindings(to: &report)
     }
 }
 

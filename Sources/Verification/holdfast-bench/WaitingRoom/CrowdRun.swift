@@ -5,30 +5,22 @@ import SystemIO
 /// A crowd joins a waiting room, is ordered by the draw, and buys every seat in a stadium. The run
 /// then compares everything that anybody was told with the cluster's state.
 final class CrowdRun {
-    private let loop: EventLoop
+    private let driver: Driver
+    private var loop: EventLoop { driver.loop }
     private var options: CrowdOptions
-    private let progress: Progress
-    private let key: AdminKey
     private let ground: SaleFixture
     private let edges: ClusterNodes
     private let crowd: Crowd
     private let path: String
-    private let saleBeginsAt: WallTime
 
-    init(
-        _ options: CrowdOptions, key: AdminKey, name: String, loop: EventLoop, progress: Progress
-    ) throws(BenchError) {
-        self.loop = loop
+    init(_ driver: Driver, _ options: CrowdOptions) throws(BenchError) {
+        self.driver = driver
         self.options = options
-        self.progress = progress
-        self.key = key
-        saleBeginsAt =
+        let saleBeginsAt =
             SystemClock.wallNow() + .seconds(Int64(options.joinSeconds)) + CrowdOptions.lull
-        ground = try SaleFixture(
-            options.sale, key: key, name: name, onSaleAt: saleBeginsAt, loop: loop,
-            progress: progress)
-        edges = options.edges.isEmpty ? ground.nodes : ClusterNodes(options.edges)
-        crowd = Crowd(options.people, run: name)
+        ground = try SaleFixture(driver, options.sale, onSaleAt: saleBeginsAt)
+        edges = options.edges.isEmpty ? driver.nodes : ClusterNodes(options.edges)
+        crowd = Crowd(options.people, run: driver.name)
         path = "/events/\(ground.writer.eventID)/queue"
     }
 
@@ -40,7 +32,7 @@ final class CrowdRun {
                 + #""beacon": {"chain": "holdfast-bench", "round": 1}}"#)
         let joined = join()
         try awaitDraw()
-        progress.show("\(grouped(options.people)) people read their numbers")
+        driver.progress.show("\(grouped(options.people)) people read their numbers")
         let numbered = measure(places(options.people, serving: nil), count: options.people)
         let line = WaitingLine(
             loop: loop, edges: edges, crowd: crowd, options: options,
@@ -55,7 +47,7 @@ final class CrowdRun {
         jumpers.end()
         let end = try readQueue(.leader)
         let untold = awaitSoldOutNotices(line)
-        progress.show("\(grouped(options.stay)) people read their places again")
+        driver.progress.show("\(grouped(options.stay)) people read their places again")
         let served = measure(places(options.stay, serving: end.serving), count: options.stay)
         var findings = sale.findings
         for others in [crowd.findings, line.findings, jumpers.findings] { findings.add(others) }
@@ -71,16 +63,15 @@ final class CrowdRun {
         return CrowdReport(
             options: options, sale: sale, joined: joined, numbered: numbered,
             groups: CrowdGroups(crowd, line, serving: end.serving), serving: end.serving,
-            line: LineFigures(line), jumpers: jumpers.attempts, findings: findings)
+            line: line.figures, jumpers: jumpers.attempts, findings: findings)
     }
 
     /// People whom the cluster can't accept in time are left out of the run.
     private func join() -> LoadReport {
-        progress.show("\(grouped(options.people)) people join")
+        driver.progress.show("\(grouped(options.people)) people join")
         let workload = CrowdJoinWorkload(
             crowd, path: path,
-            until: SystemClock.monotonicNow() + .seconds(Int64(options.joinSeconds + 1)),
-            connections: CrowdOptions.connections)
+            until: SystemClock.monotonicNow() + .seconds(Int64(options.joinSeconds + 1)))
         let report = measure(
             workload, count: CrowdJoinWorkload.requests(of: options.people),
             .perSecond(max(options.people / options.joinSeconds, 1)))
@@ -100,44 +91,32 @@ final class CrowdRun {
         load.pace = pace
         load.watched = options.watched
         var result: LoadReport?
-        LoadRun(
-            loop: loop, nodes: ground.nodes, options: load, workload: workload, progress: progress
-        ).run { result = $0 }
+        LoadRun(driver, options: load, workload: workload).run { result = $0 }
         guard let result else { invariantFailure("a load has no report") }
         return result
     }
 
     private func places(_ count: Int, serving: Int?) -> CrowdPlacesWorkload {
-        CrowdPlacesWorkload(
-            crowd, first: count, serving: serving, path: path, nodes: ground.nodes,
-            connections: CrowdOptions.connections)
+        CrowdPlacesWorkload(crowd, first: count, serving: serving, path: path, nodes: driver.nodes)
     }
 
     private func setQueue(_ body: String) throws(BenchError) {
-        let answer = try ground.client.perform("PUT \(path)") {
-            $0.appendRequest("PUT", path, key: key, body: Array(body.utf8))
-        }
-        guard answer.status == 200 else { throw .unexpected("PUT \(path)", answer) }
+        try driver.setQueue(of: ground.writer.eventID, body)
     }
 
     private func readQueue(_ node: Destination) throws(BenchError) -> QueueAnswer {
-        let answer = try ground.client.perform("GET \(path)", node) {
-            $0.appendRequest("GET", path)
-        }
-        guard answer.status == 200, let queue = QueueAnswer(answer.body) else {
-            throw .unexpected("GET \(path)", answer)
-        }
-        return queue
+        try driver.client.expect(
+            200, "GET \(path)", node, { $0.appendRequest("GET", path) }, reading: QueueAnswer.init)
     }
 
     /// Passes in the public value once the lobby is closed. Then waits until every node knows the
     /// draw, and puts the crowd in the drawn order.
     private func awaitDraw() throws(BenchError) {
-        progress.show("waiting for the sale to begin")
+        driver.progress.show("waiting for the sale to begin")
         let deadline = SystemClock.monotonicNow() + .seconds(60) + CrowdOptions.lull
         // Stands in for drand, because a benchmark stays on this machine.
         let value = SHA256.digest(Array(path.utf8)).bytes
-        for node in ground.nodes.places {
+        for node in driver.nodes.places {
             while true {
                 let draw = try readQueue(.node(node)).draw
                 guard let draw, draw.secret.isEmpty else {
@@ -154,8 +133,7 @@ final class CrowdRun {
                 guard loop.now < deadline else {
                     throw .system("the sale should have begun, but the draw has not taken place")
                 }
-                let again = loop.now + Milliseconds(100)
-                while loop.now < again { loop.turn(waitingAtMost: Milliseconds(10)) }
+                loop.run(until: loop.now + Milliseconds(100))
             }
         }
     }
@@ -166,7 +144,9 @@ final class CrowdRun {
         let deadline = SystemClock.monotonicNow() + options.lookInterval + .seconds(20)
         while line.waitingCount > 0, loop.now < deadline {
             loop.turn(waitingAtMost: Milliseconds(10))
-            progress.tick { _ in "\(grouped(line.waitingCount)) have yet to hear that all is sold" }
+            driver.progress.tick { _ in
+                "\(grouped(line.waitingCount)) have yet to hear that all is sold"
+            }
         }
         return line.waitingCount
     }

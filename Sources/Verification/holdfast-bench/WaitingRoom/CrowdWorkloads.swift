@@ -10,7 +10,7 @@ final class CrowdJoinWorkload: Workload {
     private let end: MonotonicTime
     private var asked = 0
     /// The person whose request is in progress on each connection.
-    private var asking: [Person]
+    private var asking = Array(repeating: Person(0), count: CrowdOptions.connections)
 
     /// One in this many requests repeats an earlier one.
     private static var repeatOneIn: Int { 100 }
@@ -22,11 +22,10 @@ final class CrowdJoinWorkload: Workload {
     var people: Int { asked - asked / Self.repeatOneIn }
 
     /// - Parameter end: people who haven't asked by this time don't join.
-    init(_ crowd: Crowd, path: String, until end: MonotonicTime, connections: Int) {
+    init(_ crowd: Crowd, path: String, until end: MonotonicTime) {
         self.end = end
         self.crowd = crowd
         self.path = path
-        asking = Array(repeating: Person(0), count: connections)
     }
 
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
@@ -38,8 +37,7 @@ final class CrowdJoinWorkload: Workload {
         let person = Person(isAgain ? earlier : asked - earlier)
         asked += 1
         asking[connection] = person
-        var body: [UInt8] = []
-        body.appendJSONObject { $0.field("user_id", crowd.user(person)) }
+        let body = jsonObject { $0.field("user_id", crowd.user(person)) }
         bytes.appendRequest("POST", path, body: body)
         return .leader
     }
@@ -61,18 +59,16 @@ final class CrowdPlacesWorkload: Workload {
     /// The highest admitted number. Nil if it may still change.
     private let serving: Int?
     private var asked = 0
-    private var people: [Person]
+    private var people = Array(repeating: Person(0), count: CrowdOptions.connections)
 
     init(
-        _ crowd: Crowd, first count: Int, serving: Int?, path: String, nodes: ClusterNodes,
-        connections: Int
+        _ crowd: Crowd, first count: Int, serving: Int?, path: String, nodes: ClusterNodes
     ) {
         self.crowd = crowd
         self.count = count
         self.serving = serving
         self.path = path
         self.nodes = nodes.places
-        people = Array(repeating: Person(0), count: connections)
     }
 
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {

@@ -31,17 +31,23 @@ final class WaitingLine: VisitorSource {
     private var nextRound: [Int] = []
     private var lookedInRound = 0
     private var roundBeganAt = MonotonicTime.zero
-    private var lookers: [Poller] = []
-    private var idleLookers: [Poller] = []
+    /// Polls for one person after another. Real browsers would use more connections, but send the
+    /// same requests.
+    private lazy var polls = Lane<(number: Int, sentAt: MonotonicTime)>(
+        loop: loop, nodes: edges, connections: Self.lookersMax, persists: true
+    ) { [unowned self] _, caller in
+        caller.call(.node(edges.places[lookedInRound % edges.places.count])) { $0 += request }
+    } answered: { [unowned self] poll, status, body in
+        figures.latency.record(Nanoseconds(from: poll.sentAt, to: SystemClock.monotonicNow()))
+        hear(status, [UInt8](copying: body), for: poll.number)
+    }
 
     private let streams: EventStreams
     /// The numbers of the people who follow the stream.
     private let listenerNumbers: [Int]
     private var scans: [QueueScan]
 
-    private(set) var looks = 0
-    private(set) var lookLatency = LatencyHistogram()
-    private(set) var reconnects = 0
+    private(set) var figures = LineFigures()
     private(set) var findings = Findings()
 
     private static var lookersMax: Int { 128 }
@@ -79,8 +85,6 @@ final class WaitingLine: VisitorSource {
     /// Opens the streams and starts polling.
     func begin() {
         for follower in listenerNumbers.indices { listen(follower) }
-        lookers = (0..<Self.lookersMax).map { _ in makeLooker() }
-        idleLookers = lookers
         roundBeganAt = SystemClock.monotonicNow()
         tick()
     }
@@ -113,30 +117,11 @@ final class WaitingLine: VisitorSource {
 
     // MARK: polling
 
-    /// Polls for one person after another. Real browsers would use more connections, but send the
-    /// same requests.
-    private final class Poller {
-        let caller: Caller
-        var number = 0
-        init(_ caller: Caller) { self.caller = caller }
-    }
-
-    private func makeLooker() -> Poller {
-        let looker = Poller(Caller(loop: loop, nodes: edges))
-        looker.caller.handler = { [unowned self, unowned looker] status, body in
-            hear(status, [UInt8](copying: body), looker)
-        }
-        return looker
-    }
-
-    private func hear(_ status: UInt16, _ body: [UInt8], _ looker: Poller) {
-        looks += 1
-        lookLatency.record(
-            Nanoseconds(from: looker.caller.startedAt, to: SystemClock.monotonicNow()))
+    private func hear(_ status: UInt16, _ body: [UInt8], for number: Int) {
+        figures.looks += 1
         if status != 200 { findings.add("the waiting room can't be read", "status \(status)") }
-        if let news = QueueAnswer(body) { tell(looker.number, news) }
-        if isWaiting(looker.number) { nextRound.append(looker.number) }
-        idleLookers.append(looker)
+        if let news = QueueAnswer(body) { tell(number, news) }
+        if isWaiting(number) { nextRound.append(number) }
     }
 
     private func isWaiting(_ number: Int) -> Bool {
@@ -149,11 +134,9 @@ final class WaitingLine: VisitorSource {
         let now = SystemClock.monotonicNow()
         let age = now.milliseconds(since: roundBeganAt).rawValue
         let due = Int(age) * round.count / Int(options.lookInterval.rawValue)
-        while lookedInRound < min(due, round.count), let looker = idleLookers.popLast() {
-            looker.number = round[lookedInRound]
+        while lookedInRound < min(due, round.count), polls.hasFreeConnection {
             lookedInRound += 1
-            let edge = edges.places[lookedInRound % edges.places.count]
-            looker.caller.call(.node(edge)) { $0 += request }
+            polls.add((round[lookedInRound - 1], SystemClock.monotonicNow()))
         }
         if lookedInRound == round.count, age >= options.lookInterval.rawValue {
             (round, nextRound) = (nextRound, [])
@@ -176,7 +159,7 @@ final class WaitingLine: VisitorSource {
     }
 
     private func reconnect(_ follower: Int) {
-        reconnects += 1
+        figures.reconnects += 1
         loop.schedule(after: Self.reconnectInterval) { [weak self] in self?.listen(follower) }
     }
 

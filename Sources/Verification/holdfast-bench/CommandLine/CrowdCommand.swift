@@ -1,9 +1,9 @@
-import Primitives
 import SystemIO
 
 /// `holdfast-bench crowd`.
-enum CrowdCommand {
-    static let help = """
+extension CrowdOptions: BenchCommand {
+    var help: String {
+        """
         holdfast-bench crowd: fill a waiting room, then sell a stadium to the people it admits
 
         USAGE: holdfast-bench crowd [OPTIONS]
@@ -43,53 +43,38 @@ enum CrowdCommand {
                                 error
 
         """
-
-    /// - Returns: whether the run found no problems.
-    static func run(_ arguments: ArraySlice<String>) throws(BenchError) -> Bool {
-        let (options, form) = try parse(arguments)
-        let report = try CrowdRun(
-            options, key: try AdminKey.read(options.sale.keyFile),
-            name: BenchProgram.drawRunName(), loop: try BenchProgram.loop(), progress: Progress()
-        ).run()
-        BenchProgram.print(form, text: report.text, json: report.json)
-        return report.isClean
     }
 
-    static func parse(
-        _ arguments: ArraySlice<String>
-    ) throws(BenchError) -> (CrowdOptions, ReportForm) {
-        var options = arguments.contains("--small") ? CrowdOptions.small : CrowdOptions()
-        var arguments = Arguments(arguments)
-        var form = ReportForm.text
-        while let option = try arguments.next() {
-            switch option {
-            case "--nodes": options.sale.nodes = try arguments.addresses()
-            case "--edges": options.edges = try arguments.addresses()
-            case "--key-file": options.sale.keyFile = try arguments.value()
-            case "--provider": options.sale.provider = try arguments.address()
-            case "--people": options.people = try arguments.integer(in: 100...3_000_000)
-            case "--join-seconds": options.joinSeconds = try arguments.integer(in: 1...600)
-            case "--stay": options.stay = try arguments.integer(in: 1...1_000_000)
-            case "--listeners": options.listeners = try arguments.integer(in: 0...20_000)
-            case "--admit": options.admittedPerSecond = try arguments.integer(in: 1...10_000)
-            case "--active": options.activeMax = try arguments.integer(in: 1...1_000_000)
-            case "--small": break
-            case "--buyers": options.sale.buyers = try arguments.integer(in: 1...4_000)
-            case "--watch": options.watched = try arguments.processes()
-            case "--seed": options.sale.seed = UInt64(try arguments.integer(in: 0...Int.max))
-            case "--progress-file": options.sale.progressFile = try arguments.value()
-            case "--seconds-max":
-                options.sale.limit = .seconds(Int64(try arguments.integer(in: 1...3_600)))
-            case "--json": form = .json
-            default: throw .usage("unknown option '\(option)'")
-            }
+    var nodes: [SocketAddress] { sale.nodes }
+
+    mutating func readOption(_ arguments: inout Arguments) throws(BenchError) {
+        switch arguments.option {
+        case "--edges": edges = try arguments.addresses()
+        case "--people": people = try arguments.integer(in: 100...3_000_000)
+        case "--join-seconds": joinSeconds = try arguments.integer(in: 1...600)
+        case "--stay": stay = try arguments.integer(in: 1...1_000_000)
+        case "--listeners": listeners = try arguments.integer(in: 0...20_000)
+        case "--admit": admittedPerSecond = try arguments.integer(in: 1...10_000)
+        case "--active": activeMax = try arguments.integer(in: 1...1_000_000)
+        case "--watch": watched = try arguments.processes()
+        case "--nodes", "--key-file", "--provider", "--small", "--buyers", "--seed",
+            "--progress-file", "--seconds-max":
+            try sale.readOption(&arguments)
+        default: throw arguments.notAnOption
         }
-        guard options.stay <= options.people else {
-            throw .usage("--stay must not exceed --people, \(options.people)")
+    }
+
+    func finishOptions() throws(BenchError) {
+        guard stay <= people else {
+            throw .usage("--stay must not exceed --people, \(people)")
         }
-        guard options.listeners <= options.stay else {
-            throw .usage("--listeners must not exceed --stay, \(options.stay)")
+        guard listeners <= stay else {
+            throw .usage("--listeners must not exceed --stay, \(stay)")
         }
-        return (options, form)
+    }
+
+    func run(on loop: EventLoop, at nodes: ClusterNodes, show: ShowReport) throws(BenchError) {
+        let driver = Driver(loop: loop, nodes: nodes, key: try AdminKey.read(sale.keyFile))
+        show(try CrowdRun(driver, self).run())
     }
 }

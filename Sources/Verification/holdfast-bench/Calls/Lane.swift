@@ -15,10 +15,12 @@ final class Lane<Job> {
     private let send: (Job, Caller) -> Void
 
     /// - Parameters:
+    ///   - persists: whether a call is repeated if the cluster is overloaded, or silent for five
+    ///     seconds. Otherwise the first answer counts, as in a browser.
     ///   - send: begins the job's call.
-    ///   - answered: gets every answer apart from redirects.
+    ///   - answered: gets the answer that ends the call.
     init(
-        loop: EventLoop, nodes: ClusterNodes, connections: Int,
+        loop: EventLoop, nodes: ClusterNodes, connections: Int, persists: Bool = false,
         send: @escaping (Job, Caller) -> Void,
         answered: @escaping (Job, _ status: UInt16, _ body: Span<UInt8>) -> Void
     ) {
@@ -26,8 +28,8 @@ final class Lane<Job> {
         jobs = Array(repeating: nil, count: connections)
         idle = Array(0..<connections)
         callers = idle.map { number in
-            let caller = Caller(loop: loop, nodes: nodes, timeout: .seconds(30))
-            caller.retriesWhenBusy = false
+            let caller = Caller(loop: loop, nodes: nodes, timeout: .seconds(persists ? 5 : 30))
+            caller.retriesWhenBusy = persists
             caller.handler = { [unowned self] status, body in
                 guard let job = jobs[number].take() else { return }
                 idle.append(number)
@@ -40,6 +42,7 @@ final class Lane<Job> {
     }
 
     var isIdle: Bool { idle.count == callers.count }
+    var hasFreeConnection: Bool { !idle.isEmpty }
     var unanswered: [Job] { jobs.compactMap { $0 } + waiting }
 
     func add(_ job: Job) {
