@@ -1,55 +1,27 @@
 import NodeDirectory
 import Foundation
 import SystemIO
+import TestSupport
 import Testing
 
 // `scripts/cluster` refuses mistakes and says what to do. No node runs here. Where a program is
 // needed, a one-line script stands in for it.
 
 @Suite struct ClusterCommandTests {
-    private struct Ending {
-        var code: Int32
-        var output: String
-        var errors: String
-    }
+    private let scratch: TemporaryDirectory
+    private var folder: String { scratch.file("cluster") }
 
-    private let folder = FileManager.default.temporaryDirectory
-        .appending(path: "holdfast-script-\(UUID().uuidString)").path
+    init() throws { scratch = try TemporaryDirectory() }
 
-    private static let root = URL(filePath: #filePath).deletingLastPathComponent()
-        .deletingLastPathComponent().deletingLastPathComponent()
-
-    private func run(_ arguments: String..., program: String = "/bin/false") throws -> Ending {
-        let process = Process()
-        process.executableURL = URL(filePath: "/bin/bash")
-        process.arguments = ["scripts/cluster"] + arguments
-        process.currentDirectoryURL = Self.root
-        process.environment = ProcessInfo.processInfo.environment
-            .merging(["HOLDFAST_BINARY": program]) { $1 }
-        process.standardInput = FileHandle.nullDevice
-        let (output, errors) = (Pipe(), Pipe())
-        (process.standardOutput, process.standardError) = (output, errors)
-        try process.run()
-        process.waitUntilExit()
-        func text(_ pipe: Pipe) -> String {
-            String(decoding: pipe.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
-        }
-        return Ending(
-            code: process.terminationStatus, output: text(output), errors: text(errors))
+    private func run(_ arguments: String..., program: String = "/bin/false") throws -> ProgramRun {
+        try ProgramRun(
+            "/bin/bash", ["scripts/cluster"] + arguments, environment: ["HOLDFAST_BINARY": program])
     }
 
     /// The files of three nodes, as after a first `up`: initialised and run once. Their ports are
     /// below those that other tests take.
     private func makeCluster() throws {
-        let made = Process()
-        made.executableURL = URL(filePath: "/bin/bash")
-        made.arguments = [
-            "-euc", ". scripts/parts/cluster/files; dir=$1 nodes=3 base_port=2100; write_configs",
-            "bash", folder,
-        ]
-        made.currentDirectoryURL = Self.root
-        try made.run()
-        made.waitUntilExit()
+        try writeClusterFiles(to: folder, basePort: 2_100)
         for node in 1...3 {
             try write("", to: "node-\(node)/identity")
             try write("", to: "node-\(node)/node.log")
@@ -63,27 +35,18 @@ import Testing
     /// A separate process writes the program. Otherwise another test's child could inherit a
     /// descriptor that is open for writing, and the program could not be run (ETXTBSY).
     private func makeProgram(_ script: String) throws {
-        let writer = Process()
-        writer.executableURL = URL(filePath: "/bin/bash")
-        writer.arguments = [
-            "-euc", #"printf '#!/bin/sh\n%s\n' "$1" >"$2"; chmod 700 "$2""#, "bash", script,
-            "\(folder)/program",
-        ]
-        try writer.run()
-        writer.waitUntilExit()
-        #expect(writer.terminationStatus == 0)
+        let write = #"printf '#!/bin/sh\n%s\n' "$1" >"$2"; chmod 700 "$2""#
+        #expect(try ProgramRun(script: write, script, "\(folder)/program").exitCode == 0)
     }
 
     private func exists(_ name: String) -> Bool {
         FileManager.default.fileExists(atPath: "\(folder)/\(name)")
     }
 
-    private func clean() { try? FileManager.default.removeItem(atPath: folder) }
-
     @Test(arguments: ["0", "8", "9", "three"])
     func upRefusesANodeCountThatNoConfigurationAllows(_ count: String) throws {
         let ending = try run("up", "--nodes", count, "--dir", folder)
-        #expect(ending.code == 2)
+        #expect(ending.exitCode == 2)
         #expect(ending.errors.hasPrefix("error: --nodes must be 1…7, not '\(count)'"))
         #expect(!exists(""))
         #expect(refusal(["members": sampleMembers(8)]) != nil)
@@ -92,7 +55,7 @@ import Testing
     @Test(arguments: ["restart", "--node", "statuses"])
     func anUnknownArgumentPointsToTheHelp(_ argument: String) throws {
         let ending = try run(argument, "--dir", folder)
-        #expect(ending.code == 2)
+        #expect(ending.exitCode == 2)
         #expect(ending.errors.hasSuffix("'\(argument)'; see scripts/cluster --help\n"))
     }
 
@@ -100,7 +63,7 @@ import Testing
         let taken = try ListeningSocket(at: .ipv4(0x7F00_0001, port: 0))
         let port = taken.address.port
         let ending = try run("up", "--dir", folder, "--base-port", "\(port - 1)")
-        #expect(ending.code == 1)
+        #expect(ending.exitCode == 1)
         #expect(ending.errors.hasPrefix("error: port \(port) is in use by another process."))
         #expect(ending.errors.contains("--base-port P"))
         #expect(!exists(""))
@@ -110,12 +73,11 @@ import Testing
     /// One wiped node recovers by itself, but two out of three don't.
     @Test func upStopsIfAMajorityHasLostItsData() throws {
         try makeCluster()
-        defer { clean() }
         for node in [2, 3] {
             try FileManager.default.removeItem(atPath: "\(folder)/node-\(node)/identity")
         }
         let ending = try run("up", "--dir", folder, program: "/bin/true")
-        #expect(ending.code == 1)
+        #expect(ending.exitCode == 1)
         #expect(
             ending.errors.hasPrefix("error: node 3 has lost its data (\(folder)/node-3/identity"))
         #expect(ending.errors.contains("of 3 nodes only 1 have theirs"))
@@ -124,12 +86,11 @@ import Testing
 
     @Test func upDoesNotCreateAClusterOverExistingData() throws {
         try makeCluster()
-        defer { clean() }
         for node in 1...3 {
             try FileManager.default.removeItem(atPath: "\(folder)/node-\(node)/config.json")
         }
         let ending = try run("up", "--dir", folder, program: "/bin/true")
-        #expect(ending.code == 1)
+        #expect(ending.exitCode == 1)
         #expect(ending.errors.contains("but no node's config.json: put one back"))
         #expect(!exists("node-1/config.json"))
     }
@@ -138,11 +99,10 @@ import Testing
     @Test(arguments: ["demo-event", "provider"])
     func upDoesNotStartOverWhereAClusterWas(_ trace: String) throws {
         try makeCluster()
-        defer { clean() }
         for node in 1...3 { try FileManager.default.removeItem(atPath: "\(folder)/node-\(node)") }
         try write("", to: trace)
         let ending = try run("up", "--dir", folder, program: "/bin/true")
-        #expect(ending.code == 1)
+        #expect(ending.exitCode == 1)
         #expect(ending.errors.contains("has lost all of its nodes"), "\(ending.errors)")
         #expect(ending.errors.contains("'scripts/cluster wipe --dir \(folder)'"))
         #expect(!exists("node-1"))
@@ -151,7 +111,6 @@ import Testing
     /// A node that has lost its data gets it from the others, and founds no cluster.
     @Test func upLetsAWipedNodeJoin() throws {
         try makeCluster()
-        defer { clean() }
         try FileManager.default.removeItem(atPath: "\(folder)/node-2/identity")
         try FileManager.default.removeItem(atPath: "\(folder)/node-2/node.log")
         try makeProgram(#"echo "$*" >>"$(dirname "$0")/calls""#)
@@ -163,7 +122,6 @@ import Testing
     /// This includes the first node's, which also tells the script which processes to end.
     @Test func aMissingConfigurationIsRestoredFromAnotherNodes() throws {
         try makeCluster()
-        defer { clean() }
         let file = "\(folder)/node-1/config.json"
         let original = try String(contentsOfFile: file, encoding: .utf8)
         try FileManager.default.removeItem(atPath: file)
@@ -180,10 +138,9 @@ import Testing
         ])
     func upShowsWhyANodeExited(_ words: String, advice: String) throws {
         try makeCluster()
-        defer { clean() }
         try makeProgram("echo '\(words)' >&2\necho '  0 0x00 frame' >&2")
         let ending = try run("up", "--dir", folder, program: "\(folder)/program")
-        #expect(ending.code == 1)
+        #expect(ending.exitCode == 1)
         #expect(ending.errors.hasPrefix("    \(words)\nerror: node 1 ended"), "\(ending.errors)")
         #expect(ending.errors.contains(advice))
         #expect(!ending.errors.contains("frame"))
@@ -191,12 +148,11 @@ import Testing
 
     @Test func hintsNameTheIntendedCluster() throws {
         let none = try run("down", "--dir", folder, "--base-port=2100")
-        #expect(none.code == 1)
+        #expect(none.exitCode == 1)
         #expect(
             none.errors.contains(
                 "'scripts/cluster up --dir \(folder) --base-port 2100' makes one"))
         try makeCluster()
-        defer { clean() }
         let ports = try run("status", "--dir", folder, "--base-port", "2200")
         #expect(ports.errors.contains("has base port 2100, not 2200: leave --base-port out"))
         #expect(ports.errors.contains("'scripts/cluster wipe --dir \(folder)'"))
@@ -206,36 +162,32 @@ import Testing
 
     @Test func aMissingNodeArgumentMentionsLeaderAsAChoice() throws {
         try makeCluster()
-        defer { clean() }
         for verb in ["kill", "stop", "pause"] {
             let ending = try run(verb, "--dir", folder)
-            #expect(ending.code == 1)
+            #expect(ending.exitCode == 1)
             #expect(ending.errors == "error: \(verb) requires a node, 1…3, or leader\n")
         }
     }
 
     @Test func killingAMissingEdgeSaysHowToStartOne() throws {
         try makeCluster()
-        defer { clean() }
         let ending = try run("kill", "edge", "--dir", folder)
-        #expect(ending.code == 1)
+        #expect(ending.exitCode == 1)
         #expect(ending.errors.contains("no edge: 'scripts/cluster up --edge --dir \(folder)'"))
     }
 
     @Test func startingANodeWithoutAFolderSaysHowToRestoreIt() throws {
         try makeCluster()
-        defer { clean() }
         try FileManager.default.removeItem(atPath: "\(folder)/node-2")
         let ending = try run("start", "2", "--dir", folder)
-        #expect(ending.code == 1)
+        #expect(ending.exitCode == 1)
         #expect(ending.errors.hasPrefix("error: node 2 has lost its folder: 'scripts/cluster up"))
     }
 
     @Test func statusFailsWithoutALeader() throws {
         try makeCluster()
-        defer { clean() }
         let ending = try run("status", "--dir", folder)
-        #expect(ending.code == 1)
+        #expect(ending.exitCode == 1)
         #expect(ending.errors == "error: there is no leader now\n")
         #expect(ending.output.split(separator: "\n").count == 5)
     }

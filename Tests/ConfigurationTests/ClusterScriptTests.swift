@@ -2,27 +2,15 @@ import API
 import NodeDirectory
 import Foundation
 import Primitives
+import TestSupport
 import Testing
 
 // A node must be able to read the files that `scripts/cluster up` writes.
 
 @Test func theClusterScriptWritesConfigurationsThatLoad() throws {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-        .deletingLastPathComponent()
-    let folder = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
-    defer { try? FileManager.default.removeItem(at: folder) }
-
-    let shell = Process()
-    shell.executableURL = URL(filePath: "/bin/bash")
-    shell.arguments = [
-        "-euc", ". scripts/parts/cluster/files; dir=$1 nodes=3 base_port=8100; write_configs",
-        "bash", folder.path,
-    ]
-    shell.currentDirectoryURL = root
-    shell.standardInput = FileHandle.nullDevice
-    try shell.run()
-    shell.waitUntilExit()
-    #expect(shell.terminationStatus == 0)
+    let scratch = try TemporaryDirectory()
+    let folder = URL(filePath: scratch.file("cluster"))
+    try writeClusterFiles(to: folder.path, basePort: 8_100)
 
     let key = try contents(folder.appending(path: "admin-key").path).dropLast()
     var nodes: [NodeConfiguration] = []
@@ -48,6 +36,11 @@ import Testing
             atPath: folder.appending(path: secret).path)
         #expect(attributes[.posixPermissions] as? Int == 0o600)
     }
+}
+
+func writeClusterFiles(to folder: String, basePort: Int) throws {
+    let script = ". scripts/parts/cluster/files; dir=$1 nodes=3 base_port=$2; write_configs"
+    #expect(try ProgramRun(script: script, folder, "\(basePort)").exitCode == 0)
 }
 
 private func contents(_ path: String) throws(DiskError) -> [UInt8] {

@@ -5,6 +5,7 @@ import NodeCore
 import Primitives
 import Raft
 import Telemetry
+import TestSupport
 import Testing
 
 // Checks that the documentation of the configuration agrees with the parser.
@@ -179,9 +180,7 @@ private enum Page {
         let range: ClosedRange<Int64>?
     }
 
-    static let folder = URL(filePath: #filePath)
-        .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-        .appending(path: "cluster-configs")
+    static let folder = URL(filePath: repository).appending(path: "cluster-configs")
 
     /// The rows of every table whose first column is a key.
     static func rows() throws -> [Row] {

@@ -1,38 +1,26 @@
-import Foundation
+import TestSupport
 import Testing
 
 /// The script that a pod runs before each start of its node.
 @Suite struct PodTests {
     /// Runs the script with a fake `holdfast` that prints its arguments.
     private func prepare(_ values: [String: String]) throws -> String {
-        let folder = FileManager.default.temporaryDirectory
-            .appending(path: "holdfast-pod-\(UUID().uuidString)").path
-        defer { try? FileManager.default.removeItem(atPath: folder) }
-        let process = Process()
-        process.executableURL = URL(filePath: "/bin/bash")
-        process.arguments = [
-            "-euc",
-            #"""
-            mkdir "$1"
+        let folder = try TemporaryDirectory()
+        let script = #"""
             printf '#!/bin/sh\necho "$*"\n' >"$1/holdfast"
             chmod 700 "$1/holdfast"
             cd cluster-configs/kubernetes/base/nodes
             PATH=$1:$PATH exec sh prepare-node.sh node.json "$1/node.json"
-            """#, "bash", folder,
-        ]
-        process.currentDirectoryURL = URL(filePath: #filePath).deletingLastPathComponent()
-            .deletingLastPathComponent().deletingLastPathComponent()
-        process.environment = [
+            """#
+        let variables = [
             "PATH": "/usr/bin:/bin", "FIRST_MEMBERS": "3", "PAYMENTS": "simulated",
             "CLUSTER_ID": "c1", "ADMIN_KEY_SHA256": "a", "SHOP_KEY_SHA256": "b",
             "MEMORY": "1073741824", "CLUSTER_SECRET": "s",
-        ].merging(values) { $1 }
-        let output = Pipe()
-        process.standardOutput = output
-        try process.run()
-        process.waitUntilExit()
-        #expect(process.terminationStatus == 0)
-        return String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
+        ].merging(values) { $1 }.map { "\($0)=\($1)" }
+        let run = try ProgramRun(
+            "/usr/bin/env", ["-i"] + variables + ["bash", "-euc", script, "bash", folder.path])
+        #expect(run.exitCode == 0, "\(run.errors)")
+        return run.output
     }
 
     /// A pod's volume may be new because the old one was lost, and so may all the others.
@@ -48,15 +36,8 @@ import Testing
     /// The pods that the script deletes while the cluster's state stays as given. Each line has a
     /// pod, its revision, and whether it is ready. The current revision is `new`.
     private func deleted(_ pods: [String]) throws -> [String] {
-        let folder = FileManager.default.temporaryDirectory
-            .appending(path: "holdfast-update-\(UUID().uuidString)").path
-        defer { try? FileManager.default.removeItem(atPath: folder) }
-        let process = Process()
-        process.executableURL = URL(filePath: "/bin/bash")
-        process.arguments = [
-            "-euc",
-            #"""
-            mkdir "$1"
+        let folder = try TemporaryDirectory()
+        let script = #"""
             printf '%s\n' "$2" >"$1/pods"
             cat >"$1/kubectl" <<'END'
             #!/bin/sh
@@ -70,16 +51,9 @@ import Testing
                 >"$1/sleep"
             chmod 700 "$1/kubectl" "$1/sleep"
             PATH=$1:$PATH cluster-configs/kubernetes/update 3>&1 >/dev/null || true
-            """#, "bash", folder, pods.joined(separator: "\n"),
-        ]
-        process.currentDirectoryURL = URL(filePath: #filePath).deletingLastPathComponent()
-            .deletingLastPathComponent().deletingLastPathComponent()
-        let output = Pipe()
-        process.standardOutput = output
-        try process.run()
-        let bytes = output.fileHandleForReading.readDataToEndOfFile()
-        process.waitUntilExit()
-        return String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
+            """#
+        let run = try ProgramRun(script: script, folder.path, pods.joined(separator: "\n"))
+        return run.output.split(separator: "\n").map(String.init)
     }
 
     @Test(

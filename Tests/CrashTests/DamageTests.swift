@@ -4,6 +4,7 @@ import Foundation
 import Inventory
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 /// One file of a killed node is damaged. A start either recovers exactly the state that the log
@@ -98,8 +99,8 @@ private struct KilledNode {
 
     /// Founds a cluster from such a directory, which must stay unchanged.
     /// - Returns: its first position, and whether its state equals the log's at that position.
-    mutating func successor(of folder: TemporaryFolder) throws -> (LogIndex, isEqual: Bool) {
-        let heir = try TemporaryFolder(in: .memory)
+    mutating func successor(of folder: TemporaryDirectory) throws -> (LogIndex, isEqual: Bool) {
+        let heir = try TemporaryDirectory(inMemory: true)
         var configuration = try NodeFiles.directory("\(heir.path)/data").configuration
         configuration.clusterID = ClusterID(0xC2)
         let directory = DataDirectory(of: configuration)
@@ -142,8 +143,8 @@ private struct KilledNode {
     }
 
     /// Copies the files into a new folder, each as `left` returns it.
-    func folder(_ left: (String, [UInt8]) -> [UInt8]?) throws -> TemporaryFolder {
-        let folder = try TemporaryFolder(in: .memory)
+    func folder(_ left: (String, [UInt8]) -> [UInt8]?) throws -> TemporaryDirectory {
+        let folder = try TemporaryDirectory(inMemory: true)
         for directory in ["wal", "shards"] {
             try FileManager.default.createDirectory(
                 atPath: "\(folder.path)/\(directory)", withIntermediateDirectories: true)

@@ -3,6 +3,7 @@ import Primitives
 import Raft
 import Storage
 import SystemIO
+import TestSupport
 import Testing
 
 @testable import NodeDirectory

@@ -2,13 +2,14 @@
 @testable import NodeDirectory
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 /// `holdfast state diff`: nodes that were stopped at different entries of one log.
 @Suite struct DifferenceTests {
     /// A node that ran the given number of steps of the seed's log, and stopped cleanly.
-    private func folder(steps: Int, instance: UInt64) throws -> TemporaryFolder {
-        let folder = try TemporaryFolder(in: .memory)
+    private func folder(steps: Int, instance: UInt64) throws -> TemporaryDirectory {
+        let folder = try TemporaryDirectory(inMemory: true)
         var disk = PosixDisk()
         try NodeFiles.make(folder.path, on: &disk)
         var storage = try NodeStorage(

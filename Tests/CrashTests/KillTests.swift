@@ -2,6 +2,7 @@ import Foundation
 import Glibc
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 @testable import NodeDirectory

@@ -4,6 +4,7 @@ import Primitives
 import Raft
 import Storage
 import SystemIO
+import TestSupport
 import Wire
 
 /// The files of the node under test, and their owner.
@@ -52,8 +53,8 @@ enum NodeFiles {
     }
 
     /// A real folder with an empty log and empty shards.
-    static func makeFolder() throws -> TemporaryFolder {
-        let folder = try TemporaryFolder()
+    static func makeFolder() throws -> TemporaryDirectory {
+        let folder = try TemporaryDirectory()
         var disk = PosixDisk()
         try make(folder.path, on: &disk)
         return folder

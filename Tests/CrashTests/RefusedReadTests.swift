@@ -6,6 +6,7 @@ import Storage
 import Simulation
 import Synchronization
 import Telemetry
+import TestSupport
 import Testing
 
 @testable import NodeDirectory

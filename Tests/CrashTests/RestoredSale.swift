@@ -4,6 +4,7 @@ import PaymentProtocol
 import PaymentProviders
 import Primitives
 import ProviderStandIns
+import RandomSales
 import Simulation
 import Testing
 
@@ -45,13 +46,7 @@ struct RestoredSale {
         files = inventory.shards.map {
             RowTables($0, emptyDigest: inventory.position(of: $0).digest)
         }
-        let layout = LayoutCodec.encode(NodeSale.sections)
-        let parts = ImportVenuePart.cut(layout, of: NodeSale.venue)
-        for part in parts { apply(.system(.importVenuePart(part))) }
-        let venue = PublishVenue(
-            venue: NodeSale.venue, owner: "o", name: "Arena", partCount: UInt32(parts.count),
-            layoutHash: LayoutCodec.hash(ofEncoded: layout), bodyHash: 1)
-        apply(.system(.publishVenue(venue)))
+        for step in NodeSale.venue.publication(of: NodeSale.sections, by: "o") { apply(step) }
         for number in 0..<3 {
             let event = CreateEvent(
                 event: .derived(

@@ -2,6 +2,7 @@ import Glibc
 import HTTPProtocol
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 @testable import HTTPConnections
@@ -23,10 +24,7 @@ final class RawClient {
 
     init(_ server: TestServer) throws {
         self.server = server
-        socket = try .connect(to: server.address)
-        var request = pollfd(fd: socket.descriptor.rawValue, events: Int16(POLLOUT), revents: 0)
-        #expect(poll(&request, 1, 10_000) == 1)
-        try socket.connectionResult()
+        socket = try .connected(to: server.address)
     }
 
     var text: String { String(decoding: received, as: UTF8.self) }
@@ -34,11 +32,7 @@ final class RawClient {
     func send(_ text: String) throws { try send(Array(text.utf8)) }
 
     /// Sends all the bytes, turning the server when the socket is full.
-    func send(_ bytes: [UInt8]) throws {
-        var output = OutputBuffer(byteLimit: 1)
-        output.append(bytes)
-        while try output.flush(to: socket) == .blocked { server.turn() }
-    }
+    func send(_ bytes: [UInt8]) throws { try socket.sendAll(bytes) { server.turn() } }
 
     /// Sends the beginning of a request, and waits until the server has it. The request's deadline
     /// starts then.

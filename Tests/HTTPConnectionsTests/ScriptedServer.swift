@@ -3,6 +3,7 @@ import HTTPConnections
 import HTTPProtocol
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 /// A client on its own loop, and a server that sends exactly what the test tells it to. Time
@@ -25,11 +26,7 @@ final class ScriptedServer {
             }
         }
 
-        func send(_ text: String) throws {
-            var output = OutputBuffer(byteLimit: 1)
-            output.append(Array(text.utf8))
-            #expect(try output.flush(to: socket) == .everything)
-        }
+        func send(_ text: String) throws { try socket.sendAll(Array(text.utf8)) }
     }
 
     let loop: EventLoop
@@ -62,13 +59,8 @@ final class ScriptedServer {
     func turn(
         sourceLocation: SourceLocation = #_sourceLocation, until isDone: () -> Bool
     ) throws {
-        let end = SystemClock.monotonicNow() + .seconds(60)
-        while !isDone() {
-            try turn()
-            guard SystemClock.monotonicNow() < end else {
-                Issue.record("nothing came of it: \(labels)", sourceLocation: sourceLocation)
-                return
-            }
+        #expect(throws: Never.self, "\(labels)", sourceLocation: sourceLocation) {
+            try TestSupport.turn(turn, until: isDone)
         }
     }
 

@@ -1,6 +1,7 @@
 import HTTPProtocol
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 @testable import HTTPConnections
@@ -53,13 +54,8 @@ final class TestServer: HTTPService {
 
     /// Turns until the condition holds. Records an issue if that takes more than a minute.
     func turn(sourceLocation: SourceLocation = #_sourceLocation, until isDone: () -> Bool) {
-        let end = SystemClock.monotonicNow() + .seconds(60)
-        while !isDone() {
-            turn()
-            guard SystemClock.monotonicNow() < end else {
-                Issue.record("nothing came of it", sourceLocation: sourceLocation)
-                return
-            }
+        #expect(throws: Never.self, sourceLocation: sourceLocation) {
+            try TestSupport.turn(turn, until: isDone)
         }
     }
 

@@ -1,24 +1,25 @@
 import HTTPProtocol
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 @testable import holdfast_bench
 
 final class AudienceTests {
     private let loop: EventLoop
-    private let node: TestNode
+    private let node: StubServer
     private var now = MonotonicTime.zero
     private var requests: [Substring?: Int] = [:]
 
     init() throws {
         loop = try EventLoop(wakeup: Wakeup())
-        node = try TestNode(loop) { _ in .silence }
+        node = try StubServer(loop: loop) { _ in .silence }
     }
 
     /// One visitor, who has a map of revision 7 and an answer to their request for a stream.
-    private func visitor(stream: TestNode.Reply) -> Audience {
-        node.reply = { [unowned self] request in
+    private func visitor(stream: StubServer.Answer) -> Audience {
+        node.answer = { [unowned self] request in
             requests[request.pathText.split(separator: "/").last, default: 0] += 1
             return request.pathText.hasSuffix("/stream") ? stream : .tagged(#"W/"7-3f2a91c4.b""#)
         }

@@ -2,6 +2,7 @@ import HTTPProtocol
 import HTTPConnections
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 @testable import holdfast_bench
@@ -15,7 +16,7 @@ private final class Calls {
     private(set) var answers: [(status: UInt16, body: String)] = []
 
     init(
-        _ loop: EventLoop, _ clock: ManualClock, _ testNodes: [TestNode],
+        _ loop: EventLoop, _ clock: ManualClock, _ testNodes: [StubServer],
         timeout: Milliseconds = .seconds(3_600)
     ) {
         self.loop = loop
@@ -43,13 +44,8 @@ private final class Calls {
     }
 
     func turn(until isDone: () -> Bool) {
-        let end = SystemClock.monotonicNow() + .seconds(60)
-        while !isDone() {
-            loop.turn(waitingAtMost: Milliseconds(10))
-            guard SystemClock.monotonicNow() < end else {
-                Issue.record("nothing came of it")
-                return
-            }
+        #expect(throws: Never.self) {
+            try TestSupport.turn({ loop.turn(waitingAtMost: Milliseconds(10)) }, until: isDone)
         }
     }
 
@@ -72,8 +68,8 @@ struct CallerTests {
     }
 
     private func node(
-        _ reply: @escaping (IncomingRequest) -> TestNode.Reply
-    ) throws -> TestNode { try TestNode(loop, reply) }
+        _ reply: @escaping (IncomingRequest) -> StubServer.Answer
+    ) throws -> StubServer { try StubServer(loop: loop, answer: reply) }
 
     @Test func successiveCallsShareOneConnection() throws {
         var bodies: [[UInt8]] = []
@@ -95,26 +91,26 @@ struct CallerTests {
     @Test func aRedirectIsFollowedAndRemembered() throws {
         let leader = try node { _ in .answer(.created) }
         let follower = try node { _ in
-            .answer(.temporaryRedirect, location: "http://\(leader.address)/here")
+            .redirect("http://\(leader.address)/here")
         }
         let calls = Calls(loop, clock, [follower, leader])
         calls.call()
         calls.call()
         #expect(calls.answers.map(\.status) == [201, 201])
-        #expect(follower.requestCount == 1 && leader.requestCount == 2)
+        #expect(follower.requests.count == 1 && leader.requests.count == 2)
         #expect(calls.nodes.tally == CallTally(redirected: 1))
     }
 
     @Test func aRedirectLoopIsFollowedWithPauses() throws {
         let first = try node { _ in .hangUp }
         let second = try node { _ in
-            .answer(.temporaryRedirect, location: "http://\(first.address)/here")
+            .redirect("http://\(first.address)/here")
         }
-        first.reply = { _ in .answer(.temporaryRedirect, location: "http://\(second.address)/here")
+        first.answer = { _ in .redirect("http://\(second.address)/here")
         }
         let calls = Calls(loop, clock, [first, second])
         calls.begin()
-        var asked: Int { first.requestCount + second.requestCount }
+        var asked: Int { first.requests.count + second.requests.count }
         // The second redirect in a row is followed at once too.
         calls.turn { asked == 3 }
         for pause in [20, 20, 20] {
@@ -125,8 +121,8 @@ struct CallerTests {
             pass(Milliseconds(1))
             calls.turn { asked == before + 1 }
         }
-        first.reply = { _ in .answer(.created) }
-        second.reply = first.reply
+        first.answer = { _ in .answer(.created) }
+        second.answer = first.answer
         calls.turn {
             pass(Milliseconds(1))
             return !calls.answers.isEmpty
@@ -137,7 +133,7 @@ struct CallerTests {
     /// The client's timeout uses the real clock.
     @Test func aBlockingClientWaitsForEachAnswer() throws {
         let loop = try EventLoop(wakeup: Wakeup())
-        let only = try TestNode(loop) { request in
+        let only = try StubServer(loop: loop) { request in
             request.pathText == "/venues"
                 ? .answer(.created, body: #"{"venue_id":"ven_1"}"#)
                 : .answer(.unprocessableContent, body: #"{"code":"invalid_field"}"#)
@@ -155,7 +151,7 @@ struct CallerTests {
 
     @Test func aBlockingClientTimesOut() throws {
         let loop = try EventLoop(wakeup: Wakeup())
-        let silent = try TestNode(loop) { _ in .silence }
+        let silent = try StubServer(loop: loop) { _ in .silence }
         let client = BlockingClient(loop: loop, nodes: ClusterNodes([silent.address]))
         #expect(throws: BenchError.unanswered(call: "GET /x", seconds: 0)) {
             _ = try client.perform("GET /x", within: Milliseconds(200)) {
@@ -167,8 +163,8 @@ struct CallerTests {
     /// This happens when the client is given only a follower's address.
     @Test func aBlockingClientNamesALeaderThatItWasNotGiven() throws {
         let loop = try EventLoop(wakeup: Wakeup())
-        let follower = try TestNode(loop) { _ in
-            .answer(.temporaryRedirect, location: "http://127.0.0.1:1/x")
+        let follower = try StubServer(loop: loop) { _ in
+            .redirect("http://127.0.0.1:1/x")
         }
         let client = BlockingClient(loop: loop, nodes: ClusterNodes([follower.address]))
         let leader = SocketAddress.ipv4(0x7F00_0001, port: 1)

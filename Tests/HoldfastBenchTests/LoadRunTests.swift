@@ -3,6 +3,7 @@ import HTTPProtocol
 import HTTPConnections
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 @testable import holdfast_bench
@@ -20,13 +21,13 @@ struct LoadRunTests {
     }
 
     private func run(
-        _ count: Int, connections: Int, at node: TestNode
+        _ count: Int, connections: Int, at node: StubServer
     ) throws -> LoadReport {
         try run(options(count, connections: connections), eventIDs: ["evt_1"], at: node)
     }
 
     private func run(
-        _ options: LoadOptions, eventIDs: [String], at node: TestNode
+        _ options: LoadOptions, eventIDs: [String], at node: StubServer
     ) throws -> LoadReport {
         try measure(HoldWorkload(options, eventIDs: eventIDs, run: "r"), options, at: node)
     }
@@ -34,7 +35,7 @@ struct LoadRunTests {
     @Test(arguments: [1, 5]) func aRunRequestsEachHoldOnce(pipelined: Int) throws {
         var keys: Set<String> = []
         var seats: Set<String> = []
-        let node = try TestNode(loop) { request in
+        let node = try StubServer(loop: loop) { request in
             guard let body = try? JSONValue(parsing: request.body),
                 let key = body["client_reservation_id"]?.text,
                 let first = body["seat_ids"]?[0]?.text, let second = body["seat_ids"]?[1]?.text
@@ -55,7 +56,7 @@ struct LoadRunTests {
 
     @Test func refusalsAndErrorsDoNotCountAsHolds() throws {
         var asked = 0
-        let node = try TestNode(loop) { _ in
+        let node = try StubServer(loop: loop) { _ in
             asked += 1
             return .answer(
                 asked % 5 == 0 ? .conflict : asked % 7 == 0 ? .unprocessableContent : .created)
@@ -69,7 +70,7 @@ struct LoadRunTests {
 
     @Test func aRequestWithALostAnswerIsRetriedAndCountedOnce() throws {
         var asked: [String: Int] = [:]
-        let node = try TestNode(loop) { request in
+        let node = try StubServer(loop: loop) { request in
             let body = String(decoding: request.body, as: UTF8.self)
             asked[body, default: 0] += 1
             return asked.count % 10 == 0 && asked[body] == 1 ? .hangUp : .answer(.created)
@@ -84,7 +85,7 @@ struct LoadRunTests {
     /// The requests behind it on the same connection are retried too.
     @Test func aLostPipelinedRequestIsRetriedAndCountedOnce() throws {
         var asked: [String: Int] = [:]
-        let node = try TestNode(loop) { request in
+        let node = try StubServer(loop: loop) { request in
             let body = String(decoding: request.body, as: UTF8.self)
             asked[body, default: 0] += 1
             guard asked.count % 10 == 0, asked[body] == 1 else { return .answer(.created) }
@@ -99,12 +100,12 @@ struct LoadRunTests {
     }
 
     @Test func aRunEndsWhenThereAreNoMoreSeats() throws {
-        let node = try TestNode(loop) { _ in .answer(.created) }
+        let node = try StubServer(loop: loop) { _ in .answer(.created) }
         var options = LoadOptions()
         options.connections = 2
         options.length = .count(5)
         let report = try run(options, eventIDs: [], at: node)
-        #expect(report.figures.good == 0 && node.requestCount == 0)
+        #expect(report.figures.good == 0 && node.requests.count == 0)
     }
 
     /// Many requests are due when the workload runs out.
@@ -119,7 +120,7 @@ struct LoadRunTests {
             }
             func judge(_: UInt16, _: Span<UInt8>, on connection: Int) -> Judgement { .good }
         }
-        let node = try TestNode(loop) { _ in .answer(.ok) }
+        let node = try StubServer(loop: loop) { _ in .answer(.ok) }
         var options = LoadOptions()
         options.connections = 8
         options.length = .seconds(10)
@@ -132,7 +133,7 @@ struct LoadRunTests {
 
     @Test func seatsAreMadeReadyBeforeTheRun() throws {
         var paths: [String] = []
-        let node = try TestNode(loop) { request in
+        let node = try StubServer(loop: loop) { request in
             paths.append(request.pathText)
             switch request.pathText {
             case "/venues": return .answer(.created, body: #"{"venue_id":"ven_1"}"#)
@@ -151,7 +152,7 @@ struct LoadRunTests {
 
     @Test func thePaceIsKeptHoweverSlowAnAnswerIs() throws {
         var asked = 0
-        let node = try TestNode(loop) { _ in
+        let node = try StubServer(loop: loop) { _ in
             asked += 1
             return asked == 1 ? .silence : .answer(.created)
         }
@@ -167,7 +168,7 @@ struct LoadRunTests {
     /// A late answer counts towards the latency, but not towards the rate.
     @Test func anAnswerAfterTheEndOfARunCountsAsLate() throws {
         var asked = 0
-        let node = try TestNode(loop) { _ in
+        let node = try StubServer(loop: loop) { _ in
             asked += 1
             // Just before the end of two seconds, the first of which is the warm-up.
             return asked == 195 ? .silence : .answer(.created)
@@ -184,7 +185,7 @@ struct LoadRunTests {
     /// The preceding hold must not hide the time spent waiting for a connection.
     @Test func aPacedPaymentInheritsItsHoldsDelay() throws {
         var asked = 0
-        let node = try TestNode(loop) { request in
+        let node = try StubServer(loop: loop) { request in
             asked += 1
             guard asked > 1 else { return .silence }
             return request.pathText.hasSuffix("/commit")
@@ -200,7 +201,7 @@ struct LoadRunTests {
 
     @Test func aPaymentRunCountsPaymentsAndNotTheirHolds() throws {
         var paths: [String] = []
-        let node = try TestNode(loop) { request in
+        let node = try StubServer(loop: loop) { request in
             paths.append(request.pathText)
             guard request.pathText.hasSuffix("/commit") else {
                 return .answer(.created, body: #"{"hold_id":"hold_\#(paths.count)"}"#)
@@ -219,7 +220,7 @@ struct LoadRunTests {
 
     @Test func everyPartOfAMixtureHasItsShare() throws {
         var asked: [String: Int] = [:]
-        let node = try TestNode(loop) { request in
+        let node = try StubServer(loop: loop) { request in
             asked[request.pathText, default: 0] += 1
             let isKnown = request.head.fields.values("if-none-match").contains { _ in true }
             return isKnown ? .answer(.notModified, body: "") : .answer(.ok, body: "{}")
@@ -235,7 +236,7 @@ struct LoadRunTests {
     }
 
     @Test func consecutiveSpansAreReportedSeparately() throws {
-        let node = try TestNode(loop) { _ in .answer(.created) }
+        let node = try StubServer(loop: loop) { _ in .answer(.created) }
         var options = options(1, connections: 2)
         options.length = .seconds(1)
         options.spans = 2
@@ -248,14 +249,14 @@ struct LoadRunTests {
         }
         #expect(reports.count == 2)
         #expect(reports[0].figures.endedAt <= reports[1].figures.startedAt)
-        #expect(reports.map(\.figures.good).reduce(0, +) <= node.requestCount)
+        #expect(reports.map(\.figures.good).reduce(0, +) <= node.requests.count)
         #expect(reports.allSatisfy { $0.figures.good > 0 })
     }
 }
 
 /// The report of a load that is measured once.
 private func measure(
-    _ workload: any Workload, _ options: LoadOptions, at node: TestNode
+    _ workload: any Workload, _ options: LoadOptions, at node: StubServer
 ) throws -> LoadReport {
     var reports: [LoadReport] = []
     LoadRun(try Driver(at: [node]), options: options, workload: workload).run { reports.append($0) }
@@ -279,9 +280,9 @@ struct ArrivalScheduleTests {
 
 struct ReadRoundTests {
     private let clock = ManualClock()
-    private let noOrders = TestNode.Reply.answer(.ok, body: #"{"data":[]}"#)
+    private let noOrders = StubServer.Answer.answer(.ok, body: #"{"data":[]}"#)
 
-    private func readOrders(of users: [String], at nodes: [TestNode]) throws -> Evidence {
+    private func readOrders(of users: [String], at nodes: [StubServer]) throws -> Evidence {
         let auditor = Auditor(
             driver: try Driver(at: nodes), provider: nodes[0].address, hall: .small,
             eventID: "evt_1", earlierCharges: [])
@@ -292,7 +293,7 @@ struct ReadRoundTests {
         let loop = try EventLoop(wakeup: Wakeup(), clock: .manual(clock))
         var askedNodes: [String: [Int]] = [:]
         let nodes = try (0..<3).map { number in
-            try TestNode(loop) { request in
+            try StubServer(loop: loop) { request in
                 askedNodes[request.pathText, default: []].append(number)
                 return noOrders
             }
@@ -304,7 +305,7 @@ struct ReadRoundTests {
 
     @Test func aReadRoundEndsAtItsDeadline() throws {
         let loop = try EventLoop(wakeup: Wakeup(), clock: .manual(clock))
-        let node = try TestNode(loop) { request in
+        let node = try StubServer(loop: loop) { request in
             // Requested on the connection whose first read was answered.
             if request.pathText == "/users/64/orders" { clock.advance(by: .seconds(10)) }
             return request.pathText == "/users/0/orders" ? noOrders : .silence

@@ -2,6 +2,7 @@ import HTTPProtocol
 import HTTPConnections
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 @testable import holdfast_bench
@@ -19,8 +20,8 @@ final class ModelCluster {
     private let loop: EventLoop
     private let faults: Faults
     private(set) var inventory: ModelInventory
-    private(set) var nodes: [TestNode] = []
-    private var providers: [TestNode] = []
+    private(set) var nodes: [StubServer] = []
+    private var providers: [StubServer] = []
     private var leader = 0
     private var writes = 0
 
@@ -32,21 +33,20 @@ final class ModelCluster {
         self.faults = faults
         inventory = ModelInventory(stadium: stadium, ttl: ttl, defect: defect)
         for number in 0..<3 {
-            nodes.append(try TestNode(loop) { [unowned self] in reply(to: $0, at: number) })
+            nodes.append(try StubServer(loop: loop) { [unowned self] in reply(to: $0, at: number) })
         }
         providers.append(
-            try TestNode(loop) { [unowned self] _ in Self.reply(inventory.chargeList) })
+            try StubServer(loop: loop) { [unowned self] _ in Self.reply(inventory.chargeList) })
     }
 
     var provider: SocketAddress { providers[0].address }
 
-    private func reply(to request: IncomingRequest, at node: Int) -> TestNode.Reply {
+    private func reply(to request: IncomingRequest, at node: Int) -> StubServer.Answer {
         inventory.expire(at: SystemClock.monotonicNow())
         let isWrite = request.head.method != .get
         guard isWrite else { return Self.reply(answer(request)) }
         guard node == leader else {
-            return .answer(
-                .temporaryRedirect, location: "http://\(nodes[leader].address)\(request.pathText)")
+            return .redirect("http://\(nodes[leader].address)\(request.pathText)")
         }
         writes += 1
         guard faults == .many else { return Self.reply(answer(request)) }
@@ -58,8 +58,8 @@ final class ModelCluster {
         return Self.reply(answer)
     }
 
-    private static func reply(_ answer: ModelInventory.Answer) -> TestNode.Reply {
-        .bytes(answer.status, answer.body)
+    private static func reply(_ answer: ModelInventory.Answer) -> StubServer.Answer {
+        .response(HTTPResponse(answer.status, body: answer.body))
     }
 
     private func answer(_ request: IncomingRequest) -> ModelInventory.Answer {

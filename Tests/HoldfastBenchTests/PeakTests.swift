@@ -2,19 +2,20 @@ import HTTPConnections
 import HTTPProtocol
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 @testable import holdfast_bench
 
 final class PeakTrafficTests {
     private let loop: EventLoop
-    private let node: TestNode
+    private let node: StubServer
     private var now = MonotonicTime.zero
-    private let held = TestNode.Reply.answer(.created, body: #"{"hold_id":"hold_1"}"#)
+    private let held = StubServer.Answer.answer(.created, body: #"{"hold_id":"hold_1"}"#)
 
     init() throws {
         loop = try EventLoop(wakeup: Wakeup())
-        node = try TestNode(loop) { _ in .silence }
+        node = try StubServer(loop: loop) { _ in .silence }
     }
 
     /// Has one connection for each kind of request. All buyers are due at time zero.
@@ -34,7 +35,7 @@ final class PeakTrafficTests {
 
     @Test func atThePeakTwoOfFiveBuyersPayAndHalfOfTheReadersGetMaps() {
         var counts: [Substring?: Int] = [:]
-        node.reply = { [held] request in
+        node.answer = { [held] request in
             counts[request.pathText.split(separator: "/").last, default: 0] += 1
             return request.pathText.hasSuffix("/reservations") ? held : .answer(.ok)
         }
@@ -46,17 +47,17 @@ final class PeakTrafficTests {
     }
 
     @Test func aLatecomerWhoseSeatsAreTakenLoadsTheMap() {
-        node.reply = { .answer($0.pathText.hasSuffix("/seatmap") ? .ok : .conflict) }
+        node.answer = { .answer($0.pathText.hasSuffix("/seatmap") ? .ok : .conflict) }
         let traffic = traffic(buyers: 0)
         traffic.addLatecomer(dueAt: .zero)
         turn { traffic.isCalling }
         #expect(traffic.figures.soldOut == 1 && traffic.figures.latecomers.good == 1)
-        #expect(node.requestCount == 2 && traffic.figures.reads.good == 0)
+        #expect(node.requests.count == 2 && traffic.figures.reads.good == 0)
     }
 
     @Test func aPaymentDoesNotWaitBehindOtherBuyersHolds() {
         var holds = 0
-        node.reply = { [held] request in
+        node.answer = { [held] request in
             if request.pathText.hasSuffix("/commit") { return .answer(.ok) }
             holds += 1
             return holds <= 2 ? held : .silence
@@ -70,23 +71,23 @@ final class PeakTrafficTests {
 
     @Test(arguments: [HTTPStatus.serviceUnavailable, .tooManyRequests])
     func aHoldThatIsRefusedAtThePeakIsNotRepeated(status: HTTPStatus) {
-        node.reply = { _ in .answer(status) }
+        node.answer = { _ in .answer(status) }
         let traffic = traffic(buyers: 5)
         turn { traffic.isCalling }
         #expect(traffic.isFinished && traffic.figures.holds.refused == 5)
-        #expect(node.requestCount == 5)
+        #expect(node.requests.count == 5)
     }
 
     @Test(arguments: [HTTPStatus.accepted, .serviceUnavailable])
     func aCheckoutIncludesTheWaitForItsHoldAndARepeatedPayment(status: HTTPStatus) {
-        node.reply = { [held] in $0.pathText.hasSuffix("/commit") ? .answer(status) : held }
+        node.answer = { [held] in $0.pathText.hasSuffix("/commit") ? .answer(status) : held }
         let traffic = traffic(buyers: 2)
         now = .zero + .seconds(3)
         turn { traffic.isCalling }
         traffic.repeatDuePayments()
         #expect(!traffic.isCalling && !traffic.isFinished)
 
-        node.reply = { _ in .answer(.ok) }
+        node.answer = { _ in .answer(.ok) }
         now = .zero + .seconds(4)
         traffic.repeatDuePayments()
         turn { traffic.isCalling }

@@ -1,10 +1,8 @@
 import HTTPProtocol
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
-
-import class Foundation.FileManager
-import struct Foundation.UUID
 
 @testable import holdfast_bench
 
@@ -94,9 +92,8 @@ struct SaleTests {
     }
 
     @Test func theProgressFileEndsAtAThousand() throws {
-        let folder = FileManager.default.temporaryDirectory
-        let path = folder.appending(path: "holdfast-test-\(UUID().uuidString)").path
-        defer { try? FileManager.default.removeItem(atPath: path) }
+        let folder = try TemporaryDirectory()
+        let path = folder.file("progress")
         _ = try sell(.none, progressFile: path)
         #expect(try readFile(path) == Array("1000\n".utf8))
     }

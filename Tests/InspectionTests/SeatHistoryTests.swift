@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Raft
+import RandomSales
 import Testing
 import Wire
 
@@ -22,20 +23,7 @@ private struct Story {
         tables = RowTables(
             event.shard, emptyDigest: inventory.position(of: event.shard).digest)
         let venue = VenueID.derived(owner: "owner", key: "venue", in: .first)
-        let layout = LayoutCodec.encode([
-            LayoutSection(
-                id: "", name: "Stalls", color: nil,
-                rows: [LayoutRow(id: "A", seats: .range(first: 1, last: 2))])
-        ])
-        for part in ImportVenuePart.cut(layout, of: venue) {
-            apply(.system(.importVenuePart(part)))
-        }
-        apply(
-            .system(
-                .publishVenue(
-                    PublishVenue(
-                        venue: venue, owner: "owner", name: "Arena", partCount: 1,
-                        layoutHash: LayoutCodec.hash(ofEncoded: layout), bodyHash: 1))))
+        for step in venue.publication(of: .row(of: 2, in: ""), by: "owner") { apply(step) }
         apply(
             .shard(
                 event.shard,

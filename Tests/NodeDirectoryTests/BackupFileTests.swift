@@ -2,6 +2,7 @@ import Foundation
 import Primitives
 import Raft
 import SystemIO
+import TestSupport
 import Testing
 
 @testable import NodeDirectory
@@ -36,14 +37,10 @@ import Testing
         return archive
     }()
 
-    private let folder = FileManager.default.temporaryDirectory
-        .appending(path: "holdfast-test-\(UUID().uuidString)")
-
     /// Opens the archive and reads all of it.
     private func check(_ bytes: [UInt8]) throws -> [UInt8] {
-        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(at: folder) }
-        let file = folder.appending(path: "backup.tar")
+        let folder = try TemporaryDirectory()
+        let file = URL(filePath: folder.file("backup.tar"))
         try Data(bytes).write(to: file)
         let backup = try BackupFile(file.path)
         try backup.check()

@@ -2,6 +2,7 @@ import Foundation
 import Inventory
 import Primitives
 import Raft
+import TestSupport
 import Testing
 import Wire
 
@@ -68,15 +69,11 @@ private func bytes(_ indexes: ClosedRange<UInt64>, from source: LogSource = sour
 }
 
 @Suite final class BackupFolderTests {
-    private let url = FileManager.default.temporaryDirectory
-        .appending(path: "holdfast-test-\(UUID().uuidString)")
+    private let scratch: TemporaryDirectory
+    private var url: URL { URL(filePath: scratch.path) }
     private var folder: BackupFolder { get throws { try BackupFolder(url.path) } }
 
-    init() throws {
-        try FileManager.default.createDirectory(at: url, withIntermediateDirectories: true)
-    }
-
-    deinit { try? FileManager.default.removeItem(at: url) }
+    init() throws { scratch = try TemporaryDirectory() }
 
     private func addLog(
         _ indexes: ClosedRange<UInt64>, from source: LogSource = source,

@@ -4,6 +4,7 @@ import Foundation
 import Primitives
 import SystemIO
 import Telemetry
+import TestSupport
 import Testing
 import Wire
 
@@ -22,9 +23,8 @@ import Wire
 
     /// A service's user may write one file beside its configuration, but may not create any.
     @Test func theClustersBeginningIsRecordedInAnExistingFile() throws {
-        let folder = FileManager.default.temporaryDirectory
-            .appending(path: "holdfast-test-\(UUID().uuidString)").path
-        defer { try? FileManager.default.removeItem(atPath: folder) }
+        let scratch = try TemporaryDirectory()
+        let folder = scratch.file("node")
         var disk = PosixDisk()
         try disk.makeDirectory(folder)
         // A folder at the draft's path blocks the draft even for root.
@@ -41,9 +41,8 @@ import Wire
     }
 
     @Test func aNewNodeAdoptsNothingOfAFormerOne() throws {
-        let folder = FileManager.default.temporaryDirectory
-            .appending(path: "holdfast-test-\(UUID().uuidString)").path
-        defer { try? FileManager.default.removeItem(atPath: folder) }
+        let scratch = try TemporaryDirectory()
+        let folder = scratch.file("node")
         let directory = DataDirectory(of: try configuration(in: folder))
         try directory.initialise(as: .bootstrapNode)
         let former = try directory.identity()

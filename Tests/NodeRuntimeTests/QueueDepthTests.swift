@@ -1,8 +1,8 @@
-import Foundation
 import NodeDirectory
 import Primitives
 import SystemIO
 import Telemetry
+import TestSupport
 import Testing
 
 @testable import NodeRuntime
@@ -10,9 +10,8 @@ import Testing
 /// The node's other threads are not started, so work queued for them stays in the queue.
 @Suite struct QueueDepthTests {
     @Test func logDepthCountsUnstartedWork() throws {
-        let folder = FileManager.default.temporaryDirectory
-            .appending(path: "holdfast-test-\(UUID().uuidString)").path
-        defer { try? FileManager.default.removeItem(atPath: folder) }
+        let scratch = try TemporaryDirectory()
+        let folder = scratch.file("node")
         let configuration = try sampleConfiguration(
             of: 1, among: 1, ["data_dir": "\"\(folder)\""])
         let directory = DataDirectory(of: configuration)

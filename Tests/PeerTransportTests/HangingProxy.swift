@@ -1,6 +1,5 @@
-import Glibc
 import SystemIO
-import Testing
+import TestSupport
 
 /// A TCP proxy whose open connections can hang while new ones work. It never passes on a close.
 final class HangingProxy {
@@ -46,10 +45,7 @@ final class HangingProxy {
 
     func turn() throws {
         while let dialler = try socket.accept() {
-            let acceptor = RawPeer(try .connect(to: target))
-            var request = pollfd(
-                fd: acceptor.socket.descriptor.rawValue, events: Int16(POLLOUT), revents: 0)
-            #expect(poll(&request, 1, 10_000) == 1)
+            let acceptor = RawPeer(try .connected(to: target))
             connections.append(
                 Connection(
                     dialler: RawPeer(dialler), acceptor: acceptor,
@@ -68,8 +64,6 @@ final class HangingProxy {
             flow == .forwarded, readsLeft > 0
         else { return }
         readsLeft -= 1
-        var output = OutputBuffer(byteLimit: 1)
-        output.append(Array(bytes[..<count]))
-        _ = try? output.flush(to: sink.socket)
+        try? sink.send(Array(bytes[..<count]))
     }
 }

@@ -1,6 +1,6 @@
-import Glibc
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 import Wire
 
@@ -14,10 +14,7 @@ final class RawPeer {
 
     convenience init(to node: TestNode) throws {
         let mesh = try #require(node.mesh)
-        self.init(try .connect(to: mesh.address))
-        var request = pollfd(fd: socket.descriptor.rawValue, events: Int16(POLLOUT), revents: 0)
-        #expect(poll(&request, 1, 10_000) == 1)
-        try socket.connectionResult()
+        self.init(try .connected(to: mesh.address))
     }
 
     /// Connects to a node and authenticates as `identity`, which the node admits or rejects.
@@ -45,11 +42,7 @@ final class RawPeer {
         turn([node]) { node.events.count > before }
     }
 
-    func send(_ bytes: [UInt8]) throws {
-        var output = OutputBuffer(byteLimit: 1)
-        output.append(bytes)
-        #expect(try output.flush(to: socket) == .everything)
-    }
+    func send(_ bytes: [UInt8]) throws { try socket.sendAll(bytes) }
 
     /// Receives exactly `count` bytes, or fewer if the node ends the connection.
     func receive(_ count: Int, turning node: TestNode) throws -> [UInt8] {

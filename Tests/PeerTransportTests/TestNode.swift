@@ -2,6 +2,7 @@ import Primitives
 import Raft
 import Synchronization
 import SystemIO
+import TestSupport
 import Testing
 import Wire
 
@@ -103,14 +104,8 @@ func turn(
     _ nodes: [TestNode], sourceLocation: SourceLocation = #_sourceLocation,
     until isDone: () -> Bool
 ) {
-    let end = SystemClock.monotonicNow() + .seconds(60)
-    while !isDone() {
-        for node in nodes { node.turn() }
-        guard SystemClock.monotonicNow() < end else {
-            Issue.record(
-                "nothing came of it: \(nodes.map(\.events))", sourceLocation: sourceLocation)
-            return
-        }
+    #expect(throws: Never.self, "\(nodes.map(\.events))", sourceLocation: sourceLocation) {
+        try TestSupport.turn({ for node in nodes { node.turn() } }, until: isDone)
     }
 }
 

@@ -126,22 +126,7 @@ package struct RandomSale {
 
     private mutating func open() {
         let venue = VenueID.derived(owner: "owner", key: "venue", in: .first)
-        let layout = LayoutCodec.encode([
-            LayoutSection(
-                id: "S", name: "Stalls", color: nil,
-                rows: [
-                    LayoutRow(id: "A", seats: .range(first: 1, last: UInt32(plan.seatCount)))
-                ])
-        ])
-        for part in ImportVenuePart.cut(layout, of: venue) {
-            apply(.system(.importVenuePart(part)))
-        }
-        apply(
-            .system(
-                .publishVenue(
-                    PublishVenue(
-                        venue: venue, owner: "owner", name: "Arena", partCount: 1,
-                        layoutHash: LayoutCodec.hash(ofEncoded: layout), bodyHash: 1))))
+        for step in venue.publication(of: .row(of: plan.seatCount), by: "owner") { apply(step) }
         apply(
             .shard(
                 event.shard,

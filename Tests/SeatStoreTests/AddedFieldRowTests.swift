@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 /// Most types of rows have no added field yet, so these tests put one into the file by hand.

@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 /// Rows of format 9: sellers' own payments, partly cancelled orders, and the feed.

@@ -2,11 +2,15 @@ import Foundation
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 @Suite struct CheckpointTests {
+    private let directory: TemporaryDirectory
+
+    init() throws { directory = try TemporaryDirectory() }
+
     @Test func checkpointMakesCommittedWritesDurable() throws {
-        let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([delta(1) { $0.events = [event(1, seats: 100)] }])
         #expect(store.durableIndex == .zero)
@@ -22,7 +26,6 @@ import Testing
     }
 
     @Test func checkpointWithoutNewWritesIsComplete() throws {
-        let directory = try TemporaryDirectory()
         do { try openShard(directory).write([delta(4)]) }
         let store = try openShard(directory, mode: .existing)
         #expect(try store.checkpoint().outcome == .complete)
@@ -31,7 +34,6 @@ import Testing
     }
 
     @Test func readerDelaysCheckpointButNotWrites() throws {
-        let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([delta(1) { $0.events = [event(1, seats: 1_000)] }])
         #expect(try store.checkpoint().outcome == .complete)
@@ -57,7 +59,6 @@ import Testing
     }
 
     @Test func checkpointYieldsToAnotherProcess() throws {
-        let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([delta(1) { $0.events = [event(1, seats: 1_000)] }])
         let reader = try SQLShell(directory.file("shard.sqlite"))
@@ -92,7 +93,6 @@ import Testing
     }
 
     @Test func walIsReusedAfterCheckpoint() throws {
-        let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([
             delta(1) {
@@ -110,7 +110,6 @@ import Testing
     }
 
     @Test func writesNeverCheckpointAutomatically() throws {
-        let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         for index in UInt64(1)...12 {
             try store.write([

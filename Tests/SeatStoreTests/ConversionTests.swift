@@ -2,6 +2,7 @@ import Foundation
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 /// A file takes a later format when it needs it, or stays as it was.

@@ -1,6 +1,7 @@
 import CSQLite
 import Foundation
 import Primitives
+import TestSupport
 import Testing
 
 @testable import Storage

@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
@@ -10,8 +11,11 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
 }
 
 @Suite struct HoldWriteTests {
+    private let directory: TemporaryDirectory
+
+    init() throws { directory = try TemporaryDirectory() }
+
     @Test func holdReleasedInTheSameBatchIsStored() throws {
-        let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         var released = hold(1, seats: [1], status: .released)
         released.endedAt = WallTime(1_795_343_400_200)
@@ -31,7 +35,6 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
     }
 
     @Test func everyHoldFieldRoundTrips() throws {
-        let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         var rich = hold(2, seats: [5, 1, 9], status: .booked)
         rich.user = "Ünïcode \"quoted\" 'user'"
@@ -52,7 +55,6 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
     }
 
     @Test func forgottenHoldIsDeleted() throws {
-        let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([delta(2) { $0.holds = [hold(1, seats: [1]), hold(2, seats: [2])] }])
         try store.write([
@@ -65,7 +67,6 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
     }
 
     @Test func forgettingAMissingHoldIsADisagreement() throws {
-        let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let fact = disagreement { () throws(StoreError) in
             try store.write([delta(2) { $0.forgottenHolds = [4] }])
@@ -74,7 +75,6 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
     }
 
     @Test func changingAHoldsIDIsADisagreement() throws {
-        let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([delta(2) { $0.holds = [hold(1, seats: [1])] }])
         var other = hold(1, seats: [1])
@@ -88,7 +88,6 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
     /// The hold with the later number is either in the same block or in another one.
     @Test(arguments: [2, 17] as [UInt64])
     func rewritingAForgottenHoldIsADisagreement(later: UInt64) throws {
-        let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([delta(2) { $0.holds = [hold(1, seats: [1]), hold(later, seats: [2])] }])
         try store.write([delta(3) { $0.forgottenHolds = [1] }])
@@ -99,7 +98,6 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
     }
 
     @Test func consecutiveHoldsShareABlock() throws {
-        let directory = try TemporaryDirectory()
         var store = try prepared(directory)
         let shell = try SQLShell(directory.file("shard.sqlite"))
         try store.write([delta(2) { $0.holds = (1...16).map { hold($0, seats: [1]) } }])
@@ -120,7 +118,6 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
     /// The buffer for their text is large enough for any hold.
     @Test(arguments: [[], [.max, 0, .max]] as [[UInt32]])
     func holdWithExtremeValuesRoundTrips(seats: [UInt32]) throws {
-        let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         var extreme = hold(.max >> 1, event: .max, seats: [UInt32](repeating: .max, count: 10))
         extreme.seats = seats.map { SeatIndex($0) }

@@ -2,6 +2,7 @@ import Foundation
 import Inventory
 import Primitives
 @testable import Storage
+import TestSupport
 import Testing
 
 @Suite struct SQLiteVersionTests {
@@ -13,8 +14,11 @@ import Testing
 }
 
 @Suite struct ShardIdentityTests {
+    private let directory: TemporaryDirectory
+
+    init() throws { directory = try TemporaryDirectory() }
+
     @Test func ownerCanReopenItsShardFile() throws {
-        let directory = try TemporaryDirectory()
         _ = try openShard(directory)
         #expect(try openShard(directory, mode: .existing).appliedIndex == .zero)
         #expect(try openShard(directory, mode: .create).appliedIndex == .zero)
@@ -27,7 +31,6 @@ import Testing
             ("shard_count", identity(shardCount: 9)),
         ] as [(String, StoreIdentity)])
     func shardFileOfAnotherOwnerIsRejected(_ key: String, _ other: StoreIdentity) throws {
-        let directory = try TemporaryDirectory()
         let path = directory.file("shard.sqlite")
         _ = try openShard(directory)
         for mode in [StoreMode.existing, .create] {
@@ -41,7 +44,6 @@ import Testing
     }
 
     @Test func fileOfAnotherShardIsRejected() throws {
-        let directory = try TemporaryDirectory()
         _ = try openShard(directory)
         let error = wrongFile { () throws(StoreError) in
             _ = try openShard(directory, shard: ShardID(4))
@@ -62,7 +64,6 @@ import Testing
     func fileOfNewerVersionOrOtherProgramIsRejected(
         _ key: String, _ found: String, _ expected: String
     ) throws {
-        let directory = try TemporaryDirectory()
         _ = try openShard(directory)
         try SQLShell(directory.file("shard.sqlite")).run("PRAGMA \(key) = \(found)")
         let error = wrongFile { () throws(StoreError) in
@@ -75,7 +76,6 @@ import Testing
 
     /// An interrupted `init` or a power cut leaves such a file.
     @Test func emptyFileIsDamagedButCanBeRecreated() throws {
-        let directory = try TemporaryDirectory()
         #expect(
             FileManager.default.createFile(atPath: directory.file("shard.sqlite"), contents: nil))
         guard
@@ -91,7 +91,6 @@ import Testing
 
     /// A flipped bit would have this effect.
     @Test func changedSchemaIsDamage() throws {
-        let directory = try TemporaryDirectory()
         _ = try openShard(directory)
         let shell = try SQLShell(directory.file("shard.sqlite"))
         shell.run("CREATE INDEX mine ON orders (user_id)")
@@ -116,7 +115,6 @@ import Testing
     /// SQLite would open it, and refuse to write or to read, but not call it damaged.
     @Test(arguments: [18, 47])
     func unknownFormatInSQLiteHeaderIsDamage(byte: Int) throws {
-        let directory = try TemporaryDirectory()
         _ = try openShard(directory)
         let file = URL(filePath: directory.file("shard.sqlite"))
         var bytes = try Data(contentsOf: file)
@@ -129,7 +127,6 @@ import Testing
     }
 
     @Test func missingMetaRowIsDamage() throws {
-        let directory = try TemporaryDirectory()
         _ = try openShard(directory)
         try SQLShell(directory.file("shard.sqlite")).run("DELETE FROM meta")
         guard

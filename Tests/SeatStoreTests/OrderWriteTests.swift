@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 /// Event 1 with ten seats and four holds, nothing ordered.
@@ -19,9 +20,15 @@ private func address(_ seat: UInt32) -> SeatAddress {
 }
 
 @Suite struct BookedSeatTests {
+    private let directory: TemporaryDirectory
+    private let store: ShardStore
+
+    init() throws {
+        directory = try TemporaryDirectory()
+        store = try prepared(directory)
+    }
+
     @Test func onlyConfirmedOrdersBookSeats() throws {
-        let directory = try TemporaryDirectory()
-        let store = try prepared(directory)
         try store.write([
             delta(2) { $0.orders = [order(1, hold: 1, seats: [3, 2], status: .pending)] }
         ])
@@ -33,8 +40,6 @@ private func address(_ seat: UInt32) -> SeatAddress {
     }
 
     @Test func rewritingAConfirmedOrderKeepsItsSeats() throws {
-        let directory = try TemporaryDirectory()
-        let store = try prepared(directory)
         let confirmed = order(1, hold: 1, seats: [2], status: .confirmed)
         try store.write([delta(2) { $0.orders = [confirmed, confirmed] }])
         try store.write([delta(3) { $0.orders = [confirmed] }])
@@ -42,8 +47,6 @@ private func address(_ seat: UInt32) -> SeatAddress {
     }
 
     @Test func cancelledSeatsCanBeSoldAgain() throws {
-        let directory = try TemporaryDirectory()
-        let store = try prepared(directory)
         try store.write([
             delta(2) { $0.orders = [order(1, hold: 1, seats: [2, 3], status: .confirmed)] },
             delta(3) { $0.orders = [order(1, hold: 1, seats: [2, 3], status: .cancelled)] },
@@ -53,8 +56,6 @@ private func address(_ seat: UInt32) -> SeatAddress {
     }
 
     @Test func failedOrdersOwnNoSeats() throws {
-        let directory = try TemporaryDirectory()
-        let store = try prepared(directory)
         try store.write([
             delta(2) {
                 $0.orders = [
@@ -67,8 +68,6 @@ private func address(_ seat: UInt32) -> SeatAddress {
     }
 
     @Test func bookingASeatTwiceIsAnOversell() throws {
-        let directory = try TemporaryDirectory()
-        let store = try prepared(directory)
         try store.write([
             delta(2) { $0.orders = [order(1, hold: 1, seats: [2, 3], status: .confirmed)] }
         ])
@@ -89,8 +88,6 @@ private func address(_ seat: UInt32) -> SeatAddress {
     }
 
     @Test func seatCanPassToAnotherOrderWithinABatch() throws {
-        let directory = try TemporaryDirectory()
-        let store = try prepared(directory)
         try store.write([
             delta(2) { $0.orders = [order(2, hold: 2, seats: [2, 3], status: .confirmed)] }
         ])
@@ -107,8 +104,6 @@ private func address(_ seat: UInt32) -> SeatAddress {
     }
 
     @Test func bookingASeatTwiceInOneBatchIsAnOversell() throws {
-        let directory = try TemporaryDirectory()
-        let store = try prepared(directory)
         let second = order(2, hold: 2, seats: [2], status: .confirmed)
         let fact = disagreement { () throws(StoreError) in
             try store.write([
@@ -120,8 +115,6 @@ private func address(_ seat: UInt32) -> SeatAddress {
     }
 
     @Test func onlyItsOwnerCanReleaseABookedSeat() throws {
-        let directory = try TemporaryDirectory()
-        let store = try prepared(directory)
         let first = order(1, hold: 1, seats: [2], status: .confirmed)
         try store.write([delta(2) { $0.orders = [first] }])
         try SQLShell(directory.file("shard.sqlite")).run("DELETE FROM booked_seats")

@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 /// Format 13 stores how a payment ended, which has no column in `payments`.

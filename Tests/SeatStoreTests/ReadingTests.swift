@@ -2,6 +2,7 @@ import Foundation
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 /// A tool that opens a stopped node's file sees everything that was written, and changes nothing.

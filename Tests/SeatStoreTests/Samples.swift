@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 
 let sampleShard = ShardID(3)
 

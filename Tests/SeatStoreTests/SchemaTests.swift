@@ -2,6 +2,7 @@ import CSQLite
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 /// A confirmed order on seats 0 and 1 of a small event, and a hold on seat 2.
@@ -78,12 +79,15 @@ private func sale(_ directory: TemporaryDirectory) throws -> SQLShell {
 }
 
 @Suite struct ViewTests {
+    private let directory: TemporaryDirectory
+
+    init() throws { directory = try TemporaryDirectory() }
+
     private let holdID = HoldID(group: .first, shard: sampleShard, bits: 1 << 64 | 5).text
     private let orderID = OrderID(group: .first, shard: sampleShard, bits: 1).text
     private let eventID = EventID(group: .first, shard: sampleShard, bits: 1).text
 
     @Test func seatStatusViewShowsTheHolder() throws {
-        let directory = try TemporaryDirectory()
         let rows = try sale(directory).rows(
             """
             SELECT event_id, event, seat_no, status, hold_id, user_id, expires_at, order_id
@@ -98,7 +102,6 @@ private func sale(_ directory: TemporaryDirectory) throws -> SQLShell {
 
     /// Covers seats on both sides of a block's end, and numbers with several digits.
     @Test func seatsViewListsSingleSeats() throws {
-        let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([
             delta(1) {
@@ -132,7 +135,6 @@ private func sale(_ directory: TemporaryDirectory) throws -> SQLShell {
 
     /// Covers holds on both sides of a block's end, and a forgotten hold.
     @Test func holdsViewListsSingleHolds() throws {
-        let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         var short = hold(16, seats: [7, 3])
         short.user = "O\"Neil"
@@ -151,7 +153,6 @@ private func sale(_ directory: TemporaryDirectory) throws -> SQLShell {
     }
 
     @Test func statusViewsShowReadableValues() throws {
-        let directory = try TemporaryDirectory()
         let shell = try sale(directory)
         #expect(
             try shell.rows(
@@ -170,7 +171,6 @@ private func sale(_ directory: TemporaryDirectory) throws -> SQLShell {
     }
 
     @Test func eventStatusViewCountsSeats() throws {
-        let directory = try TemporaryDirectory()
         let shell = try sale(directory)
         #expect(
             try shell.rows("SELECT name, available, held, booked, blocked FROM event_status")
@@ -181,14 +181,12 @@ private func sale(_ directory: TemporaryDirectory) throws -> SQLShell {
     }
 
     @Test func seatListsWorkWithJSONEach() throws {
-        let directory = try TemporaryDirectory()
         let rows = try sale(directory).rows(
             "SELECT value FROM orders, json_each(orders.seats) ORDER BY value")
         #expect(rows == ["0", "1"])
     }
 
     @Test func metaTableShowsOwnerAndProgress() throws {
-        let directory = try TemporaryDirectory()
         let rows = try sale(directory).rows(
             "SELECT node_id, incarnation, shard, shard_count, applied_index, clock_ms FROM meta")
         #expect(rows == ["2|000000000000004d|03|8|2|1002"])

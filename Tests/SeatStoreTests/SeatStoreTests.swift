@@ -2,13 +2,17 @@ import Foundation
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 @Suite struct SeatStoreDirectoryTests {
+    private let directory: TemporaryDirectory
+
+    init() throws { directory = try TemporaryDirectory() }
+
     private let three = identity(shardCount: 3)
 
     @Test func storeHasOneFilePerShard() throws {
-        let directory = try TemporaryDirectory()
         let store = try SeatStore(directory: directory.path, identity: three, mode: .create)
         #expect(store.shards.map(\.shard) == [ShardID(0), ShardID(1), ShardID(2), .system])
         for name in ["00.sqlite", "01.sqlite", "02.sqlite", "system.sqlite"] {
@@ -17,7 +21,6 @@ import Testing
     }
 
     @Test func eachDeltaGoesToItsShardsFile() throws {
-        let directory = try TemporaryDirectory()
         do {
             let store = try SeatStore(directory: directory.path, identity: three, mode: .create)
             try store.write([
@@ -37,7 +40,6 @@ import Testing
     }
 
     @Test func durableIndexIsThatOfTheSlowestShard() throws {
-        let directory = try TemporaryDirectory()
         let store = try SeatStore(directory: directory.path, identity: three, mode: .create)
         try store.write([
             delta(5, shard: ShardID(0)), delta(7, shard: ShardID(1)), delta(6, shard: ShardID(2)),
@@ -50,7 +52,6 @@ import Testing
     }
 
     @Test func storeWithAMissingFileDoesNotOpen() throws {
-        let directory = try TemporaryDirectory()
         do { _ = try SeatStore(directory: directory.path, identity: three, mode: .create) }
         try FileManager.default.removeItem(atPath: directory.file("01.sqlite"))
         #expect(throws: StoreError.self) {
@@ -59,7 +60,6 @@ import Testing
     }
 
     @Test func storeWithSwappedFilesDoesNotOpen() throws {
-        let directory = try TemporaryDirectory()
         do { _ = try SeatStore(directory: directory.path, identity: three, mode: .create) }
         let files = FileManager.default
         try files.removeItem(atPath: directory.file("01.sqlite"))

@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 /// Event 1 with ten seats, of which seat 4 is held by hold 7 at version 3.
@@ -23,8 +24,11 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
 private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
 
 @Suite struct SeatCompareAndSetTests {
+    private let directory: TemporaryDirectory
+
+    init() throws { directory = try TemporaryDirectory() }
+
     @Test func chainOfSeatChangesStoresTheLastImage() throws {
-        let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         #expect(try store.load().seats[0].images[4] == SeatImage(.held, 3, hold: 7))
     }
@@ -35,7 +39,6 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
         SeatImage(.held, 3, hold: 8), SeatImage(.held, 3),
     ])
     func anyDifferenceInASeatIsADisagreement(_ imagined: SeatImage) throws {
-        let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let after = SeatImage(.available, imagined.version + 1)
         let error = thrown { () throws(StoreError) in
@@ -69,7 +72,6 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
     }
 
     @Test func freeingASeatThatIsNotHeldIsADisagreement() throws {
-        let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let fact = disagreement { () throws(StoreError) in
             try store.write([
@@ -84,7 +86,6 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
 
     @Test(arguments: [0, 15, 16, 39])
     func unexpectedStoredSeatIsADisagreement(_ place: Int) throws {
-        let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         let seat = SeatIndex(UInt32(place))
         try store.write([
@@ -104,7 +105,6 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
     }
 
     @Test func seatDisagreementHasAReadableMessage() throws {
-        let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let error = thrown { () throws(StoreError) in
             try store.write([

@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 private func part(_ venue: UInt128, _ part: UInt32, _ bytes: [UInt8]) -> ImportVenuePart {
@@ -26,8 +27,11 @@ private func webhook(_ hash: UInt128, _ body: String, at time: Int64 = 1) -> Web
 }
 
 @Suite struct SystemShardTests {
+    private let directory: TemporaryDirectory
+
+    init() throws { directory = try TemporaryDirectory() }
+
     @Test func venuesAndWebhooksRoundTrip() throws {
-        let directory = try TemporaryDirectory()
         do {
             try openShard(directory, shard: .system).write([
                 delta(1, shard: .system) {
@@ -46,7 +50,6 @@ private func webhook(_ hash: UInt128, _ body: String, at time: Int64 = 1) -> Web
     }
 
     @Test func repeatedPartOrWebhookReplacesTheEarlierOne() throws {
-        let directory = try TemporaryDirectory()
         let store = try openShard(directory, shard: .system)
         try store.write([
             delta(1, shard: .system) {
@@ -60,7 +63,6 @@ private func webhook(_ hash: UInt128, _ body: String, at time: Int64 = 1) -> Web
     }
 
     @Test func abandonedImportsAndOldWebhooksAreDeleted() throws {
-        let directory = try TemporaryDirectory()
         let store = try openShard(directory, shard: .system)
         try store.write([
             delta(1, shard: .system) {
@@ -78,7 +80,6 @@ private func webhook(_ hash: UInt128, _ body: String, at time: Int64 = 1) -> Web
     }
 
     @Test func rowDeletedAndAddedInOneDeltaIsKept() throws {
-        let directory = try TemporaryDirectory()
         let store = try openShard(directory, shard: .system)
         try store.write([
             delta(1, shard: .system) {
@@ -101,7 +102,6 @@ private func webhook(_ hash: UInt128, _ body: String, at time: Int64 = 1) -> Web
 
     /// Until then, the previous release can still open the file.
     @Test func firstFeatureLevelConvertsTheFile() throws {
-        let directory = try TemporaryDirectory()
         let shell = { try SQLShell(directory.file("shard.sqlite")).rows("PRAGMA user_version") }
         let store = try openShard(directory, shard: .system)
         try store.write([delta(1, shard: .system) { $0.webhooks = [webhook(7, "a")] }])
@@ -115,7 +115,6 @@ private func webhook(_ hash: UInt128, _ body: String, at time: Int64 = 1) -> Web
     }
 
     @Test func webhookViewShowsBodiesAsText() throws {
-        let directory = try TemporaryDirectory()
         let store = try openShard(directory, shard: .system)
         try store.write([
             delta(1, shard: .system) { $0.webhooks = [webhook(7, "{}", at: 1_500)] }

@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 /// Rows of format 12: exchanged seats, and orders that were handed over.

@@ -1,9 +1,10 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// The program, as people and scripts call it.
 @Suite struct CommandTests {
-    private static func hash(_ result: SimulationProcess.Result) -> Substring? {
+    private static func hash(_ result: ProgramRun) -> Substring? {
         result.output.split(separator: " ").last
     }
 
@@ -46,13 +47,11 @@ import Testing
     @Test func aPrintedPlanCanBeReadBack() throws {
         let printed = try SimulationProcess.run(["plan", "7"])
         #expect(printed.exitCode == 0)
-        let file = FileManager.default.temporaryDirectory
-            .appending(path: "holdfast-plan-\(UUID().uuidString)")
-        try Data(printed.output.utf8).write(to: file)
-        defer { try? FileManager.default.removeItem(at: file) }
+        let folder = try TemporaryDirectory()
+        let file = try folder.write("plan", printed.output)
         let arguments = ["run", "7", "--span", "2000"]
         let own = try SimulationProcess.run(arguments)
-        let replaced = try SimulationProcess.run(arguments + ["--plan", file.path])
+        let replaced = try SimulationProcess.run(arguments + ["--plan", file])
         #expect(own.exitCode == 0)
         #expect(Self.hash(own) == Self.hash(replaced))
     }

@@ -1,3 +1,5 @@
+import TestSupport
+
 #if MUTANTS
     import Foundation
     import Primitives

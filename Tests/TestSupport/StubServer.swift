@@ -8,6 +8,7 @@ package final class StubServer: HTTPService {
     /// The server's response to a request.
     package enum Answer {
         case json(HTTPStatus, String)
+        case response(HTTPResponse)
         /// No response until `release`.
         case silence
         /// 307, to this address.
@@ -20,6 +21,7 @@ package final class StubServer: HTTPService {
         case hangUp
     }
 
+    package let loop: EventLoop
     /// In order of arrival.
     package private(set) var requests: [IncomingRequest] = []
     /// The connections that have carried a request.
@@ -34,6 +36,7 @@ package final class StubServer: HTTPService {
     private var silent: [ResponsePlace] = []
 
     package init(loop: EventLoop, answer: @escaping (IncomingRequest) -> Answer) throws {
+        self.loop = loop
         self.answer = answer
         server = try HTTPServer(
             loop: loop, listener: try ListeningSocket(at: .loopback), limits: HTTPServerLimits(),
@@ -70,26 +73,25 @@ package final class StubServer: HTTPService {
     private func respond(_ answer: Answer, at place: ResponsePlace) {
         switch answer {
         case .json(let status, let text):
-            server?.respond(at: place, with: HTTPResponse(status, body: Array(text.utf8)))
+            respond(.response(HTTPResponse(status, body: Array(text.utf8))), at: place)
+        case .response(let response):
+            server?.respond(at: place, with: response)
             server?.flush()
         case .silence: silent.append(place)
         case .redirect(let address):
             var headers = HeaderBlock()
             if let address = HTTPHeaderValue(address) { headers.add("Location", address) }
-            server?.respond(at: place, with: HTTPResponse(.temporaryRedirect, headers: headers))
-            server?.flush()
+            respond(.response(HTTPResponse(.temporaryRedirect, headers: headers)), at: place)
         case .limited(let seconds):
             var headers = HeaderBlock()
             headers.add("Retry-After", HTTPHeaderValue(seconds))
-            server?.respond(at: place, with: HTTPResponse(.tooManyRequests, headers: headers))
-            server?.flush()
+            respond(.response(HTTPResponse(.tooManyRequests, headers: headers)), at: place)
         case .challenge(let body):
             var headers = HeaderBlock()
             headers.add("WWW-Authenticate") { $0 += #"Basic realm="Stub""#.utf8 }
-            server?.respond(
-                at: place,
-                with: HTTPResponse(.unauthorized, headers: headers, body: Array(body.utf8)))
-            server?.flush()
+            respond(
+                .response(HTTPResponse(.unauthorized, headers: headers, body: Array(body.utf8))),
+                at: place)
         case .hangUp: server?.abandon(place)
         }
     }

@@ -5,10 +5,13 @@ package final class TemporaryDirectory {
     /// The directory's path.
     package let path: String
 
-    package init() throws {
-        path =
-            FileManager.default.temporaryDirectory
-            .appendingPathComponent("holdfast-\(UUID().uuidString)").path
+    /// - Parameter inMemory: prefers a folder in memory, because syncing is free there.
+    package init(inMemory: Bool = false) throws {
+        let memory = "/dev/shm"
+        let parent =
+            inMemory && FileManager.default.isWritableFile(atPath: memory)
+            ? memory : FileManager.default.temporaryDirectory.path
+        path = "\(parent)/holdfast-\(UUID().uuidString)"
         try FileManager.default.createDirectory(
             atPath: path, withIntermediateDirectories: true)
     }

@@ -1,7 +1,7 @@
-import Foundation
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 
 @testable import Inspection
 
@@ -10,12 +10,13 @@ final class Files {
     /// The highest format that the last release can read.
     static let releasedFormat = 12
 
-    private let directory: ScratchDirectory
+    /// In memory, because the files needn't survive a power cut, and SQLite syncs a lot.
+    private let directory: TemporaryDirectory
     private let identity: StoreIdentity
     private let store: SeatStore
 
     init() throws {
-        directory = try ScratchDirectory()
+        directory = try TemporaryDirectory(inMemory: true)
         identity = StoreIdentity(
             cluster: ClusterID(1), group: Sale.group, node: NodeID(1), incarnation: 1, shardCount: 1
         )
@@ -24,7 +25,7 @@ final class Files {
 
     /// The files that another node has after installing a snapshot, or after a restore.
     init(snapshotOf origin: Files) throws {
-        directory = try ScratchDirectory()
+        directory = try TemporaryDirectory(inMemory: true)
         var identity = origin.identity
         identity.incarnation += 1
         for shard in origin.store.shards {
@@ -82,21 +83,4 @@ final class Files {
 
     /// The highest format of any file.
     var format: Int { store.shards.reduce(0) { max($0, $1.format) } }
-}
-
-/// A directory that is deleted with this object.
-private final class ScratchDirectory {
-    let path: String
-
-    init() throws {
-        // The files needn't survive a power cut, and SQLite syncs a lot.
-        let memory = "/dev/shm"
-        let parent =
-            FileManager.default.isWritableFile(atPath: memory)
-            ? memory : FileManager.default.temporaryDirectory.path
-        path = "\(parent)/holdfast-\(UUID().uuidString)"
-        try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
-    }
-
-    deinit { try? FileManager.default.removeItem(atPath: path) }
 }

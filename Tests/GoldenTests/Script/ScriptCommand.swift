@@ -35,8 +35,6 @@ struct ScriptCommand {
         }
     }
 
-    var hasWords: Bool { !words.isEmpty }
-
     mutating func word(_ what: String) throws -> String {
         guard !words.isEmpty else { throw ScriptError("`\(verb)` wants \(what)") }
         return words.removeFirst()

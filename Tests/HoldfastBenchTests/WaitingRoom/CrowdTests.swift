@@ -1,6 +1,7 @@
 import HTTPProtocol
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 @testable import holdfast_bench
@@ -120,7 +121,7 @@ struct CrowdTests {
     @Test func waitingBuyersEnterWhenServedAndLeaveWhenSoldOut() throws {
         let loop = try EventLoop(wakeup: Wakeup())
         var answer = queue(serving: 3)
-        let node = try TestNode(loop) { _ in .answer(.ok, body: answer) }
+        let node = try StubServer(loop: loop) { _ in .answer(.ok, body: answer) }
         let crowd = joined(8)
         crowd.draw(try draw)
         var options = CrowdOptions()

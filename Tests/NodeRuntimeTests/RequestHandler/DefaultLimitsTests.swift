@@ -2,6 +2,7 @@ import Inventory
 import NodeCore
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 import Wire
 
@@ -14,8 +15,7 @@ private final class OpenSale {
     private let client: WireClient
 
     init() throws {
-        let root = "\(#filePath)".split(separator: "/").dropLast(4).joined(separator: "/")
-        let example = try readFile("/\(root)/cluster-configs/three/node-1.json")
+        let example = try readFile("\(repository)/cluster-configs/three/node-1.json")
         let lines = String(decoding: example, as: UTF8.self).split(separator: "\n")
         // Quotas refill within a day here, so that the speed of the test doesn't matter.
         let limits = lines.filter { $0.contains("\"calls\"") }.map {

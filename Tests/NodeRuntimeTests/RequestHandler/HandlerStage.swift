@@ -4,6 +4,7 @@ import NodeCore
 import Primitives
 import SystemIO
 import Telemetry
+import TestSupport
 import Testing
 import Wire
 
@@ -112,13 +113,8 @@ final class HandlerStage {
 
     /// Turns the node until `isDone`. Records an issue if that takes more than a minute.
     func turn(sourceLocation: SourceLocation = #_sourceLocation, until isDone: () -> Bool) {
-        let end = SystemClock.monotonicNow() + .seconds(60)
-        while !isDone() {
-            guard SystemClock.monotonicNow() < end else {
-                Issue.record("nothing came of it", sourceLocation: sourceLocation)
-                return
-            }
-            turn()
+        #expect(throws: Never.self, sourceLocation: sourceLocation) {
+            try TestSupport.turn(turn, until: isDone)
         }
     }
 

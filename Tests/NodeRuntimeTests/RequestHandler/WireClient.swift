@@ -1,7 +1,7 @@
-import Glibc
 import HTTPProtocol
 import Primitives
 import SystemIO
+import TestSupport
 import Testing
 
 /// One connection to a stage, which sends bytes exactly as they are given.
@@ -27,10 +27,7 @@ final class WireClient {
 
     init(_ stage: HandlerStage) throws {
         self.stage = stage
-        socket = try .connect(to: stage.address)
-        var request = pollfd(fd: socket.descriptor.rawValue, events: Int16(POLLOUT), revents: 0)
-        #expect(poll(&request, 1, 10_000) == 1)
-        try socket.connectionResult()
+        socket = try .connected(to: stage.address)
     }
 
     /// Sends requests. Each is a line such as `GET /healthz`, with any body after a line feed. A
@@ -45,18 +42,14 @@ final class WireClient {
     ) throws {
         let authorization = key.map { "Authorization: Bearer \($0)\r\n" } ?? ""
         let headers = authorization + headers
-        var output = OutputBuffer(byteLimit: 1)
+        var text = ""
         for (place, request) in requests.enumerated() {
             let parts = request.split(separator: "\n", maxSplits: 1)
             let body = parts.count > 1 ? String(parts[1]) : ""
-            output.append(
-                Array(
-                    ("\(parts[0]) HTTP/1.1\r\nHost: a\r\nX-Request-Id: \(id)\(place)\r\n"
-                        + "\(headers)Content-Length: \(body.utf8.count)\r\n\r\n\(body)").utf8)
-            )
+            text += "\(parts[0]) HTTP/1.1\r\nHost: a\r\nX-Request-Id: \(id)\(place)\r\n"
+            text += "\(headers)Content-Length: \(body.utf8.count)\r\n\r\n\(body)"
         }
-        output.append(Array(beginning.utf8))
-        #expect(try output.flush(to: socket) == .everything)
+        try socket.sendAll(Array((text + beginning).utf8))
     }
 
     /// Reads what has arrived.

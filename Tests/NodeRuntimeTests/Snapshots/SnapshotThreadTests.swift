@@ -5,6 +5,7 @@ import Primitives
 import Raft
 import Storage
 import SystemIO
+import TestSupport
 import Testing
 import Wire
 
@@ -13,10 +14,7 @@ import Wire
 @Suite struct SnapshotThreadTests {
     /// Otherwise the backup's client would wait forever, and its slot would never be freed.
     @Test func everyBackupIsAnsweredAfterAFailedSnapshot() throws {
-        let folder = FileManager.default.temporaryDirectory
-            .appending(path: "holdfast-test-\(UUID().uuidString)")
-        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(at: folder) }
+        let folder = try TemporaryDirectory()
         let directory = DataDirectory(
             of: try sampleConfiguration(["data_dir": "\"\(folder.path)\""]))
         let identity = DirectoryIdentity(

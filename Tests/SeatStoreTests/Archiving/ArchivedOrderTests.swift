@@ -2,6 +2,7 @@ import Foundation
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 /// Event 1 is over, and two paid orders have two of its seats each.

@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 private func archived(_ number: UInt32, seats: UInt32) -> EventRow {

@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 import Testing
 
 /// Rows of format 11: events that were changed.

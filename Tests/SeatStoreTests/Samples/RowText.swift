@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 
 extension RowSample {
     /// The rows' hash, then each row of the file that they are in.

@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import Storage
+import TestSupport
 
 /// The statements that SQLite stores for an empty file: those of the first format, then those that
 /// each later format adds, up to the last released one.

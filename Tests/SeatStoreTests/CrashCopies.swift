@@ -1,21 +1,7 @@
 import Foundation
+import TestSupport
 
-/// A directory for one test. It is removed when this object is freed.
-final class TemporaryDirectory {
-    let path: String
-
-    init() throws {
-        path =
-            FileManager.default.temporaryDirectory
-            .appendingPathComponent("seatstore-\(UUID().uuidString)").path
-        try FileManager.default.createDirectory(
-            atPath: path, withIntermediateDirectories: true)
-    }
-
-    deinit { try? FileManager.default.removeItem(atPath: path) }
-
-    func file(_ name: String) -> String { "\(path)/\(name)" }
-
+extension TemporaryDirectory {
     /// Copies the database and its WAL as a crash would leave them; the shared memory does not
     /// survive. `walBytes` cuts the copied WAL short.
     func copyAsAfterCrash(_ name: String, to other: TemporaryDirectory, walBytes: Int? = nil) throws
