@@ -18,10 +18,7 @@ extension ClusterTests {
                 try cluster.start(
                     1, with: try cluster.files.variant(of: 1, settings: wanted))
                 try cluster.awaitReady()
-                _ = try eventually("the node says so") {
-                    try cluster.messages(of: 1)
-                        .contains("disk space is low, so this node rejects new work") ? true : nil
-                }
+                try cluster.awaitMessage("disk space is low, so this node rejects new work", of: 1)
                 let refused = try cluster.send(sale.hold(["S-A-2"], key: "b"), to: 1)
                 #expect(refused.status == 503)
                 #expect(refused.code == "storage_full")
@@ -47,9 +44,7 @@ extension ClusterTests {
                 try cluster.start(1, environment: disk.environment)
                 try cluster.awaitReady()
                 try body(cluster, sale, disk)
-                _ = try eventually("it goes on by itself") {
-                    try cluster.messages(of: 1).contains(Self.accepted) ? true : nil
-                }
+                try cluster.awaitMessage(Self.accepted, of: 1)
                 #expect(try cluster.send(.post("/cluster/flush").asAdmin, to: 1).status == 204)
                 let seats = try cluster.persist(sale.hold(["S-A-9"], key: "z"))
                 #expect(seats.status == 201, "\(seats.text)")

@@ -14,7 +14,7 @@ extension ClusterTests {
                 let leader = try cluster.awaitReady()
                 let term = try cluster.status(leader).term
                 let call = sale.hold(["S-A-1", "S-A-2"], key: "lost")
-                let deaf = try DeafClient(call, to: cluster.files.httpPort(of: leader))
+                let deaf = try RawConversation(call, to: cluster.files.httpPort(of: leader))
                 let follower = cluster.followers(of: leader)[0]
                 // A follower shows the hold, so it is committed. Its client has no answer yet.
                 _ = try eventually("node \(follower) shows the hold") {

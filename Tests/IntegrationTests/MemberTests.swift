@@ -40,10 +40,7 @@ private struct Newcomer {
     }
 
     func awaitLeading() throws {
-        _ = try eventually("it leads itself") {
-            let answer = try? cluster.client.send(.get("/leaderz"), to: httpPort)
-            return answer?.status == 200 ? true : nil
-        }
+        try cluster.client.awaitOK("/leaderz", at: httpPort)
     }
 
     /// - Parameter options: the options for `holdfast init`.
@@ -52,9 +49,7 @@ private struct Newcomer {
         #expect(result.exitCode == 0, "\(result.errors)")
         let process = try ChildProcess(
             Program.holdfast, ["serve", "--config", config], output: log, errors: log)
-        _ = try eventually("the new node answers") {
-            try? cluster.client.send(.get("/healthz"), to: httpPort)
-        }
+        try cluster.client.awaitOK("/healthz", at: httpPort)
         return process
     }
 
@@ -125,14 +120,9 @@ extension ClusterTests {
                 processes.append(
                     try ChildProcess(
                         Program.holdfast, ["serve", "--config", config], output: log, errors: log))
-                _ = try eventually("node \(node) answers") {
-                    try? client.send(.get("/healthz"), to: files.httpPort(of: node))
-                }
+                try client.awaitOK("/healthz", at: files.httpPort(of: node))
             }
-            _ = try eventually("the first node leads itself") {
-                let answer = try? client.send(.get("/leaderz"), to: files.httpPort(of: 1))
-                return answer?.status == 200 ? true : nil
-            }
+            try client.awaitOK("/leaderz", at: files.httpPort(of: 1))
             for process in processes { #expect(process.isRunning) }
         }
 

@@ -10,9 +10,7 @@ extension ClusterTests {
             try withCluster(.three) { cluster in
                 let leader = try cluster.awaitReady()
                 for node in cluster.nodes {
-                    _ = try eventually("node \(node) has both peers") {
-                        try cluster.metric("holdfast_peers_connected", of: node) == 2 ? true : nil
-                    }
+                    try cluster.awaitMetric("holdfast_peers_connected", of: node, toBe: 2)
                     for name in ["frames_sent", "frames_received", "sent_bytes", "received_bytes"] {
                         let count = try cluster.metric("holdfast_peer_\(name)_total", of: node)
                         #expect(try #require(count) > 0, "\(name)")
@@ -28,9 +26,7 @@ extension ClusterTests {
                     try #require(try cluster.metric($0, of: leader))
                 }
                 try cluster.kill([cluster.followers(of: leader)[0]])
-                _ = try eventually("the leader misses a peer") {
-                    try cluster.metric("holdfast_peers_connected", of: leader) == 1 ? true : nil
-                }
+                try cluster.awaitMetric("holdfast_peers_connected", of: leader, toBe: 1)
                 for (series, count) in zip(losses, before) {
                     _ = try eventually("\(series) rises") {
                         try #require(try cluster.metric(series, of: leader)) > count ? true : nil
@@ -90,13 +86,9 @@ extension ClusterTests {
                 let reader = try Reader(of: "system", cluster)
                 // Any write records the applied index in every file.
                 #expect(try cluster.persist(sale.hold(["S-A-1"], key: "k")).status == 201)
-                _ = try eventually("the reader is noticed") {
-                    try cluster.metric(held, of: 1) == 1 ? true : nil
-                }
+                try cluster.awaitMetric(held, of: 1, toBe: 1)
                 try reader.end()
-                _ = try eventually("it is gone") {
-                    try cluster.metric(held, of: 1) == 0 ? true : nil
-                }
+                try cluster.awaitMetric(held, of: 1, toBe: 0)
             }
         }
 
@@ -108,20 +100,16 @@ extension ClusterTests {
                 let held = try cluster.persist(sale.hold(["S-A-1"], key: "k"))
                 cluster.pauseProvider()
                 let commit = sale.purchase(try #require(held["hold_id"]?.text), key: "pay")
-                let deaf = try DeafClient(commit, to: cluster.files.httpPort(of: 1))
+                let deaf = try RawConversation(commit, to: cluster.files.httpPort(of: 1))
                 let series = #"holdfast_queue_depth{queue="payments"}"#
-                _ = try eventually("a call waits") {
-                    try cluster.metric(series, of: 1) == 1 ? true : nil
-                }
+                try cluster.awaitMetric(series, of: 1, toBe: 1)
                 withExtendedLifetime(deaf) {}
                 cluster.resumeProvider()
                 _ = try eventually("the payment is settled") {
                     try cluster.send(sale.read(try #require(held["hold_id"]?.text)), to: 1)[
                         "status"]?.text == "booked" ? true : nil
                 }
-                _ = try eventually("no call is left") {
-                    try cluster.metric(series, of: 1) == 0 ? true : nil
-                }
+                try cluster.awaitMetric(series, of: 1, toBe: 0)
             }
         }
     }

@@ -94,9 +94,7 @@ extension ClusterTests {
             try withCluster(.three) { cluster in
                 let sale = try Sale(in: cluster)
                 for node in cluster.nodes {
-                    _ = try eventually("node \(node) has both peers, and has said so") {
-                        try cluster.metric("holdfast_peers_connected", of: node) == 2 ? true : nil
-                    }
+                    try cluster.awaitMetric("holdfast_peers_connected", of: node, toBe: 2)
                 }
                 let before = try cluster.nodes.map { try cluster.log(of: $0).count }
                 for number in 1...40 {

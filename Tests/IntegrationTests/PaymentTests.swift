@@ -21,7 +21,7 @@ extension ClusterTests {
                 let leader = try cluster.awaitReady()
                 let term = try cluster.status(leader).term
                 let commit = sale.purchase(hold, key: "pay", token: "tok_slow_1000")
-                let deaf = try DeafClient(commit, to: cluster.files.httpPort(of: leader))
+                let deaf = try RawConversation(commit, to: cluster.files.httpPort(of: leader))
                 let follower = cluster.followers(of: leader)[0]
                 _ = try eventually("the payment is under way") {
                     let answer = try cluster.send(sale.read(hold), to: follower)

@@ -1,39 +1,10 @@
 import Glibc
 import HTTPProtocol
 import Primitives
-import SystemIO
 import Testing
 
 // A snapshot takes as long as a node's files take to copy, and a backup as long as its client
 // reads. Neither may keep the next one waiting.
-
-/// A client that reads a few bytes now and then.
-private final class SlowClient {
-    private let socket: Int32
-
-    init(_ call: Call, to port: UInt16) throws {
-        socket = try loopbackSocket(port) { socket, address, size in
-            // Set before connecting, so that the kernel's receive buffer stays small.
-            var bytes: Int32 = 4_096
-            setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &bytes, socklen_t(MemoryLayout<Int32>.size))
-            return connect(socket, address, size)
-        }
-        var bytes: [UInt8] = []
-        try call.request(to: port).append(to: &bytes)
-        guard send(socket, bytes, bytes.count, 0) == bytes.count else {
-            throw SystemError(operation: "send to port \(port)", errno: errno)
-        }
-    }
-
-    deinit { close(socket) }
-
-    /// - Returns: the received bytes, as text.
-    func read() -> String {
-        var buffer = [UInt8](repeating: 0, count: 512)
-        let count = recv(socket, &buffer, buffer.count, Int32(MSG_DONTWAIT))
-        return String(decoding: buffer.prefix(max(0, count)), as: UTF8.self)
-    }
-}
 
 extension ClusterTests {
     @Suite struct SharedSnapshotTests {
@@ -79,20 +50,21 @@ extension ClusterTests {
                 try fill(cluster)
                 let port = cluster.files.httpPort(of: 1)
                 let call = Call.get("/cluster/backup").asAdmin
-                let clients = [try SlowClient(call, to: port), try SlowClient(call, to: port)]
+                let slowClient = { try RawConversation(call, to: port, bufferBytes: 4_096) }
+                let clients = [try slowClient(), try slowClient()]
                 for client in clients {
                     _ = try eventually("a slow client's backup begins") {
-                        client.read().hasPrefix("HTTP/1.1 200") ? true : nil
+                        client.readSome().hasPrefix("HTTP/1.1 200") ? true : nil
                     }
                 }
                 #expect(try cluster.ask(call, of: 1).code == "overloaded")
                 let head = try eventually("somebody else gets one", within: .seconds(60)) {
-                    for client in clients { _ = client.read() }
+                    for client in clients { _ = client.readSome() }
                     usleep(100_000)
                     // The body is too long for a test to read, and the head is enough.
-                    let other = try SlowClient(call, to: port)
+                    let other = try slowClient()
                     return try eventually("an answer") {
-                        let text = other.read()
+                        let text = other.readSome()
                         return text.isEmpty ? nil : text
                     }.hasPrefix("HTTP/1.1 200") ? true : nil
                 }

@@ -157,9 +157,7 @@ extension ClusterTests {
             try withABusyLeader(threads, .byOrder) { cluster, leader, _ in
                 let process = try cluster.process(leader)
                 process.signal(SIGINT)
-                _ = try eventually("it is stopping") {
-                    try cluster.messages(of: leader).contains("stopping") ? true : nil
-                }
+                try cluster.awaitMessage("stopping", of: leader)
                 process.signal(SIGINT)
                 let ending = try process.wait()
                 // A clean shutdown takes seconds, and has another exit code.

@@ -40,7 +40,7 @@ extension ClusterTests {
                     let hold = try #require(held["hold_id"]?.text)
                     let purchase = sale.purchase(hold, key: "p\(number)", token: "pm_card_visa")
                     // Its answer may never come.
-                    let deaf = try DeafClient(
+                    let deaf = try RawConversation(
                         purchase, to: cluster.files.httpPort(of: number % 3 + 1))
                     switch number % 6 {
                     case 0: try stripe.restart(.provider)

@@ -28,10 +28,9 @@ extension ClusterTests {
 
                 try cluster.restartProcess(["archive_after_days": "0"])
                 let event = Call.get("/events/\(sale.event)")
-                _ = try eventually("the event is archived") {
-                    try cluster.nodes.allSatisfy {
-                        try cluster.metric(#"holdfast_events{stage="archived"}"#, of: $0) == 1
-                    } ? true : nil
+                for node in cluster.nodes {
+                    try cluster.awaitMetric(
+                        #"holdfast_events{stage="archived"}"#, of: node, toBe: 1)
                 }
                 for call in [
                     sale.hold(["S-B-1"], key: "b"), sale.purchase(id, key: "pay"),

@@ -44,10 +44,7 @@ extension ClusterTests {
                 // Its only payment is the difference, which was nothing.
                 let other = try cluster.expect(200, .get, "/events/\(saturday.event)/payments")
                 #expect(other["data"]?[0]?["amount"]?.integer == 0 && other["data"]?[1] == nil)
-                _ = try eventually("the provider has refunded") {
-                    try cluster.metric(#"holdfast_money{kind="refunded"}"#, of: 1) == 1_500
-                        ? true : nil
-                }
+                try cluster.awaitMetric(#"holdfast_money{kind="refunded"}"#, of: 1, toBe: 1_500)
                 #expect(try cluster.metric("holdfast_unbalanced_events", of: 1) == 0)
             }
         }

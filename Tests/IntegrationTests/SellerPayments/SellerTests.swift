@@ -25,9 +25,7 @@ extension ClusterTests {
 
         private func awaitRefundsDue(_ amount: Int, in cluster: TestCluster) throws {
             let series = #"holdfast_money{kind="refund_due"}"#
-            _ = try eventually("\(amount) are due") {
-                try cluster.metric(series, of: 1) == amount ? true : nil
-            }
+            try cluster.awaitMetric(series, of: 1, toBe: amount)
         }
 
         @Test func sellerBooksACashPayment() throws {

@@ -13,6 +13,8 @@ extension TestCluster {
         return answer
     }
 
+    func read(_ path: String) throws -> Answer { try persist(Call.get(path).asAdmin) }
+
     /// Kills all nodes, and starts them from their SQLite files.
     func restartFromFiles() throws {
         for node in runningNodes { _ = try send(.post("/cluster/flush").asAdmin, to: node) }

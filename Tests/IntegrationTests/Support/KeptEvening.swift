@@ -21,9 +21,7 @@ struct KeptEvening {
         try evening.holdBallot()
         try evening.certify()
         try evening.sale.awaitRefunds()
-        return try evening.paths.map {
-            try KeptRelease.Exchange(method: "GET", path: $0, body: "").asked(cluster)
-        }
+        return try cluster.record(reads: evening.paths)
     }
 
     private init(in cluster: TestCluster, key: String) throws {
@@ -45,12 +43,9 @@ struct KeptEvening {
         return new
     }
 
-    private func read(_ path: String) throws -> Answer {
-        try cluster.persist(Call.get(path).asAdmin)
-    }
-
     private mutating func describeVenue() throws {
-        let venue = "/venues/\(try #require(try read("/events/\(sale.event)")["venue_id"]?.text))"
+        let event = try cluster.read("/events/\(sale.event)")
+        let venue = "/venues/\(try #require(event["venue_id"]?.text))"
         try sale.expect(.patch, venue, #""name":"Globe","time_zone":"Europe/London""#)
         let points = (1...10).map { "[\($0 * 20),80]" }.joined(separator: ",")
         try sale.expect(
@@ -87,7 +82,7 @@ struct KeptEvening {
         let hold = try other.hold(with: #""seat_ids":["S-A-1"],\#(exchange)"#, user: "xia")
         let moved = try sale.expect(
             .post, "/reservations/\(hold)/commit", #""idempotency_key":"move""#)
-        let code = try #require(try read("/orders/\(family)")["tickets"]?[0]?["code"]?.text)
+        let code = try #require(try cluster.read("/orders/\(family)")["tickets"]?[0]?["code"]?.text)
         try sale.change("admissions", #""code":"\#(code)","gate":"North","scan_id":"1""#)
         let offline = #"{"code":"\#(code)","gate":"South","admitted_at":"2020-01-01T19:00:00Z"}"#
         try sale.change("admissions", #""admissions":[\#(offline)]"#)
@@ -121,7 +116,7 @@ struct KeptEvening {
         }
         try ballot.change("", #""on_sale_at":"2020-01-01T00:00:00Z""#, method: .patch)
         let offer = try eventually("the winner has an offer") {
-            try read(wishes[0])["hold_id"]?.text
+            try cluster.read(wishes[0])["hold_id"]?.text
         }
         try sale.expect(
             .post, "/reservations/\(offer)/commit",

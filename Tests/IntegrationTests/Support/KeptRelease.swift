@@ -109,6 +109,10 @@ struct KeptRelease: CustomTestStringConvertible {
 }
 
 extension TestCluster {
+    func record(reads paths: [String]) throws -> [KeptRelease.Exchange] {
+        try paths.map { try KeptRelease.Exchange(method: "GET", path: $0, body: "").asked(self) }
+    }
+
     /// Repeats the requests, and compares the recorded answers. New answers may have more fields.
     func expect(_ exchanges: [KeptRelease.Exchange]) throws {
         for exchange in exchanges {

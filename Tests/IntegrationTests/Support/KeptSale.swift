@@ -80,9 +80,7 @@ struct KeptSale {
         let config = try cluster.files.variant(of: 1, settings: ["archive_after_days": "0"])
         try cluster.start(1, with: config)
         try cluster.awaitReady()
-        _ = try eventually("the event is archived") {
-            try cluster.metric(#"holdfast_events{stage="archived"}"#, of: 1) == 1 ? true : nil
-        }
+        try cluster.awaitMetric(#"holdfast_events{stage="archived"}"#, of: 1, toBe: 1)
         // Rows that are written together would not show that the archive came first.
         let flush = Call.post("/cluster/flush").asAdmin
         #expect(try cluster.persist(flush).status == 204)
@@ -90,14 +88,10 @@ struct KeptSale {
         try sale.order(part, cancel: #""seat_ids":["S-A-4"]"#)
         try sale.awaitRefunds()
         if try cluster.programLevel() >= KeptShop.level {
-            _ = try eventually("both orders are shelved") {
-                try cluster.metric("holdfast_orders_shelved", of: 1) == 2 ? true : nil
-            }
+            try cluster.awaitMetric("holdfast_orders_shelved", of: 1, toBe: 2)
         }
         #expect(try cluster.persist(flush).status == 204)
-        return try [given, part].map {
-            try KeptRelease.Exchange(method: "GET", path: "/orders/\($0)", body: "").asked(cluster)
-        }
+        return try cluster.record(reads: [given, part].map { "/orders/\($0)" })
     }
 
     /// Leaves a hold, and a payment whose result is unknown.
@@ -182,8 +176,6 @@ extension Sale {
     }
 
     func awaitRefunds() throws {
-        _ = try eventually("all refunds are done") {
-            try cluster.metric(#"holdfast_money{kind="refund_due"}"#, of: 1) == 0 ? true : nil
-        }
+        try cluster.awaitMetric(#"holdfast_money{kind="refund_due"}"#, of: 1, toBe: 0)
     }
 }

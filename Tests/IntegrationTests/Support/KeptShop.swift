@@ -18,9 +18,7 @@ struct KeptShop {
         try shop.correctOrders()
         try shop.scheduleCancellation()
         try shop.sale.awaitRefunds()
-        return try shop.paths.map {
-            try KeptRelease.Exchange(method: "GET", path: $0, body: "").asked(cluster)
-        }
+        return try cluster.record(reads: shop.paths)
     }
 
     private static func types(childPrice: Int) -> String {
@@ -36,14 +34,10 @@ struct KeptShop {
             seatsPerRow: 10)
     }
 
-    private func read(_ path: String) throws -> Answer {
-        try cluster.persist(Call.get(path).asAdmin)
-    }
-
     /// The seller, an address, a picture, a presale that becomes public, and a key for one door.
     private mutating func describe() throws {
         let event = "/events/\(sale.event)"
-        let venue = "/venues/\(try #require(try read(event)["venue_id"]?.text))"
+        let venue = "/venues/\(try #require(try cluster.read(event)["venue_id"]?.text))"
         try sale.expect(.put, "/shop", #""name":"Globe","terms_url":"/t","email_required":true"#)
         try sale.expect(.patch, venue, #""address":"21 New Globe Walk""#)
         try sale.change("", #""image_url":"/pictures/comedy.png""#, method: .patch)
@@ -72,7 +66,7 @@ struct KeptShop {
                 .post("/orders/\(family)/\(name)", body).asAdmin.with("Idempotency-Key", name))
         }
         let void = try sale.buy(with: #""seat_ids":["S-A-4"]"#, user: "vic")
-        let code = try #require(try read("/orders/\(void)")["tickets"]?[0]?["code"]?.text)
+        let code = try #require(try cluster.read("/orders/\(void)")["tickets"]?[0]?["code"]?.text)
         try sale.order(void, cancel: #""refund":4000"#)
         let offline = #"{"code":"\#(code)","gate":"South","admitted_at":"2020-01-01T19:00:00Z"}"#
         try sale.change("admissions", #""admissions":[\#(offline)]"#)

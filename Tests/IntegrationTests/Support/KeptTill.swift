@@ -28,8 +28,6 @@ enum KeptTill {
         )
         let refund = try #require(refunded["open_refunds"]?[0]?["refund_id"]?.text)
         try sale.expect(.post, "/payments/\(refund)/refunded", #""reference":"R-2""#)
-        return try (orders + ["/events/\(sale.event)/log"]).map {
-            try KeptRelease.Exchange(method: "GET", path: $0, body: "").asked(cluster)
-        }
+        return try cluster.record(reads: orders + ["/events/\(sale.event)/log"])
     }
 }

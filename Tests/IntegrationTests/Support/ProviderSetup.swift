@@ -78,8 +78,7 @@ final class ProviderSetup {
         processes[part] = try ChildProcess(
             program, [kind.rawValue, "--listen", "127.0.0.1:\(port)"] + keys + rest, output: log,
             errors: log)
-        let probe = Call.get(part == .provider ? "/charges" : "/healthz")
-        _ = try eventually("\(part) answers") { try? cluster.client.send(probe, to: port) }
+        try cluster.client.awaitOK(part == .provider ? "/charges" : "/healthz", at: port)
     }
 
     /// Kills the process with SIGKILL, and starts it again.
@@ -104,11 +103,8 @@ final class ProviderSetup {
     /// The provider's charged and refunded amounts, by our payment id.
     func charges() throws -> [String: (amount: Int64, refunded: Int64)] {
         let answer = try cluster.client.send(.get("/charges"), to: providerPort)
-        guard case .array(let list)? = answer["data"] else {
-            throw ClusterFailure("no charges: \(answer.text)")
-        }
         var charges: [String: (Int64, Int64)] = [:]
-        for charge in list {
+        for charge in try answer.list("data") {
             guard let payment = charge["attempt_id"]?.text,
                 let amount = charge["amount"]?.integer,
                 let refunded = charge["amount_refunded"]?.integer,

@@ -11,13 +11,27 @@ final class RawConversation {
     /// Longer than any node takes to answer.
     private static let timeoutSeconds = 120
 
-    init(to port: UInt16) throws {
-        socket = try loopbackSocket(port) { connect($0, $1, $2) }
+    /// - Parameter bufferBytes: keeps the kernel's receive buffer this small.
+    init(to port: UInt16, bufferBytes: Int32? = nil) throws {
+        socket = try loopbackSocket(port) {
+            if var bytes = bufferBytes {
+                setsockopt($0, SOL_SOCKET, SO_RCVBUF, &bytes, socklen_t(MemoryLayout<Int32>.size))
+            }
+            return connect($0, $1, $2)
+        }
         var timeout = timeval(tv_sec: Self.timeoutSeconds, tv_usec: 0)
         let size = socklen_t(MemoryLayout<timeval>.size)
         guard setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &timeout, size) == 0 else {
             throw SystemError(operation: "setsockopt", errno: errno)
         }
+    }
+
+    /// Sends a request, and leaves its answer unread.
+    convenience init(_ call: Call, to port: UInt16, bufferBytes: Int32? = nil) throws {
+        try self.init(to: port, bufferBytes: bufferBytes)
+        var bytes: [UInt8] = []
+        try call.request(to: port).append(to: &bytes)
+        try #require(Glibc.send(socket, bytes, bytes.count, 0) == bytes.count)
     }
 
     deinit { close(socket) }
@@ -66,6 +80,13 @@ final class RawConversation {
             let line = try line()
             if line.contains(text) { return line }
         }
+    }
+
+    /// A few of the bytes that have arrived, without waiting for any.
+    func readSome() -> String {
+        var buffer = [UInt8](repeating: 0, count: 512)
+        let count = recv(socket, &buffer, buffer.count, Int32(MSG_DONTWAIT))
+        return String(decoding: buffer.prefix(max(0, count)), as: UTF8.self)
     }
 
     /// Whether the node has closed the connection without sending more.

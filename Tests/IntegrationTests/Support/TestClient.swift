@@ -60,6 +60,12 @@ struct Answer {
             .map { String(decoding: $0.value, as: UTF8.self) }
     }
 
+    /// A member that must be an array.
+    func list(_ key: String) throws -> [JSONValue] {
+        guard case .array(let all)? = self[key] else { throw ClusterFailure("no \(key): \(text)") }
+        return all
+    }
+
     subscript(key: String) -> JSONValue? { json?[key] }
     /// A problem document's code.
     var code: String? { json?["code"]?.text }
@@ -94,6 +100,13 @@ final class TestClient {
     ) throws {
         client(of: port).send(try call.request(to: port), timeout: timeout) {
             completion($0.map(Answer.init))
+        }
+    }
+
+    /// Waits until a program listens at the port, and answers a read with 200.
+    func awaitOK(_ path: String, at port: UInt16) throws {
+        _ = try eventually("\(path) succeeds at port \(port)") {
+            (try? send(.get(path), to: port))?.status == 200 ? true : nil
         }
     }
 

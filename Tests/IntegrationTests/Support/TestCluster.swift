@@ -122,9 +122,7 @@ final class TestCluster {
         }
         let log = files.folder.file("provider.log")
         provider = try ChildProcess(other ?? program, arguments, output: log, errors: log)
-        _ = try eventually("the provider answers") {
-            try? client.send(.get("/charges"), to: files.providerPort)
-        }
+        try client.awaitOK("/charges", at: files.providerPort)
     }
 
     func pauseProvider() { provider?.signal(SIGSTOP) }
@@ -132,11 +130,7 @@ final class TestCluster {
 
     /// The attempts that the provider has taken money for.
     func charges() throws -> [JSONValue] {
-        let answer = try client.send(.get("/charges"), to: files.providerPort)
-        guard case .array(let charges)? = answer["data"] else {
-            throw ClusterFailure("no charges: \(answer.text)")
-        }
-        return charges
+        try client.send(.get("/charges"), to: files.providerPort).list("data")
     }
 
     // MARK: calls
@@ -260,6 +254,12 @@ final class TestCluster {
             .flatMap { Int($0.dropFirst(series.utf8.count + 1)) }
     }
 
+    func awaitMetric(_ series: String, of node: Int, toBe value: Int) throws {
+        _ = try eventually("\(series) is \(value) at node \(node)") {
+            try metric(series, of: node) == value ? true : nil
+        }
+    }
+
     // MARK: logs
 
     /// The lines of a node's log, without any output from before the log begins.
@@ -267,6 +267,12 @@ final class TestCluster {
         let text = try String(contentsOfFile: files.log(of: node), encoding: .utf8)
         return text.split(separator: "\n").compactMap {
             try? JSONValue(parsing: Array($0.utf8))
+        }
+    }
+
+    func awaitMessage(_ message: String, of node: Int) throws {
+        _ = try eventually("node \(node) logs '\(message)'") {
+            try messages(of: node).firstIndex(of: message)
         }
     }
 

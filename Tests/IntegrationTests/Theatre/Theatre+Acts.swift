@@ -168,10 +168,7 @@ extension Theatre {
         var cursor = ""
         while true {
             let page = try ask(.get, "\(path)?limit=1000\(cursor)")
-            guard case .array(let rows)? = page["data"] else {
-                throw ClusterFailure("no list: \(page.text)")
-            }
-            for row in rows { try body(row) }
+            for row in try page.list("data") { try body(row) }
             guard let next = page["next_cursor"]?.text else { return }
             cursor = "&cursor=\(next)"
         }

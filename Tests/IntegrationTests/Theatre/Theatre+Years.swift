@@ -79,10 +79,8 @@ extension Theatre {
     }
 
     private func awaitArchived(_ count: Int) throws {
-        _ = try eventually("\(count) events are archived") {
-            try cluster.nodes.allSatisfy {
-                try cluster.metric(#"holdfast_events{stage="archived"}"#, of: $0) == count
-            } ? true : nil
+        for node in cluster.nodes {
+            try cluster.awaitMetric(#"holdfast_events{stage="archived"}"#, of: node, toBe: count)
         }
     }
 

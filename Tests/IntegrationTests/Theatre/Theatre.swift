@@ -119,10 +119,7 @@ final class Theatre {
     }
 
     static func seats(of answer: Answer) throws -> [String] {
-        guard case .array(let seats)? = answer["seat_ids"] else {
-            throw ClusterFailure("no seats: \(answer.text)")
-        }
-        return seats.compactMap(\.text)
+        try answer.list("seat_ids").compactMap(\.text)
     }
 
     /// - Returns: the order's id.

@@ -1,22 +1,5 @@
 import Glibc
-import HTTPProtocol
 import SystemIO
-
-/// A client that sends a request and never reads the answer.
-final class DeafClient {
-    private let socket: Int32
-
-    init(_ call: Call, to port: UInt16) throws {
-        socket = try loopbackSocket(port) { connect($0, $1, $2) }
-        var bytes: [UInt8] = []
-        try call.request(to: port).append(to: &bytes)
-        guard send(socket, bytes, bytes.count, 0) == bytes.count else {
-            throw SystemError(operation: "send to port \(port)", errno: errno)
-        }
-    }
-
-    deinit { close(socket) }
-}
 
 /// A blocking stream socket, bound or connected to a loopback port. Programs that tests start at
 /// the same moment don't inherit it, and it doesn't block other sockets that only bind to its port.
