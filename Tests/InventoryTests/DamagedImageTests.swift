@@ -75,7 +75,7 @@ import Testing
             { image in for place in image.refunds.indices { image.refunds[place].amount = .min } },
             { $0.refunds[0].paymentNumber = 0 }, { $0.refunds[0].number = .max },
             { $0.feed[0].index = LogIndex(.max) }, { $0.feed[0].subjectNumber = .max },
-            { $0.terms.holds[0].allotment = 200 }, { $0.terms.holds[0].exchangedOrder = .max },
+            { $0.terms.holds[0].pool = 200 }, { $0.terms.holds[0].exchangedOrder = .max },
             { $0.terms.holds[0].exchangedSeats = [SeatIndex(.max)] },
             { $0.holdPrices[0].holdNumber = 0 }, { $0.holdPrices[0].amounts = [.max, .max] },
             { $0.retired.event = .max }, { $0.retired.order = 1 << 62 },

@@ -37,12 +37,12 @@ enum CommandName: String, CaseIterable {
             case .importVenuePart: .importVenuePart
             case .publishVenue: .publishVenue
             case .amendVenue: .amendVenue
-            case .setShop: .setShop
-            case .drawingPart: .drawingPart
+            case .feature(.setShop): .setShop
+            case .feature(.drawingPart): .drawingPart
             case .keepWebhook: .keepWebhook
             case .expireDue: .expireSystem
-            case .keys(.issue): .issueKey
-            case .keys(.revoke): .revokeKey
+            case .feature(.keys(.issue)): .issueKey
+            case .feature(.keys(.revoke)): .revokeKey
             }
     }
 

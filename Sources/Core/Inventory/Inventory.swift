@@ -300,7 +300,7 @@ package struct Inventory: Sendable {
     }
 
     private func pendingChangeCount(of shard: ShardID) -> Int {
-        shard.isSystem ? system.changes.count : eventShards[shardIndex(shard)].journal.count
+        shard.isSystem ? system.changes.count : eventShards[shardIndex(shard)].changeCount
     }
 
     /// When the step next has something to end or forget in the shard, and so must be proposed.

@@ -103,7 +103,7 @@ struct RowFormatter {
 
     func item(_ row: HoldTermsRow) -> Item {
         Item("terms").with("hold_id", holds[row.holdNumber]?.text)
-            .with("allotment", row.allotment)
+            .with("allotment", row.pool)
             .with(
                 "exchanged_order_id",
                 orders[row.exchangedOrder]?.text ?? row.moveSource?.order.id.text

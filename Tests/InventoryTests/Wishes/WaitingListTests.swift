@@ -237,10 +237,11 @@ import Testing
         let offers = try wishes.compactMap { try world.offer(of: $0, event) }
         _ = world.inventory.pauseSales()
         let shard = Int(event.shard.rawValue)
-        world.inventory.eventShards[shard].changeWishes(WishListIndex(position: 0)) {
-            list, changes in
-            for place in list.interrupted {
-                list.update(wish: place, &changes) { $0.status = .waiting }
+        world.inventory.eventShards[shard].with(\.wishes) { wishes, _ in
+            wishes.changeWishes(WishListIndex(position: 0)) { list, changes in
+                for place in list.interrupted {
+                    list.update(wish: place, &changes) { $0.status = .waiting }
+                }
             }
         }
         let kept = SetBlocked(event: event, seats: [SeatIndex(0), SeatIndex(1)], target: .blocked)

@@ -20,7 +20,7 @@ import Testing
         try store.write([delta(1) { $0.events = [event(1, seats: 4)] }])
         #expect(store.format == 8)
         let hold = HoldTermsRow(
-            holdNumber: 3, allotment: 1, exchangedOrder: 9, exchangedSeats: [SeatIndex(2)])
+            holdNumber: 3, pool: 1, exchangedOrder: 9, exchangedSeats: [SeatIndex(2)])
         try store.write([
             delta(2) {
                 $0.features.allotments.rows = [fans, press]

@@ -21,6 +21,6 @@ extension RowSample {
         )
         + others(
             "unreleased terms of a hold", \.terms.holds,
-            HoldTermsRow(holdNumber: 3, allotment: 0, exchangedOrder: 0, exchangedSeats: []),
+            HoldTermsRow(holdNumber: 3, pool: 0, exchangedOrder: 0, exchangedSeats: []),
             ["with a former holder": { ($0.formerHolders, $0.inheritedMarks) = ([.blank], 7) }])
 }

@@ -95,9 +95,9 @@ extension RowSample {
         forms(
             "c3733d7 terms of a hold", \.terms.holds,
             HoldTermsRow(
-                holdNumber: 3, allotment: 1, exchangedOrder: 9, exchangedSeats: [SeatIndex(2)]),
+                holdNumber: 3, pool: 1, exchangedOrder: 9, exchangedSeats: [SeatIndex(2)]),
             [
-                "no allotment": { $0.allotment = 0 },
+                "no allotment": { $0.pool = 0 },
                 "no exchange": { ($0.exchangedOrder, $0.exchangedSeats) = (0, []) },
             ])
         + [

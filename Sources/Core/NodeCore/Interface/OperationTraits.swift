@@ -118,10 +118,11 @@ extension Command {
     /// example, a webhook either ends a payment or is kept as a new row.
     func roomNeed(in inventory: borrowing Inventory) -> RoomNeed {
         switch self {
-        case .system(.importVenuePart), .system(.publishVenue), .system(.drawingPart),
-            .system(.keys(.issue)), .shard(_, .createEvent), .shard(_, .hold):
+        case .system(.importVenuePart), .system(.publishVenue), .system(.feature(.drawingPart)),
+            .system(.feature(.keys(.issue))), .shard(_, .createEvent), .shard(_, .hold):
             return .ample
-        case .system(.amendVenue), .system(.setShop), .system(.keepWebhook), .shard(_, .setBlocked),
+        case .system(.amendVenue), .system(.feature(.setShop)), .system(.keepWebhook),
+            .shard(_, .setBlocked),
             .shard(_, .giveOrder), .shard(_, .correctOrder), .shard(_, .amendHold):
             return .little
         case .shard(_, .cancelOrder), .shard(_, .cancelSeats): return .belowLimit
@@ -138,7 +139,7 @@ extension Command {
         case .shard(_, .feature(let command)):
             if command.traits.user != nil { return .ample }
             return command.traits.isUrgent ? .reserved : .little
-        case .system(.expireDue), .system(.keys(.revoke)), .shard(_, .releaseHold),
+        case .system(.expireDue), .system(.feature(.keys(.revoke))), .shard(_, .releaseHold),
             .shard(_, .trackPayment), .shard(_, .observePayment), .shard(_, .observeDispute),
             .shard(_, .settlePayment), .shard(_, .observeRefund), .shard(_, .expireDue),
             .shard(_, .archiveEvent), .shard(_, .purgeEvent), .shard(_, .moveStep),

@@ -266,6 +266,6 @@ extension Command {
     /// Whether the command is useless without the one that publishes its venue or drawing.
     fileprivate var isPart: Bool {
         if case .system(.importVenuePart) = self { return true }
-        return if case .system(.drawingPart) = self { true } else { false }
+        return if case .system(.feature(.drawingPart)) = self { true } else { false }
     }
 }

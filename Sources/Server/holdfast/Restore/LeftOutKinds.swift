@@ -29,11 +29,12 @@ extension Command {
 extension SystemCommand {
     fileprivate var trace: Command.Trace {
         switch self {
-        case .keys(.revoke(let revocation)): .revocation(revocation)
-        case .keys(.issue(let key)): .advice("key created  \(key.name)  it no longer works")
-        case .publishVenue, .amendVenue, .drawingPart:
+        case .feature(.keys(.revoke(let revocation))): .revocation(revocation)
+        case .feature(.keys(.issue(let key))):
+            .advice("key created  \(key.name)  it no longer works")
+        case .publishVenue, .amendVenue, .feature(.drawingPart):
             .advice("venues were created or changed  repeat that before you create their events")
-        case .setShop: .advice("the shop's details were changed  set them again")
+        case .feature(.setShop): .advice("the shop's details were changed  set them again")
         case .importVenuePart, .keepWebhook, .expireDue: .count
         }
     }

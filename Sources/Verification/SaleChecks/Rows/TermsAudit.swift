@@ -41,7 +41,7 @@ struct TermsAudit {
         if !terms.exchangedSeats.isEmpty, hold.seats.count <= terms.exchangedSeats.count {
             return true
         }
-        if allotments.arePromised(seats, to: hold, terms.allotment) { return true }
+        if allotments.arePromised(seats, to: hold, terms.pool) { return true }
         return false
     }
 
@@ -53,7 +53,7 @@ struct TermsAudit {
 
     /// When the hold's seats go on sale.
     func opening(for hold: HoldRow, at event: CreateEvent) -> WallTime {
-        if let time = allotments.opening(of: hold, holds[hold.number]?.allotment) { return time }
+        if let time = allotments.opening(of: hold, holds[hold.number]?.pool) { return time }
         return event.onSaleAt ?? .zero
     }
 
@@ -78,7 +78,7 @@ struct TermsAudit {
         func expect(_ holds: Bool, _ what: String) {
             if !holds { violations.append(Violation(.termsOfSale, "\(hold): \(what)")) }
         }
-        allotments.check(hold, holds[hold.number]?.allotment ?? 0, options?.allotment, expect)
+        allotments.check(hold, holds[hold.number]?.pool ?? 0, options?.allotment, expect)
         if words.keepsHolders, options?.exchange?.changesHands == false {
             let order = holds[hold.number]?.exchangedOrder ?? 0
             expect(

@@ -71,9 +71,9 @@ extension Entrance {
 }
 
 extension HoldRow {
-    mutating func setEntrance(_ entrance: Entrance?) {
-        guard entrance != Entrance(of: self) else { return }
+    mutating func setNoteOfFeatures(_ new: AmendmentRecord?) {
+        guard new?.bodyHash != note(.entrance) else { return }
         amendments.removeAll { $0.keyHash == UInt128(AmendmentRecord.Note.entrance.rawValue) }
-        if let entrance { amendments.append(entrance.note) }
+        if let new { amendments.append(new) }
     }
 }

@@ -186,7 +186,7 @@ enum RowHash {
 
     static func holdTerms(_ row: HoldTermsRow) -> UInt64 {
         var hash = start(22, row.holdNumber)
-        hash.combine(row.exchangedOrder << 8 | UInt64(row.allotment))
+        hash.combine(row.exchangedOrder << 8 | UInt64(row.pool))
         hash.combine(row.exchangedSeats)
         return hash.value &+ row.addedFieldsHash
     }

@@ -2,20 +2,19 @@ import Primitives
 
 /// Allotments reserve seats for a group of buyers: presales, house seats, partners. While such a
 /// seat is not taken, it is blocked for everybody else.
-extension EventShard {
+extension Allotments {
     /// The limit for each event.
     static let allotmentsMax = 250
 
-    enum AllotmentPlan {
-        case make(AllotmentRow)
-        case change(AllotmentRow)
-    }
-
-    func decideAllotment(_ command: SetAllotment) -> Decision<AllotmentPlan> {
-        guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
-        guard !events[index].isArchived else { return .refuse(.eventArchived) }
-        let former = events[index].allotments.rows.first { $0.name.hasSameUTF8(as: command.name) }
-        guard former != nil || events[index].allotments.rows.count < Self.allotmentsMax else {
+    func decideAllotment(_ command: SetAllotment, _ kernel: some AllotmentKernel) -> Decision<
+        AllotmentRow
+    > {
+        guard let index = kernel.eventIndex(command.event) else {
+            return .refuse(.notFound(.event))
+        }
+        guard !kernel.events[index].isArchived else { return .refuse(.eventArchived) }
+        let former = self[index].rows.first { $0.name.hasSameUTF8(as: command.name) }
+        guard former != nil || self[index].rows.count < Self.allotmentsMax else {
             return .refuse(.optionRefused(.tooManyAllotments))
         }
         var row = former ?? nextAllotment(command.name, ofEvent: index)
@@ -28,30 +27,25 @@ extension EventShard {
         }
         // `==` treats two codes that look the same as equal, even if their bytes differ.
         let isSame =
-            level.storesLookalikes
+            kernel.level.storesLookalikes
             ? former.map(RowHash.allotment) == RowHash.allotment(row) : row == former
-        if isSame { return .answer(.allotment(view(of: row, ofEvent: index))) }
-        return .perform(former == nil ? .make(row) : .change(row))
+        if isSame { return .answer(.allotment(view(of: row, ofEvent: index, kernel))) }
+        return .perform(row)
     }
 
-    mutating func performAllotment(_ plan: AllotmentPlan, at now: WallTime) -> Outcome {
-        switch plan {
-        case .make(let row), .change(let row):
-            let index = EventIndex(number: row.eventNumber)
-            if row.then != nil { prepareBlocking(ofEvent: index, at: now) }
-            put(row)
-            return .allotment(view(of: row, ofEvent: index))
-        }
-    }
-
-    var hasAllotments: Bool {
-        events.places.contains { !events[$0].allotments.rows.isEmpty }
+    mutating func performAllotment(
+        _ row: AllotmentRow, at now: WallTime, _ kernel: inout some AllotmentKernel
+    ) -> Outcome {
+        let index = EventIndex(number: row.eventNumber)
+        if row.then != nil { kernel.prepareBlocking(ofEvent: index, at: now) }
+        put(row)
+        return .allotment(view(of: row, ofEvent: index, kernel))
     }
 
     func nextAllotment(_ name: String, ofEvent index: EventIndex) -> AllotmentRow {
         AllotmentRow(
-            eventNumber: events[index].row.number,
-            number: events[index].allotments.rows.endIndex.number, name: name)
+            eventNumber: index.number,
+            number: self[index].rows.endIndex.number, name: name)
     }
 
     /// Stores a new or changed allotment.
@@ -59,15 +53,15 @@ extension EventShard {
         let index = EventIndex(number: row.eventNumber)
         let place = AllotmentIndex(number: row.number)
         var change = RowHash.allotment(row)
-        if place < events[index].allotments.rows.endIndex {
-            change &-= RowHash.allotment(events[index].allotments.rows[place])
-            events[index].allotments.rows[place] = row
+        if place < self[index].rows.endIndex {
+            change &-= RowHash.allotment(self[index].rows[place])
+            self[index].rows[place] = row
         } else {
-            events[index].allotments.rows.append(row)
+            self[index].rows.append(row)
         }
-        digest &+= change
-        events[index].allotments.hash &+= change
-        journal.changes.features.allotments.rows.append(row)
+        digestChange &+= change
+        self[index].hash &+= change
+        changes.rows.append(row)
         noteReleases(ofEvent: index)
     }
 
@@ -76,7 +70,7 @@ extension EventShard {
     /// The allotment's number, or the number that it will get if it doesn't exist yet.
     func allotment(named name: String?, ofEvent index: EventIndex) throws(Refusal) -> UInt8 {
         guard let name else { return 0 }
-        let rows = events[index].allotments.rows
+        let rows = self[index].rows
         if let row = rows.first(where: { $0.name.hasSameUTF8(as: name) }) { return row.number }
         guard rows.count < Self.allotmentsMax else { throw .optionRefused(.tooManyAllotments) }
         return rows.endIndex.number
@@ -84,64 +78,58 @@ extension EventShard {
 
     mutating func makeAllotment(_ number: UInt8, for command: SetBlocked, ofEvent index: EventIndex)
     {
-        guard let name = command.allotment, number > events[index].allotments.rows.count else {
+        guard let name = command.allotment, number > self[index].rows.count else {
             return
         }
         put(nextAllotment(name, ofEvent: index))
     }
 
-    /// Moves a seat to an allotment, or out of its allotment if `number` is 0. If the seat is free,
-    /// the caller must also block it or put it on sale.
-    mutating func allot(_ seat: SeatIndex, ofEvent index: EventIndex, to number: UInt8) {
-        let former = events[index].allotments.number(of: seat)
-        guard former != number else { return }
-        let eventNumber = events[index].row.number
-        let row = AllottedSeatRow(eventNumber: eventNumber, seat: seat, allotment: number)
-        let change =
-            RowHash.allottedSeat(row)
-            &- RowHash.allottedSeat(
-                AllottedSeatRow(eventNumber: eventNumber, seat: seat, allotment: former))
-        digest &+= change
-        events[index].allotments.hash &+= change
-        events[index].allot(seat, to: number)
-        journal.changes.features.allotments.seats.append(row)
+    /// Stores that seats have moved to another allotment, or to none if `number` is 0.
+    mutating func allot(
+        _ seats: [(seat: SeatIndex, from: UInt8)], ofEvent index: EventIndex, to number: UInt8
+    ) {
+        var change: UInt64 = 0
+        for (seat, former) in seats {
+            var row = AllottedSeatRow(eventNumber: index.number, seat: seat, allotment: former)
+            change &-= RowHash.allottedSeat(row)
+            row.allotment = number
+            change &+= RowHash.allottedSeat(row)
+            changes.seats.append(row)
+        }
+        digestChange &+= change
+        self[index].hash &+= change
     }
 
     /// Called when the event is archived. The shard's file deletes the allotments together with the
     /// seats.
     mutating func forgetAllotments(ofEvent index: EventIndex) {
-        digest &-= events[index].allotments.hash
-        events[index].allotments = Allotments()
+        digestChange &-= self[index].hash
+        self[index] = EventAllotments()
         noteReleases(ofEvent: index)
     }
 
     /// Restores allotments and their seats from their rows.
-    mutating func loadAllotments(_ image: AllotmentImage) throws(InventoryRestoreError) {
+    mutating func loadAllotments(_ image: AllotmentImage, _ kernel: inout some AllotmentKernel)
+        throws(InventoryRestoreError)
+    {
         for row in image.rows {
             let event = EventIndex(number: row.eventNumber)
-            guard events.contains(event), row.number == events[event].allotments.rows.count + 1
+            guard kernel.events.contains(event), row.number == self[event].rows.count + 1
             else {
                 throw .inconsistent("allotment \(row.number) of event \(row.eventNumber)")
             }
-            events[event].allotments.rows.append(row)
-            events[event].allotments.hash &+= RowHash.allotment(row)
+            self[event].rows.append(row)
+            self[event].hash &+= RowHash.allotment(row)
             noteReleases(ofEvent: event)
         }
         for row in image.seats {
             let event = EventIndex(number: row.eventNumber)
-            guard events.contains(event), row.seat.rawValue < events[event].states.count,
-                row.allotment > 0, row.allotment <= events[event].allotments.rows.count
+            guard kernel.events.contains(event),
+                row.seat.rawValue < kernel.events[event].states.count,
+                row.allotment > 0, row.allotment <= self[event].rows.count
             else { throw .inconsistent("seat \(row.seat.rawValue) of allotment \(row.allotment)") }
-            events[event].allot(row.seat, to: row.allotment)
-            events[event].allotments.hash &+= RowHash.allottedSeat(row)
+            kernel.move(row.seat, ofEvent: event, toPool: row.allotment)
+            self[event].hash &+= RowHash.allottedSeat(row)
         }
-    }
-}
-
-extension EventState {
-    fileprivate mutating func allot(_ seat: SeatIndex, to number: UInt8) {
-        allotments.give(
-            seat, to: number, isFree: state(of: seat) == .blocked, seatCount: states.count)
-        noteVacancy(of: seat)
     }
 }

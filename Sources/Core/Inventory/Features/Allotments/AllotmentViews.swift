@@ -19,9 +19,11 @@ package struct AllotmentView: Hashable, Sendable {
     }
 }
 
-extension EventShard {
-    func view(of row: AllotmentRow, ofEvent index: EventIndex) -> AllotmentView {
-        let counts = events[index].allotments.counts(of: row.number)
+extension Allotments {
+    func view(of row: AllotmentRow, ofEvent index: EventIndex, _ kernel: some AllotmentKernel)
+        -> AllotmentView
+    {
+        let counts = kernel.events[index].pools.counts(of: row.number)
         var view = AllotmentView(row)
         (view.seatCount, view.freeCount) = (counts.seats, counts.free)
         return view
@@ -31,9 +33,11 @@ extension EventShard {
 extension Inventory {
     /// An event's allotments, oldest first. Nil if the event is unknown.
     package func allotments(of id: EventID) -> [AllotmentView]? {
-        guard let (place, event) = locate(id) else { return nil }
-        return eventShards[place].events[event].allotments.rows.map {
-            eventShards[place].view(of: $0, ofEvent: event)
+        read(id.shard) { shard in
+            let all = shard.features.allotments
+            return shard.eventIndex(id).map { event in
+                all[event].rows.map { all.view(of: $0, ofEvent: event, shard) }
+            }
         }
     }
 
@@ -42,13 +46,15 @@ extension Inventory {
     /// - Parameter key: if its name is empty, its code must be an allotment's.
     package func seatMap(_ id: EventID, for key: AllotmentKey) throws(Refusal) -> SeatMapView? {
         guard var map = seatMap(id), let (place, index) = locate(id) else { return nil }
-        let allotments = eventShards[place].events[index].allotments
+        let allotments = eventShards[place].features.allotments[index]
+        let pools = eventShards[place].events[index].pools
         let row =
             key.name.isEmpty
-            ? try allotments.row(withCode: key.code, at: eventShards[place].clock, appliedLevel)
+            ? try allotments.row(
+                withCode: key.code, at: eventShards[place].clock, pools, appliedLevel)
             : try allotments.row(for: key, appliedLevel)
         map.number = row.number
-        map.allotmentNumbers = allotments.numbers
+        map.allotmentNumbers = pools.numbers
         // All spellings of the code share one cached map.
         map.allotment = AllotmentKey(name: row.name, code: row.code)
         return map

@@ -15,24 +15,24 @@ extension Inventory {
     package func certificate(
         _ id: CertificateID, of event: EventID, from place: Int
     ) -> CertificatePage? {
-        self.place(event.shard).flatMap { eventShards[$0].certificate(id, of: event, from: place) }
+        read(event.shard) { Certificates.certificate(id, of: event, from: place, $0) }
     }
 }
 
-extension EventShard {
-    fileprivate func certificate(
-        _ id: CertificateID, of event: EventID, from first: Int
+extension Certificates {
+    fileprivate static func certificate(
+        _ id: CertificateID, of event: EventID, from first: Int, _ kernel: some CertificateKernel
     ) -> CertificatePage? {
-        guard let index = eventIndex(event), let record = events[index].row.record,
+        guard let index = kernel.eventIndex(event), let record = kernel.events[index].row.record,
             let number = record.certificates.firstIndex(where: { $0.id == id })
         else { return nil }
         let certificate = record.certificates[number]
-        let count = min(Int(certificate.orderCount), events[index].orders.count)
+        let count = min(Int(certificate.orderCount), kernel.events[index].orders.count)
         let end = min(count, first + CertificatePage.ordersMax)
         let limits = record.limits.prefix(Int(certificate.limitCount))
-        var text = first == 0 ? certificate.head(of: events[index].row) : ""
+        var text = first == 0 ? certificate.head(of: kernel.events[index].row) : ""
         for place in min(first, end)..<end {
-            let order = orders[events[index].orders[place]].row
+            let order = kernel.orders[kernel.events[index].orders[place]].row
             let then = order.origin.certified.first { $0.certificates > number }
             guard let seats = then.map(\.seats) ?? order.soldSeats else { continue }
             text += certificate.line(of: order, seats: seats, limit: limits.highest(for: order))

@@ -25,21 +25,23 @@ package enum CertificateFault: Hashable, Sendable {
     case notFound
 }
 
-extension EventShard {
-    func decideCertificate(
-        _ command: IssueCertificate, at now: WallTime
+extension Certificates {
+    static func decideCertificate(
+        _ command: IssueCertificate, at now: WallTime, _ kernel: some CertificateKernel
     ) -> Decision<(eventIndex: EventIndex, certificate: Certificate)> {
         func refuse(_ fault: CertificateFault) -> Outcome {
             .refused(.feature(.certificate(fault)))
         }
-        guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
-        let row = events[index].row
+        guard let index = kernel.eventIndex(command.event) else {
+            return .refuse(.notFound(.event))
+        }
+        let row = kernel.events[index].row
         guard let record = row.record else { return .answer(refuse(.saleNotRecorded)) }
-        guard let ending = ending(ofEvent: index, at: now) else {
+        guard let ending = ending(ofEvent: index, at: now, kernel) else {
             return .answer(refuse(.saleNotFinished))
         }
         // Orders of an archived event can still be cancelled, which doesn't change its revision.
-        let sold = events[index].money.sold
+        let sold = kernel.events[index].money.sold
         let same = record.certificates.last {
             $0.id == command.certificate || $0.revision == row.revision && $0.sold == sold
         }
@@ -49,22 +51,26 @@ extension EventShard {
         }
         let certificate = Certificate(
             id: command.certificate, secret: command.secret, at: now, revision: row.revision,
-            sold: sold, ending: ending, held: UInt32(events[index].counts.held),
+            sold: sold, ending: ending, held: UInt32(kernel.events[index].counts.held),
             opening: record.opening, withdrawn: record.withdrawn, released: record.released,
-            limitCount: UInt32(record.limits.count), orderCount: UInt32(events[index].orderCount))
+            limitCount: UInt32(record.limits.count),
+            orderCount: UInt32(kernel.events[index].orderCount))
         return .perform((index, certificate))
     }
 
-    mutating func performCertificate(
-        _ certificate: Certificate, ofEvent index: EventIndex
+    static func performCertificate(
+        _ certificate: Certificate, ofEvent index: EventIndex,
+        _ kernel: inout some CertificateKernel
     ) -> Outcome {
-        updateRecord(ofEvent: index) { $0?.certificates.append(certificate) }
+        updateRecord(ofEvent: index, &kernel) { $0?.certificates.append(certificate) }
         return .feature(.certificate(certificate.id, certificate.at, .first))
     }
 
     /// Nil while the public can buy seats, or may do so after a pause or a hold's expiry.
-    private func ending(ofEvent index: EventIndex, at now: WallTime) -> Certificate.Ending? {
-        let (row, counts) = (events[index].row, events[index].counts)
+    private static func ending(
+        ofEvent index: EventIndex, at now: WallTime, _ kernel: some CertificateKernel
+    ) -> Certificate.Ending? {
+        let (row, counts) = (kernel.events[index].row, kernel.events[index].counts)
         switch row.terms?.status ?? .onSale {
         case .cancelled: return .cancelled
         case .ended: return .ended

@@ -188,30 +188,4 @@ struct Door: Sendable {
     }
 }
 
-extension EventShard {
-    /// - Returns: the change of the digest.
-    @discardableResult
-    mutating func put(_ row: CheckInRow) -> UInt64 {
-        let seatCount = Int(events[row.eventIndex].row.seatCount)
-        let slot = row.checkIns.isEmpty ? nil : holdSlot(ofOrder: row.orderIndex)
-        return doors[row.eventNumber, default: Door(seatCount: seatCount)].put(row, ofHold: slot)
-    }
-
-    mutating func forgetDoor(ofEvent index: EventIndex) {
-        digest &-= doors.removeValue(forKey: events[index].row.number)?.hash ?? 0
-    }
-
-    mutating func loadCheckIns(_ rows: [CheckInRow]) throws(InventoryRestoreError) {
-        for row in rows {
-            let (event, order) = (row.eventIndex, row.orderIndex)
-            let hasOrder =
-                orders.contains(order) && orders[order].row.eventNumber == row.eventNumber
-                && orders[order].holdSlot != nil
-            guard events.contains(event), !events[event].isArchived,
-                hasOrder || row.checkIns.isEmpty,
-                row.seat.rawValue < events[event].row.seatCount
-            else { throw .inconsistent("a check-in for order \(row.orderNumber)") }
-            put(row)
-        }
-    }
-}
+private struct CheckInIndex: TableIndex { let position: Int }

@@ -56,26 +56,22 @@ package struct TicketPage: Sendable {
 extension Inventory {
     /// Nil unless the event is live.
     package func attendance(at id: EventID) -> Attendance? {
-        live(id).map { eventShards[$0.shard].attendance(ofEvent: $0.event, $0.layout) }
+        read(live: id) { $0.features.doors.attendance(ofEvent: $1, $2, $0) }
     }
 
     /// Nil unless the event is live.
     package func tickets(of id: EventID, from seat: Int, limit: Int) -> TicketPage? {
-        live(id).map {
-            eventShards[$0.shard].tickets(ofEvent: $0.event, $0.layout, from: seat, limit: limit)
+        read(live: id) { shard, event, layout in
+            shard.features.doors.tickets(ofEvent: event, layout, from: seat, limit: limit, shard)
         }
-    }
-
-    func live(_ id: EventID) -> (shard: Int, event: EventIndex, layout: Layout)? {
-        guard stage(of: id) == .live, let (shard, event) = locate(id), let view = self.event(id)
-        else { return nil }
-        return (shard, event, view.content.layout)
     }
 }
 
-extension EventShard {
-    fileprivate func attendance(ofEvent index: EventIndex, _ layout: Layout) -> Attendance {
-        let (event, door) = (events[index], doors[events[index].row.number])
+extension Doors {
+    fileprivate func attendance(
+        ofEvent index: EventIndex, _ layout: Layout, _ kernel: some DoorKernel
+    ) -> Attendance {
+        let (event, door) = (kernel.events[index], byEvent[kernel.events[index].row.number])
         let (guests, leavers) = (door?.guests ?? [], door?.leavers ?? [])
         let sections = layout.sections.indices.map { section in
             var counts = (tickets: 0, admitted: 0, checkedOut: 0)
@@ -98,30 +94,34 @@ extension EventShard {
     }
 
     fileprivate func tickets(
-        ofEvent index: EventIndex, _ layout: Layout, from first: Int, limit: Int
+        ofEvent index: EventIndex, _ layout: Layout, from first: Int, limit: Int,
+        _ kernel: some DoorKernel
     ) -> TicketPage {
         var page = TicketPage(layout: layout, tickets: [], next: nil)
-        let event = events[index]
+        let event = kernel.events[index]
         for number in (0..<layout.seatCount).dropFirst(event.isCancelled ? .max : first) {
             let seat = SeatIndex(UInt32(number))
             guard event.state(of: seat) == .booked,
-                let order = order(booking: seat, ofEvent: index)
+                let order = kernel.order(booking: seat, ofEvent: index)
             else { continue }
             guard page.tickets.count < limit else {
                 page.next = number
                 break
             }
-            page.tickets.append(listedTicket(for: seat, inOrder: order))
+            page.tickets.append(listedTicket(for: seat, inOrder: order, kernel))
         }
         return page
     }
 
-    func listedTicket(for seat: SeatIndex, inOrder order: OrderIndex) -> TicketPage.Ticket {
-        let (id, number) = (orders[order].row.id, order.number)
+    func listedTicket(for seat: SeatIndex, inOrder order: OrderIndex, _ kernel: some DoorKernel)
+        -> TicketPage.Ticket
+    {
+        let (id, number) = (kernel.orders[order].row.id, order.number)
         var ticket = TicketPage.Ticket(
             seat: seat, code: TicketCode(order: id, number: number, seat: seat))
-        ticket.type = ticketType(of: seat, inOrder: order)
-        if let row = doors[orders[order].row.eventNumber]?[seat], row.orderNumber == number {
+        ticket.type = kernel.ticketType(of: seat, inOrder: order)
+        if let row = byEvent[kernel.orders[order].row.eventNumber]?[seat], row.orderNumber == number
+        {
             (ticket.inside, ticket.lastVisit) = (row.inside, row.lastVisit)
         }
         return ticket

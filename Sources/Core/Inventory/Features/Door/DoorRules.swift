@@ -1,7 +1,7 @@
 import Primitives
 
 /// Each ticket admits one guest at a time, over all gates.
-extension EventShard {
+extension Doors {
     /// The answer to a code, and the seat's new row if the code changes it.
     private typealias Step = (verdict: ScanVerdict, row: CheckInRow?)
 
@@ -12,61 +12,62 @@ extension EventShard {
     private static var bareExitsMax: Int { 3 }
 
     /// The command's answer if it changes nothing.
-    func judge(_ command: DoorCommand, at now: WallTime) -> Outcome? {
-        let decision = decideDoor(of: command.traits.event)
+    func judge(_ command: DoorCommand, at now: WallTime, _ kernel: some DoorKernel) -> Outcome? {
+        let decision = decideDoor(of: command.traits.event, kernel)
         guard case .perform(let event) = decision else { return decision.answer }
         switch command {
         case .admit(let admission):
             var verdicts: [ScanVerdict] = []
             for scan in admission.scans {
-                let step = step(of: scan, in: admission, event, at: now)
+                let step = step(of: scan, in: admission, event, at: now, kernel)
                 guard step.row == nil else { return nil }
                 verdicts.append(step.verdict)
             }
             return admission.outcome(verdicts)
-        case .letOut(let exit): return decideExit(exit, event, at: now).answer
+        case .letOut(let exit): return decideExit(exit, event, at: now, kernel).answer
         }
     }
 
-    mutating func apply(_ command: DoorCommand, at now: WallTime) -> Outcome {
-        let decision = decideDoor(of: command.traits.event)
-        return perform(decision) { shard, event in
-            switch command {
-            case .admit(let admission):
-                var verdicts: [ScanVerdict] = []
-                for scan in admission.scans {
-                    let step = shard.step(of: scan, in: admission, event, at: now)
-                    if let row = step.row { shard.record(row) }
-                    verdicts.append(step.verdict)
-                }
-                return admission.outcome(verdicts)
-            case .letOut(let exit):
-                return shard.perform(shard.decideExit(exit, event, at: now)) { shard, row in
-                    shard.record(row)
-                    return .done
-                }
+    mutating func apply(_ command: DoorCommand, at now: WallTime, _ kernel: some DoorKernel)
+        -> Outcome
+    {
+        switch (decideDoor(of: command.traits.event, kernel), command) {
+        case (.answer(let outcome), _): return outcome
+        case (.perform(let event), .admit(let admission)):
+            var verdicts: [ScanVerdict] = []
+            for scan in admission.scans {
+                let step = step(of: scan, in: admission, event, at: now, kernel)
+                if let row = step.row { record(row, kernel) }
+                verdicts.append(step.verdict)
             }
+            return admission.outcome(verdicts)
+        case (.perform(let event), .letOut(let exit)):
+            let decision = decideExit(exit, event, at: now, kernel)
+            if case .perform(let row) = decision { record(row, kernel) }
+            return decision.answer ?? .done
         }
     }
 
     /// The plan is the event's index. A paused or ended sale doesn't close the door.
-    private func decideDoor(of event: EventID) -> Decision<EventIndex> {
-        guard let index = eventIndex(event) else { return .refuse(.notFound(.event)) }
-        return events[index].isArchived ? .refuse(.eventArchived) : .perform(index)
+    private func decideDoor(of event: EventID, _ kernel: some DoorKernel) -> Decision<EventIndex> {
+        guard let index = kernel.eventIndex(event) else { return .refuse(.notFound(.event)) }
+        return kernel.events[index].isArchived ? .refuse(.eventArchived) : .perform(index)
     }
 
-    private mutating func record(_ row: CheckInRow) {
-        digest &+= put(row)
-        journal.changes.features.checkIns.append(row)
+    private mutating func record(_ row: CheckInRow, _ kernel: some DoorKernel) {
+        digestChange &+= put(row, kernel)
+        changes.append(row)
     }
 
     /// The seat stays booked, but in another order. A guest who is inside stays inside.
-    mutating func passCheckIns(of seat: SeatIndex, from former: OrderIndex, to order: OrderIndex) {
-        guard var row = doors[orders[order].row.eventNumber]?[seat],
+    mutating func passCheckIns(
+        of seat: SeatIndex, from former: OrderIndex, to order: OrderIndex, _ kernel: some DoorKernel
+    ) {
+        guard var row = byEvent[kernel.orders[order].row.eventNumber]?[seat],
             row.orderNumber == former.number
         else { return }
         row.orderNumber = order.number
-        record(row)
+        record(row, kernel)
     }
 
     private enum Ticket {
@@ -75,46 +76,53 @@ extension EventShard {
         case unknown
     }
 
-    private func ticket(_ text: String, ofEvent index: EventIndex) -> Ticket {
-        guard let code = TicketCode(text), code.seat.rawValue < events[index].row.seatCount,
-            let order = order(with: code, ofEvent: index)
+    private func ticket(_ text: String, ofEvent index: EventIndex, _ kernel: some DoorKernel)
+        -> Ticket
+    {
+        guard let code = TicketCode(text), code.seat.rawValue < kernel.events[index].row.seatCount,
+            let order = kernel.order(with: code, ofEvent: index)
         else { return .unknown }
         // A cancelled event's orders are cancelled step by step, but none of them admits.
-        guard !events[index].isCancelled, self.order(booking: code.seat, ofEvent: index) == order
+        guard !kernel.events[index].isCancelled,
+            kernel.order(booking: code.seat, ofEvent: index) == order
         else { return .cancelled(code.seat) }
         let (row, number) = (checkIns(of: code.seat, ofEvent: index), order.number)
-        return .valid(row.orderNumber == number ? row : row.passed(toOrder: number, level))
+        return .valid(row.orderNumber == number ? row : row.passed(toOrder: number, kernel.level))
     }
 
     private func checkIns(of seat: SeatIndex, ofEvent index: EventIndex) -> CheckInRow {
-        let event = events[index].row.number
-        return doors[event]?[seat] ?? CheckInRow(eventNumber: event, seat: seat, orderNumber: 0)
+        let event = index.number
+        return byEvent[event]?[seat] ?? CheckInRow(eventNumber: event, seat: seat, orderNumber: 0)
     }
 
     private func step(
-        of scan: Scan, in command: AdmitGuests, _ event: EventIndex, at now: WallTime
+        of scan: Scan, in command: AdmitGuests, _ event: EventIndex, at now: WallTime,
+        _ kernel: some DoorKernel
     ) -> Step {
-        switch ticket(scan.code, ofEvent: event) {
+        switch ticket(scan.code, ofEvent: event, kernel) {
         case .unknown: return (.unknown, nil)
         case .cancelled(let seat):
-            let verdict = ScanVerdict.cancelled(seat: name(of: seat, ofEvent: event))
+            let verdict = ScanVerdict.cancelled(seat: name(of: seat, ofEvent: event, kernel))
             var row = checkIns(of: seat, ofEvent: event)
-            guard level.keepsDoorRecords, let time = scan.admittedAt,
+            guard kernel.level.keepsDoorRecords, let time = scan.admittedAt,
                 !(row.checkIns + row.voids).contains(where: { $0.isFrom(scan) })
             else { return (verdict, nil) }
             row.appendVoid(CheckIn(at: time, gate: scan.gate, scanID: scan.id))
             return (verdict, row)
-        case .valid(let row): return step(of: scan, row, isReport: command.isBatch, at: now)
+        case .valid(let row): return step(of: scan, row, isReport: command.isBatch, at: now, kernel)
         }
     }
 
     /// Scanners' clocks aren't trusted. The log's order decides who is inside, except that a late
     /// report may be the entry that an exit lacks.
-    private func step(of scan: Scan, _ row: CheckInRow, isReport: Bool, at now: WallTime) -> Step {
+    private func step(
+        of scan: Scan, _ row: CheckInRow, isReport: Bool, at now: WallTime,
+        _ kernel: some DoorKernel
+    ) -> Step {
         let known = row.checkIns.first { $0.isFrom(scan) }
         // A single scan without an id could be another guest, even with the same time and gate.
         let repeated = isReport || scan.id != nil ? known : nil
-        if let repeated, !repeated.isDuplicate { return (admitted(repeated, row), nil) }
+        if let repeated, !repeated.isDuplicate { return (admitted(repeated, row, kernel), nil) }
         var checkIn = CheckIn(at: scan.admittedAt ?? now, gate: scan.gate, scanID: scan.id)
         var changed = row
         if known == nil, let time = scan.admittedAt,
@@ -122,35 +130,37 @@ extension EventShard {
         {
             checkIn.leftAt = row.checkIns[exit].leftAt
             changed.checkIns[exit] = checkIn
-            return (admitted(checkIn, changed), changed)
+            return (admitted(checkIn, changed, kernel), changed)
         }
         guard let other = row.inside ?? repeated, !Mutant.admittedTwice.isPlanted else {
-            changed.append(checkIn, level)
-            return (admitted(checkIn, changed), changed)
+            changed.append(checkIn, kernel.level)
+            return (admitted(checkIn, changed, kernel), changed)
         }
-        let seat = name(of: row.seat, ofEvent: row.eventIndex)
+        let seat = name(of: row.seat, ofEvent: row.eventIndex, kernel)
         // If this guest was let in, too, the gate that admitted the other one must learn of it.
         checkIn.isDuplicate = true
-        changed.append(checkIn, level)
+        changed.append(checkIn, kernel.level)
         let isNews = scan.admittedAt != nil && known == nil
         return (.alreadyAdmitted(seat: seat, other), isNews ? changed : nil)
     }
 
-    private func admitted(_ checkIn: CheckIn, _ row: CheckInRow) -> ScanVerdict {
+    private func admitted(_ checkIn: CheckIn, _ row: CheckInRow, _ kernel: some DoorKernel)
+        -> ScanVerdict
+    {
         let (event, order) = (row.eventIndex, row.orderIndex)
         return .admitted(
-            seat: name(of: row.seat, ofEvent: event), checkIn,
-            ticketType: ticketType(of: row.seat, inOrder: order),
-            holder: annotations(ofHold: orders[order].row.holdNumber))
+            seat: name(of: row.seat, ofEvent: event, kernel), checkIn,
+            ticketType: kernel.ticketType(of: row.seat, inOrder: order),
+            holder: kernel.annotations(ofHold: kernel.orders[order].row.holdNumber))
     }
 
     private func decideExit(
-        _ exit: LetOut, _ event: EventIndex, at now: WallTime
+        _ exit: LetOut, _ event: EventIndex, at now: WallTime, _ kernel: some DoorKernel
     ) -> Decision<CheckInRow> {
-        switch ticket(exit.code, ofEvent: event) {
+        switch ticket(exit.code, ofEvent: event, kernel) {
         case .unknown: return .answer(.feature(.door(.verdict(.unknown))))
         case .cancelled(let seat):
-            let verdict = ScanVerdict.cancelled(seat: name(of: seat, ofEvent: event))
+            let verdict = ScanVerdict.cancelled(seat: name(of: seat, ofEvent: event, kernel))
             return .answer(.feature(.door(.verdict(verdict))))
         case .valid(var row):
             if let place = row.checkIns.firstIndex(where: \.isInside) {
@@ -160,38 +170,29 @@ extension EventShard {
             let isRepeat = row.checkIns.contains {
                 $0.leftAt.map { now < $0 + Self.repeatedExitSpan } ?? false
             }
-            guard level.keepsDoorRecords, !isRepeat else { return .answer(.done) }
+            guard kernel.level.keepsDoorRecords, !isRepeat else { return .answer(.done) }
             if row.checkIns.count(where: \.isBareExit) >= Self.bareExitsMax,
                 let oldest = row.checkIns.firstIndex(where: \.isBareExit)
             {
                 row.checkIns.remove(at: oldest)
             }
-            row.append(CheckIn(bareExitAt: now), level)
+            row.append(CheckIn(bareExitAt: now), kernel.level)
             return .perform(row)
         }
     }
 
-    /// The index of the order that has the seat now.
-    func order(booking seat: SeatIndex, ofEvent index: EventIndex) -> OrderIndex? {
-        guard events[index].state(of: seat) == .booked, let slot = events[index].claim(of: seat)
-        else { return nil }
-        return holds.row(at: slot).orderIndex
-    }
-
-    func admittedSeats(ofOrder index: OrderIndex) -> [SeatIndex] {
-        orders[index].row.seats.filter { seat in
-            let row = doors[orders[index].row.eventNumber]?[seat]
+    func admittedSeats(ofOrder index: OrderIndex, _ kernel: some DoorKernel) -> [SeatIndex] {
+        kernel.orders[index].row.seats.filter { seat in
+            let row = byEvent[kernel.orders[index].row.eventNumber]?[seat]
             return row?.orderNumber == index.number && row?.lastVisit != nil
         }
     }
 
-    func ticketType(of seat: SeatIndex, inOrder order: OrderIndex) -> String? {
-        ownFares(ofHold: orders[order].row.holdNumber).first { $0.seat == seat }?.type
-    }
-
     /// Only answers have the name. The layout may be missing while a node replays its log.
-    private func name(of seat: SeatIndex, ofEvent index: EventIndex) -> String {
-        events[index].content?.layout.seatName(seat) ?? ""
+    private func name(of seat: SeatIndex, ofEvent index: EventIndex, _ kernel: some DoorKernel)
+        -> String
+    {
+        kernel.events[index].content?.layout.seatName(seat) ?? ""
     }
 }
 

@@ -8,9 +8,9 @@ extension Inventory {
     package func tickets(
         of id: EventID, matching search: OrderSearch, skipping skipped: Int
     ) -> TicketPage? {
-        live(id).map {
-            eventShards[$0.shard].tickets(
-                ofEvent: $0.event, $0.layout, matching: search, skipping: skipped)
+        read(live: id) { shard, event, layout in
+            shard.features.doors.tickets(
+                ofEvent: event, layout, matching: search, skipping: skipped, shard)
         }
     }
 
@@ -29,34 +29,37 @@ extension Inventory {
     }
 }
 
-extension EventShard {
+extension Doors {
     /// A page ends with the order that reaches this many tickets.
     private static let foundTicketsMax = 50
 
     fileprivate func tickets(
         ofEvent index: EventIndex, _ layout: Layout, matching search: OrderSearch,
-        skipping skipped: Int
+        skipping skipped: Int, _ kernel: some DoorKernel
     ) -> TicketPage {
         var page = TicketPage(layout: layout, tickets: [], next: nil)
-        let all = events[index].isCancelled ? [] : events[index].orders
-        var pass = search.pass(overEvent: index, in: self)
+        let all = kernel.events[index].isCancelled ? [] : kernel.events[index].orders
+        var pass = search.pass(overEvent: index, in: kernel)
         for place in all.indices.dropFirst(skipped) {
             guard page.tickets.count < Self.foundTicketsMax, pass.effortLeft > 0 else {
                 page.next = place
                 break
             }
             let order = all[place]
-            guard pass.findsGuest(ofOrder: order, in: self) else { continue }
-            let row = orders[order].row
-            for seat in row.seats where self.order(booking: seat, ofEvent: index) == order {
-                var ticket = listedTicket(for: seat, inOrder: order)
-                ticket.name = annotations(ofHold: row.holdNumber).holder?.name
+            guard pass.findsGuest(ofOrder: order, in: kernel) else { continue }
+            let row = kernel.orders[order].row
+            for seat in row.seats where kernel.order(booking: seat, ofEvent: index) == order {
+                var ticket = listedTicket(for: seat, inOrder: order, kernel)
+                ticket.name = kernel.annotations(ofHold: row.holdNumber).holder?.name
                 page.tickets.append(ticket)
             }
         }
         return page
     }
 
+}
+
+extension KernelView {
     fileprivate func liveEvent(of code: TicketCode) -> EventID? {
         let last = events.places.reduce(0) { max($0, events[$1].orders.last?.number ?? 0) }
         for number in stride(

@@ -108,5 +108,7 @@ struct Drawings: Sendable {
 }
 
 extension Inventory {
-    package func drawing(of venue: VenueID) -> Drawing? { system.drawings.published[venue] }
+    package func drawing(of venue: VenueID) -> Drawing? {
+        system.features.drawings.published[venue]
+    }
 }

@@ -69,21 +69,27 @@ struct DrawnEvent {
     }
 }
 
-extension EventShard {
+/// The part of the kernel that both kinds of draw use. They note their times in the event's row.
+protocol DrawKernel: KernelView {
+    mutating func updateEvent(_ index: EventIndex, _ change: (inout EventRow) -> Void)
+}
+
+extension DrawnEvent {
     /// Called when a lobby has closed. The beacon's value gets its full time from now on.
-    mutating func noteClosing(of event: DrawnEvent, _ index: EventIndex, at now: WallTime) {
-        if event.closingTime + .seconds(1) < now { updateEvent(index) { $0.closedLateAt = now } }
+    func noteClosing(_ index: EventIndex, at now: WallTime, _ kernel: inout some DrawKernel) {
+        if closingTime + .seconds(1) < now { kernel.updateEvent(index) { $0.closedLateAt = now } }
     }
 
-    /// If the sale's opening is moved into the past, people have entered after that time.
-    mutating func noteOpening(ofEvent index: EventIndex, from before: EventRow, at now: WallTime) {
-        let opensAt = events[index].row.content.onSaleAt
-        let hasLobby =
-            waitingRooms.place(ofEvent: index).map { !waitingRooms.rooms[$0].isDrawn } ?? false
-            || wishes.place(ofEvent: index).map { !wishes.lists[$0].isDrawn } ?? false
-        guard level.fixesDraws, hasLobby, opensAt != before.content.onSaleAt, opensAt ?? now < now
+    /// Called when an event with a lobby has changed. If the sale's opening is moved into the past,
+    /// people have entered after that time.
+    static func noteOpening(
+        _ index: EventIndex, from before: EventRow, at now: WallTime,
+        _ kernel: inout some DrawKernel
+    ) {
+        let opensAt = kernel.events[index].row.content.onSaleAt
+        guard kernel.level.fixesDraws, opensAt != before.content.onSaleAt, opensAt ?? now < now
         else { return }
-        updateEvent(index) { $0.openedEarlyAt = now }
+        kernel.updateEvent(index) { $0.openedEarlyAt = now }
     }
 }
 

@@ -119,41 +119,6 @@ struct EventLog: Sendable {
     }
 }
 
-extension EventShard {
-    mutating func log(_ row: EventLogRow) {
-        var row = row
-        var log = eventLogs.removeValue(forKey: row.eventNumber) ?? EventLog()
-        row.number = (log.rows.last?.number ?? 0) + 1
-        digest &-= log.hash
-        log.append(row)
-        journal.changes.features.eventLogs.rows.append(row)
-        if let last = log.trim() {
-            journal.changes.features.eventLogs.forgotten.append((row.eventNumber, last))
-        }
-        digest &+= log.hash
-        eventLogs[row.eventNumber] = log
-    }
-
-    /// The log outlives the event's archiving, because orders can still be cancelled then.
-    mutating func forgetLog(ofEvent index: EventIndex) {
-        let number = events[index].row.number
-        guard let log = eventLogs.removeValue(forKey: number), let last = log.rows.last else {
-            return
-        }
-        digest &-= log.hash
-        journal.changes.features.eventLogs.forgotten.append((number, last.number))
-    }
-
-    mutating func loadEventLogs(_ rows: [EventLogRow]) throws(InventoryRestoreError) {
-        for row in rows {
-            guard events.contains(EventIndex(number: row.eventNumber)) else {
-                throw .inconsistent("entry \(row.number) in the log of event \(row.eventNumber)")
-            }
-            eventLogs[row.eventNumber, default: EventLog()].append(row)
-        }
-    }
-}
-
 /// A page of an event's log.
 package struct EventLogPage: Sendable {
     package var layout: Layout
@@ -174,7 +139,7 @@ extension Inventory {
     /// At most `limit` entries after the entry with this number. Nil if the event isn't known.
     package func log(of id: EventID, after number: UInt64, limit: Int) -> EventLogPage? {
         guard let event = event(id), let (place, index) = locate(id) else { return nil }
-        let all = eventShards[place].eventLogs[index.number]?.rows ?? []
+        let all = eventShards[place].features.eventLogs[index]
         let first = all.first?.number ?? 1
         let rest = all.dropFirst(Int(clamping: number < first ? 0 : number - first + 1))
         var bytesLeft = Self.logPageBytesMax

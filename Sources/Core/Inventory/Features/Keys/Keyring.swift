@@ -119,5 +119,5 @@ extension IssueKey {
 }
 
 extension Inventory {
-    package var keyring: Keyring { system.keyring }
+    package var keyring: Keyring { system.features.keyring }
 }

@@ -48,42 +48,54 @@ struct OrderAddress: Sendable {
     var order: UInt32
 }
 
-extension EventShard {
+struct Resending: Feature {
+    private var addresses: [EventIndex: [OrderAddress]] = [:]
+    var digestChange: UInt64 = 0
+}
+
+protocol ResendingKernel: FeedKernel {
+    mutating func updateOrigin(ofOrder index: OrderIndex, _ change: (inout OrderOrigin) -> Void)
+}
+
+extension Resending {
     /// Every request goes through the log, so that its duration doesn't reveal who has bought.
-    func decideResending(_ command: ResendTickets) -> Decision<EventIndex> {
-        eventIndex(command.event).map(Decision.perform) ?? .refuse(.notFound(.event))
+    func decideResending(_ command: ResendTickets, _ kernel: some ResendingKernel) -> Decision<
+        EventIndex
+    > {
+        kernel.eventIndex(command.event).map(Decision.perform) ?? .refuse(.notFound(.event))
     }
 
     mutating func performResending(
-        _ command: ResendTickets, ofEvent index: EventIndex, at now: WallTime
+        _ command: ResendTickets, ofEvent index: EventIndex, at now: WallTime,
+        _ kernel: inout some ResendingKernel
     ) -> Outcome {
-        let wanted = command.wanted(at: level)
+        let wanted = command.wanted(at: kernel.level)
         let tag = UInt32(truncatingIfNeeded: wanted)
         let candidates = Set(
-            events[index].addresses.filter { $0.tag == tag }.map { OrderIndex(packed: $0.order) })
+            (addresses[index] ?? []).filter { $0.tag == tag }.map { OrderIndex(packed: $0.order) })
         var found: [OrderIndex] = []
         for order in candidates.sorted(by: >) where found.count < ResendTickets.ordersMax {
-            guard orders[order].row.status == .confirmed,
-                request(forOrder: order)?.wanted(at: level) == wanted
+            guard kernel.orders[order].row.status == .confirmed,
+                request(forOrder: order, kernel)?.wanted(at: kernel.level) == wanted
             else { continue }
             found.append(order)
         }
-        let last = found.compactMap { orders[$0].row.origin.resentAt }.max()
+        let last = found.compactMap { kernel.orders[$0].row.origin.resentAt }.max()
         if let last, now < last + ResendTickets.interval { return .done }
         for order in found.reversed() {
-            updateOrder(order) { $0.origin.resentAt = now }
-            note(.ticketsRequested, ofOrder: order, at: now)
+            kernel.updateOrigin(ofOrder: order) { $0.resentAt = now }
+            kernel.note(.ticketsRequested, ofOrder: order, subject: 0, at: now)
         }
         return .done
     }
 
     /// Called when the order is booked or loaded, and when its holder has changed.
-    mutating func noteAddress(ofOrder index: OrderIndex) {
-        guard !holdTerms.isEmpty, orders[index].row.status == .confirmed,
-            !isArchived(order: index), let request = request(forOrder: index)
+    mutating func noteAddress(ofOrder index: OrderIndex, _ kernel: some ResendingKernel) {
+        guard !kernel.holdTerms.isEmpty, kernel.orders[index].row.status == .confirmed,
+            !kernel.isArchived(order: index), let request = request(forOrder: index, kernel)
         else { return }
         func add(_ hash: UInt64) {
-            events[orders[index].row.eventIndex].addresses.append(
+            addresses[kernel.orders[index].row.eventIndex, default: []].append(
                 OrderAddress(
                     tag: UInt32(truncatingIfNeeded: hash),
                     order: UInt32(truncatingIfNeeded: index.position)))
@@ -93,21 +105,26 @@ extension EventShard {
         if let key = request.key { add(key) }
     }
 
-    /// The order has lost seats, or has another address.
-    mutating func noteNewTickets(ofOrder index: OrderIndex, at now: WallTime) {
-        let mark = level.marksChangedTickets ? ExchangeMark.ticketsChanged : 0
-        note(.orderChanged, ofOrder: index, subject: mark, at: now)
+    /// The new address may ask at once.
+    mutating func noteNewAddress(ofOrder index: OrderIndex, _ kernel: inout some ResendingKernel) {
+        noteAddress(ofOrder: index, kernel)
+        guard kernel.orders[index].row.origin.resentAt != nil else { return }
+        kernel.updateOrigin(ofOrder: index) { $0.resentAt = nil }
     }
 
-    mutating func loadAddresses() {
-        for event in events.places where !events[event].isArchived {
-            for order in events[event].orders { noteAddress(ofOrder: order) }
+    mutating func forgetAddresses(ofEvent index: EventIndex) { addresses[index] = nil }
+
+    mutating func loadAddresses(_ kernel: some ResendingKernel) {
+        for event in kernel.events.places where !kernel.events[event].isArchived {
+            for order in kernel.events[event].orders { noteAddress(ofOrder: order, kernel) }
         }
     }
 
     /// The request that names the order's address.
-    private func request(forOrder index: OrderIndex) -> ResendTickets? {
-        annotations(ofHold: orders[index].row.holdNumber).holder?.email
+    private func request(forOrder index: OrderIndex, _ kernel: some ResendingKernel)
+        -> ResendTickets?
+    {
+        kernel.annotations(ofHold: kernel.orders[index].row.holdNumber).holder?.email
             .map { ResendTickets(event: .blank, email: $0) }
     }
 }

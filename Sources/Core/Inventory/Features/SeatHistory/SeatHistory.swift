@@ -55,7 +55,7 @@ extension Inventory {
     }
 }
 
-extension EventShard {
+extension KernelView {
     /// An archived event's other orders don't concern the seat, if its queries are answered.
     private func ordersInMemory(ofEvent index: EventIndex) -> [OrderIndex] {
         let all = events[index].orders

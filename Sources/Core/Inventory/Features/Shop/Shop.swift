@@ -72,6 +72,6 @@ extension [Shop] {
 extension Inventory {
     /// Empty until the organization has set it.
     package func shop(of organization: String?) -> Shop {
-        system.shops[organization ?? ""] ?? Shop(of: organization)
+        system.features.shops[organization ?? ""] ?? Shop(of: organization)
     }
 }

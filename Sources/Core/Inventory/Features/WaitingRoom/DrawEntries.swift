@@ -34,10 +34,10 @@ extension Inventory {
     /// The page of the draw's list that begins at `place`. Nil while the list may still grow.
     package func drawEntries(of id: EventID, from place: UInt32) -> DrawEntries? {
         guard let (shard, index) = locate(id),
-            let queue = eventShards[shard].waitingRooms.place(ofEvent: index),
-            eventShards[shard].waitingRooms.rooms[queue].entriesDigest != nil
+            let queue = eventShards[shard].features.waitingRooms.position(ofEvent: index),
+            eventShards[shard].features.waitingRooms.rooms[queue].entriesDigest != nil
         else { return nil }
-        let count = eventShards[shard].waitingRooms.rooms[queue].row.lobbyCount
+        let count = eventShards[shard].features.waitingRooms.rooms[queue].row.lobbyCount
         let first = min(place, count)
         let end = min(count, first + DrawEntries.countMax)
         return DrawEntries(
@@ -45,7 +45,7 @@ extension Inventory {
             tickets: (first..<end).map {
                 TicketID(
                     beside: id,
-                    bits: eventShards[shard].waitingRooms.rooms[queue].ticketBits(at: $0))
+                    bits: eventShards[shard].features.waitingRooms.rooms[queue].ticketBits(at: $0))
             }, next: end < count ? end : nil)
     }
 

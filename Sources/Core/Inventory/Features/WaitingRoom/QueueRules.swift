@@ -2,22 +2,24 @@ import Primitives
 
 /// Waiting rooms decide who may buy when. For an event without one, a hold costs only one extra
 /// check.
-extension EventShard {
+extension WaitingRooms {
     /// Changes the waiting room at `queue`, records its changed rows and updates the digest.
     private mutating func changeQueue(
         _ queue: QueueIndex, _ change: (inout WaitingRoom, inout QueueChanges) -> Void
     ) {
-        digest &-= waitingRooms.rooms[queue].digest
-        change(&waitingRooms.rooms[queue], &journal.changes.features.queues)
-        digest &+= waitingRooms.rooms[queue].digest
+        digestChange &-= rooms[queue].digest
+        change(&rooms[queue], &changes)
+        digestChange &+= rooms[queue].digest
     }
 
-    private mutating func take(_ step: EntryDraw.Step, inLobby queue: QueueIndex, at now: WallTime)
-    {
-        let index = waitingRooms.rooms[queue].eventIndex
-        let event = DrawnEvent(events[index], at: now, level)
+    private mutating func take(
+        _ step: EntryDraw.Step, inLobby queue: QueueIndex, at now: WallTime,
+        _ kernel: inout some WaitingRoomKernel
+    ) {
+        let index = rooms[queue].eventIndex
+        let event = DrawnEvent(kernel.events[index], at: now, kernel.level)
         changeQueue(queue) { $0.take(step, of: event, at: now, &$1) }
-        if step == .close { noteClosing(of: event, index, at: now) }
+        if step == .close { event.noteClosing(index, at: now, &kernel) }
     }
 
     // MARK: the operator
@@ -27,32 +29,37 @@ extension EventShard {
         var row: QueueRow
     }
 
-    func decideQueue(_ command: SetQueue, at now: WallTime) -> Decision<QueuePlan> {
-        guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
-        guard !events[index].isArchived else { return .refuse(.eventArchived) }
+    func decideQueue(_ command: SetQueue, at now: WallTime, _ kernel: some WaitingRoomKernel)
+        -> Decision<QueuePlan>
+    {
+        guard let index = kernel.eventIndex(command.event) else {
+            return .refuse(.notFound(.event))
+        }
+        guard !kernel.events[index].isArchived else { return .refuse(.eventArchived) }
         guard command.isInRange else { return .refuse(.queueInvalid(.outOfRange)) }
-        let before = waitingRooms.place(ofEvent: index).map { waitingRooms.rooms[$0].row }
+        let before = position(ofEvent: index).map { rooms[$0].row }
         guard let state = command.state ?? before?.state else {
             return .refuse(.queueInvalid(.noState))
         }
-        var row = before ?? .new(ofEvent: events[index].row.number, at: now, level)
+        var row = before ?? .new(ofEvent: kernel.events[index].row.number, at: now, kernel.level)
         row.state = state
         row.ratePerSecond = command.ratePerSecond ?? row.ratePerSecond
         row.activeMax = command.activeMax ?? row.activeMax
         row.sessionSeconds = command.sessionSeconds ?? row.sessionSeconds
         row.allowsRejoin = command.allowsRejoin ?? row.allowsRejoin
         let isEmpty =
-            waitingRooms.place(ofEvent: index).map { waitingRooms.rooms[$0].joinedCount == 0 }
+            position(ofEvent: index).map { rooms[$0].joinedCount == 0 }
             ?? true
         do throws(Refusal) {
             try command.setDraw(
                 in: &row, isEmpty: isEmpty,
-                isOpening: DrawnEvent(events[index], at: now, level).isOpening, at: now,
-                level)
+                isOpening: DrawnEvent(kernel.events[index], at: now, kernel.level).isOpening,
+                at: now,
+                kernel.level)
         } catch {
             return .refuse(error)
         }
-        if row == before, let view = pricedQueueView(ofEvent: index) {
+        if row == before, let view = pricedQueueView(ofEvent: index, kernel) {
             return .answer(.queue(view))
         }
         // Credit that was unused before a pause doesn't carry over.
@@ -60,33 +67,38 @@ extension EventShard {
         return .perform(QueuePlan(eventIndex: index, row: row))
     }
 
-    mutating func performQueue(_ plan: QueuePlan, at now: WallTime) -> Outcome {
+    mutating func performQueue(
+        _ plan: QueuePlan, at now: WallTime, _ kernel: inout some WaitingRoomKernel
+    ) -> Outcome {
         let index = plan.eventIndex
         let queue: QueueIndex
-        if let place = waitingRooms.place(ofEvent: index) {
+        if let place = position(ofEvent: index) {
             queue = place
         } else {
-            queue = waitingRooms.rooms.endIndex
-            let new = QueueRow.new(ofEvent: plan.row.eventNumber, at: now, level)
-            waitingRooms.add(WaitingRoom(row: new, event: events[index].row.content.event))
-            events[index].keepStock()
-            digest &+= waitingRooms.rooms[queue].digest
+            queue = rooms.endIndex
+            let new = QueueRow.new(ofEvent: plan.row.eventNumber, at: now, kernel.level)
+            add(WaitingRoom(row: new, event: kernel.events[index].row.content.event))
+            kernel.keepStock(ofEvent: index)
+            digestChange &+= rooms[queue].digest
         }
         var row = plan.row
-        if let turns = turns(ofEvent: index, queue, at: now) {
+        if let turns = turns(ofEvent: index, queue, at: now, kernel) {
             row.terms = QueueTerms(turns: turns, draw: row.terms?.draw)
         }
         changeQueue(queue) { $0.set(row, &$1) }
-        if row.hasBeaconValue, !waitingRooms.rooms[queue].isDrawn {
-            take(.draw, inLobby: queue, at: now)
+        if row.hasBeaconValue, !rooms[queue].isDrawn {
+            take(.draw, inLobby: queue, at: now, &kernel)
         }
-        return pricedQueueView(ofEvent: index).map { .queue($0) } ?? .refused(.notFound(.queue))
+        return pricedQueueView(ofEvent: index, kernel).map { .queue($0) }
+            ?? .refused(.notFound(.queue))
     }
 
     /// Winds up the turn clock. Call this before any change that affects whether the clock runs.
-    mutating func advanceTurnClock(ofEvent index: EventIndex, at now: WallTime) {
-        guard let queue = waitingRooms.place(ofEvent: index),
-            let turns = turns(ofEvent: index, queue, at: now)
+    mutating func advanceTurnClock(
+        ofEvent index: EventIndex, at now: WallTime, _ kernel: some WaitingRoomKernel
+    ) {
+        guard let queue = position(ofEvent: index),
+            let turns = turns(ofEvent: index, queue, at: now, kernel)
         else { return }
         changeQueue(queue) { $0.wind(turns, &$1) }
     }
@@ -99,25 +111,29 @@ extension EventShard {
         var user: UInt128
     }
 
-    func decideJoining(_ command: JoinQueue, at now: WallTime) -> Decision<
-        JoinPlan
-    > {
-        guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
-        guard !events[index].isArchived else { return .refuse(.eventArchived) }
-        guard waitingRooms.areNeeded(atEvent: index),
-            let queue = waitingRooms.place(ofEvent: index)
+    func decideJoining(_ command: JoinQueue, at now: WallTime, _ kernel: some WaitingRoomKernel)
+        -> Decision<
+            JoinPlan
+        >
+    {
+        guard let index = kernel.eventIndex(command.event) else {
+            return .refuse(.notFound(.event))
+        }
+        guard !kernel.events[index].isArchived else { return .refuse(.eventArchived) }
+        guard areNeeded(atEvent: index),
+            let queue = position(ofEvent: index)
         else {
             return .refuse(.notFound(.queue))
         }
         let user = QueuePlaceRow.digest(ofUser: command.user)
-        if let place = waitingRooms.rooms[queue].place(ofUser: user),
-            !mayRejoin(command.user, after: place, ofEvent: index, queue, at: now),
+        if let place = rooms[queue].place(ofUser: user),
+            !mayRejoin(command.user, after: place, ofEvent: index, queue, at: now, kernel),
             !Mutant.secondPlaceGiven.isPlanted
         {
             return .answer(
-                .ticket(ticketView(at: place, ofEvent: index, queue, at: now), .replayed))
+                .ticket(ticketView(at: place, ofEvent: index, queue, at: now, kernel), .replayed))
         }
-        guard waitingRooms.rooms[queue].joinedCount < WaitingRoom.placesMax else {
+        guard rooms[queue].joinedCount < WaitingRoom.placesMax else {
             return .refuse(.limitExceeded(.queuePlaces(max: UInt32(WaitingRoom.placesMax))))
         }
         return .perform(JoinPlan(eventIndex: index, queue: queue, user: user))
@@ -125,17 +141,20 @@ extension EventShard {
 
     /// The first person to join after the sale has begun closes the lobby, and is placed behind
     /// everybody in it.
-    mutating func performJoining(_ command: JoinQueue, _ plan: JoinPlan, at now: WallTime)
+    mutating func performJoining(
+        _ command: JoinQueue, _ plan: JoinPlan, at now: WallTime,
+        _ kernel: inout some WaitingRoomKernel
+    )
         -> Outcome
     {
-        let event = DrawnEvent(events[plan.eventIndex], at: now, level)
-        if let step = waitingRooms.rooms[plan.queue].lobbyStep(at: now, of: event) {
-            take(step, inLobby: plan.queue, at: now)
+        let event = DrawnEvent(kernel.events[plan.eventIndex], at: now, kernel.level)
+        if let step = rooms[plan.queue].lobbyStep(at: now, of: event) {
+            take(step, inLobby: plan.queue, at: now, &kernel)
         }
         changeQueue(plan.queue) { $0.join(plan.user, ticketBits: command.ticketBits, &$1) }
-        let place = UInt32(waitingRooms.rooms[plan.queue].joinedCount - 1)
+        let place = UInt32(rooms[plan.queue].joinedCount - 1)
         return .ticket(
-            ticketView(at: place, ofEvent: plan.eventIndex, plan.queue, at: now), .first)
+            ticketView(at: place, ofEvent: plan.eventIndex, plan.queue, at: now, kernel), .first)
     }
 
     // MARK: admission
@@ -149,30 +168,36 @@ extension EventShard {
         var credit: UInt32
     }
 
-    func decideAdmission(_ command: AdmitNext, at now: WallTime) -> Decision<AdmissionPlan> {
-        guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
-        guard let queue = waitingRooms.place(ofEvent: index) else {
+    func decideAdmission(_ command: AdmitNext, at now: WallTime, _ kernel: some WaitingRoomKernel)
+        -> Decision<AdmissionPlan>
+    {
+        guard let index = kernel.eventIndex(command.event) else {
+            return .refuse(.notFound(.event))
+        }
+        guard let queue = position(ofEvent: index) else {
             return .refuse(.notFound(.queue))
         }
-        let room = waitingRooms.rooms[queue].row
+        let room = rooms[queue].row
         let credit = room.credit(at: now)
-        let event = DrawnEvent(events[index], at: now, level)
+        let event = DrawnEvent(kernel.events[index], at: now, kernel.level)
         // A draw spends the secret. So an empty lobby waits, in case the sale is still postponed.
-        let mayClose = !level.fixesDraws || waitingRooms.rooms[queue].joinedCount > 0
+        let mayClose = !kernel.level.fixesDraws || rooms[queue].joinedCount > 0
         var plan = AdmissionPlan(
             queue: queue,
-            lobbyStep: mayClose ? waitingRooms.rooms[queue].lobbyStep(at: now, of: event) : nil,
-            turns: turns(ofEvent: index, queue, at: now), count: 0, credit: credit)
+            lobbyStep: mayClose ? rooms[queue].lobbyStep(at: now, of: event) : nil,
+            turns: turns(ofEvent: index, queue, at: now, kernel), count: 0, credit: credit)
         let turnTime = plan.turns?.time ?? now
         let isSelling =
-            plan.turns == nil ? event.isOpening : SaleHours(events[index].row).areOpen(at: now)
-        let areNumbersKnown = waitingRooms.rooms[queue].isDrawn || plan.lobbyStep == .draw
-        if room.state == .open, isSelling, areNumbersKnown, events[index].counts.available > 0,
-            !isSaleDelayed(atEvent: index)
+            plan.turns == nil
+            ? event.isOpening : SaleHours(kernel.events[index].row).areOpen(at: now)
+        let areNumbersKnown = rooms[queue].isDrawn || plan.lobbyStep == .draw
+        if room.state == .open, isSelling, areNumbersKnown,
+            kernel.events[index].counts.available > 0,
+            !kernel.isSaleDelayed(atEvent: index)
         {
-            let waiting = UInt32(waitingRooms.rooms[queue].joinedCount) - room.serving
+            let waiting = UInt32(rooms[queue].joinedCount) - room.serving
             let active = UInt32(
-                clamping: waitingRooms.rooms[queue].admissions.activeCount(at: turnTime))
+                clamping: rooms[queue].admissions.activeCount(at: turnTime))
             let isLimited = room.activeMax > 0 && !Mutant.roomOverfilled.isPlanted
             let free = isLimited ? room.activeMax - min(active, room.activeMax) : .max
             plan.count = min(waiting, free, credit / 1_000, command.limit)
@@ -180,14 +205,16 @@ extension EventShard {
         }
         let isDue =
             plan.count > 0 || plan.lobbyStep != nil
-            || waitingRooms.rooms[queue].admissions.hasLapsed(at: turnTime)
-            || plan.turns != nil && needsAdvancing(ofEvent: index, queue, at: now)
+            || rooms[queue].admissions.hasLapsed(at: turnTime)
+            || plan.turns != nil && needsAdvancing(ofEvent: index, queue, at: now, kernel)
         return isDue ? .perform(plan) : .answer(.done)
     }
 
-    mutating func performAdmission(_ plan: AdmissionPlan, at now: WallTime) -> Outcome {
+    mutating func performAdmission(
+        _ plan: AdmissionPlan, at now: WallTime, _ kernel: inout some WaitingRoomKernel
+    ) -> Outcome {
         let turnTime = plan.turns?.time ?? now
-        if let step = plan.lobbyStep { take(step, inLobby: plan.queue, at: now) }
+        if let step = plan.lobbyStep { take(step, inLobby: plan.queue, at: now, &kernel) }
         changeQueue(plan.queue) { room, changes in
             if let turns = plan.turns { room.wind(turns, &changes) }
             room.endLapsed(at: turnTime, &changes)
@@ -198,14 +225,16 @@ extension EventShard {
     }
 
     /// A buyer who has their order makes room for the next one, unless the order needed no turn.
-    mutating func endAdmission(byHold slot: HoldSlot, ofEvent index: EventIndex) {
-        guard let queue = waitingRooms.place(ofEvent: index) else { return }
-        let hold = holds[slot].row
+    mutating func endAdmission(
+        byHold slot: HoldSlot, ofEvent index: EventIndex, _ kernel: some WaitingRoomKernel
+    ) {
+        guard let queue = position(ofEvent: index) else { return }
+        let hold = kernel.holds[slot].row
         let user = QueuePlaceRow.digest(ofUser: hold.user)
-        waitingRooms.rooms[queue].noteOrder(ofUser: user)
+        rooms[queue].noteOrder(ofUser: user)
         guard
-            waitingRooms.rooms[queue].row.terms == nil
-                || !arePromised(
+            rooms[queue].row.terms == nil
+                || !kernel.arePromised(
                     hold.seats, toHold: hold.number, having: hold.seats.count, ofEvent: index)
         else { return }
         changeQueue(queue) { $0.endAdmission(ofUser: user, &$1) }
@@ -214,10 +243,10 @@ extension EventShard {
     /// Called when the event is archived. The shard's file deletes the waiting room together with
     /// the seats.
     mutating func forgetQueue(ofEvent index: EventIndex) {
-        guard let queue = waitingRooms.place(ofEvent: index) else { return }
-        digest &-= waitingRooms.rooms[queue].digest
-        waitingRooms.remove(at: queue)
-        events[index].stock = nil
+        givers[index] = nil
+        guard let queue = position(ofEvent: index) else { return }
+        digestChange &-= rooms[queue].digest
+        remove(at: queue)
     }
 }
 

@@ -66,27 +66,30 @@ package struct TicketView: Hashable, Sendable {
     }
 }
 
-extension EventShard {
+extension WaitingRooms {
     /// Nil if the event has no waiting room.
-    func queueView(ofEvent index: EventIndex) -> QueueView? {
-        waitingRooms.place(ofEvent: index).map { queueView(ofEvent: index, $0) }
+    func queueView(ofEvent index: EventIndex, _ kernel: some WaitingRoomKernel) -> QueueView? {
+        position(ofEvent: index).map { queueView(ofEvent: index, $0, kernel) }
     }
 
     /// The same with what is left at each price.
-    func pricedQueueView(ofEvent index: EventIndex) -> QueueView? {
-        var view = queueView(ofEvent: index)
-        view?.prices = events[index].stock?.prices ?? []
+    func pricedQueueView(ofEvent index: EventIndex, _ kernel: some WaitingRoomKernel) -> QueueView?
+    {
+        var view = queueView(ofEvent: index, kernel)
+        view?.prices = kernel.events[index].stock?.prices ?? []
         return view
     }
 
-    private func queueView(ofEvent index: EventIndex, _ queue: QueueIndex) -> QueueView {
-        let row = waitingRooms.rooms[queue].row
-        let counts = events[index].counts
+    private func queueView(
+        ofEvent index: EventIndex, _ queue: QueueIndex, _ kernel: some WaitingRoomKernel
+    ) -> QueueView {
+        let row = rooms[queue].row
+        let counts = kernel.events[index].counts
         var view = QueueView(
-            event: events[index].row.content.event, state: row.state,
+            event: kernel.events[index].row.content.event, state: row.state,
             isSoldOut: counts.available == 0 && counts.held == 0, serving: row.serving,
-            joined: waitingRooms.rooms[queue].joinedCount,
-            active: waitingRooms.rooms[queue].admissions.activeCount,
+            joined: rooms[queue].joinedCount,
+            active: rooms[queue].admissions.activeCount,
             ratePerSecond: row.ratePerSecond, activeMax: row.activeMax,
             sessionSeconds: row.sessionSeconds, remaining: counts.available,
             draw: drawView(queue))
@@ -95,13 +98,13 @@ extension EventShard {
     }
 
     private func drawView(_ queue: QueueIndex) -> DrawView? {
-        let row = waitingRooms.rooms[queue].row
-        guard let commitment = waitingRooms.rooms[queue].commitment else { return nil }
+        let row = rooms[queue].row
+        guard let commitment = rooms[queue].commitment else { return nil }
         var draw = DrawView(
             commitment: commitment, secret: row.drawnAt == nil ? nil : row.secret,
             beacon: row.terms?.draw?.beacon)
         draw.isOfEntries = row.terms?.draw != nil
-        draw.entries = waitingRooms.rooms[queue].entriesDigest.map {
+        draw.entries = rooms[queue].entriesDigest.map {
             LobbyView(
                 count: row.lobbyCount, digest: $0, closedAt: row.terms?.draw?.closedAt ?? .zero)
         }
@@ -109,24 +112,25 @@ extension EventShard {
     }
 
     func ticketView(
-        at place: UInt32, ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime
+        at place: UInt32, ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime,
+        _ kernel: some WaitingRoomKernel
     ) -> TicketView {
-        let view = queueView(ofEvent: index, queue)
-        let number = waitingRooms.rooms[queue].number(ofPlace: place)
+        let view = queueView(ofEvent: index, queue, kernel)
+        let number = rooms[queue].number(ofPlace: place)
         let state: TicketView.State =
             if let number {
-                if number > view.serving, !waitingRooms.rooms[queue].isForfeited(number) {
+                if number > view.serving, !rooms[queue].isForfeited(number) {
                     .waiting(
                         number: number, ahead: number - view.serving - 1,
                         seconds: view.wait(
                             behind: number - view.serving - 1,
-                            untilSale: untilSale(index, from: now)))
-                } else if let end = waitingRooms.rooms[queue].admissions.until(
-                    number, at: turnTime(ofEvent: index, queue, at: now))
+                            untilSale: untilSale(index, from: now, kernel)))
+                } else if let end = rooms[queue].admissions.until(
+                    number, at: turnTime(ofEvent: index, queue, at: now, kernel))
                 {
                     .admitted(
                         number: number,
-                        until: wallTime(ofTurnEnd: end, ofEvent: index, queue, at: now))
+                        until: wallTime(ofTurnEnd: end, ofEvent: index, queue, at: now, kernel))
                 } else {
                     .over(number: number)
                 }
@@ -135,15 +139,17 @@ extension EventShard {
             }
         return TicketView(
             ticket: TicketID(
-                beside: events[index].row.content.event,
-                bits: waitingRooms.rooms[queue].ticketBits(at: place)),
+                beside: kernel.events[index].row.content.event,
+                bits: rooms[queue].ticketBits(at: place)),
             state: state,
             queue: view)
     }
 
     /// The seconds until the sale opens. Nil if the sale is paused or over.
-    private func untilSale(_ index: EventIndex, from now: WallTime) -> Int64? {
-        let hours = SaleHours(events[index].row)
+    private func untilSale(
+        _ index: EventIndex, from now: WallTime, _ kernel: some WaitingRoomKernel
+    ) -> Int64? {
+        let hours = SaleHours(kernel.events[index].row)
         let opensAt = max(now, hours.opensAt ?? now)
         return hours.areOpen(at: opensAt) ? (opensAt - now).rawValue / 1_000 : nil
     }
@@ -165,19 +171,21 @@ extension QueueView {
 extension Inventory {
     /// Nil if the event has no waiting room.
     package func queue(of id: EventID) -> QueueView? {
-        guard let (place, index) = locate(id) else { return nil }
-        return eventShards[place].pricedQueueView(ofEvent: index)
+        read(live: id) { shard, index, _ in
+            shard.features.waitingRooms.pricedQueueView(ofEvent: index, shard)
+        }
     }
 
     /// The ticket's place, as of the log's clock. Nil if the event has no such ticket.
     package func ticket(_ ticket: TicketID, of id: EventID) -> TicketView? {
         read(id.shard) { shard in
             guard ticket.shard == id.shard, let index = shard.eventIndex(id),
-                let queue = shard.waitingRooms.place(ofEvent: index),
-                let found = shard.waitingRooms.rooms[queue].place(ofTicket: ticket.bits)
+                let queue = shard.features.waitingRooms.position(ofEvent: index),
+                let found = shard.features.waitingRooms.rooms[queue].place(ofTicket: ticket.bits)
             else { return nil }
             let now = shard.clock
-            return shard.ticketView(at: found, ofEvent: index, queue, at: now)
+            return shard.features.waitingRooms.ticketView(
+                at: found, ofEvent: index, queue, at: now, shard)
         }
     }
 
@@ -187,9 +195,10 @@ extension Inventory {
         at now: WallTime, percent: UInt32, by level: FeatureLevel
     ) -> [Command] {
         var due: [Command] = []
-        for place in eventShards.indices where !eventShards[place].waitingRooms.rooms.isEmpty {
-            for queue in eventShards[place].waitingRooms.rooms.indices {
-                let row = eventShards[place].waitingRooms.rooms[queue].row
+        for place in eventShards.indices
+        where !eventShards[place].features.waitingRooms.rooms.isEmpty {
+            for queue in eventShards[place].features.waitingRooms.rooms.indices {
+                let row = eventShards[place].features.waitingRooms.rooms[queue].row
                 let event = eventShards[place].events[EventIndex(number: row.eventNumber)].row
                     .content.event
                 let step = AdmitNext(event: event, limit: row.limit(ofStep: percent))
@@ -203,8 +212,8 @@ extension Inventory {
     /// The totals over all events.
     package var queueCounts: QueueCounts {
         eventShards.indices.reduce(into: QueueCounts()) { counts, place in
-            for queue in eventShards[place].waitingRooms.rooms.indices {
-                let room = eventShards[place].waitingRooms.rooms[queue]
+            for queue in eventShards[place].features.waitingRooms.rooms.indices {
+                let room = eventShards[place].features.waitingRooms.rooms[queue]
                 counts.waiting += room.joinedCount - Int(room.row.serving)
                 counts.admitted += room.admissions.activeCount
                 if room.isDrawPending { counts.pendingDraws += 1 }

@@ -65,23 +65,31 @@ extension Refusal {
     }
 }
 
-extension EventShard {
-    func judge(_ command: WaitingRoomCommand, at now: WallTime) -> Outcome? {
+extension WaitingRooms {
+    func judge(_ command: WaitingRoomCommand, at now: WallTime, _ kernel: some WaitingRoomKernel)
+        -> Outcome?
+    {
         switch command {
-        case .set(let command): decideQueue(command, at: now).answer
-        case .join(let command): decideJoining(command, at: now).answer
-        case .admit(let command): decideAdmission(command, at: now).answer
+        case .set(let command): decideQueue(command, at: now, kernel).answer
+        case .join(let command): decideJoining(command, at: now, kernel).answer
+        case .admit(let command): decideAdmission(command, at: now, kernel).answer
         }
     }
 
-    mutating func apply(_ command: WaitingRoomCommand, at now: WallTime) -> Outcome {
+    mutating func apply(
+        _ command: WaitingRoomCommand, at now: WallTime, _ kernel: inout some WaitingRoomKernel
+    ) -> Outcome {
         switch command {
         case .set(let command):
-            perform(decideQueue(command, at: now)) { $0.performQueue($1, at: now) }
+            perform(decideQueue(command, at: now, kernel)) { $0.performQueue($1, at: now, &kernel) }
         case .join(let command):
-            perform(decideJoining(command, at: now)) { $0.performJoining(command, $1, at: now) }
+            perform(decideJoining(command, at: now, kernel)) {
+                $0.performJoining(command, $1, at: now, &kernel)
+            }
         case .admit(let command):
-            perform(decideAdmission(command, at: now)) { $0.performAdmission($1, at: now) }
+            perform(decideAdmission(command, at: now, kernel)) {
+                $0.performAdmission($1, at: now, &kernel)
+            }
         }
     }
 }

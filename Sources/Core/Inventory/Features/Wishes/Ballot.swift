@@ -29,59 +29,69 @@ package struct Ballot: Sendable {
     }
 }
 
-extension EventShard {
+extension WishLists {
     /// Closes the lobby and draws, if it is time. The hall is recorded with the lobby, so that both
     /// are fixed before the order can be known.
     /// - Parameter wasOff: whether the public could take seats until now.
-    mutating func advanceLot(_ list: WishListIndex, at now: WallTime, wasOff: Bool = false) {
-        let index = wishes.lists[list].eventIndex
-        guard !wishes.lists[list].isDrawn, let before = wishes.lists[list].row.lot else { return }
-        var event = DrawnEvent(events[index], at: now, level)
+    mutating func advanceLot(
+        _ list: WishListIndex, at now: WallTime, wasOff: Bool = false,
+        _ kernel: inout some WishKernel
+    ) {
+        let index = lists[list].eventIndex
+        guard !lists[list].isDrawn, let before = lists[list].row.lot else { return }
+        var event = DrawnEvent(kernel.events[index], at: now, kernel.level)
         if wasOff { event.closingTime = now }
         changeWishes(list) { $0.draw(at: now, of: event, &$1) }
-        guard level.fixesDraws, before.draw.closedAt == nil, before.entries > 0,
-            wishes.lists[list].row.lot?.draw.closedAt != nil, let content = events[index].content
+        guard kernel.level.fixesDraws, before.draw.closedAt == nil, before.entries > 0,
+            lists[list].row.lot?.draw.closedAt != nil, let content = kernel.events[index].content
         else { return }
-        if !wishes.lists[list].isDrawn { noteClosing(of: event, index, at: now) }
-        recordHall(list, content)
+        if !lists[list].isDrawn { event.noteClosing(index, at: now, &kernel) }
+        recordHall(list, content, kernel)
     }
 
     /// The organizer may be faster than the step that closes the lobby, most of all after an
     /// outage.
-    mutating func closeDueLot(ofEvent index: EventIndex, at now: WallTime) {
-        guard level.fixesDraws, let list = wishes.place(ofEvent: index),
-            wishes.lists[list].row.state != .off, wishes.lists[list].wishes.count > 0,
-            wishes.lists[list].row.lot?.draw.closedAt == nil
+    mutating func closeDueLot(
+        ofEvent index: EventIndex, at now: WallTime, _ kernel: inout some WishKernel
+    ) {
+        guard kernel.level.fixesDraws, let list = position(ofEvent: index),
+            lists[list].row.state != .off, lists[list].wishes.count > 0,
+            lists[list].row.lot?.draw.closedAt == nil
         else { return }
-        advanceLot(list, at: now)
+        advanceLot(list, at: now, &kernel)
     }
 
     /// Decides the next ranks of a lot that is lined up.
-    mutating func runBallot(_ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime) {
-        let index = wishes.lists[list].eventIndex
-        guard !budget.isSpent, let lot = wishes.lists[list].row.lot,
-            let content = events[index].content
+    mutating func runBallot(
+        _ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime,
+        _ kernel: inout some WishKernel
+    ) {
+        let index = lists[list].eventIndex
+        guard !budget.isSpent, let lot = lists[list].row.lot,
+            let content = kernel.events[index].content
         else { return }
         guard lot.entries > 0 else { return changeWishes(list) { $0.endBallot(at: now, &$1) } }
-        var ballot = wishes.lists[list].ballot.take() ?? resumeBallot(list, content)
-        var matcher = WishMatcher(sections: [], level)
+        var ballot = lists[list].ballot.take() ?? resumeBallot(list, content, kernel)
+        var matcher = WishMatcher(sections: [], kernel.level)
         var (rank, isInterrupted) = (Int(lot.decidedCount), false)
         while rank < lot.entries, !budget.isSpent {
-            let place = WishIndex(packed: wishes.lists[list].line[rank].place)
-            let pick = wishes.lists[list].wishes[place].pick
+            let place = WishIndex(packed: lists[list].line[rank].place)
+            let pick = lists[list].wishes[place].pick
             budget.pay(.rank)
             if let seats = matcher.choose(for: pick, in: &ballot.hall, &budget) {
                 // The organizer may have blocked seats since the hall was recorded.
                 isInterrupted = seats.contains { seat in
-                    events[index].state(of: seat) != .available
-                        || !level.fixesDraws
+                    kernel.events[index].state(of: seat) != .available
+                        || !kernel.level.fixesDraws
                             && content.price(of: seat, asType: 0)
                                 != ballot.hall.content?.price(of: seat, asType: 0)
                 }
                 if isInterrupted { break }
-                if admit(wish: place, list, &budget, at: now) {
+                if admit(wish: place, list, &budget, at: now, kernel) {
                     for seat in seats { ballot.take(seat) }
-                    offer(seats, to: place, list, &budget, pricedAs: ballot.hall.content, at: now)
+                    offer(
+                        seats, to: place, list, &budget, pricedAs: ballot.hall.content, at: now,
+                        &kernel)
                 } else {
                     changeWishes(list) { $0.update(wish: place, &$1) { $0.wasAbsent = true } }
                     budget.pay(.row)
@@ -89,7 +99,7 @@ extension EventShard {
             }
             rank += 1
         }
-        wishes.lists[list].ballot = ballot
+        lists[list].ballot = ballot
         changeWishes(list) { list, changes in
             list.update(&changes) { $0.lot?.decidedCount = UInt32(rank) }
             if isInterrupted || rank == lot.entries { list.endBallot(at: now, &changes) }
@@ -97,20 +107,24 @@ extension EventShard {
     }
 
     /// The seats that are left according to the rows. Older levels record the hall only now.
-    private mutating func resumeBallot(_ list: WishListIndex, _ content: EventContent) -> Ballot {
-        var ballot = Ballot(wishes.lists[list].hall ?? recordHall(list, content), content.layout)
-        guard wishes.lists[list].row.lot?.decidedCount != 0 else { return ballot }
-        for place in wishes.lists[list].wishes.indices {
-            for seat in wishes.lists[list].wishes[place].won { ballot.take(seat) }
+    private mutating func resumeBallot(
+        _ list: WishListIndex, _ content: EventContent, _ kernel: some WishKernel
+    ) -> Ballot {
+        var ballot = Ballot(lists[list].hall ?? recordHall(list, content, kernel), content.layout)
+        guard lists[list].row.lot?.decidedCount != 0 else { return ballot }
+        for place in lists[list].wishes.indices {
+            for seat in lists[list].wishes[place].won { ballot.take(seat) }
         }
         return ballot
     }
 
     @discardableResult
-    private mutating func recordHall(_ list: WishListIndex, _ content: EventContent) -> HallRow {
-        let states = events[wishes.lists[list].eventIndex].states
+    private mutating func recordHall(
+        _ list: WishListIndex, _ content: EventContent, _ kernel: some WishKernel
+    ) -> HallRow {
+        let states = kernel.events[lists[list].eventIndex].states
         var hall = HallRow(
-            eventNumber: wishes.lists[list].row.eventNumber,
+            eventNumber: lists[list].row.eventNumber,
             free: Array(repeating: 0, count: (states.count + 7) / 8), prices: content.event.prices,
             typePrices: content.ticketTypes.first?.prices ?? [])
         for seat in states.indices where states[seat] == .available {
@@ -186,8 +200,8 @@ extension Inventory {
     package func lines(
         of kind: BallotList, at event: EventID, from first: Int
     ) throws(Refusal) -> (text: [UInt8], next: Int?) {
-        let (shard, list) = try wishList(of: event)
-        guard let lot = eventShards[shard].wishes.lists[list].row.lot,
+        let (all, list, _) = try wishList(of: event)
+        guard let lot = all.lists[list].row.lot,
             (kind == .entries ? lot.draw.closedAt : lot.endedAt) != nil
         else { throw .wishes(.noRecord) }
         let end = Int(kind == .entries ? lot.entries : lot.decidedCount)
@@ -195,8 +209,8 @@ extension Inventory {
         while number < end, number < first + 512, text.count < 64 * 1_024 {
             let place =
                 kind == .entries
-                ? number : Int(eventShards[shard].wishes.lists[list].line[number].place)
-            let wish = eventShards[shard].wishes.lists[list].wishes[WishIndex(position: place)]
+                ? number : Int(all.lists[list].line[number].place)
+            let wish = all.lists[list].wishes[WishIndex(position: place)]
             text += kind == .entries ? wish.entryLine : wish.resultLine
             number += 1
         }
@@ -204,8 +218,8 @@ extension Inventory {
     }
 
     package func ballotHall(of event: EventID) throws(Refusal) -> HallRow {
-        let (shard, list) = try wishList(of: event)
-        guard let hall = eventShards[shard].wishes.lists[list].hall else {
+        let (all, list, _) = try wishList(of: event)
+        guard let hall = all.lists[list].hall else {
             throw .wishes(.noRecord)
         }
         return hall

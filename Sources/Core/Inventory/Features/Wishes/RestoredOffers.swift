@@ -3,26 +3,26 @@ import Primitives
 /// A restore keeps the holds of offers, and with them their seats, prices and ticket types. An
 /// offer may have been paid for or declined after the backup, so it can't be paid until the sale
 /// resumes.
-extension EventShard {
+extension WishLists {
     /// Marks the open offers by their `formerSeats`.
     /// - Returns: their holds.
-    mutating func keepOffers() -> Set<HoldID> {
+    mutating func keepOffers(_ kernel: some WishKernel) -> Set<HoldID> {
         var kept: Set<HoldID> = []
-        for list in wishes.lists.indices {
-            for place in wishes.lists[list].wishes.indices {
-                let wish = wishes.lists[list].wishes[place]
-                guard wish.status == .offered, let slot = holds.place(ofID: wish.hold),
-                    status(ofHold: slot, at: clock) == .held
+        for list in lists.indices {
+            for place in lists[list].wishes.indices {
+                let wish = lists[list].wishes[place]
+                guard wish.status == .offered, let slot = kernel.holds.place(ofID: wish.hold),
+                    kernel.status(ofHold: slot, at: kernel.clock) == .held
                 else { continue }
                 kept.insert(wish.hold)
                 guard wish.formerSeats.isEmpty else { continue }
-                let seats = holds.row(at: slot).seats
+                let seats = kernel.holds.row(at: slot).seats
                 changeWishes(list) { list, changes in
                     list.update(wish: place, &changes) { $0.formerSeats = seats }
                     list.interrupted.append(place)
                 }
             }
-            wishes.lists[list].interrupted.sort()
+            lists[list].interrupted.sort()
         }
         return kept
     }
@@ -30,11 +30,14 @@ extension EventShard {
     /// Removes the marks. Earlier releases let a marked wish wait again, and released its hold.
     /// Such a wish is offered its former seats. If they aren't free, they are being kept for an
     /// order that the backup lacks, so the wish is over.
-    mutating func renewOffers(_ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime) {
-        let index = wishes.lists[list].eventIndex
-        while !budget.isSpent, let place = wishes.lists[list].interrupted.popLast() {
-            let seats = wishes.lists[list].wishes[place].formerSeats
-            let areFree = seats.allSatisfy { events[index].state(of: $0) == .available }
+    mutating func renewOffers(
+        _ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime,
+        _ kernel: inout some WishKernel
+    ) {
+        let index = lists[list].eventIndex
+        while !budget.isSpent, let place = lists[list].interrupted.popLast() {
+            let seats = lists[list].wishes[place].formerSeats
+            let areFree = seats.allSatisfy { kernel.events[index].state(of: $0) == .available }
             changeWishes(list) { list, changes in
                 list.update(wish: place, &changes) { wish in
                     wish.formerSeats = []
@@ -42,19 +45,17 @@ extension EventShard {
                 }
             }
             budget.pay(.row)
-            guard admit(wish: place, list, &budget, at: now) else { continue }
-            offer(seats, to: place, list, &budget, at: now)
+            guard admit(wish: place, list, &budget, at: now, kernel) else { continue }
+            offer(seats, to: place, list, &budget, at: now, &kernel)
         }
     }
-}
 
-extension EventShard {
     /// The wish that was offered this hold, as long as the hold is live.
     func wish(offered hold: HoldRow) -> WishRow? {
-        guard let list = wishes.place(ofEvent: hold.eventIndex),
-            let place = wishes.lists[list].place(ofUser: hold.user)
+        guard let list = position(ofEvent: hold.eventIndex),
+            let place = lists[list].place(ofUser: hold.user)
         else { return nil }
-        let wish = wishes.lists[list].wishes[place]
+        let wish = lists[list].wishes[place]
         return wish.hold == hold.id ? wish : nil
     }
 }
@@ -63,10 +64,12 @@ extension Inventory {
     /// Whether the hold is an offer that a restore has kept, and its sale is paused.
     package func isUncheckedOffer(_ id: HoldID) -> Bool {
         read(id.shard) { shard -> Bool? in
-            guard !shard.wishes.lists.isEmpty, let slot = shard.holdPlace(id) else { return nil }
+            guard !shard.features.wishes.lists.isEmpty, let slot = shard.holdPlace(id) else {
+                return nil
+            }
             let hold = shard.holds.row(at: slot)
             return shard.events[hold.eventIndex].row.terms?.status == .paused
-                && shard.wish(offered: hold)?.formerSeats.isEmpty == false
+                && shard.features.wishes.wish(offered: hold)?.formerSeats.isEmpty == false
         } ?? false
     }
 }

@@ -102,7 +102,7 @@ struct WishMatcher {
         var wanted = pick
         if Mutant.partySplit.isPlanted { wanted.isTogether = false }
         let isHopeless = !pick.isTogether && event.hasTooFew(for: pick, in: rows)
-        let seats = isHopeless ? nil : event.seats(for: wanted, in: rows, allotment: 0, level)
+        let seats = isHopeless ? nil : event.seats(for: wanted, in: rows, pool: 0, level)
         if seats == nil { failed.insert(pick) }
         budget.pay(.choice)
         budget.pay(.section, pick.sections.isEmpty ? layout.sections.count : pick.sections.count)

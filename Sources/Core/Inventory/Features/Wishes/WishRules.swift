@@ -1,45 +1,57 @@
 package import Primitives
 
 /// The rules for organizers' and buyers' commands on wishes.
-extension EventShard {
-    mutating func judge(_ command: WishCommand, at now: WallTime) -> Outcome? {
+extension WishLists {
+    func judge(_ command: WishCommand, at now: WallTime, _ kernel: inout some WishKernel)
+        -> Outcome?
+    {
         switch command {
-        case .set(let command): decideWishSettings(command, at: now).answer
-        case .make(let command): decideWish(command, at: now).answer
-        case .withdraw(let command): decideWithdrawal(command, at: now).answer
+        case .set(let command): decideWishSettings(command, at: now, kernel).answer
+        case .make(let command): decideWish(command, at: now, &kernel).answer
+        case .withdraw(let command): decideWithdrawal(command, at: now, kernel).answer
         }
     }
 
-    mutating func apply(_ command: WishCommand, at now: WallTime) -> Outcome {
+    /// - Returns: the answer, or the hold of a withdrawn offer, which the kernel must release.
+    mutating func apply(_ command: WishCommand, at now: WallTime, _ kernel: inout some WishKernel)
+        -> Decision<HoldSlot>
+    {
         switch command {
         case .set(let command):
-            perform(decideWishSettings(command, at: now)) { $0.performWishSettings($1, at: now) }
+            .answer(
+                perform(decideWishSettings(command, at: now, kernel)) {
+                    $0.performWishSettings($1, at: now, &kernel)
+                })
         case .make(let command):
-            perform(decideWish(command, at: now)) { $0.performWish(command, $1, at: now) }
-        case .withdraw(let command):
-            perform(decideWithdrawal(command, at: now)) { $0.performWithdrawal($1, at: now) }
+            .answer(
+                perform(decideWish(command, at: now, &kernel)) {
+                    $0.performWish(command, $1, at: now, &kernel)
+                })
+        case .withdraw(let command): withdraw(command, at: now, kernel)
         }
     }
 
     /// The position of the event's list.
-    func wishList(of event: EventID) throws(Refusal) -> WishListIndex {
-        guard let index = eventIndex(event) else { throw .notFound(.event) }
-        guard !events[index].isArchived else { throw .eventArchived }
-        guard let list = wishes.place(ofEvent: index) else { throw .wishes(.noList) }
+    func wishList(of event: EventID, _ kernel: some WishKernel) throws(Refusal) -> WishListIndex {
+        guard let index = kernel.eventIndex(event) else { throw .notFound(.event) }
+        guard !kernel.events[index].isArchived else { throw .eventArchived }
+        guard let list = position(ofEvent: index) else { throw .wishes(.noList) }
         return list
     }
 
     // MARK: settings
 
     private func decideWishSettings(
-        _ command: SetWishes, at now: WallTime
+        _ command: SetWishes, at now: WallTime, _ kernel: some WishKernel
     ) -> Decision<WishListRow> {
-        guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
-        guard !events[index].isArchived else { return .refuse(.eventArchived) }
-        let list = wishes.place(ofEvent: index)
-        let before = list.map { wishes.lists[$0].row }
+        guard let index = kernel.eventIndex(command.event) else {
+            return .refuse(.notFound(.event))
+        }
+        guard !kernel.events[index].isArchived else { return .refuse(.eventArchived) }
+        let list = position(ofEvent: index)
+        let before = list.map { lists[$0].row }
         guard let state = command.state ?? before?.state else { return .refuse(.wishes(.noState)) }
-        var row = before ?? WishListRow(eventNumber: events[index].row.number, state: state)
+        var row = before ?? WishListRow(eventNumber: kernel.events[index].row.number, state: state)
         row.state = state
         row.offerSeconds = command.offerSeconds ?? row.offerSeconds
         guard SetWishes.offerLengths ~= row.offerSeconds else {
@@ -47,69 +59,74 @@ extension EventShard {
         }
         do throws(Refusal) {
             try command.setLot(
-                &row.lot, isEmpty: list.map { wishes.lists[$0].wishes.count == 0 } ?? true,
-                isOpening: DrawnEvent(events[index], at: now, level).isOpening)
+                &row.lot, isEmpty: list.map { lists[$0].wishes.count == 0 } ?? true,
+                isOpening: DrawnEvent(kernel.events[index], at: now, kernel.level).isOpening)
         } catch {
             return .refuse(error)
         }
         guard let list, row == before else { return .perform(row) }
-        return .answer(.wishes(.list(view(ofWishes: list))))
+        return .answer(.wishes(.list(view(ofWishes: list, kernel))))
     }
 
-    private mutating func performWishSettings(_ row: WishListRow, at now: WallTime) -> Outcome {
+    private mutating func performWishSettings(
+        _ row: WishListRow, at now: WallTime, _ kernel: inout some WishKernel
+    ) -> Outcome {
         let index = EventIndex(number: row.eventNumber)
-        var list = wishes.place(ofEvent: index)
+        var list = position(ofEvent: index)
         // An empty list starts over, because its lobby may belong to a former lot.
-        if let former = list, wishes.lists[former].wishes.count == 0,
-            wishes.lists[former].row.lot?.secret != row.lot?.secret
-                || wishes.lists[former].row.lot?.draw.closedAt != row.lot?.draw.closedAt
+        if let former = list, lists[former].wishes.count == 0,
+            lists[former].row.lot?.secret != row.lot?.secret
+                || lists[former].row.lot?.draw.closedAt != row.lot?.draw.closedAt
         {
             forgetWishes(ofEvent: index)
             list = nil
         }
         if list == nil {
-            digest &+= row.rowHash
-            journal.changes.features.wishes.note(row)
+            digestChange &+= row.rowHash
+            changes.note(row)
         }
-        let place = list ?? wishes.insert(WishList(row))
-        let wasOff = wishes.lists[place].row.state == .off
+        let place = list ?? insert(WishList(row))
+        let wasOff = lists[place].row.state == .off
         changeWishes(place) { $0.update(&$1) { $0 = row } }
-        advanceLot(place, at: now, wasOff: wasOff)
+        advanceLot(place, at: now, wasOff: wasOff, &kernel)
         // Seats may have come free while the list was off.
-        searchNow(place, at: now)
-        return .wishes(.list(view(ofWishes: place)))
+        searchNow(place, at: now, &kernel)
+        return .wishes(.list(view(ofWishes: place, kernel)))
     }
 
     // MARK: wishing
 
-    private mutating func decideWish(
-        _ command: MakeWish, at now: WallTime
+    private func decideWish(
+        _ command: MakeWish, at now: WallTime, _ kernel: inout some WishKernel
     ) -> Decision<WishListIndex> {
         do throws(Refusal) {
-            let list = try wishList(of: command.event)
-            let index = wishes.lists[list].eventIndex
-            if let status = events[index].endOfWishes(at: now) { throw .saleClosed(status) }
-            if let place = wishes.lists[list].place(ofUser: command.user),
-                isAlive(wishes.lists[list].wishes[place], in: list, at: now),
+            let list = try wishList(of: command.event, kernel)
+            let index = lists[list].eventIndex
+            if let status = kernel.events[index].endOfWishes(at: now) { throw .saleClosed(status) }
+            if let place = lists[list].place(ofUser: command.user),
+                isAlive(lists[list].wishes[place], in: list, at: now, kernel),
                 !Mutant.secondWishTaken.isPlanted
             {
-                let wish = wishes.lists[list].wishes[place]
+                let wish = lists[list].wishes[place]
                 guard wish.pick == command.pick, wish.validUntil == command.validUntil else {
                     throw .wishes(.exists(wish.id))
                 }
-                return .answer(.wishes(.wish(view(ofWish: place, list, at: now), .replayed)))
+                return .answer(
+                    .wishes(.wish(view(ofWish: place, list, at: now, kernel), .replayed)))
             }
-            try checkNew(command, in: list, at: now)
-            if let max = events[index].row.content.maxSeatsPerUser,
-                !isWithinSeatLimit(
+            try checkNew(command, in: list, at: now, kernel)
+            if let max = kernel.events[index].row.content.maxSeatsPerUser,
+                !kernel.isWithinSeatLimit(
                     Int(command.pick.quantity), of: command.user, max, eventIndex: index, at: now)
             {
                 throw .limitExceeded(.seatsPerUser(max: max))
             }
-            if level.boundsWishes, events[index].content?.layout.couldSeat(command.pick) == false {
+            if kernel.level.boundsWishes,
+                kernel.events[index].content?.layout.couldSeat(command.pick) == false
+            {
                 throw .wishes(.neverFits)
             }
-            if jumpsLine(command, list, at: now) { throw .wishes(.needsTurn) }
+            if jumpsLine(command, list, at: now, &kernel) { throw .wishes(.needsTurn) }
             return .perform(list)
         } catch {
             return .refuse(error)
@@ -117,74 +134,84 @@ extension EventShard {
     }
 
     private func checkNew(
-        _ command: MakeWish, in list: WishListIndex, at now: WallTime
+        _ command: MakeWish, in list: WishListIndex, at now: WallTime, _ kernel: some WishKernel
     ) throws(Refusal) {
-        switch wishes.lists[list].row.state {
+        switch lists[list].row.state {
         case .open: break
         case .closed: throw .wishes(.closed)
         case .off: throw .wishes(.noList)
         }
         // The sale was postponed after a draw without entries, so the organizer must renew the lot.
-        if wishes.lists[list].wishes.count == 0, wishes.lists[list].row.lot?.draw.closedAt != nil,
-            !events[wishes.lists[list].eventIndex].isOpening(at: now)
+        if lists[list].wishes.count == 0, lists[list].row.lot?.draw.closedAt != nil,
+            !kernel.events[lists[list].eventIndex].isOpening(at: now)
         {
             throw .wishes(.closed)
         }
         try command.pick.checkQuantity()
-        let sectionCount = events[wishes.lists[list].eventIndex].content?.layout.sections.count
+        let sectionCount = kernel.events[lists[list].eventIndex].content?.layout.sections.count
         guard command.pick.sections.count <= MakeWish.sectionsMax,
             command.pick.sections.allSatisfy({ $0 < sectionCount ?? 0 })
         else { throw .wishes(.outOfRange) }
         if let time = command.validUntil, time <= now { throw .wishes(.validUntilPassed) }
-        guard wishes.lists[list].wishes.count < MakeWish.countMax else { throw .wishes(.full) }
+        guard lists[list].wishes.count < MakeWish.countMax else { throw .wishes(.full) }
     }
 
     /// Whether the wish would get seats that people in a waiting room are queueing for. A lot takes
     /// precedence over the waiting room on purpose.
-    private mutating func jumpsLine(
-        _ wish: MakeWish, _ list: WishListIndex, at now: WallTime
+    private func jumpsLine(
+        _ wish: MakeWish, _ list: WishListIndex, at now: WallTime, _ kernel: inout some WishKernel
     ) -> Bool {
-        let (index, lot) = (wishes.lists[list].eventIndex, wishes.lists[list].row.lot)
+        let (index, lot) = (lists[list].eventIndex, lists[list].row.lot)
         let entersLot =
             lot != nil && lot?.draw.closedAt == nil
-            && !DrawnEvent(events[index], at: now, level).isOpening
-        guard hasLine(atEvent: index), !entersLot, events[index].content != nil else {
+            && !DrawnEvent(kernel.events[index], at: now, kernel.level).isOpening
+        guard kernel.hasLine(atEvent: index), !entersLot, kernel.events[index].content != nil else {
             return false
         }
-        return level.boundsWishes && areBuyersAhead(of: wish.user, atEvent: index, at: now)
-            || hasSeats(for: wish.pick, atEvent: index)
+        return kernel.level.boundsWishes
+            && kernel.areBuyersAhead(of: wish.user, atEvent: index, at: now)
+            || hasSeats(for: wish.pick, atEvent: index, &kernel)
     }
 
-    fileprivate mutating func hasSeats(for pick: SeatPick, atEvent index: EventIndex) -> Bool {
-        guard let rows = events[index].content?.rows(for: pick) else { return false }
-        return events[index].seats(for: pick, in: rows, allotment: 0, level) != nil
+    fileprivate func hasSeats(
+        for pick: SeatPick, atEvent index: EventIndex, _ kernel: inout some WishKernel
+    ) -> Bool {
+        guard let rows = kernel.events[index].content?.rows(for: pick) else { return false }
+        let rules = kernel.level
+        return kernel.findSeats(ofEvent: index) { $0.seats(for: pick, in: rows, pool: 0, rules) }
+            != nil
     }
 
     /// Whether the wish waits, or has seats.
-    private func isAlive(_ wish: WishRow, in list: WishListIndex, at now: WallTime) -> Bool {
+    private func isAlive(
+        _ wish: WishRow, in list: WishListIndex, at now: WallTime, _ kernel: some WishKernel
+    ) -> Bool {
         guard wish.status == .offered else {
-            return wishes.lists[list].waits(wish) && wish.isWaiting(at: now)
+            return lists[list].waits(wish) && wish.isWaiting(at: now)
         }
-        return holds.place(ofID: wish.hold).map { status(ofHold: $0, at: now).isLive } ?? false
+        return kernel.holds.place(ofID: wish.hold).map { kernel.status(ofHold: $0, at: now).isLive }
+            ?? false
     }
 
     /// The first wish after the sale's opening closes the lobby, and stands behind the lot.
     private mutating func performWish(
-        _ command: MakeWish, _ list: WishListIndex, at now: WallTime
+        _ command: MakeWish, _ list: WishListIndex, at now: WallTime,
+        _ kernel: inout some WishKernel
     ) -> Outcome {
-        let (index, place) = (wishes.lists[list].eventIndex, wishes.lists[list].wishes.count)
+        let (index, place) = (lists[list].eventIndex, lists[list].wishes.count)
         var wish = WishRow(
-            eventNumber: events[index].row.number,
+            eventNumber: kernel.events[index].row.number,
             id: WishID(
-                beside: events[index].row.content.event,
+                beside: kernel.events[index].row.content.event,
                 bits: (command.bits >> 32) << 32 | UInt128(place)),
             user: command.user, pick: command.pick, validUntil: command.validUntil)
         wish.holder = command.holder
-        advanceLot(list, at: now)
+        advanceLot(list, at: now, &kernel)
         changeWishes(list) { $0.add(wish, &$1) }
-        beginSearch(list, WishSearch(rank: wishes.lists[list].isLinedUp ? UInt32(place) : 0))
-        searchNow(list, at: now)
-        return .wishes(.wish(view(ofWish: WishIndex(position: place), list, at: now), .first))
+        beginSearch(list, WishSearch(rank: lists[list].isLinedUp ? UInt32(place) : 0))
+        searchNow(list, at: now, &kernel)
+        return .wishes(
+            .wish(view(ofWish: WishIndex(position: place), list, at: now, kernel), .first))
     }
 
     // MARK: withdrawing
@@ -195,17 +222,17 @@ extension EventShard {
     }
 
     private func decideWithdrawal(
-        _ command: WithdrawWish, at now: WallTime
+        _ command: WithdrawWish, at now: WallTime, _ kernel: some WishKernel
     ) -> Decision<Withdrawal> {
         do throws(Refusal) {
-            let list = try wishList(of: command.event)
-            guard let place = wishes.lists[list].place(of: command.wish) else {
+            let list = try wishList(of: command.event, kernel)
+            guard let place = lists[list].place(of: command.wish) else {
                 throw .wishes(.noWish)
             }
-            let wish = wishes.lists[list].wishes[place]
-            guard isAlive(wish, in: list, at: now) else { return .answer(.released) }
+            let wish = lists[list].wishes[place]
+            guard isAlive(wish, in: list, at: now, kernel) else { return .answer(.released) }
             guard wish.status == .offered else { return .perform(.wish(place, list: list)) }
-            return switch decideRelease(of: wish.hold, at: now) {
+            return switch kernel.decideRelease(of: wish.hold, at: now) {
             case .answer(let outcome): .answer(outcome)
             case .perform(let slot): .perform(.offer(slot: slot))
             }
@@ -214,12 +241,15 @@ extension EventShard {
         }
     }
 
-    private mutating func performWithdrawal(_ withdrawal: Withdrawal, at now: WallTime) -> Outcome {
-        switch withdrawal {
-        case .offer(let slot): return performRelease(slot, at: now)
-        case .wish(let place, let list):
+    private mutating func withdraw(
+        _ command: WithdrawWish, at now: WallTime, _ kernel: some WishKernel
+    ) -> Decision<HoldSlot> {
+        switch decideWithdrawal(command, at: now, kernel) {
+        case .answer(let outcome): return .answer(outcome)
+        case .perform(.offer(let slot)): return .perform(slot)
+        case .perform(.wish(let place, let list)):
             changeWishes(list) { $0.update(wish: place, &$1) { $0.status = .withdrawn } }
-            return .released
+            return .answer(.released)
         }
     }
 }
@@ -232,8 +262,8 @@ extension Inventory {
         guard let (place, index) = locate(wish.event) else { return false }
         return eventShards[place].ask(by: level) { shard in
             shard.events[index].servesWishes(at: max(shard.clock, now))
-                && !shard.isBallotPending(atEvent: index)
-                && shard.hasSeats(for: wish.pick, atEvent: index)
+                && !shard.isSaleDelayed(atEvent: index)
+                && shard.with(\.wishes) { $0.hasSeats(for: wish.pick, atEvent: index, &$1) }
         }
     }
 }

@@ -58,47 +58,49 @@ package struct WishOffer: Hashable, Sendable {
     package var expiresAt: WallTime
 }
 
-extension EventShard {
-    func view(ofWishes list: WishListIndex) -> WishListView {
-        let (row, index) = (wishes.lists[list].row, wishes.lists[list].eventIndex)
+extension WishLists {
+    func view(ofWishes list: WishListIndex, _ kernel: some WishKernel) -> WishListView {
+        let (row, index) = (lists[list].row, lists[list].eventIndex)
         var view = WishListView(
-            event: events[index].row.content.event, state: row.state,
-            offerSeconds: row.offerSeconds, count: wishes.lists[list].wishes.count,
-            waitingCount: waitingWishCount(list))
+            event: kernel.events[index].row.content.event, state: row.state,
+            offerSeconds: row.offerSeconds, count: lists[list].wishes.count,
+            waitingCount: waitingWishCount(list, kernel))
         guard let lot = row.lot else { return view }
         view.draw = DrawView(
             commitment: SHA256.digest(lot.secret.bytes),
             secret: lot.drawnAt == nil ? nil : lot.secret, beacon: lot.draw.beacon,
-            entries: wishes.lists[list].lobby.digest.map {
+            entries: lists[list].lobby.digest.map {
                 LobbyView(count: lot.entries, digest: $0, closedAt: lot.draw.closedAt ?? .zero)
             })
-        view.hallDigest = wishes.lists[list].hallDigest
+        view.hallDigest = lists[list].hallDigest
         if lot.drawnAt != nil {
             view.ballot = WishListView.Progress(decided: lot.decidedCount, endedAt: lot.endedAt)
         }
         return view
     }
 
-    fileprivate func waitingWishCount(_ list: WishListIndex) -> Int {
-        let isOver = events[wishes.lists[list].eventIndex].endOfWishes(at: clock) != nil
-        return isOver ? 0 : wishes.lists[list].waitingCount
+    fileprivate func waitingWishCount(_ list: WishListIndex, _ kernel: some WishKernel) -> Int {
+        let isOver = kernel.events[lists[list].eventIndex].endOfWishes(at: kernel.clock) != nil
+        return isOver ? 0 : lists[list].waitingCount
     }
 
-    func view(ofWish place: WishIndex, _ list: WishListIndex, at now: WallTime) -> WishView {
-        let (wish, index) = (wishes.lists[list].wishes[place], wishes.lists[list].eventIndex)
-        guard let content = events[index].content else {
+    func view(
+        ofWish place: WishIndex, _ list: WishListIndex, at now: WallTime, _ kernel: some WishKernel
+    ) -> WishView {
+        let (wish, index) = (lists[list].wishes[place], lists[list].eventIndex)
+        guard let content = kernel.events[index].content else {
             invariantFailure("INV-42: a wish for event \(wish.eventNumber) without its layout")
         }
-        let rank = wishes.lists[list].rank(of: place)
+        let rank = lists[list].rank(of: place)
         let state: WishView.State =
             switch wish.status {
             case .waiting where !wish.isWaiting(at: now), .expired: .over(.expired)
             case .waiting
-            where events[index].endOfWishes(at: now) != nil || !wishes.lists[list].waits(wish):
+            where kernel.events[index].endOfWishes(at: now) != nil || !lists[list].waits(wish):
                 .over(.saleOver)
             case .waiting:
-                .waiting(position: rank.map { wishes.lists[list].waitingCount(before: $0) + 1 })
-            case .offered: state(ofOffer: wish.hold, at: now)
+                .waiting(position: rank.map { lists[list].waitingCount(before: $0) + 1 })
+            case .offered: state(ofOffer: wish.hold, at: now, kernel)
             case .withdrawn: .over(.withdrawn)
             case .overLimit: .over(.overLimit)
             }
@@ -108,12 +110,14 @@ extension EventShard {
             holder: wish.holder)
     }
 
-    private func state(ofOffer id: HoldID, at now: WallTime) -> WishView.State {
-        guard let place = holds.place(ofID: id) else { return .over(.offerEnded) }
-        let hold = holds.row(at: place)
+    private func state(ofOffer id: HoldID, at now: WallTime, _ kernel: some WishKernel)
+        -> WishView.State
+    {
+        guard let place = kernel.holds.place(ofID: id) else { return .over(.offerEnded) }
+        let hold = kernel.holds.row(at: place)
         let offer = WishOffer(hold: id, seats: hold.seats, expiresAt: hold.expiresAt)
-        if let order = hold.orderIndex, orders[order].row.confirmedAt != nil {
-            return .served(offer, orders[order].row.id)
+        if let order = hold.orderIndex, kernel.orders[order].row.confirmedAt != nil {
+            return .served(offer, kernel.orders[order].row.id)
         }
         return hold.status(at: now).isLive ? .offered(offer) : .over(.offerEnded)
     }
@@ -122,9 +126,9 @@ extension EventShard {
     /// the offer's end as `refunded`.
     mutating func noteOffer(
         ofEvent index: EventIndex, toWish place: WishIndex, seats: [SeatIndex], until end: WallTime,
-        at now: WallTime
+        at now: WallTime, _ kernel: inout some WishKernel
     ) {
-        noteChange(
+        kernel.noteChange(
             ofEvent: index, .wishOffered, seats: seats,
             numbers: (Int64(place.position), end.rawValue), at: now)
     }
@@ -132,10 +136,10 @@ extension EventShard {
     /// Nil once the event is archived.
     func offer(in row: FeedRow) -> FeedChange.Offer? {
         let event = EventIndex(number: UInt32(clamping: row.subjectNumber))
-        guard let list = wishes.place(ofEvent: event),
-            0..<wishes.lists[list].wishes.count ~= Int(row.amount)
+        guard let list = position(ofEvent: event),
+            0..<lists[list].wishes.count ~= Int(row.amount)
         else { return nil }
-        let wish = wishes.lists[list].wishes[WishIndex(position: Int(row.amount))]
+        let wish = lists[list].wishes[WishIndex(position: Int(row.amount))]
         let offer = WishOffer(hold: wish.hold, seats: row.seats, expiresAt: WallTime(row.refunded))
         return FeedChange.Offer(wish: wish.id, user: wish.user, offer: offer, holder: wish.holder)
     }
@@ -151,36 +155,39 @@ extension FeedChange {
 }
 
 extension Inventory {
-    func wishList(of event: EventID) throws(Refusal) -> (shard: Int, list: WishListIndex) {
-        guard let shard = place(event.shard) else { throw .notFound(.event) }
-        return (shard, try eventShards[shard].wishList(of: event))
+    func wishList(
+        of event: EventID
+    ) throws(Refusal) -> (all: WishLists, list: WishListIndex, kernel: some WishKernel) {
+        guard let place = place(event.shard) else { throw .notFound(.event) }
+        let shard = eventShards[place]
+        return (shard.features.wishes, try shard.features.wishes.wishList(of: event, shard), shard)
     }
 
     package func wishes(of event: EventID) throws(Refusal) -> WishListView {
-        let (shard, list) = try wishList(of: event)
-        return eventShards[shard].view(ofWishes: list)
+        let (all, list, kernel) = try wishList(of: event)
+        return all.view(ofWishes: list, kernel)
     }
 
     /// The wish as of the log's clock.
     package func wish(_ id: WishID, of event: EventID) throws(Refusal) -> WishView {
-        let (shard, list) = try wishList(of: event)
-        guard let place = eventShards[shard].wishes.lists[list].place(of: id) else {
+        let (all, list, kernel) = try wishList(of: event)
+        guard let place = all.lists[list].place(of: id) else {
             throw .wishes(.noWish)
         }
-        return eventShards[shard].view(ofWish: place, list, at: eventShards[shard].clock)
+        return all.view(ofWish: place, list, at: kernel.clock, kernel)
     }
 
     /// The wishes that wait or have an offer, among the next few in order of arrival.
     package func openWishes(
         of event: EventID, skipping skipped: Int
     ) throws(Refusal) -> (wishes: [WishView], next: Int?) {
-        let (shard, list) = try wishList(of: event)
+        let (all, list, kernel) = try wishList(of: event)
         let wishesPerPageMax = 200
-        let rest = (0..<eventShards[shard].wishes.lists[list].wishes.count).dropFirst(skipped)
+        let rest = (0..<all.lists[list].wishes.count).dropFirst(skipped)
         var found: [WishView] = []
         for position in rest.prefix(wishesPerPageMax) {
-            let wish = eventShards[shard].view(
-                ofWish: WishIndex(position: position), list, at: eventShards[shard].clock)
+            let wish = all.view(
+                ofWish: WishIndex(position: position), list, at: kernel.clock, kernel)
             switch wish.state {
             case .waiting, .offered: found.append(wish)
             case .served, .over: break
@@ -192,9 +199,10 @@ extension Inventory {
     /// Over all events: the wishes that wait, and the lots that wait for their public value.
     package var wishCounts: (waiting: Int, pendingDraws: Int) {
         eventShards.indices.reduce(into: (0, 0)) { counts, shard in
-            for list in eventShards[shard].wishes.lists.indices {
-                let lot = eventShards[shard].wishes.lists[list].row.lot
-                counts.0 += eventShards[shard].waitingWishCount(list)
+            let all = eventShards[shard].features.wishes
+            for list in all.lists.indices {
+                let lot = all.lists[list].row.lot
+                counts.0 += all.waitingWishCount(list, eventShards[shard])
                 if lot?.draw.closedAt != nil, lot?.drawnAt == nil { counts.1 += 1 }
             }
         }

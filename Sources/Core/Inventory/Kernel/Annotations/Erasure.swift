@@ -25,7 +25,7 @@ extension EventShard {
             found.append(number)
             if found.count == ErasePersonalData.holdsMax { break }
         }
-        return found.isEmpty && wishLists(naming: command).isEmpty
+        return found.isEmpty && !hasPersonalData(inFeatures: command)
             ? .answer(.done) : .perform(found)
     }
 
@@ -50,18 +50,8 @@ extension EventShard {
                 if !row.annotations.arePersonal { row.subjects = nil }
             }
         }
-        for list in wishLists(naming: command) {
-            changeWishes(list) { $0.eraseHolders(of: command.user, &$1) }
-        }
+        erasePersonalData(inFeatures: command)
         return .done
-    }
-
-    private func wishLists(naming command: ErasePersonalData) -> [WishListIndex] {
-        wishes.lists.indices.filter { list in
-            wishes.lists[list].named[command.user].contains { _ in true }
-                && Owner.isVisible(
-                    owner(ofEvent: wishes.lists[list].eventIndex), to: command.organization)
-        }
     }
 
     /// Keeps `personalHolds` up to date.

@@ -104,9 +104,7 @@ extension EventShard {
 
     /// The newest orders are removed first, and the event together with its last order.
     mutating func purgeOrders(ofEvent index: EventIndex, atMost limit: UInt32) {
-        // A certificate must not be read or issued while some of its orders are gone.
-        // A forgotten event can't be found anyway, and its row must not be written again.
-        if !events[index].row.isForgotten { updateRecord(ofEvent: index) { $0 = nil } }
+        preparePurge(ofEvent: index)
         invariant(events[index].unlistedOrderCount == 0, "event \(index.number) is purged unlisted")
         let newest = events[index].orders.suffix(Int(limit))
         events[index].orders.removeLast(newest.count)
@@ -157,6 +155,7 @@ extension EventShard {
         if !event.row.isForgotten { removeFromLists(event: index) }
         _ = forgottenEvents.remove(index)
         shelf.events[event.row.number] = nil
+        forgetCancellation(ofEvent: index)
         forgetPurged(event: index)
         events.remove(at: index)
     }

@@ -68,15 +68,13 @@ extension EventShard {
         var (history, row, hasBeginning) = (DateHistory(), present, false)
         (row.content.startsAt, row.content.endsAt) = (.zero, nil)
         (row.terms, row.scheduledCancellation) = (nil, nil)
-        for entry in eventLogs[present.number]?.rows ?? []
-        where entry.action == .eventCreated || entry.action == .eventChanged {
-            guard case .shard(_, let command)? = entry.decodedCommand else { continue }
+        for (command, time) in recordedChanges(ofEvent: index) {
             if case .createEvent(let content) = command {
                 (row.content, hasBeginning) = (content, true)
             } else if case .amendEvent(let change) = command {
                 let before = row
                 change.apply(to: &row, lastHold: 0)
-                history = history.noting(row, after: before, at: entry.at)
+                history = history.noting(row, after: before, at: time)
             }
         }
         let isPauseKnown = hasBeginning && row.isPaused

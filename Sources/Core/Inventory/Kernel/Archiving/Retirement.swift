@@ -82,7 +82,7 @@ extension EventShard {
             guard now - agedFrom >= ages.archiveAge else { return true }
             guard awaitsDate, now - agedFrom < ages.purgeAge else { return false }
             // Cancelling or exchanging the last order also ends the wait for a date.
-            let lastChange = eventLogs[row.number]?.rows.last?.at ?? .zero
+            let lastChange = lastRecordedChange(ofEvent: index) ?? .zero
             return events[index].counts.booked > 0
                 || EndedPause(at: lastChange, agedFrom: agedFrom)
                     .keepsShow(archivedAfter: ages.archiveAge, at: now)
@@ -92,8 +92,8 @@ extension EventShard {
             awaitsDate || row.endedPause?.hasKeptShow(archivedAfter: ages.archiveAge) == true
         if hasWaited, now - archivedAt < EndedPause.grace { return true }
         // A payout that the event has waited for must stay in the ledger until it can be booked.
-        if let payout = eventLogs[row.number]?.rows.last(where: { $0.action == .refundPaidOut }),
-            now - payout.at < min(EndedPause.grace, ages.purgeAge)
+        if let payout = lastRecordedPayout(ofEvent: index),
+            now - payout < min(EndedPause.grace, ages.purgeAge)
         {
             return true
         }

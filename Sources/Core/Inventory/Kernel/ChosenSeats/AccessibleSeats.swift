@@ -5,13 +5,13 @@ extension EventState {
     /// that is at least one and as many as possible. If there are none and the seats may be apart,
     /// returns the first free accessible seats, and the ordinary seats closest to the first one.
     mutating func accessibleSeats(
-        _ pick: SeatPick, in rows: [Range<Int>], for allotment: UInt8, _ layout: Layout
+        _ pick: SeatPick, in rows: [Range<Int>], for pool: UInt8, _ layout: Layout
     ) -> [SeatIndex]? {
         let (count, wanted) = (Int(pick.quantity), Int(pick.accessibleCount ?? pick.quantity))
         let accepted = (pick.accessibleCount == nil ? 1 : wanted)...wanted
         var best: (accessible: Int, first: Int)?
         for row in layout.accessibleRows where rows.have(row) {
-            if let found = neighbours(count, with: accepted, inRow: row, for: allotment, layout),
+            if let found = neighbours(count, with: accepted, inRow: row, for: pool, layout),
                 found.accessible > best?.accessible ?? 0
             {
                 best = found
@@ -20,15 +20,15 @@ extension EventState {
         }
         if let first = best?.first { return (first..<first + count).map { SeatIndex(UInt32($0)) } }
         guard !pick.isTogether else { return nil }
-        let seats = Array(freeAccessibleSeats(in: rows, for: allotment, layout).prefix(wanted))
+        let seats = Array(freeAccessibleSeats(in: rows, for: pool, layout).prefix(wanted))
         guard seats.count == wanted else { return nil }
         guard count > wanted else { return seats }
-        let place = placeOfVacancies(for: allotment)
+        let place = placeOfVacancies(for: pool)
         return vacancies[place].closest(count - wanted, to: seats[0], in: rows).map { seats + $0 }
     }
 
     /// In the layout's order.
-    func freeAccessibleSeats(in rows: [Range<Int>], for allotment: UInt8, _ layout: Layout)
+    func freeAccessibleSeats(in rows: [Range<Int>], for pool: UInt8, _ layout: Layout)
         -> some Sequence<SeatIndex>
     {
         layout.accessibleRows.lazy.filter { rows.have($0) }
@@ -36,20 +36,20 @@ extension EventState {
                 layout.seats(ofRow: row).lazy.filter { layout.isAccessible($0, inRow: row) }
             }
             .map { SeatIndex(UInt32($0)) }
-            .filter { isFree($0, for: allotment) }
+            .filter { isFree($0, for: pool) }
     }
 
     /// Finds the `count` adjacent free seats in the row that include the most accessible seats,
     /// within the accepted numbers.
     private func neighbours(
-        _ count: Int, with accepted: ClosedRange<Int>, inRow row: Int, for allotment: UInt8,
+        _ count: Int, with accepted: ClosedRange<Int>, inRow row: Int, for pool: UInt8,
         _ layout: Layout
     ) -> (accessible: Int, first: Int)? {
         var best: (accessible: Int, first: Int)?
         var first = layout.seats(ofRow: row).lowerBound
         var accessible = 0
         for seat in layout.seats(ofRow: row) {
-            let isFree = isFree(SeatIndex(UInt32(seat)), for: allotment)
+            let isFree = isFree(SeatIndex(UInt32(seat)), for: pool)
             let isAfterAisle = layout.aisle(inRow: row, after: seat - 1, before: seat + 1) == seat
             if !isFree || isAfterAisle && seat > first {
                 (first, accessible) = (isFree ? seat : seat + 1, 0)
@@ -91,17 +91,17 @@ extension EventState {
     private mutating func note(
         _ seats: Range<Int>, ofRow row: Int, inVacancies place: Int, _ layout: Layout
     ) {
-        let (allotment, all) = (vacancies[place].allotment, layout.seats(ofRow: row))
+        let (pool, all) = (vacancies[place].pool, layout.seats(ofRow: row))
         for seat in seats {
             func accompanies(_ other: Int) -> Bool {
                 let (left, right) = (min(seat, other), max(seat, other))
                 return all.contains(other) && layout.isAccessible(other, inRow: row)
-                    && isFree(SeatIndex(UInt32(other)), for: allotment)
+                    && isFree(SeatIndex(UInt32(other)), for: pool)
                     && layout.aisle(inRow: row, after: left, before: right + 1) > right
             }
             let index = SeatIndex(UInt32(seat))
             let isOpen =
-                isFree(index, for: allotment) && !accompanies(seat - 1) && !accompanies(seat + 1)
+                isFree(index, for: pool) && !accompanies(seat - 1) && !accompanies(seat + 1)
             vacancies[place].set(index, isFree: isOpen)
         }
     }

@@ -9,7 +9,7 @@ extension EventShard {
         for command: HoldSeats, _ plan: inout HoldPlan
     ) throws(Refusal) -> Bool {
         guard let pick = command.options?.pick else { return false }
-        switch choose(pick, for: plan.allotment, ofEvent: plan.eventIndex) {
+        switch choose(pick, for: plan.pool, ofEvent: plan.eventIndex) {
         case .seats(let seats):
             plan.details = HoldDetails(user: command.user, key: command.key, seats: seats)
         case .tooFew(let available): throw .tooFewSeats(available: available)
@@ -23,20 +23,20 @@ extension EventShard {
         case tooFew(available: Int)
     }
 
-    /// - Parameter allotment: the allotment to choose from, or 0 for seats that anybody may hold.
+    /// - Parameter pool: the pool to choose from, or 0 for seats that anybody may hold.
     private mutating func choose(
-        _ pick: SeatPick, for allotment: UInt8, ofEvent index: EventIndex
+        _ pick: SeatPick, for pool: UInt8, ofEvent index: EventIndex
     ) -> Choice {
         guard let content = events[index].content else { return .tooFew(available: 0) }
         let rows = content.rows(for: pick)
-        if let seats = events[index].seats(for: pick, in: rows, allotment: allotment, level) {
+        if let seats = events[index].seats(for: pick, in: rows, pool: pool, level) {
             return .seats(seats)
         }
         if pick.needsAccessible {
-            let free = events[index].freeAccessibleSeats(in: rows, for: allotment, content.layout)
+            let free = events[index].freeAccessibleSeats(in: rows, for: pool, content.layout)
             return .tooFew(available: free.reduce(0) { count, _ in count + 1 })
         }
-        let place = events[index].placeOfVacancies(for: allotment)
+        let place = events[index].placeOfVacancies(for: pool)
         return .tooFew(available: events[index].vacancies[place].freeCount(in: rows))
     }
 
@@ -75,39 +75,39 @@ extension SeatPick {
 extension EventState {
     /// The best free seats for the pick among these rows.
     mutating func seats(
-        for pick: SeatPick, in rows: [Range<Int>], allotment: UInt8, _ level: FeatureLevel
+        for pick: SeatPick, in rows: [Range<Int>], pool: UInt8, _ level: FeatureLevel
     ) -> [SeatIndex]? {
         guard let layout = content?.layout else { return nil }
-        if pick.needsAccessible { return accessibleSeats(pick, in: rows, for: allotment, layout) }
+        if pick.needsAccessible { return accessibleSeats(pick, in: rows, for: pool, layout) }
         if !layout.accessibleRows.isEmpty, level.sparesCompanionSeats {
-            let place = placeOfVacancies(for: allotment, sparingCompanions: true)
+            let place = placeOfVacancies(for: pool, sparingCompanions: true)
             if let seats = vacancies[place].seats(for: pick, in: rows) { return seats }
         }
-        let place = placeOfVacancies(for: allotment)
+        let place = placeOfVacancies(for: pool)
         return vacancies[place].seats(for: pick, in: rows)
     }
 
-    mutating func placeOfVacancies(for allotment: UInt8, sparingCompanions: Bool = false) -> Int {
+    mutating func placeOfVacancies(for pool: UInt8, sparingCompanions: Bool = false) -> Int {
         let place = vacancies.firstIndex {
-            $0.allotment == allotment && $0.sparesCompanions == sparingCompanions
+            $0.pool == pool && $0.sparesCompanions == sparingCompanions
         }
         if let place { return place }
         guard let layout = content?.layout else {
             invariantFailure("INV-42: seats of event \(row.number) are chosen without its layout")
         }
         vacancies.append(
-            Vacancies(of: layout, for: allotment, states, allotments: allotments.numbers))
+            Vacancies(of: layout, for: pool, states, pools: pools.numbers))
         if sparingCompanions { spareCompanions(inVacancies: vacancies.count - 1, layout) }
         return vacancies.count - 1
     }
 
-    /// Called when a seat's state or allotment changes, which may change who can hold it.
+    /// Called when a seat's state or pool changes, which may change who can hold it.
     mutating func noteVacancy(of seat: SeatIndex) {
         for place in vacancies.indices {
             if vacancies[place].sparesCompanions {
                 noteCompanions(around: seat, inVacancies: place)
             } else {
-                vacancies[place].set(seat, isFree: isFree(seat, for: vacancies[place].allotment))
+                vacancies[place].set(seat, isFree: isFree(seat, for: vacancies[place].pool))
             }
         }
     }

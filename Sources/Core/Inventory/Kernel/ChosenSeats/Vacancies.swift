@@ -12,8 +12,8 @@ struct Vacancies: Sendable {
         var isChanged = true
     }
 
-    /// The allotment that the seats are reserved for, or 0 for seats that anybody may hold.
-    let allotment: UInt8
+    /// The pool that the seats are reserved for, or 0 for seats that anybody may hold.
+    let pool: UInt8
     /// Whether seats beside a free accessible seat count as taken.
     var sparesCompanions = false
     private let layout: Layout
@@ -32,12 +32,12 @@ struct Vacancies: Sendable {
     /// judged first and then applied.
     private var nearestBefore: (count: Int, ranges: [Range<Int>], seats: [SeatIndex]?)?
 
-    /// - Parameter allotments: each seat's allotment number. Empty if all seats are for everybody.
-    init(of layout: Layout, for allotment: UInt8, _ states: [SeatState], allotments: [UInt8]) {
-        self.allotment = allotment
+    /// - Parameter pools: each seat's pool number. Empty if all seats are for everybody.
+    init(of layout: Layout, for pool: UInt8, _ states: [SeatState], pools: [UInt8]) {
+        self.pool = pool
         self.layout = layout
         free = Self.bits(
-            ofSeats: states, in: allotment == 0 ? .available : .blocked, allotment, allotments)
+            ofSeats: states, in: pool == 0 ? .available : .blocked, pool, pools)
         accessible =
             layout.accessibleRows.isEmpty ? [] : Array(repeating: 0, count: free.count)
         rows = layout.rows.map { Row(first: $0.start) }
@@ -57,17 +57,17 @@ struct Vacancies: Sendable {
         }
     }
 
-    /// A bit for each seat, set if the seat is in this state and this allotment. A million seats
+    /// A bit for each seat, set if the seat is in this state and this pool. A million seats
     /// take at most a millisecond.
     private static func bits(
-        ofSeats states: [SeatState], in wanted: SeatState, _ allotment: UInt8, _ allotments: [UInt8]
+        ofSeats states: [SeatState], in wanted: SeatState, _ pool: UInt8, _ pools: [UInt8]
     ) -> [UInt64] {
         var words = [UInt64](repeating: 0, count: states.count / 64 + 1)
-        if allotment > 0, allotments.isEmpty { return words }
+        if pool > 0, pools.isEmpty { return words }
         for word in words.indices {
             var bits: UInt64 = 0
             for seat in word * 64..<min(word * 64 + 64, states.count)
-            where states[seat] == wanted && (allotments.isEmpty || allotments[seat] == allotment) {
+            where states[seat] == wanted && (pools.isEmpty || pools[seat] == pool) {
                 bits |= 1 << UInt64(seat & 63)
             }
             words[word] = bits

@@ -41,7 +41,7 @@ extension EventShard {
         updateOrder(former) { $0.changeTerms { $0.refundedElsewhere -= rebate } }
         updateOrder(order) { $0.changeTerms { $0.refundedElsewhere += rebate } }
         book(order, at: now)
-        recordReissue(order, of: former)
+        noteReissue(order, of: former)
         return order
     }
 
@@ -64,7 +64,7 @@ extension EventShard {
         let key = KeyHash.of(.hold, eventNumber: row.eventNumber, command.user, command.key)
         let plan = HoldPlan(
             eventIndex: event, keyHash: key, ttl: .zero, details: command.details, terms: terms)
-        _ = performHold(command, plan, at: now, isRequested: true)
+        _ = performHold(command, plan, at: now)
         let former = holdTerms[forRules: row.holdNumber]
         updateTerms(ofHold: holds.lastNumber) { terms in
             terms.firstIssue = former?.firstIssue ?? row.number

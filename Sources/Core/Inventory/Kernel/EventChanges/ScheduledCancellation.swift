@@ -83,7 +83,7 @@ extension EventShard {
         var change = AmendEvent(event: events[next.event].row.content.event)
         change.status = .cancelled
         endSchedule(ofEvent: next.event, as: .cancelled, at: now)
-        log(.eventChanged, .amendEvent(change), of: change.event, at: now)
+        noteScheduled(change, at: now)
     }
 
     /// - Parameter status: nil to leave the event paused or ended.

@@ -143,11 +143,11 @@ extension EventShard {
         updateOrder(order) { $0.changeTerms { $0.credits = credits } }
         for seat in holds[slot].row.seats where terms.exchangedSeats.contains(seat) {
             setSeat(seat, ofEvent: event, to: .booked, claim: slot)
-            passCheckIns(of: seat, from: former, to: order)
+            noteKept(seat, from: former, to: order)
         }
         takeSeats(
             terms.exchangedSeats, worth: share, fromOrder: former, for: .exchanged(order), at: now)
-        logExchange(of: terms.exchangedSeats, ofOrder: former, for: order, at: now)
+        noteExchange(of: terms.exchangedSeats, ofOrder: former, for: order, at: now)
     }
 
     /// Removes seats from an order. An order that loses its last seat is cancelled.

@@ -66,8 +66,7 @@ extension EventShard {
         if row.status == .pending {
             note(.orderReserved, ofOrder: index, at: now)
         } else if let new = change?.holder?.email, email?.hasSameUTF8(as: new) != true {
-            noteAddress(ofOrder: index)
-            if row.origin.resentAt != nil { updateOrder(index) { $0.origin.resentAt = nil } }
+            noteNewAddress(ofOrder: index)
             noteNewTickets(ofOrder: index, at: now)
         } else {
             note(.orderChanged, ofOrder: index, at: now)

@@ -91,7 +91,7 @@ extension EventShard {
             moves.insert(move, at: finished)
         }
         takeSeats(seats, worth: share, fromOrder: index, for: .moved(finished), at: now)
-        logMove(orders[index].row.moves[finished], ofOrder: index, at: now)
+        noteMove(orders[index].row.moves[finished], ofOrder: index, at: now)
         endImpossibleExchanges(ofOrder: index, at: now)
     }
 

@@ -88,6 +88,12 @@ extension EventShard {
                 amount: numbers.0, refunded: numbers.1))
     }
 
+    /// The order has lost seats, or has another address.
+    mutating func noteNewTickets(ofOrder index: OrderIndex, at now: WallTime) {
+        let mark = level.marksChangedTickets ? ExchangeMark.ticketsChanged : 0
+        note(.orderChanged, ofOrder: index, subject: mark, at: now)
+    }
+
     private mutating func tell(_ change: FeedRow) {
         keep(change)
         digest &+= RowHash.feed(change)

@@ -44,7 +44,7 @@ extension Inventory {
                 refunds: refunds(countedBy: order.id, settledToo: true).sorted().flatMap {
                     history(ofRefund: $0, in: shard.id, at: shard.refunds[$0].row.createdAt)
                 }, seller: shard.onlySeller(ofOrder: index),
-                admitted: shard.admittedSeats(ofOrder: index))
+                admitted: shard.usedSeats(ofOrder: index))
         }
         return order
     }

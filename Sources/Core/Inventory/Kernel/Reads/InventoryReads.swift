@@ -28,6 +28,18 @@ extension Inventory {
         }
     }
 
+    /// The same for an event. Nil unless the event is live.
+    func read<Result>(
+        live id: EventID, _ body: (EventShard, EventIndex, Layout) -> Result?
+    ) -> Result? {
+        read(id.shard) { shard in
+            guard let index = shard.eventIndex(id), !shard.events[index].isArchived,
+                let layout = shard.events[index].content?.layout
+            else { return nil }
+            return body(shard, index, layout)
+        }
+    }
+
     /// The event, once its venue is known here.
     package func event(_ id: EventID) -> EventView? {
         read(id.shard) { shard in shard.eventIndex(id).flatMap { shard.view(ofEvent: $0) } }

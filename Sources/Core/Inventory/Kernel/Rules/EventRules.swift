@@ -29,7 +29,7 @@ extension EventShard {
             seatCount: UInt32(layout.seatCount), createdAt: now, revision: .zero)
         if command.prices.haveRows(of: layout) { row.terms = EventTerms(revision: .zero) }
         row.takeInitialTerms()
-        row.record = SaleRecord(ofNew: command, at: now, level)
+        prepareCreation(of: &row, at: now)
         let index = events.endIndex
         eventsByID.insert(command.event.bits, at: index)
         let event = EventState(row: row, layout: layout)
@@ -45,8 +45,8 @@ extension EventShard {
     struct BlockPlan {
         var eventIndex: EventIndex
         var state: SeatState
-        /// The allotment that the seats are kept for; 0 for none.
-        var allotment: UInt8
+        /// The pool that the seats are kept for; 0 for none.
+        var pool: UInt8
     }
 
     func decideBlocking(_ command: SetBlocked, at now: WallTime) -> Decision<BlockPlan> {
@@ -54,9 +54,9 @@ extension EventShard {
             return .refuse(.notFound(.event))
         }
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
-        let allotment: UInt8
+        let pool: UInt8
         do throws(Refusal) {
-            allotment = try self.allotment(named: command.allotment, ofEvent: index)
+            pool = try self.pool(namedBy: command, ofEvent: index)
         } catch {
             return .refuse(error)
         }
@@ -68,7 +68,7 @@ extension EventShard {
             }
             let conflict = conflict(at: seat, ofEvent: index, at: now)
             if conflict != command.target.sameState
-                || events[index].allotments.number(of: seat) != allotment
+                || events[index].pools.number(of: seat) != pool
             {
                 changesNothing = false
             }
@@ -83,7 +83,7 @@ extension EventShard {
             return .answer(.blocked(event: command.event, revision: view.revision))
         }
         return .perform(
-            BlockPlan(eventIndex: index, state: command.target.seatState, allotment: allotment))
+            BlockPlan(eventIndex: index, state: command.target.seatState, pool: pool))
     }
 
     mutating func performBlocking(_ command: SetBlocked, _ plan: BlockPlan, at now: WallTime)
@@ -96,18 +96,23 @@ extension EventShard {
 
     mutating func changeSeats(_ command: SetBlocked, _ plan: BlockPlan, at now: WallTime) {
         let index = plan.eventIndex
-        makeAllotment(plan.allotment, for: command, ofEvent: index)
+        var moved: [(seat: SeatIndex, from: UInt8)] = []
         var count = 0
         for seat in command.seats
         where conflict(at: seat, ofEvent: index, at: now) != command.target.sameState
-            || events[index].allotments.number(of: seat) != plan.allotment
+            || events[index].pools.number(of: seat) != plan.pool
         {
             freeLapsed(seat, ofEvent: index, at: now)
             if events[index].state(of: seat) != plan.state { count += 1 }
-            allot(seat, ofEvent: index, to: plan.allotment)
+            let former = events[index].pools.number(of: seat)
+            if former != plan.pool {
+                move(seat, ofEvent: index, toPool: plan.pool)
+                moved.append((seat, former))
+            }
             setSeat(seat, ofEvent: index, to: plan.state, claim: nil)
         }
-        recordBlocking(of: count, as: command.target, ofEvent: index)
+        noteMoved(moved, toPool: plan.pool, by: command, ofEvent: index)
+        noteBlocking(of: count, as: command.target, ofEvent: index)
         advanceRevisions()
     }
 }

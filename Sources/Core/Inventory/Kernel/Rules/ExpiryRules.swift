@@ -1,8 +1,15 @@
 import Primitives
 
-/// Changes that happen with time alone. The log determines the time, and how long ended holds are
-/// remembered. Outcomes depend on whether a key is still known, so nodes must not use their own
-/// settings.
+/// Changes that happen with time alone: holds expire, payments pass their deadlines, and ended
+/// holds are forgotten.
+///
+/// Nodes' clocks differ, so no node ends a hold by its own. The leader asks `nextDue`, and proposes
+/// an `ExpireDue` step. The step names no hold. Each node ends what is due at the entry's stamp, so
+/// a step that comes late or twice does no harm. A step has a budget, because a million holds may
+/// expire together, and the node's thread must still send its heartbeats.
+///
+/// The step also says how long ended holds are remembered. Outcomes depend on whether a key is
+/// still known, so nodes must not use their own settings.
 extension EventShard {
     /// Sets a hold's timer. Holds with a payment have none, because a late success must still find
     /// them.
@@ -79,8 +86,9 @@ extension EventShard {
         if level.forgetsTokens, !spentTokens.numbers.isEmpty { return .zero }
         if step.purges(at: level), unreferencedEvent != nil { return .zero }
         let forgetting = holds.oldestEnd.map { $0 + step.replayWindow }
-        return [nextTimer(), nextWorkDue(), forgetting, feed.nextDue(for: step)].compactMap(\.self)
-            .min()
+        let cancelling = hasCancellations() ? .zero : nextCancellation?.at
+        return [nextTimer(), cancelling, nextWorkDue(), forgetting, feed.nextDue(for: step)]
+            .compactMap(\.self).min()
     }
 
     mutating func expireDue(_ step: ExpireDue, at now: WallTime) -> Outcome {
@@ -99,7 +107,9 @@ extension EventShard {
                 passDeadline(ofPayment: payment, at: now)
             }
         }
-        let refunds = doWorkDue(budget, at: now)
+        cancelDueEvent(at: now)
+        doWorkDue(budget, at: now)
+        let refunds = windUpEvents(budget, at: now)
         forgetHolds(endedBy: now + (.zero - step.replayWindow), atMost: budget.remaining)
         forgetFeed(step, at: now)
         if step.purges(at: level), let event = unreferencedEvent {

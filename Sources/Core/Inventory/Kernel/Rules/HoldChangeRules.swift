@@ -46,7 +46,7 @@ extension EventShard {
         var fares: [Fare]?
         var annotations: Annotations?
         /// Only used if seats are added.
-        var entrance: Entrance?
+        var noteOfFeatures: AmendmentRecord?
         /// Set if the hold's order and payment have to follow.
         var reservation: PaymentIndex?
     }
@@ -104,8 +104,9 @@ extension EventShard {
             return .refuse(error)
         }
         if !added.isEmpty {
-            plan.entrance = entrance(
-                of: row, adding: added, having: plan.seats.count, isBySeller: command.isBySeller)
+            plan.noteOfFeatures = note(
+                forGrowing: row, adding: added, having: plan.seats.count,
+                isBySeller: command.isBySeller)
             if let end = end(ofGrowing: row, at: now) {
                 plan.expiresAt = min(plan.expiresAt, end)
             }
@@ -132,18 +133,17 @@ extension EventShard {
         if content.isClosed(at: now), !content.isOpenAtTill(isBySeller: command.isBySeller, level) {
             throw .saleClosed(content.status)
         }
-        try checkTurn(
-            toAdd: seats, to: row, having: plan.seats, isBySeller: command.isBySeller, at: now)
-        let allotment = allotment(ofHold: row.number)
+        let pool = pool(ofHold: row.number)
         let kept = level.keepsSeatsInExchanges ? holdTerms.keptSeats(of: row) : []
-        try checkWishes(
-            before: seats.filter { !kept.contains($0) }, for: allotment, ofEvent: index, at: now)
+        try checkPrecedence(
+            toAdd: seats, keeping: kept, to: row, having: plan.seats,
+            isBySeller: command.isBySeller, at: now)
         if let refusal = refusal(
-            ofSeats: seats, keeping: kept, in: content.layout, index, for: allotment, at: now)
+            ofSeats: seats, keeping: kept, in: content.layout, index, for: pool, at: now)
         {
             throw refusal
         }
-        try checkOpening(of: seats, for: allotment, ofEvent: index, at: now)
+        try checkOpening(of: seats, for: pool, ofEvent: index, at: now)
         guard plan.seats.count <= command.seatsMax else {
             throw .limitExceeded(.seatsPerHold(max: command.seatsMax))
         }
@@ -184,7 +184,7 @@ extension EventShard {
             row.expiresAt = plan.expiresAt
             row.extensions = plan.extensions
             if let record = plan.record { row.amendments.append(record) }
-            if !added.isEmpty { row.setEntrance(plan.entrance) }
+            if !added.isEmpty { row.setNoteOfFeatures(plan.noteOfFeatures) }
         }
         if let payment = plan.reservation { followHold(ofReservation: payment, at: now) }
         var place = slot

@@ -4,6 +4,11 @@ import Primitives
 /// may arrive several times, through answers, polls and webhooks, so the command is idempotent. A
 /// payment only moves forward: it is open, then declined or cancelled, then succeeded, which is
 /// final.
+///
+/// A success may follow a failure, because a provider can take money after it has seemed not to.
+/// The rules can't refuse money that has moved, so every success ends in one of two ways. It books
+/// the seats if the hold still has them or they are free. Otherwise a refund becomes due in the
+/// same command. A success never takes a seat from another buyer.
 extension EventShard {
     enum ObservationPlan {
         /// The payment has paid for its hold's seats, which are still held or free.
@@ -66,11 +71,11 @@ extension EventShard {
             return .giveBack(index, .seatsTaken)
         }
         let event = hold.eventIndex
-        let allotment = allotment(ofHold: hold.number)
+        let pool = pool(ofHold: hold.number)
         let kept = holdTerms.keptSeats(of: hold)
         let canHave = hold.seats.allSatisfy { seat in
             events[event].claim(of: seat) == slot || kept.contains(seat)
-                || conflict(at: seat, ofEvent: event, for: allotment, at: now) == nil
+                || conflict(at: seat, ofEvent: event, for: pool, at: now) == nil
         }
         // The buyer may have taken other seats after the hold ended.
         if level.limitsLatePayments, !hold.status(at: now).isLive,
@@ -176,8 +181,8 @@ extension EventShard {
             }
             updatePayment(payment) { $0.status = .cancelling }
         }
-        noteBooking(ofHold: slot, event: event)
-        noteAddress(ofOrder: order)
+        noteBooking(ofHold: slot, order: order, event: event)
+        noteReturn(ofHold: slot)
         note(.orderConfirmed, ofOrder: order, at: now)
     }
 
@@ -198,6 +203,6 @@ extension EventShard {
         claimSeats(ofHold: slot, as: .held)
         updateHold(slot) { $0.status = .held }
         schedule(slot)
-        noteFailure(ofHold: slot)
+        noteReturn(ofHold: slot)
     }
 }

@@ -1,6 +1,14 @@
 import Primitives
 
-/// Starting a payment. The seats are locked for payment before the provider is called.
+/// Starting a payment: the log first, and then the money.
+///
+/// No transaction spans the cluster and a provider. So the payment, its id and its order are
+/// committed before the provider hears of them. If the leader dies during the call, the next leader
+/// finds an open payment, and asks the provider about the same id. Nobody is charged for something
+/// that the log doesn't know.
+///
+/// The same command locks the seats, so the hold no longer expires. Otherwise its seats could be
+/// sold again while a bank is still deciding. `ObservationRules.swift` says how the lock ends.
 extension EventShard {
     struct PaymentPlan {
         var slot: HoldSlot
@@ -185,7 +193,7 @@ extension EventShard {
                 claim == slot
                     || claim == nil
                         && events[index].isFree(
-                            seat, for: events[index].allotments.number(of: seat)),
+                            seat, for: events[index].pools.number(of: seat)),
                 "INV-43: seat \(seat.rawValue) of event \(index.number) is not hold "
                     + "\(holds[slot].row.number)'s to take")
             setSeat(seat, ofEvent: index, to: state, claim: slot)

@@ -1,8 +1,19 @@
 import Primitives
 
-/// One event shard: its rows, the tables that find them, the timers, and the changes since it was
-/// last written. A command sees only these, its entry's time and the published venues.
-struct EventShard: Sendable {
+/// The kernel: some events with their seats, holds, orders and payments, and the rules for them.
+///
+/// A command sees only its shard, its entry's time and the published venues. Shards are written to
+/// their files at different log indexes, so after a restart one may replay entries that another has
+/// already applied. A rule that read two shards would then see a state that never existed.
+///
+/// Every rule has two halves. `decide…` either answers or makes a plan, and `perform…` carries the
+/// plan out. The leader calls `judge`, which runs only the first half, so a refusal or a repeated
+/// request needs no log entry. Every node calls `apply`, which decides again, because other entries
+/// may have come in between.
+///
+/// The rows are the state. The other tables only find rows, and a start builds them again. The
+/// kernel knows its features only through `Hooks.swift`.
+struct EventShard: Rules, Sendable {
     let id: ShardID
     var history = HistoryID.none
     private let inPlace = InPlace()
@@ -54,17 +65,11 @@ struct EventShard: Sendable {
     var feed = ChangeFeed()
     /// Events that only the feed still mentions.
     var forgottenEvents = SortedNumbers<EventIndex>()
-    var waitingRooms = WaitingRooms()
-    var wishes = WishLists()
-    /// By event number.
-    var eventLogs: [UInt32: EventLog] = [:]
-    var doors: [UInt32: Door] = [:]
+    var features = ShardFeatures()
     /// By rising event number.
     var cancellations: [Cancellation] = []
     /// Events with a scheduled cancellation.
     var eventsToCancel = SortedNumbers<EventIndex>()
-    /// The events that have an allotment whose seats go on general sale.
-    var eventsToRelease = SortedNumbers<EventIndex>()
     /// The number of `events`, without purged ones.
     var eventCounts = EventCounts()
     var openPayments = SortedNumbers<PaymentIndex>()
@@ -201,7 +206,7 @@ struct EventShard: Sendable {
         endLapsedHolds(for: command, at: now)
         prepareTaking(command.seats, ofEvent: { $0.eventIndex(command.event) }, at: now)
         return perform(decideHold(command, at: now)) {
-            $0.performHold(command, $1, at: now, isRequested: true)
+            $0.performHold(command, $1, at: now)
         }
     }
 
@@ -212,16 +217,6 @@ struct EventShard: Sendable {
         }
         return perform(decideHoldChange(command, at: now)) {
             $0.performHoldChange($1, at: now)
-        }
-    }
-
-    @inline(__always)
-    mutating func perform<Plan>(
-        _ decision: Decision<Plan>, _ action: (inout EventShard, Plan) -> Outcome
-    ) -> Outcome {
-        switch decision {
-        case .answer(let outcome): outcome
-        case .perform(let plan): action(&self, plan)
         }
     }
 }
@@ -236,23 +231,5 @@ struct EntryScope: Sendable {
     func venue(_ id: VenueID) -> PublishedVenue? {
         guard let venue = venues[id], venue.row.publishedIndex < index else { return nil }
         return venue
-    }
-}
-
-/// The rules' decision about a command: an answer that changes nothing, or a plan. `judge` only
-/// uses the answer, and `apply` carries out the plan. So the same rules judge a request and apply
-/// it.
-enum Decision<Plan> {
-    case answer(Outcome)
-    case perform(Plan)
-
-    static func refuse(_ refusal: Refusal) -> Decision { .answer(.refused(refusal)) }
-
-    /// Nil if there is something to do.
-    var answer: Outcome? {
-        switch self {
-        case .answer(let outcome): outcome
-        case .perform: nil
-        }
     }
 }

@@ -17,7 +17,6 @@ struct EventState: Sendable {
     var claimsByUser: [UInt128: UserClaims] = [:]
     /// The oldest first. Orders that are only in the file may be left out.
     var orders: [OrderIndex] = []
-    var addresses: [OrderAddress] = []
     /// How many are left out.
     var unlistedOrderCount = 0
     /// A purge begins with the newest order. Since this node started, it has reached this number.
@@ -38,16 +37,14 @@ struct EventState: Sendable {
     var isTouched = false
     /// Whether the row waits to be written.
     var isDirty = false
-    var allotments = Allotments()
+    var pools = SeatPools()
     /// Used to choose seats for buyers. Created at the first such request.
     var vacancies: [Vacancies] = []
     /// Whether users' holds were requested, so that `claimsByUser` is kept even without a seat
     /// limit.
     var findsHolds = false
-    /// Nil without a waiting room.
+    /// Nil unless a feature has asked for it.
     var stock: PriceStock?
-    /// By `KeyHash`, the users who have handed over an order that they bought.
-    var givers: Set<UInt128> = []
 
     private static let noClaim = UInt32.max
 
@@ -77,7 +74,7 @@ struct EventState: Sendable {
         content = EventContent(
             event: row.content, layout: layout, createdAt: row.createdAt, terms: row.terms,
             cancelAt: row.scheduledCancellation?.at, formerTypes: row.formerTypes, before: before)
-        noteDescription(after: before)
+        if stock != nil { repriceStock(after: before) }
     }
 
     /// Called when the organizer has changed the event.
@@ -105,14 +102,14 @@ struct EventState: Sendable {
         states = []
         versions = []
         claims = []
-        givers = []
+        (pools, vacancies, stock) = (SeatPools(), [], nil)
     }
 
-    /// Whether a user of this allotment may have the seat. Seats that are kept for an allotment are
+    /// Whether a user of this pool may have the seat. Seats that are kept for a pool are
     /// blocked for everybody else.
-    func isFree(_ seat: SeatIndex, for allotment: UInt8) -> Bool {
-        state(of: seat) == (allotment == 0 ? .available : .blocked)
-            && allotments.number(of: seat) == allotment
+    func isFree(_ seat: SeatIndex, for pool: UInt8) -> Bool {
+        state(of: seat) == (pool == 0 ? .available : .blocked)
+            && pools.number(of: seat) == pool
     }
 
     func state(of seat: SeatIndex) -> SeatState { states[Int(seat.rawValue)] }
@@ -143,7 +140,9 @@ struct EventState: Sendable {
         let former = states[index]
         states[index] = state
         claims[index] = claim.map { UInt32($0.position) } ?? Self.noClaim
-        noteChange(of: seat, from: former, to: state)
+        pools.note(seat, wasFree: former == .blocked, isFree: state == .blocked)
+        if state == .available || !Mutant.takenSeatChosen.isPlanted { noteVacancy(of: seat) }
+        if stock != nil { noteStock(of: seat, from: former, to: state) }
     }
 }
 

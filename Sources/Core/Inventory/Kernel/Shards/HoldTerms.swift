@@ -5,7 +5,7 @@ struct OptionTerms {
     /// The digest of the request's options.
     let digest: UInt128?
     /// 0 for none.
-    var allotment: UInt8 = 0
+    var pool: UInt8 = 0
     /// The number of the order whose seats are given back; 0 for none.
     var exchangedOrder: UInt64 = 0
     var exchangedSeats: [SeatIndex] = []
@@ -41,45 +41,19 @@ struct OptionTerms {
     }
 }
 
-/// A hold's details besides its seats.
-package struct HoldTermsView: Hashable, Sendable {
-    package var allotment: String?
-    package var exchange: SeatExchange?
-    package var move: MoveView?
-    var firstIssue: UInt64?
-    package var isReissue: Bool { firstIssue != nil }
-    /// Empty if the seats cost what the event said when the hold was created.
-    package var fares: [Fare] = []
-    /// Money that was given back for seats without cancelling them.
-    package var rebates: [Fare] = []
-    package var annotations = Annotations()
-    package init(allotment: String?, exchange: SeatExchange?) {
-        self.allotment = allotment
-        self.exchange = exchange
-    }
-}
-
-/// Seats of another event that a hold replaces.
-package struct MoveView: Hashable, Sendable {
-    package var order: OrderID
-    package var seats: [String]
-    /// Whether they belonged to someone other than the user who has the new seats.
-    package var changesHands: Bool
-}
-
 extension EventShard {
     /// Stores nothing for a hold without terms and annotations.
     mutating func setTerms(
         _ terms: OptionTerms?, _ annotations: Annotations?, of hold: HoldRow, in slot: HoldSlot
     ) {
         var row = HoldTermsRow(
-            holdNumber: hold.number, allotment: 0, exchangedOrder: 0, exchangedSeats: [])
+            holdNumber: hold.number, pool: 0, exchangedOrder: 0, exchangedSeats: [])
         if let terms {
             guard
-                terms.allotment > 0 || terms.exchangedOrder > 0 || terms.moveSource != nil
+                terms.pool > 0 || terms.exchangedOrder > 0 || terms.moveSource != nil
                     || annotations != nil || terms.inherited != nil || !terms.fares.isEmpty
             else { return }
-            (row.allotment, row.exchangedOrder) = (terms.allotment, terms.exchangedOrder)
+            (row.pool, row.exchangedOrder) = (terms.pool, terms.exchangedOrder)
             (row.exchangedSeats, row.exchangedTypes) = (terms.exchangedSeats, terms.exchangedTypes)
             (row.moveSource, row.fares) = (terms.moveSource, terms.fares)
             row.annotations = terms.inherited ?? Annotations()
@@ -102,7 +76,7 @@ extension EventShard {
         let before = holdTerms[number]
         var row =
             before
-            ?? HoldTermsRow(holdNumber: number, allotment: 0, exchangedOrder: 0, exchangedSeats: [])
+            ?? HoldTermsRow(holdNumber: number, pool: 0, exchangedOrder: 0, exchangedSeats: [])
         change(&row)
         holdTerms.set(row)
         indexSubjects(ofHold: number, from: before?.allSubjects, to: row.allSubjects)
@@ -145,7 +119,7 @@ extension EventShard {
     ) -> HoldTermsView? {
         if holdTerms.isEmpty, holdPrices.isEmpty { return nil }
         guard let row = holdTerms[forRules: number] else {
-            var view = HoldTermsView(allotment: nil, exchange: nil)
+            var view = HoldTermsView(exchange: nil)
             view.fares = ownFares(ofHold: number)
             guard let annotations = holdTerms.annotations(ofHold: number) else {
                 return view.fares.isEmpty ? nil : view
@@ -155,11 +129,11 @@ extension EventShard {
         }
         let order = OrderIndex(number: row.exchangedOrder)
         var view = HoldTermsView(
-            allotment: allotmentName(row.allotment, ofEvent: index),
             exchange: orders.contains(order)
                 ? SeatExchange(
                     order: orders[order].row.id, seats: row.exchangedSeats,
                     changesHands: !orders[order].row.holder.hasSameUTF8(as: holder())) : nil)
+        if row.pool > 0 { describe(pool: row.pool, ofEvent: index, in: &view) }
         view.move = row.moveSource.map {
             MoveView(
                 order: $0.order.id, seats: $0.names,

@@ -109,7 +109,7 @@ extension HoldTermsRow {
         }
         if firstAnnotations ?? 0 != 0 { others.count -= 1 }
         if subjects?.users.count == 1 { others.count -= 1 }
-        return others.count == 0 && allotment == 0 && exchangedOrder == 0 && exchangedSeats.isEmpty
+        return others.count == 0 && pool == 0 && exchangedOrder == 0 && exchangedSeats.isEmpty
     }
 
     fileprivate var plainBytes: [UInt8] {
@@ -129,7 +129,7 @@ extension HoldTermsRow {
     }
 
     fileprivate init(holdNumber: UInt64, plain bytes: [UInt8]) throws(ByteReaderError) {
-        self.init(holdNumber: holdNumber, allotment: 0, exchangedOrder: 0, exchangedSeats: [])
+        self.init(holdNumber: holdNumber, pool: 0, exchangedOrder: 0, exchangedSeats: [])
         var reader = ByteReader(bytes)
         annotations = try Annotations(plain: &reader)
         let digest = try reader.u64()

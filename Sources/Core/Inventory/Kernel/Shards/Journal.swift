@@ -1,5 +1,16 @@
 import Primitives
 
+// Rules change memory, and SQLite follows later, because the Raft log already makes an answer
+// durable. So each change of a row has to do two more things, and the functions here do both.
+//
+// It notes the row for the next write. A hold that is made, paid and booked between two writes is
+// then written once.
+//
+// It also updates the shard's digest, which is the sum of all rows' hashes. A sum doesn't depend on
+// the order of the rows, and a change only subtracts the old hash and adds the new one. So nodes
+// can compare their whole state several times a second, and a start can check a file against the
+// digest that was stored with it.
+
 /// The changes in a shard since it was last written. Seats are recorded change by change. For other
 /// rows only the position is recorded, and the delta takes their current state.
 struct Journal: Sendable {
@@ -12,16 +23,19 @@ struct Journal: Sendable {
     var payments: [PaymentIndex] = []
     var refunds: [RefundIndex] = []
 
-    /// At least the number of changes that `takeChanges` returns.
     var count: Int {
         changes.count + events.count + holds.count + orders.count + payments.count + refunds.count
     }
 }
 
 extension EventShard {
+    /// At least the number of changes that `takeChanges` returns.
+    var changeCount: Int { journal.count + features.changeCount }
+
     /// Takes the changes so far.
     mutating func takeChanges() -> RowChanges {
         var changes = journal.changes
+        changes.features = features.takeChanges()
         // Rows that were purged since are already among the changes.
         for index in journal.events where events.contains(index) {
             changes.events.append(events[index].row)
@@ -51,11 +65,11 @@ extension EventShard {
     // MARK: every change of a row goes through one of these
 
     /// Changes a seat and records the change. The event's revision rises when the command ends. If
-    /// a seat becomes free but is kept for an allotment, it stays blocked.
+    /// a seat becomes free but is kept for a pool, it stays blocked.
     mutating func setSeat(
         _ seat: SeatIndex, ofEvent index: EventIndex, to newState: SeatState, claim slot: HoldSlot?
     ) {
-        let isKept = newState == .available && events[index].allotments.number(of: seat) > 0
+        let isKept = newState == .available && events[index].pools.number(of: seat) > 0
         let state = isKept ? .blocked : newState
         let number = events[index].row.number
         let before = image(of: seat, ofEvent: index)
@@ -175,7 +189,7 @@ extension EventShard {
         let seats = orders[index].row.soldSeats
         digest &-= RowHash.order(orders[index].row)
         changeMoney(ofOrder: index) { change(&$0.orders[index].row) }
-        keepCertified(seats, ofOrder: index)
+        if seats != orders[index].row.soldSeats { noteSoldSeats(ofOrder: index, before: seats) }
         noteOrder(index)
     }
 

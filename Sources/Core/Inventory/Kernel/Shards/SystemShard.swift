@@ -31,9 +31,7 @@ struct SystemShard: Sendable {
     private(set) var level = FeatureLevel.first
     /// Oldest first.
     private(set) var formerHistories: [FormerHistory] = []
-    private(set) var keyring = Keyring()
-    private(set) var drawings = Drawings()
-    private(set) var shops = Shops()
+    private(set) var features = SystemFeatures()
     var changes = RowChanges()
 
     init() {}
@@ -98,10 +96,7 @@ struct SystemShard: Sendable {
         case .publishVenue(let command): venues[command.venue].map { replay(command, $0) }
         case .amendVenue(let command): decideVenueChange(command).answer
         case .keepWebhook(let command): decideWebhook(command).answer
-        case .keys(let command): keyring.judge(command)
-        case .setShop(let shop): shops.judge(shops.row(after: shop))
-        case .drawingPart(let part):
-            venues[part.venue] == nil ? .refused(.notFound(.venue)) : drawings.judge(part)
+        case .feature(let command): features.judge(command, venues)
         case .expireDue: nextDue().map { $0 <= now } == true ? nil : .done
         }
     }
@@ -123,23 +118,10 @@ struct SystemShard: Sendable {
             keep(WebhookRow(content: command, receivedAt: now))
             return .done
         case .expireDue(let command): return expireDue(command, at: now)
-        case .keys(let command):
-            digest &-= keyring.digest
-            defer { digest &+= keyring.digest }
-            return keyring.apply(command, at: now, &changes.features.keys)
-        case .setShop(let command):
-            let shop = shops.row(after: command)
-            if let answer = shops.judge(shop) { return answer }
-            digest &-= shops.digest
-            defer { digest &+= shops.digest }
-            shops.put(shop)
-            changes.features.shops.append(shop)
-            return .feature(.shop(shop))
-        case .drawingPart(let part):
-            guard venues[part.venue] != nil else { return .refused(.notFound(.venue)) }
-            digest &-= drawings.digest
-            defer { digest &+= drawings.digest }
-            return drawings.apply(part, &changes.features.drawings)
+        case .feature(let command):
+            digest &-= features.digest
+            defer { digest &+= features.digest }
+            return features.apply(command, at: now, venues, &changes.features)
         }
     }
 
@@ -236,10 +218,8 @@ struct SystemShard: Sendable {
         }
         if let members = image.members { keep(members: members) }
         if let level = image.level { reach(level) }
-        keyring = Keyring(image.features.keys)
-        drawings = try Drawings(image.features.drawings)
-        shops = Shops(image.features.shops)
-        digest &+= keyring.digest &+ drawings.digest &+ shops.digest
+        features = try SystemFeatures(image.features)
+        digest &+= features.digest
         for row in image.formerHistories { keep(row) }
         for row in image.webhooks where !webhookHashes.contains(row.content.bodyHash) { keep(row) }
         changes = RowChanges()

@@ -47,18 +47,8 @@ struct RefundIndex: RowIndex {
     let position: Int
 }
 
-struct AllotmentIndex: RowIndex {
-    typealias Number = UInt8
-    let position: Int
-}
-
 /// Slots are reused, so a slot says nothing about its hold's number.
 struct HoldSlot: TableIndex { let position: Int }
-struct QueueIndex: TableIndex { let position: Int }
-struct QueuePlaceIndex: TableIndex { let position: Int }
-struct WishListIndex: TableIndex { let position: Int }
-struct WishIndex: TableIndex { let position: Int }
-struct CheckInIndex: TableIndex { let position: Int }
 
 // The records that rows refer to.
 

@@ -136,6 +136,10 @@ extension EventShard {
             && holdTerms[hold.number]?.fares.isEmpty ?? true
     }
 
+    func ticketType(of seat: SeatIndex, inOrder order: OrderIndex) -> String? {
+        ownFares(ofHold: orders[order].row.holdNumber).first { $0.seat == seat }?.type
+    }
+
     /// Empty if the hold's seats cost what the event said when it was created.
     func ownFares(ofHold number: UInt64) -> [Fare] {
         if let fares = holdTerms[forRules: number]?.fares, !fares.isEmpty { return fares }
@@ -147,7 +151,7 @@ extension EventShard {
 extension EventContent {
     /// Gives a new hold its fares, if it has to remember any.
     func addFares(
-        of command: HoldSeats, to plan: inout EventShard.HoldPlan
+        of command: HoldSeats, to plan: inout HoldPlan
     ) throws(Refusal) {
         let choices = command.options?.fares ?? []
         let kept = plan.terms?.keptFares ?? []

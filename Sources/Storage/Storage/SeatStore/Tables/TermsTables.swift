@@ -16,10 +16,10 @@ enum TermsTables: TableGroup {
             exchanged_seats TEXT NOT NULL     -- JSON list of seat_no
         ) STRICT;
         """,
-        blank: HoldTermsRow(holdNumber: 0, allotment: 0, exchangedOrder: 0, exchangedSeats: [])
+        blank: HoldTermsRow(holdNumber: 0, pool: 0, exchangedOrder: 0, exchangedSeats: [])
     ) { row, column throws(StoreError) in
         try column("hold_no", &row.holdNumber, .key)
-        try column("allotment_no", &row.allotment)
+        try column("allotment_no", &row.pool)
         try column("exchanged_order", &row.exchangedOrder)
         try column("exchanged_seats", &row.exchangedSeats)
     }

@@ -17,14 +17,12 @@ package indirect enum SystemCommand: Hashable, Sendable {
     case importVenuePart(ImportVenuePart)
     case publishVenue(PublishVenue)
     case amendVenue(AmendVenue)
-    case drawingPart(DrawingPart)
     /// A provider's message that matches no payment. It is kept for 30 days, and operators are
     /// alerted.
     case keepWebhook(KeepWebhook)
     /// Forgets abandoned imports and old webhooks.
     case expireDue(ExpireDue)
-    case keys(KeyCommand)
-    case setShop(Shop)
+    case feature(SystemFeatureCommand)
 }
 
 /// Commands of one event shard.

@@ -318,3 +318,10 @@ package struct HoldPricesRow: Hashable, Sendable {
         self.amounts = amounts
     }
 }
+
+extension OrderRow {
+    /// How many seats the order has now. Nil if it was never booked.
+    var soldSeats: UInt32? {
+        confirmedAt == nil ? nil : status == .confirmed ? UInt32(seats.count) : 0
+    }
+}

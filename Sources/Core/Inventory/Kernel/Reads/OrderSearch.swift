@@ -41,7 +41,7 @@ package struct OrderSearch: Sendable {
         var effortLeft = OrderSearch.ordersMax * OrderSearch.effortPerOrder
     }
 
-    func pass(overEvent index: EventIndex, in shard: borrowing EventShard) -> Pass {
+    func pass(overEvent index: EventIndex, in shard: borrowing some KernelView) -> Pass {
         let order =
             if let code { shard.order(with: code, ofEvent: index) } else { OrderIndex?.none }
         let layout = shard.events[index].content?.layout
@@ -93,7 +93,7 @@ package struct OrderSearch: Sendable {
 }
 
 extension OrderSearch.Pass {
-    mutating func finds(order index: OrderIndex, in shard: borrowing EventShard) -> Bool {
+    mutating func finds(order index: OrderIndex, in shard: borrowing some KernelView) -> Bool {
         let row = shard.orders[index].row
         effortLeft -= OrderSearch.effortPerOrder
         if index == orderOfCode || search.names(row.holder) || search.names(row.id.text) {
@@ -107,9 +107,10 @@ extension OrderSearch.Pass {
         return findsWords(in: texts)
     }
 
-    /// The door finds a name, a seat or a whole email address. It may not read ids and addresses,
-    /// so it can't try their beginnings either.
-    mutating func findsGuest(ofOrder index: OrderIndex, in shard: borrowing EventShard) -> Bool {
+    /// A steward finds a name, a seat or a whole email address. They may not read ids and
+    /// addresses, so they can't try their beginnings either.
+    mutating func findsGuest(ofOrder index: OrderIndex, in shard: borrowing some KernelView) -> Bool
+    {
         let row = shard.orders[index].row
         effortLeft -= OrderSearch.effortPerOrder
         if let seat, row.seats.contains(seat) { return true }

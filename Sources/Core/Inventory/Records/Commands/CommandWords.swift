@@ -14,11 +14,11 @@ extension SystemCommand {
         case .importVenuePart: "import_venue"
         case .publishVenue: "create_venue"
         case .amendVenue: "amend_venue"
-        case .setShop: "set_shop"
-        case .drawingPart: "draw_venue"
+        case .feature(.setShop): "set_shop"
+        case .feature(.drawingPart): "draw_venue"
         case .keepWebhook: "keep_webhook"
-        case .keys(.issue): "create_key"
-        case .keys(.revoke): "revoke_key"
+        case .feature(.keys(.issue)): "create_key"
+        case .feature(.keys(.revoke)): "revoke_key"
         case .expireDue: "expire"
         }
     }

@@ -28,18 +28,23 @@ package enum FeedKind: UInt8, CaseIterable, Sendable {
     /// A reservation has ended unpaid.
     case orderReleased = 19
 
-    /// Whether the change is about an event, not about an order.
-    package var isOfEvent: Bool {
+    /// The meaning of a row's `subjectNumber`.
+    enum Subject { case none, event, exchange, payment, refund }
+
+    var subject: Subject {
         switch self {
+        case .orderConfirmed, .ticketsRequested, .orderReserved, .orderReleased: .none
         case .eventChanged, .eventCreated, .seatsBlocked, .seatsUnblocked, .allotmentChanged,
             .queueChanged, .wishOffered:
-            true
-        case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
-            .refundSucceeded, .refundFailed, .paymentDisputed, .disputeWon, .disputeLost,
-            .ticketsRequested, .orderReserved, .orderReleased:
-            false
+            .event
+        case .orderCancelled, .orderChanged: .exchange
+        case .paymentOverdue, .paymentDisputed, .disputeWon, .disputeLost: .payment
+        case .refundDue, .refundSucceeded, .refundFailed: .refund
         }
     }
+
+    /// Whether the change is about an event, not about an order.
+    package var isOfEvent: Bool { subject == .event }
 }
 
 /// A change of an order, its money or an event, for readers of the feed. It includes the parts of

@@ -2,12 +2,12 @@ package import Primitives
 
 // Rows for what holds and orders have besides their seats and prices.
 
-/// The allotment that a hold was made from, the seats that it replaces, its fares and its
+/// The pool that a hold was made from, the seats that it replaces, its fares and its
 /// annotations. The row stays as long as the hold or its order is remembered.
 package struct HoldTermsRow: Hashable, Sendable {
     package var holdNumber: UInt64
     /// 0 for none.
-    package var allotment: UInt8
+    package var pool: UInt8
     /// 0 for none.
     package var exchangedOrder: UInt64
     package var exchangedSeats: [SeatIndex]
@@ -31,10 +31,10 @@ package struct HoldTermsRow: Hashable, Sendable {
     /// For an exchange, see `Annotations.marks`.
     package var inheritedMarks: UInt64?
     package init(
-        holdNumber: UInt64, allotment: UInt8, exchangedOrder: UInt64, exchangedSeats: [SeatIndex]
+        holdNumber: UInt64, pool: UInt8, exchangedOrder: UInt64, exchangedSeats: [SeatIndex]
     ) {
         self.holdNumber = holdNumber
-        self.allotment = allotment
+        self.pool = pool
         self.exchangedOrder = exchangedOrder
         self.exchangedSeats = exchangedSeats
     }

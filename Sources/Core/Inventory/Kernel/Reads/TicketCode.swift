@@ -80,7 +80,14 @@ extension OrderView {
     }
 }
 
-extension EventShard {
+extension KernelView {
+    /// The index of the order that has the seat now.
+    func order(booking seat: SeatIndex, ofEvent index: EventIndex) -> OrderIndex? {
+        guard events[index].state(of: seat) == .booked, let slot = events[index].claim(of: seat)
+        else { return nil }
+        return holds.row(at: slot).orderIndex
+    }
+
     /// The index of the order for which the code was made, even if the ticket is no longer valid.
     func order(with code: TicketCode, ofEvent index: EventIndex) -> OrderIndex? {
         guard let first = events[index].orders.first?.number,

@@ -12,7 +12,7 @@ package struct PriceCount: Hashable, Sendable {
 }
 
 /// An event's free seats by price. The counts follow each change of a seat, so reading them costs
-/// nothing. Only events with a waiting room keep them.
+/// nothing. An event keeps them only if a feature asks for them.
 struct PriceStock: Sendable {
     /// Cheapest first.
     private(set) var prices: [PriceCount] = []

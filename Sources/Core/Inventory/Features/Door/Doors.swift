@@ -1,0 +1,45 @@
+import Primitives
+
+/// The doors of a shard's events. They only read the sale.
+struct Doors: Feature {
+    /// By event number.
+    private(set) var byEvent: [UInt32: Door] = [:]
+    var changes: [CheckInRow] = []
+    var digestChange: UInt64 = 0
+}
+
+protocol DoorKernel: KernelView {
+    func holdSlot(ofOrder index: OrderIndex) -> HoldSlot
+    func ticketType(of seat: SeatIndex, inOrder order: OrderIndex) -> String?
+}
+
+extension Doors {
+    /// - Returns: the change of the digest.
+    @discardableResult
+    mutating func put(_ row: CheckInRow, _ kernel: some DoorKernel) -> UInt64 {
+        let seatCount = Int(kernel.events[row.eventIndex].row.seatCount)
+        let slot = row.checkIns.isEmpty ? nil : kernel.holdSlot(ofOrder: row.orderIndex)
+        return byEvent[row.eventNumber, default: Door(seatCount: seatCount)].put(row, ofHold: slot)
+    }
+
+    mutating func forgetDoor(ofEvent index: EventIndex) {
+        digestChange &-= byEvent.removeValue(forKey: index.number)?.hash ?? 0
+    }
+
+    mutating func loadCheckIns(_ rows: [CheckInRow], _ kernel: some DoorKernel)
+        throws(InventoryRestoreError)
+    {
+        for row in rows {
+            let (event, order) = (row.eventIndex, row.orderIndex)
+            let hasOrder =
+                kernel.orders.contains(order)
+                && kernel.orders[order].row.eventNumber == row.eventNumber
+                && kernel.orders[order].holdSlot != nil
+            guard kernel.events.contains(event), !kernel.events[event].isArchived,
+                hasOrder || row.checkIns.isEmpty,
+                row.seat.rawValue < kernel.events[event].row.seatCount
+            else { throw .inconsistent("a check-in for order \(row.orderNumber)") }
+            put(row, kernel)
+        }
+    }
+}

@@ -1,0 +1,71 @@
+import Primitives
+
+/// The logs of a shard's events, which say who changed what.
+struct EventLogs: Feature {
+    /// By event number.
+    private(set) var byEvent: [UInt32: EventLog] = [:]
+    var changes = EventLogChanges()
+    var digestChange: UInt64 = 0
+
+    subscript(index: EventIndex) -> ArraySlice<EventLogRow> { byEvent[index.number]?.rows ?? [] }
+
+    /// The commands that created and changed the event, as far as its log has them.
+    func changes(ofEvent index: EventIndex) -> [(ShardCommand, WallTime)] {
+        self[index].filter { $0.action == .eventCreated || $0.action == .eventChanged }.compactMap {
+            if case .shard(_, let command)? = $0.decodedCommand { (command, $0.at) } else { nil }
+        }
+    }
+}
+
+protocol EventLogKernel: FeedKernel {
+    var id: ShardID { get }
+    var signer: String? { get }
+    var payments: SparseTable<PaymentIndex, PaymentRecord> { get }
+    var refunds: SparseTable<RefundIndex, RefundRecord> { get }
+    func place(of id: EventID) -> EventIndex?
+    func place(of id: OrderID) -> OrderIndex?
+    func orderIndex(_ id: OrderID) -> OrderIndex?
+    func orderIndex(ofPayment index: PaymentIndex) -> OrderIndex
+    func paymentIndex(_ id: PaymentID) -> PaymentIndex?
+    func refundIndex(_ id: RefundID) -> RefundIndex?
+    func seller(ofOrder index: OrderIndex) -> String?
+    func isReissue(order index: OrderIndex) -> Bool
+    func allotment(named name: String?, ofEvent index: EventIndex) throws(Refusal) -> UInt8
+}
+
+extension EventLogs {
+    mutating func log(_ row: EventLogRow) {
+        var row = row
+        var log = byEvent.removeValue(forKey: row.eventNumber) ?? EventLog()
+        row.number = (log.rows.last?.number ?? 0) + 1
+        digestChange &-= log.hash
+        log.append(row)
+        changes.rows.append(row)
+        if let last = log.trim() {
+            changes.forgotten.append((row.eventNumber, last))
+        }
+        digestChange &+= log.hash
+        byEvent[row.eventNumber] = log
+    }
+
+    /// The log outlives the event's archiving, because orders can still be cancelled then.
+    mutating func forgetLog(ofEvent index: EventIndex) {
+        let number = index.number
+        guard let log = byEvent.removeValue(forKey: number), let last = log.rows.last else {
+            return
+        }
+        digestChange &-= log.hash
+        changes.forgotten.append((number, last.number))
+    }
+
+    mutating func loadEventLogs(_ rows: [EventLogRow], _ kernel: some EventLogKernel)
+        throws(InventoryRestoreError)
+    {
+        for row in rows {
+            guard kernel.events.contains(EventIndex(number: row.eventNumber)) else {
+                throw .inconsistent("entry \(row.number) in the log of event \(row.eventNumber)")
+            }
+            byEvent[row.eventNumber, default: EventLog()].append(row)
+        }
+    }
+}

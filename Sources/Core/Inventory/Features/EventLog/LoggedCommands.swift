@@ -1,0 +1,196 @@
+import Primitives
+
+extension ShardCommand {
+    /// Whether the command's key is recorded, in the event's log or as the seller of an order.
+    package var isSigned: Bool {
+        switch self {
+        case .createEvent, .amendEvent, .setBlocked, .feature(.allotments),
+            .feature(.waitingRoom(.set)), .cancelOrder, .cancelSeats, .giveOrder, .correctOrder,
+            .observeRefund,
+            .beginPayment, .bookPaid, .settlePayment, .feature(.wishes(.set)):
+            true
+        case .hold(let hold): hold.options?.exchange != nil
+        case .moveStep(let step): if case .pledge = step.action { true } else { false }
+        case .feature(.waitingRoom(.join)), .feature(.waitingRoom(.admit)), .amendHold,
+            .releaseHold, .trackPayment, .observePayment, .observeDispute, .expireDue,
+            .archiveEvent, .purgeEvent, .erasePersonalData, .feature(.door), .feature(.wishes),
+            .feature(.certificate), .feature(.resend):
+            false
+        }
+    }
+}
+
+extension EventLogs {
+    /// The facts for an entry that are gone once the command is applied.
+    struct Intent {
+        fileprivate var cancelledSeats: [SeatIndex]
+        fileprivate var isHandover: Bool
+    }
+
+    func intent(of command: ShardCommand, _ kernel: some EventLogKernel) -> Intent {
+        Intent(
+            cancelledSeats: seats(cancelledBy: command, kernel),
+            isHandover: isHandover(command, kernel))
+    }
+
+    /// The seats that the command would cancel, as long as the order still has them.
+    private func seats(cancelledBy command: ShardCommand, _ kernel: some EventLogKernel)
+        -> [SeatIndex]
+    {
+        func seats(of order: OrderID) -> [SeatIndex] {
+            kernel.orderIndex(order).map { kernel.orders[$0].row.seats } ?? []
+        }
+        if case .cancelOrder(let all) = command { return seats(of: all.order) }
+        guard case .cancelSeats(let part) = command else { return [] }
+        return seats(of: part.order).filter(part.seats.contains)
+    }
+
+    /// Whether the command would give an order to another user.
+    private func isHandover(_ command: ShardCommand, _ kernel: some EventLogKernel) -> Bool {
+        guard case .giveOrder(let change) = command, let index = kernel.orderIndex(change.order)
+        else {
+            return false
+        }
+        return change.user?.hasSameUTF8(as: kernel.orders[index].row.holder) == false
+    }
+
+    /// Records a signed command that has changed something.
+    mutating func record(
+        _ command: ShardCommand, _ intent: Intent, _ outcome: Outcome, at now: WallTime,
+        _ kernel: inout some EventLogKernel
+    ) {
+        let seats = intent.cancelledSeats
+        switch command {
+        case .createEvent(let event):
+            log(.eventCreated, command, of: event.event, at: now, kernel)
+            tell(.eventCreated, of: event.event, at: now, &kernel)
+        case .amendEvent(let change): log(.eventChanged, command, of: change.event, at: now, kernel)
+        case .setBlocked(let block): logBlocking(block, at: now, &kernel)
+        case .feature(.allotments(var change)):
+            // The log keeps only whether there is a code.
+            change.code = change.code.map { $0.map { _ in "" } }
+            log(.allotmentChanged, .setAllotment(change), of: change.event, at: now, kernel)
+            tell(.allotmentChanged, of: change.event, allotment: change.name, at: now, &kernel)
+        case .feature(.waitingRoom(.set(var change))):
+            change.secret = .zero
+            log(.queueChanged, .setQueue(change), of: change.event, at: now, kernel)
+            tell(.queueChanged, of: change.event, at: now, &kernel)
+        case .feature(.wishes(.set(var change))):
+            change.secret = .zero
+            log(.wishesChanged, .feature(.wishes(.set(change))), of: change.event, at: now, kernel)
+        case .cancelOrder(let all): log(.orderCancelled, of: all.order, seats, at: now, kernel)
+        case .cancelSeats(let part): log(.orderCancelled, of: part.order, seats, at: now, kernel)
+        case .giveOrder(let change) where intent.isHandover:
+            log(.orderHandedOver, of: change.order, subject: change.user, at: now, kernel)
+        case .giveOrder(let change): log(.orderAnnotated, of: change.order, at: now, kernel)
+        case .correctOrder(let correction):
+            // A reissue is logged with its exchange.
+            guard case .refund(let amount) = correction.action else { return }
+            log(.orderRefunded, of: correction.order, subject: "\(amount)", at: now, kernel)
+        case .settlePayment(let word):
+            // Leaves out a checkout's own payments, because they fail by the thousand.
+            guard kernel.level.logsSettlements, let index = kernel.paymentIndex(word.payment),
+                kernel.payments[index].row.seller?.hasSameUTF8(as: kernel.signer ?? "") != true
+                    || kernel.payments[index].row.reservedUntil != nil
+            else { return }
+            log(
+                word.isPaid ? .paymentSucceeded : .paymentFailed,
+                of: kernel.orders[kernel.orderIndex(ofPayment: index)].row.id,
+                subject: word.payment.text, at: now, kernel
+            )
+        case .moveStep(let step):
+            guard case .pledge(let seats, _, _) = step.action else { return }
+            log(.exchangeOffered, of: step.order, seats, at: now, kernel)
+        case .observeRefund(let word):
+            guard let refund = kernel.refundIndex(word.refund) else { return }
+            let order = kernel.orderIndex(ofPayment: kernel.refunds[refund].row.paymentIndex)
+            log(
+                .refundPaidOut, of: kernel.orders[order].row.id, subject: word.refund.text, at: now,
+                kernel)
+        case .hold(let hold):
+            // A refused hold changes the digest, too, if it ends lapsed holds.
+            guard case .hold(_, .first) = outcome, let exchange = hold.options?.exchange else {
+                return
+            }
+            log(.exchangeOffered, of: exchange.order, exchange.seats, at: now, kernel)
+        case .beginPayment, .bookPaid, .feature(.waitingRoom(.join)),
+            .feature(.waitingRoom(.admit)), .amendHold, .releaseHold, .trackPayment,
+            .observePayment, .observeDispute, .expireDue, .archiveEvent, .purgeEvent,
+            .erasePersonalData, .feature(.door), .feature(.wishes),
+            .feature(.certificate), .feature(.resend):
+            break
+        }
+    }
+
+    mutating func logBlocking(
+        _ block: SetBlocked, at now: WallTime, _ kernel: inout some EventLogKernel
+    ) {
+        log(.seatsBlocked, .setBlocked(block), of: block.event, at: now, kernel)
+        tell(
+            block.target == .blocked ? .seatsBlocked : .seatsUnblocked, of: block.event,
+            seats: block.seats, allotment: block.allotment, at: now, &kernel)
+    }
+
+    /// Called when an order replaces seats of another one. That may be long after the request, when
+    /// the provider reports the payment.
+    mutating func logExchange(
+        of seats: [SeatIndex], ofOrder former: OrderIndex, for order: OrderIndex, at now: WallTime,
+        _ kernel: some EventLogKernel
+    ) {
+        let event = kernel.orders[former].row.eventNumber
+        // The offer has begun the log, unless it was made before the cluster kept logs.
+        guard kernel.signer != nil || byEvent[event] != nil else { return }
+        var row = EventLogRow(
+            eventNumber: event, at: now, owner: kernel.signer ?? kernel.seller(ofOrder: order),
+            action: kernel.isReissue(order: order) ? .orderReissued : .orderExchanged)
+        (row.order, row.seats) = (kernel.orders[former].row.id, seats)
+        row.subject = kernel.orders[order].row.id.text
+        log(row)
+    }
+
+    /// The same for seats that have moved to another event.
+    mutating func logMove(
+        _ move: Move, ofOrder index: OrderIndex, at now: WallTime, _ kernel: some EventLogKernel
+    ) {
+        var row = EventLogRow(
+            eventNumber: kernel.orders[index].row.eventNumber, at: now, owner: move.signer,
+            action: .orderExchanged)
+        (row.order, row.seats) = (kernel.orders[index].row.id, move.seats)
+        row.subject = move.successor?.id.text
+        log(row)
+    }
+
+    mutating func log(
+        _ action: LoggedAction, _ command: ShardCommand, of event: EventID, at now: WallTime,
+        _ kernel: some EventLogKernel
+    ) {
+        guard let index = kernel.place(of: event) else { return }
+        var row = EventLogRow(
+            eventNumber: kernel.events[index].row.number, at: now, owner: kernel.signer,
+            action: action)
+        row.command = ByteWriter(capacity: 64).appending([.shard(kernel.id, command)]).bytes
+        log(row)
+    }
+
+    private mutating func log(
+        _ action: LoggedAction, of order: OrderID, _ seats: [SeatIndex] = [],
+        subject: String? = nil, at now: WallTime, _ kernel: some EventLogKernel
+    ) {
+        guard let index = kernel.place(of: order) else { return }
+        var row = EventLogRow(
+            eventNumber: kernel.orders[index].row.eventNumber, at: now, owner: kernel.signer,
+            action: action)
+        (row.order, row.seats, row.subject) = (order, seats, subject)
+        log(row)
+    }
+
+    private func tell(
+        _ kind: FeedKind, of event: EventID, seats: [SeatIndex] = [], allotment: String? = nil,
+        at now: WallTime, _ kernel: inout some EventLogKernel
+    ) {
+        guard let index = kernel.place(of: event) else { return }
+        let number = try? kernel.allotment(named: allotment, ofEvent: index)
+        kernel.noteChange(
+            ofEvent: index, kind, seats: seats, numbers: (Int64(number ?? 0), 0), at: now)
+    }
+}

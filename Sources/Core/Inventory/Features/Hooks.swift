@@ -1,0 +1,437 @@
+import Primitives
+
+// The moments at which the kernel calls features, each with a line for every feature concerned.
+// Only this file sees both the kernel and the features, and a test keeps it so.
+//
+// The order of a hook's lines is a rule, because released entries must replay as they first ran.
+// A sale pays nothing for features that it doesn't use. So the hooks of a hold and a purchase are
+// inlined, and begin with a cheap question. Some are `mutating` only because Swift would otherwise
+// copy the shard for the call.
+
+// MARK: commands
+
+extension EventShard {
+    mutating func judge(_ command: FeatureCommand, at now: WallTime) -> Outcome? {
+        switch command {
+        case .allotments(let command): features.allotments.decideAllotment(command, self).answer
+        case .waitingRoom(let command): features.waitingRooms.judge(command, at: now, self)
+        case .door(let command): features.doors.judge(command, at: now, self)
+        case .wishes(let command): with(\.wishes) { $0.judge(command, at: now, &$1) }
+        case .certificate(let command):
+            Certificates.decideCertificate(command, at: now, self).answer
+        case .resend(let command): features.resending.decideResending(command, self).answer
+        }
+    }
+
+    mutating func apply(_ command: FeatureCommand, at now: WallTime) -> Outcome {
+        switch command {
+        case .allotments(let command):
+            perform(features.allotments.decideAllotment(command, self)) { shard, row in
+                shard.with(\.allotments) { $0.performAllotment(row, at: now, &$1) }
+            }
+        case .waitingRoom(let command): with(\.waitingRooms) { $0.apply(command, at: now, &$1) }
+        case .door(let command): with(\.doors) { $0.apply(command, at: now, $1) }
+        case .wishes(let command):
+            perform(with(\.wishes) { $0.apply(command, at: now, &$1) }) { shard, offer in
+                shard.performRelease(offer, at: now)
+            }
+        case .certificate(let command):
+            perform(Certificates.decideCertificate(command, at: now, self)) {
+                Certificates.performCertificate($1.certificate, ofEvent: $1.eventIndex, &$0)
+            }
+        case .resend(let command):
+            perform(features.resending.decideResending(command, self)) { shard, event in
+                shard.with(\.resending) {
+                    $0.performResending(command, ofEvent: event, at: now, &$1)
+                }
+            }
+        }
+    }
+
+    /// A command that names its key is about to be applied.
+    mutating func prepareSigned(_ command: ShardCommand) -> EventLogs.Intent {
+        features.eventLogs.intent(of: command, self)
+    }
+
+    /// That command has changed something.
+    mutating func finishSigned(
+        _ command: ShardCommand, _ intent: EventLogs.Intent, _ outcome: Outcome, at now: WallTime
+    ) {
+        with(\.eventLogs) { $0.record(command, intent, outcome, at: now, &$1) }
+    }
+
+    /// The entry's last command has been applied, and the clock is at its stamp.
+    @inline(__always) mutating func finishEntry() {
+        if !features.wishes.dirtyLists.isEmpty { with(\.wishes) { $0.finishSearches(&$1) } }
+    }
+
+    /// When work is due that no command asks for.
+    mutating func nextWorkDue() -> WallTime? {
+        [features.wishes.nextWork(self), features.allotments.nextRelease(self)?.at]
+            .compactMap(\.self).min()
+    }
+
+    mutating func doWorkDue(_ budget: StepBudget, at now: WallTime) {
+        if let (release, index) = with(\.allotments, { $0.prepareRelease(budget, at: now, &$1) }) {
+            changeSeats(release, BlockPlan(eventIndex: index, state: .available, pool: 0), at: now)
+            with(\.eventLogs) { $0.logBlocking(release, at: now, &$1) }
+        }
+        with(\.wishes) { $0.advanceWishes(WishBudget(budget), at: now, &$1) }
+    }
+
+    func hasPersonalData(inFeatures erasure: ErasePersonalData) -> Bool {
+        !features.wishes.lists(naming: erasure, self).isEmpty
+    }
+
+    mutating func erasePersonalData(inFeatures erasure: ErasePersonalData) {
+        with(\.wishes) { $0.erase(erasure, $1) }
+    }
+}
+
+// MARK: an event's life
+
+extension EventShard {
+    func prepareCreation(of row: inout EventRow, at now: WallTime) {
+        row.record = SaleRecord(ofNew: row.content, at: now, level)
+    }
+
+    /// The organizer is about to change the event.
+    mutating func prepareChange(ofEvent index: EventIndex, at now: WallTime) {
+        with(\.waitingRooms) { $0.advanceTurnClock(ofEvent: index, at: now, $1) }
+        prepareBlocking(ofEvent: index, at: now)
+        with(\.wishes) { wishes, _ in wishes.reviewWishes(ofEvent: index) }
+    }
+
+    /// The organizer has changed the event.
+    mutating func finishChange(ofEvent index: EventIndex, from before: EventRow, at now: WallTime) {
+        Certificates.recordLimit(ofEvent: index, at: now, &self)
+        if features.waitingRooms.hasLobby(atEvent: index)
+            || features.wishes.hasLobby(atEvent: index)
+        {
+            DrawnEvent.noteOpening(index, from: before, at: now, &self)
+        }
+        with(\.wishes) { $0.adjustWishes(ofEvent: index, from: before, at: now, &$1) }
+    }
+
+    /// The kernel has made a change that the organizer had scheduled.
+    mutating func noteScheduled(_ change: AmendEvent, at now: WallTime) {
+        with(\.eventLogs) {
+            $0.log(.eventChanged, .amendEvent(change), of: change.event, at: now, $1)
+        }
+    }
+
+    /// The event is being archived, so data about its seats is deleted.
+    mutating func forgetSale(ofEvent index: EventIndex) {
+        with(\.allotments) { allotments, _ in allotments.forgetAllotments(ofEvent: index) }
+        with(\.waitingRooms) { rooms, _ in rooms.forgetQueue(ofEvent: index) }
+        with(\.doors) { doors, _ in doors.forgetDoor(ofEvent: index) }
+        with(\.resending) { resending, _ in resending.forgetAddresses(ofEvent: index) }
+        with(\.wishes) { wishes, _ in wishes.forgetWishes(ofEvent: index) }
+    }
+
+    /// Some of the event's orders are about to be deleted.
+    mutating func preparePurge(ofEvent index: EventIndex) {
+        Certificates.forgetRecord(ofEvent: index, &self)
+    }
+
+    /// The event has lost its last order, and is being deleted.
+    mutating func forgetPurged(event index: EventIndex) {
+        with(\.eventLogs) { logs, _ in logs.forgetLog(ofEvent: index) }
+    }
+
+    /// The commands that created and changed the event, as far as a feature remembers them.
+    func recordedChanges(ofEvent index: EventIndex) -> [(ShardCommand, WallTime)] {
+        features.eventLogs.changes(ofEvent: index)
+    }
+
+    func lastRecordedChange(ofEvent index: EventIndex) -> WallTime? {
+        features.eventLogs[index].last?.at
+    }
+
+    func lastRecordedPayout(ofEvent index: EventIndex) -> WallTime? {
+        features.eventLogs[index].last { $0.action == .refundPaidOut }?.at
+    }
+}
+
+// MARK: blocked seats
+
+extension EventShard {
+    /// The pool that the seats will be kept for, which may be a new one.
+    func pool(namedBy command: SetBlocked, ofEvent index: EventIndex) throws(Refusal) -> UInt8 {
+        try allotment(named: command.allotment, ofEvent: index)
+    }
+
+    /// The organizer is about to block or unblock seats.
+    mutating func prepareBlocking(ofEvent index: EventIndex, at now: WallTime) {
+        with(\.wishes) { $0.closeDueLot(ofEvent: index, at: now, &$1) }
+    }
+
+    /// These seats have moved to the command's pool.
+    mutating func noteMoved(
+        _ seats: [(seat: SeatIndex, from: UInt8)], toPool pool: UInt8, by command: SetBlocked,
+        ofEvent index: EventIndex
+    ) {
+        with(\.allotments) { allotments, _ in
+            allotments.makeAllotment(pool, for: command, ofEvent: index)
+            allotments.allot(seats, ofEvent: index, to: pool)
+        }
+    }
+
+    /// This many seats have gone on the public sale, or off it.
+    mutating func noteBlocking(
+        of count: Int, as target: SetBlocked.Target, ofEvent index: EventIndex
+    ) {
+        Certificates.recordBlocking(of: count, as: target, ofEvent: index, &self)
+    }
+}
+
+// MARK: a hold
+
+extension EventShard {
+    /// A buyer's command is about to be decided. It names these seats, or none.
+    @inline(__always)
+    mutating func prepareTaking(
+        _ seats: @autoclosure () -> [SeatIndex], ofEvent index: (inout EventShard) -> EventIndex?,
+        at now: WallTime
+    ) {
+        guard !features.wishes.lists.isEmpty, let index = index(&self),
+            let list = features.wishes.list(awaitingSeatsOf: index, at: now, self)
+        else { return }
+        for seat in seats() where seat.rawValue < events[index].row.seatCount {
+            freeLapsed(seat, ofEvent: index, at: now)
+        }
+        advanceRevisions()
+        with(\.wishes) { $0.searchNow(list, at: now, &$1) }
+    }
+
+    /// The pool that the hold may take seats from, besides the public's.
+    @inline(__always)
+    func pool(namedBy command: HoldSeats, ofEvent index: EventIndex) throws(Refusal) -> UInt8 {
+        guard let key = command.options?.allotment else { return 0 }
+        return try features.allotments[index].row(for: key, level).number
+    }
+
+    /// When the pool's buyers may hold these seats. Nil if they wait for the public's sale.
+    func opening(
+        ofPool pool: UInt8, for seats: [SeatIndex], ofEvent index: EventIndex, at now: WallTime
+    ) throws(Refusal) -> WallTime? {
+        try features.allotments.opening(ofAllotment: pool, seats, index, at: now, self)
+    }
+
+    /// Refuses a new hold if other buyers come first.
+    @inline(__always)
+    mutating func checkPrecedence(
+        of command: HoldSeats, _ plan: HoldPlan, at now: WallTime
+    ) throws(Refusal) {
+        if !features.wishes.lists.isEmpty {
+            try features.wishes.checkWishes(
+                before: command.seats, for: plan.pool, ofEvent: plan.eventIndex, at: now, self)
+        }
+        if !features.waitingRooms.rooms.isEmpty {
+            try features.waitingRooms.checkTurn(of: command, plan, at: now, self)
+        }
+    }
+
+    /// The same for seats that are added to a hold.
+    func checkPrecedence(
+        toAdd seats: [SeatIndex], keeping kept: [SeatIndex], to hold: HoldRow,
+        having all: [SeatIndex], isBySeller: Bool, at now: WallTime
+    ) throws(Refusal) {
+        try features.waitingRooms.checkTurn(
+            toAdd: seats, to: hold, having: all, isBySeller: isBySeller, at: now, self)
+        try features.wishes.checkWishes(
+            before: seats.filter { !kept.contains($0) }, for: pool(ofHold: hold.number),
+            ofEvent: hold.eventIndex, at: now, self)
+    }
+
+    /// A hold is about to take its seats.
+    /// - Returns: a note for the hold's row.
+    @inline(__always)
+    mutating func prepareHold(
+        _ command: HoldSeats, _ plan: HoldPlan, isRequested: Bool, at now: WallTime
+    ) -> AmendmentRecord? {
+        Certificates.recordOpening(ofEvent: plan.eventIndex, at: now, &self)
+        return Certificates.entrance(of: command, plan, isRequested: isRequested, &self)?.note
+    }
+
+    /// That note, once seats are added.
+    func note(
+        forGrowing hold: HoldRow, adding seats: [SeatIndex], having count: Int, isBySeller: Bool
+    ) -> AmendmentRecord? {
+        Certificates.entrance(
+            of: hold, adding: seats, having: count, isBySeller: isBySeller, self)?.note
+    }
+
+    /// When the hold ends at the latest, once seats are added. Nil if that makes no difference.
+    func end(ofGrowing hold: HoldRow, at now: WallTime) -> WallTime? {
+        features.wishes.end(ofGrowing: hold, at: now, self)
+    }
+
+    /// The seat has become free for the public.
+    @inline(__always) mutating func noteFree(_ seat: SeatIndex, ofEvent index: EventIndex) {
+        guard !features.wishes.lists.isEmpty else { return }
+        with(\.wishes) { $0.noteFreeForWishes(seat, ofEvent: index, $1) }
+    }
+}
+
+// MARK: an order
+
+extension EventShard {
+    /// The hold has been paid.
+    mutating func noteBooking(ofHold slot: HoldSlot, order: OrderIndex, event index: EventIndex) {
+        if !features.waitingRooms.rooms.isEmpty {
+            with(\.waitingRooms) { $0.endAdmission(byHold: slot, ofEvent: index, $1) }
+        }
+        Certificates.recordOrigin(ofHold: slot, event: index, &self)
+        if !holdTerms.isEmpty { with(\.resending) { $0.noteAddress(ofOrder: order, $1) } }
+    }
+
+    /// The order was booked or has lost seats. Its row may still change, because it is hashed next.
+    mutating func noteSoldSeats(ofOrder index: OrderIndex, before: UInt32?) {
+        guard let seats = Certificates.keepCertified(before, ofOrder: index, &self) else { return }
+        orders[index].row.origin.certified.append(seats)
+    }
+
+    /// The order belongs to another user than its buyer. Also called when the order is loaded.
+    mutating func noteHandover(of order: OrderRow) {
+        with(\.waitingRooms) { $0.noteHandedOverOrder(of: order, $1) }
+    }
+
+    mutating func noteNewAddress(ofOrder index: OrderIndex) {
+        with(\.resending) { $0.noteNewAddress(ofOrder: index, &$1) }
+    }
+
+    mutating func noteReissue(_ index: OrderIndex, of former: OrderIndex) {
+        Certificates.recordReissue(index, of: former, &self)
+    }
+
+    /// In an exchange, the seat stays booked, but in another order.
+    mutating func noteKept(_ seat: SeatIndex, from former: OrderIndex, to order: OrderIndex) {
+        with(\.doors) { $0.passCheckIns(of: seat, from: former, to: order, $1) }
+    }
+
+    mutating func noteExchange(
+        of seats: [SeatIndex], ofOrder former: OrderIndex, for order: OrderIndex, at now: WallTime
+    ) {
+        with(\.eventLogs) { $0.logExchange(of: seats, ofOrder: former, for: order, at: now, $1) }
+    }
+
+    /// Seats of the order were exchanged for seats of another event.
+    mutating func noteMove(_ move: Move, ofOrder index: OrderIndex, at now: WallTime) {
+        with(\.eventLogs) { $0.logMove(move, ofOrder: index, at: now, $1) }
+    }
+
+    /// The seats whose tickets have let somebody in.
+    func usedSeats(ofOrder index: OrderIndex) -> [SeatIndex] {
+        features.doors.admittedSeats(ofOrder: index, self)
+    }
+}
+
+// MARK: the features' part of what clients see
+
+extension EventShard {
+    func describe(event index: EventIndex, in view: inout EventView) {
+        view.needsTicket = hasLine(atEvent: index)
+    }
+
+    func describe(event index: EventIndex, in map: inout SeatMapFeatures) {
+        map.queue = features.waitingRooms.queueView(ofEvent: index, self)
+    }
+
+    func describe(pool: UInt8, ofEvent index: EventIndex, in view: inout HoldTermsView) {
+        view.allotment = features.allotments.allotmentName(pool, ofEvent: index)
+    }
+
+    func describe(_ row: FeedRow, ofEvent index: EventIndex, in change: inout FeedChange) {
+        if row.kind == .wishOffered {
+            (change.offer, change.seats) = (features.wishes.offer(in: row), [])
+        } else {
+            change.allotment = features.allotments.allotmentName(
+                UInt8(clamping: row.amount), ofEvent: index)
+        }
+    }
+}
+
+// MARK: a start and a restore
+
+extension EventShard {
+    /// Called once the rows of events, holds and orders are loaded.
+    mutating func loadFeatures(_ image: ShardImage) throws(InventoryRestoreError) {
+        var loaded = features
+        try loaded.allotments.loadAllotments(image.features.allotments, &self)
+        try loaded.waitingRooms.loadQueues(image.features.queues, &self)
+        try loaded.eventLogs.loadEventLogs(image.features.eventLogs, self)
+        try loaded.doors.loadCheckIns(image.features.checkIns, self)
+        try loaded.wishes.loadWishes(image.features.wishes, self)
+        loaded.resending.loadAddresses(self)
+        features = loaded
+    }
+
+    /// Memory for the rows of whole crowds while a start reads them. An array takes up to three
+    /// times its size while it grows.
+    var loadingBytesOfFeatures: Int {
+        3 * (features.waitingRooms.loadingBytes + features.wishes.loadingBytes)
+    }
+
+    /// The lowest feature level at which the features' rows can have been written.
+    var levelOfFeatures: FeatureLevel {
+        if !features.allotments.isEmpty { return .eighth }
+        return features.waitingRooms.rooms.isEmpty ? .first : .sixth
+    }
+
+    /// A restore is about to release holds.
+    /// - Returns: the holds that stay.
+    mutating func prepareRestore() -> Set<HoldID> { with(\.wishes) { $0.keepOffers($1) } }
+}
+
+// MARK: what features ask of the kernel, and of each other
+
+extension EventShard: AllotmentKernel, CertificateKernel, DoorKernel, EventLogKernel,
+    ResendingKernel, WaitingRoomKernel, WishKernel
+{
+    func allotment(named name: String?, ofEvent index: EventIndex) throws(Refusal) -> UInt8 {
+        try features.allotments.allotment(named: name, ofEvent: index)
+    }
+
+    func isPresale(_ seats: [SeatIndex], of allotment: UInt8, ofEvent index: EventIndex) -> Bool {
+        features.allotments.isPresale(seats, of: allotment, ofEvent: index, self)
+    }
+
+    func isSaleDelayed(atEvent index: EventIndex) -> Bool {
+        features.wishes.isBallotPending(atEvent: index)
+    }
+
+    /// Whether buyers need a turn for the event's free seats.
+    @inline(__always) func hasLine(atEvent index: EventIndex) -> Bool {
+        features.waitingRooms.areNeeded(atEvent: index)
+    }
+
+    func areBuyersAhead(of user: String, atEvent index: EventIndex, at now: WallTime) -> Bool {
+        features.waitingRooms.areBuyersAhead(of: user, atEvent: index, at: now, self)
+    }
+
+    func turn(ofTicket bits: UInt128?, atEvent index: EventIndex) -> Entrance {
+        let turn = features.waitingRooms.turn(atEvent: index) { bits.flatMap($0.place(ofTicket:)) }
+        return Entrance(number: turn.number, serving: turn.serving)
+    }
+
+    func turn(ofUser user: String, atEvent index: EventIndex) -> Entrance {
+        let digest = QueuePlaceRow.digest(ofUser: user)
+        let turn = features.waitingRooms.turn(atEvent: index) { $0.place(ofUser: digest) }
+        return Entrance(number: turn.number, serving: turn.serving)
+    }
+
+    mutating func keepStock(ofEvent index: EventIndex) { events[index].keepStock() }
+
+    mutating func updateOrigin(ofOrder index: OrderIndex, _ change: (inout OrderOrigin) -> Void) {
+        updateOrder(index) { change(&$0.origin) }
+    }
+
+    mutating func findSeats(
+        ofEvent index: EventIndex, _ search: (inout EventState) -> [SeatIndex]?
+    ) -> [SeatIndex]? { search(&events[index]) }
+
+    mutating func holdFreeSeats(_ command: HoldSeats, _ plan: HoldPlan, at now: WallTime) {
+        _ = performHold(command, plan, at: now, isRequested: false)
+    }
+}

@@ -1,0 +1,60 @@
+import Primitives
+
+/// Seats that are kept for some buyers. Each seat is in one pool, and pool 0 is the public's. While
+/// a seat of another pool is free, it is blocked for all holds that don't come with that pool. A
+/// feature decides which holds do.
+struct SeatPools: Sendable {
+    /// How many seats a pool has, and how many of them can still be held.
+    struct Counts: Sendable {
+        var seats = 0
+        var free = 0
+    }
+
+    /// Each seat's pool number, or 0 for the public. Empty if no seat has ever left pool 0.
+    private(set) var numbers: [UInt8] = []
+    /// Indexed by pool number. Empty if no seat has ever left pool 0.
+    private var counts: [Counts] = []
+
+    /// The free seats outside the public's pool.
+    var keptCount: Int { counts.dropFirst().reduce(0) { $0 + $1.free } }
+
+    /// The number of the seat's pool, or 0 for the public.
+    func number(of seat: SeatIndex) -> UInt8 {
+        numbers.isEmpty ? 0 : numbers[Int(seat.rawValue)]
+    }
+
+    func counts(of number: UInt8) -> Counts {
+        counts.isEmpty ? Counts() : counts[Int(number)]
+    }
+
+    /// - Parameter isFree: whether the seat is neither held nor booked.
+    mutating func give(_ seat: SeatIndex, to number: UInt8, isFree: Bool, seatCount: Int) {
+        if numbers.isEmpty {
+            numbers = Array(repeating: 0, count: seatCount)
+            counts = Array(repeating: Counts(), count: Int(UInt8.max) + 1)
+        }
+        let (former, change) = (Int(self.number(of: seat)), isFree ? 1 : 0)
+        counts[former].seats -= 1
+        counts[former].free -= change
+        counts[Int(number)].seats += 1
+        counts[Int(number)].free += change
+        numbers[Int(seat.rawValue)] = number
+    }
+
+    /// Updates the counts when a seat is taken or given back.
+    mutating func note(_ seat: SeatIndex, wasFree: Bool, isFree: Bool) {
+        guard !counts.isEmpty, wasFree != isFree else { return }
+        counts[Int(numbers[Int(seat.rawValue)])].free += isFree ? 1 : -1
+    }
+}
+
+extension EventShard {
+    /// If the seat is free, the caller must also block it or put it on sale.
+    mutating func move(_ seat: SeatIndex, ofEvent index: EventIndex, toPool pool: UInt8) {
+        let (state, count) = (events[index].state(of: seat), events[index].states.count)
+        events[index].pools.give(seat, to: pool, isFree: state == .blocked, seatCount: count)
+        events[index].noteVacancy(of: seat)
+    }
+
+    func pool(ofHold number: UInt64) -> UInt8 { holdTerms[forRules: number]?.pool ?? 0 }
+}

@@ -1,0 +1,56 @@
+import Primitives
+
+// How a feature sees the kernel.
+//
+// A feature is a type that owns its tables. Its rules never get the shard. They get a value of a
+// protocol that the feature declares, which refines `KernelView` and lists everything else that the
+// feature needs. So the compiler refuses any other access, and that protocol tells a reviewer what
+// the feature can break. The shard is the only type that conforms, so the optimiser specialises
+// the calls.
+
+/// The parts of the sale that every feature may read.
+protocol KernelView {
+    var level: FeatureLevel { get }
+    var clock: WallTime { get }
+    var events: RecordTable<EventIndex, EventState> { get }
+    var holds: HoldSlab { get }
+    var holdTerms: HoldTermsTable { get }
+    var orders: SparseTable<OrderIndex, OrderRecord> { get }
+    func eventIndex(_ id: EventID) -> EventIndex?
+    func annotations(ofHold number: UInt64) -> Annotations
+    func isArchived(order index: OrderIndex) -> Bool
+}
+
+/// For features that tell the feed's readers about changes.
+protocol FeedKernel: KernelView {
+    mutating func note(
+        _ kind: FeedKind, ofOrder order: OrderIndex, subject: UInt64, at now: WallTime)
+    mutating func noteChange(
+        ofEvent event: EventIndex, _ kind: FeedKind, seats: [SeatIndex], numbers: (Int64, Int64),
+        at now: WallTime)
+}
+
+protocol Feature: Rules, Sendable {
+    /// An empty feature, which allocates nothing.
+    init()
+    /// The hashes of the rows that a rule has written, less those that it has replaced.
+    var digestChange: UInt64 { get set }
+}
+
+extension EventShard: FeedKernel {
+    /// Runs a rule that changes a feature. Swift forbids two overlapping changes, so the feature
+    /// leaves the shard meanwhile. Nothing in its view of the kernel may lead back to it.
+    @inline(__always)
+    mutating func with<State: Feature, Result>(
+        _ path: WritableKeyPath<ShardFeatures, State>,
+        _ rule: (inout State, inout EventShard) -> Result
+    ) -> Result {
+        var feature = State()
+        swap(&feature, &features[keyPath: path])
+        let result = rule(&feature, &self)
+        digest &+= feature.digestChange
+        feature.digestChange = 0
+        swap(&feature, &features[keyPath: path])
+        return result
+    }
+}

@@ -1,0 +1,63 @@
+package import Primitives
+
+/// A change's position in the feed of the whole cluster.
+package struct FeedPosition: Hashable, Comparable, Sendable {
+    package var index: LogIndex
+    package var shard: ShardID
+    package var step: UInt32
+    package init(index: LogIndex, shard: ShardID, step: UInt32) {
+        self.index = index
+        self.shard = shard
+        self.step = step
+    }
+
+    /// After all changes of this entry and earlier ones.
+    package static func end(of index: LogIndex) -> FeedPosition {
+        FeedPosition(index: index, shard: .system, step: .max)
+    }
+
+    package static func < (a: FeedPosition, b: FeedPosition) -> Bool {
+        (a.index, a.shard.rawValue, a.step) < (b.index, b.shard.rawValue, b.step)
+    }
+}
+
+/// A change as readers of the feed see it.
+package struct FeedChange: Sendable {
+    package var position: FeedPosition
+    package var at: WallTime
+    package var kind: FeedKind
+    /// The order, with its status, seats and amounts at that time. Nil for a change to an event.
+    package var order: OrderView?
+    /// The event as it is now, if the change is about an event.
+    package var event: EventView?
+    /// The subject of the change, as it is now.
+    package var refund: RefundView?
+    package var payment: PaymentID?
+    package var creditor: Creditor?
+    /// The order whose seats the refund is for, if that isn't the order that was paid.
+    package var refundedOrder: OrderID? { creditor?.order == order?.id ? nil : creditor?.order }
+    /// The order that has replaced seats, if that is the change.
+    package var movedTo: OrderID?
+    /// Whether the order has lost seats without an exchange, or has another address.
+    package var changesTickets = false
+    /// Set if the change has moved the show.
+    package var formerStart: WallTime?
+    /// The seats that were blocked or put back on sale.
+    package var seats: [SeatIndex] = []
+    /// The name of the allotment concerned, until the event is archived.
+    package var allotment: String?
+    /// The offer that a wish has got, until the event is archived.
+    package var offer: Offer?
+    package init(
+        position: FeedPosition, at: WallTime, kind: FeedKind, order: OrderView? = nil,
+        refund: RefundView? = nil, payment: PaymentID? = nil, event: EventView? = nil
+    ) {
+        self.event = event
+        self.position = position
+        self.at = at
+        self.kind = kind
+        self.order = order
+        self.refund = refund
+        self.payment = payment
+    }
+}
