@@ -161,10 +161,18 @@ func library(
 }
 
 /// The quick build optimises only the targets whose tests gain more time than the optimiser takes.
+/// CI optimises everything that runs as a service, but not what mostly waits for one.
 func optimisation(of folder: String) -> [SwiftSetting] {
-    let isQuick = Context.environment["HOLDFAST_QUICK"] != nil
-    let isWorthIt = ["Primitives", "Raft"].contains(name(of: folder))
-    return isQuick && !isWorthIt ? [.unsafeFlags(["-Onone"])] : []
+    let target = name(of: folder)
+    let isOptimised =
+        switch Context.environment["HOLDFAST_QUICK"] {
+        case nil: true
+        case "commands":
+            !words("holdfast CommandSupport Organizer HoldfastClient holdfast-bench")
+                .contains(target)
+        default: words("Primitives Raft").contains(target)
+        }
+    return isOptimised ? [] : [.unsafeFlags(["-Onone"])]
 }
 
 func program(

@@ -8,7 +8,8 @@ from cluster import Cluster
 LOG_LINES_SHOWN = 30
 # These parts start first, so that no worker is left alone with a long one at the end.
 LONGEST_FIRST = [
-    "package", "kubernetes", "test_monitoring.py", "test_backup_folder.py", "edge", "pages"]
+    "test_health.py", "test_repairs.py", "test_restore.py", "test_backup_folder.py", "test_mail.py",
+    "test_past.py", "test_statements.py", "test_chaos.py", "edge", "offsite", "openapi", "pages"]
 
 
 def pytest_addoption(parser):
@@ -16,7 +17,25 @@ def pytest_addoption(parser):
     parser.addoption("--load-image", help="the command that gives it an image's archive")
 
 
-def pytest_collection_modifyitems(items):
+def mark_slow(items):
+    """Returns the cases that `slow_except` names, but that don't exist."""
+    named = set()
+    for item in items:
+        kept = item.get_closest_marker("slow_except")
+        if kept:
+            named.update(f"{item.nodeid.split('[')[0]}[{case}]" for case in kept.args)
+        if item.get_closest_marker("timing") or kept and item.nodeid not in named:
+            item.add_marker("slow")
+    return named - {item.nodeid for item in items}
+
+
+# Before `-m` chooses the tests.
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(config, items):
+    unknown = mark_slow(items)
+    # If you ask for a single case, pytest doesn't collect the others.
+    if unknown and "[" not in "".join(config.args):
+        raise pytest.UsageError(f"slow_except names cases that don't exist: {unknown}")
     places = {part: place for place, part in enumerate(LONGEST_FIRST)}
     items.sort(
         key=lambda item: places.get(item.nodeid.split("::")[0].split("/")[0], len(places)))

@@ -222,7 +222,7 @@ def test_a_node_with_a_wrong_setting_is_refused_with_the_reason(pair):
 @pytest.mark.slow
 def test_a_node_of_an_earlier_release_is_refused(pair):
     program = os.environ.get("HOLDFAST_RELEASED_PROGRAM")
-    program = program or run(ROOT / "scripts/parts/release-program", "772d7437").splitlines()[-1]
+    program = program or run(ROOT / "scripts/parts/release-program", "last").splitlines()[-1]
     change(pair.second, payment_provider={"kind": "none"}, limits=[])
     pair.start_both(program)
     assert "is too old: it supports feature level 11" in pair.refusal("replace", 1)

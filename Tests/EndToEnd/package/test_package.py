@@ -1,18 +1,33 @@
 """The Debian package. HOLDFAST_PACKAGE names one that is already built, or its folder."""
 
-import os
 from pathlib import Path
 
 import pytest
-from commands import run_script
+from commands import attempt, run, run_script
+from holdfast import Client
+from ports import reserve_base_port
+from test_one_machine import find_package
+
+pytestmark = pytest.mark.timeout(3600)
 
 
-@pytest.mark.timeout(3600)
+def test_the_unpacked_package_sells_a_seat_without_a_toolchain(tmp_path):
+    run("dpkg-deb", "--extract", find_package(), tmp_path)
+    assert "swift" not in run("ldd", tmp_path / "usr/bin/holdfast")
+    script, folder = tmp_path / "usr/bin/holdfast-cluster", tmp_path / ".holdfast"
+    environment = {"PATH": "/usr/bin:/bin", "HOME": str(tmp_path)}
+    with reserve_base_port() as port:
+        try:
+            run(script, "up", "--nodes", 1, "--base-port", port, env=environment)
+            client = Client([f"http://127.0.0.1:{port + 1}"])
+            event = (folder / "demo-event").read_text().strip()
+            hold = client.hold(event, key="hold", user_id="ada", seat_ids=["STALLS-A-1"])
+            order = client.buy(hold["hold_id"], key="pay", payment_token="tok_visa")
+            assert order["status"] == "confirmed"
+        finally:
+            attempt(script, "down", env=environment)
+
+
+@pytest.mark.slow
 def test_the_package_works_as_its_manual_says_on_an_empty_debian():
-    packages = []
-    # Safe to skip: check-package builds a package if it gets none.
-    if given := os.environ.get("HOLDFAST_PACKAGE"):
-        packages = list(Path(given).glob("holdfast_*.deb")) if Path(given).is_dir() else [given]
-        assert packages, f"there is no package in {given}"
-        packages = [max(packages, key=os.path.getmtime)]
-    run_script(Path(__file__).with_name("check-package"), *packages)
+    run_script(Path(__file__).with_name("check-package"), find_package())
