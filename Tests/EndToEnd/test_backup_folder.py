@@ -90,6 +90,7 @@ def test_a_node_does_not_believe_the_folder_from_before_a_restore(shop, folder):
     assert "another log" in await_problems(shop, "backup_stale")[0]["detail"]
 
 
+@pytest.mark.slow_except("2")
 @pytest.mark.parametrize("later_sales", [0, 2, 5])
 def test_a_folder_does_not_join_the_log_of_a_rolled_back_disk(shop, folder, later_sales):
     node, image = shop.folder / "node-1", shop.folder / "image"
@@ -158,6 +159,7 @@ def test_a_copy_in_part_is_not_sound_but_restores_what_is_whole(shop, folder):
     assert "is MISSING" in output and "Sales are paused" in output
 
 
+@pytest.mark.slow
 def test_a_copy_with_files_from_before_and_after_a_restore_has_both(shop, folder, tmp_path):
     old = add_file(shop, folder)
     restore_cluster(shop, folder, "--open")

@@ -67,6 +67,7 @@ def test_the_packages_have_the_version_of_the_program():
     assert json.loads((CLIENTS / "typescript/package.json").read_text())["version"] == version
 
 
+@pytest.mark.slow
 def test_pip_installs_from_a_git_url(python, hold_seats, tmp_path):
     # A repository of its own, because a clone of the checkout would lack uncommitted changes.
     repository = tmp_path / "repository"

@@ -78,6 +78,7 @@ def test_the_simulated_provider_is_named_by_new_cluster_check_and_status(simulat
         await_problems(simulated)
 
 
+@pytest.mark.slow
 def test_a_shop_sells_cancels_and_pays_back_more_than_an_office_may_without_a_429(own):
     limited = own.metric("holdfast_limited")
     run(

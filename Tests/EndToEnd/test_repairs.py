@@ -303,6 +303,7 @@ def test_a_lost_payout_settles_only_its_own_creditors_refund(theatre):
     lose_and_repair(theatre, play)
 
 
+@pytest.mark.slow
 def test_a_repeated_payout_keeps_its_method(theatre):
     order = theatre.act(theatre.sell("cash", theatre.shows[0], SEATS[:1]), "cancel")
     path = f"/payments/{order['open_refunds'][0]['refund_id']}/refunded"
@@ -312,6 +313,7 @@ def test_a_repeated_payout_keeps_its_method(theatre):
     assert [one["method"] for one in entries if one["reference"] == "S-1"] == ["transfer"]
 
 
+@pytest.mark.slow
 def test_a_refund_on_its_way_to_another_show_is_owed_once(theatre):
     order = theatre.sell("cash", theatre.shows[0], SEATS[:1])
     for step in (1, 2, 3):
@@ -319,6 +321,7 @@ def test_a_refund_on_its_way_to_another_show_is_owed_once(theatre):
     lose_and_repair(theatre, lambda: theatre.act(order, "refunds", amount=500))
 
 
+@pytest.mark.slow
 def test_a_repeated_refund_goes_to_the_payment_that_it_went_to(theatre):
     orders = [sell_in_two_payments(theatre, SEATS[0], "card", "cash"),
               sell_in_two_payments(theatre, SEATS[1], "cash", "card")]
@@ -326,6 +329,7 @@ def test_a_repeated_refund_goes_to_the_payment_that_it_went_to(theatre):
         theatre.act(theatre.act(order, "reissue"), "cancel", refund=700) for order in orders])
 
 
+@pytest.mark.slow
 def test_comparison_doubts_only_the_lines_that_would_undo_a_change_since_the_restore(theatre):
     cluster, show = theatre.cluster, theatre.shows[0]
     shrunk, renamed, untouched = (

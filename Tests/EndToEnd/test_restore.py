@@ -129,7 +129,7 @@ def kill_leader_and_backup(shop, folder, times):
             shop.do("start", str(leader))
 
 
-@pytest.mark.slow
+@pytest.mark.timing
 @pytest.mark.parametrize("quiet_seconds", [0, 1])
 def test_a_lost_site_loses_at_most_the_last_second(shop, tmp_path, quiet_seconds):
     """Depends on the clock, so run it on an idle machine, with `-n 0 -s`."""
@@ -181,6 +181,7 @@ def test_a_lost_site_loses_no_order_that_the_folder_had_caught_up_with(shop, tmp
     assert (refused.returncode, "has another log" in refused.stdout) == (1, True)
 
 
+@pytest.mark.slow
 def test_a_later_group_is_restored_only_as_itself(tmp_path):
     folder = tmp_path / "backup"
     with Cluster(tmp_path / "cluster", 1, ["--groups", "2"]) as first:
@@ -250,6 +251,7 @@ def test_an_early_restore_lists_the_money_and_clears_a_cancellation(shop, tmp_pa
     assert shop.ask("GET", f"/orders/{kept}")["status"] == "confirmed"
 
 
+@pytest.mark.slow
 def test_a_backup_that_fell_behind_takes_a_new_snapshot(shop, tmp_path):
     folder = tmp_path / "backup"
     shop.reconfigure(

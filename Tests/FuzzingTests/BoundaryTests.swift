@@ -1,3 +1,4 @@
+import Foundation
 import Fuzzing
 import Testing
 
@@ -7,8 +8,11 @@ struct BoundaryTests {
         "backup", "killNode", "readLog", "readPaymentForm", "removeMember", "transferLeadership",
     ]
 
+    /// `scripts/test --release` sends every request.
+    private static let step = getenv("HOLDFAST_THOROUGH") == nil ? 6 : 1
+
     @Test(arguments: BoundarySweep.calls) func noBoundaryValueCrashesANode(call: String) throws {
-        let sweep = try BoundarySweep(of: call, carryingOnAfter: 16)
+        let sweep = try BoundarySweep(of: call, carryingOnAfter: 16, sendingOneIn: Self.step)
         #expect(sweep.acceptedCount < sweep.requestCount)
         #expect(
             (sweep.acceptedCount > 0) != Self.refused.contains(call),

@@ -39,6 +39,7 @@ def driver(request, copies):
     driver.end()
 
 
+@pytest.mark.slow_except("current")
 def test_released_programs_construct_and_subclass_the_types(copies):
     for command in ([sys.executable, "fake_shop.py"], ["node", "fake-shop.js"]):
         assert run(*command, cwd=copies).split() == [

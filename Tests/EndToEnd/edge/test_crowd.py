@@ -116,7 +116,7 @@ def buy_scan_and_notify(shop, event, seat):
 # The largest crowd needs more connections than nginx has, so it must close idle ones.
 @pytest.mark.parametrize(
     ("files_max", "streams_max", "crowds"),
-    [(1500, 468, [600]), pytest.param(20_000, 6144, [5000, 15_000], marks=pytest.mark.slow)],
+    [(1500, 468, [600]), pytest.param(20_000, 6144, [5000, 15_000], marks=pytest.mark.timing)],
 )
 def test_open_seat_maps_stop_no_purchase_scan_or_webhook(tmp_path, files_max, streams_max, crowds):
     _, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)

@@ -238,6 +238,7 @@ def test_the_check_finds_undelivered_webhooks_and_a_stopped_backup(site):
     site.start("backup")
 
 
+@pytest.mark.slow
 def test_the_check_finds_a_stopped_webhook_program_and_a_dead_node(site):
     site.stop("webhooks")
     site.stop("node-2")

@@ -149,6 +149,7 @@ def port(request, cluster, tmp_path):
             yield stack.enter_context(haproxy(tmp_path, nodes))
 
 
+@pytest.mark.slow_except("nginx")
 def test_one_groups_buyers_see_no_error_while_the_other_loses_leader_and_majority(
     cluster, port, tmp_path
 ):

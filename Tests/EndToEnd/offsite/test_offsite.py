@@ -70,6 +70,7 @@ def test_lost_and_damaged_copies_are_replaced_but_never_by_a_damaged_original(si
     assert contents(site.fetch()) == whole
 
 
+@pytest.mark.slow
 def test_a_folder_that_has_lost_files_takes_nothing_from_the_copy(site):
     add_file(site.shop, site.folder)
     site.copy()
@@ -110,6 +111,7 @@ def test_a_name_that_recurs_after_a_restore_is_sent_again(site, has_memory):
     assert contents(site.fetch(f"removed/{history}")) == before
 
 
+@pytest.mark.slow
 def test_a_new_folder_deletes_nothing_of_an_old_copy(site):
     for file in site.folder.glob("0*"):
         os.utime(file, (time.time() - 40 * 86_400,) * 2)
@@ -123,6 +125,7 @@ def test_a_new_folder_deletes_nothing_of_an_old_copy(site):
     assert contents(site.fetch(f"removed/{history}")) == before
 
 
+@pytest.mark.slow
 def test_no_version_of_an_expired_file_stays_on_b2(site, bucket):
     expired, set_aside = site.add_fillers([1], days_old=32) + site.add_fillers([2], days_old=20)
     site.copy_by_recipe()

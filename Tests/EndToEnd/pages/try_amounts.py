@@ -36,6 +36,7 @@ def charged(cluster, event):
     return [order["amount"] for order in orders]
 
 
+@pytest.mark.slow_except(r"2500-Pay \u20ac25")
 @pytest.mark.parametrize(("price", "label"), [(2500, "Pay €25"), (0, "Book for free")])
 def test_a_basket_that_another_device_has_changed_needs_a_new_press(browser, cluster, price, label):
     event = make_event(cluster, price)
@@ -56,6 +57,7 @@ def test_a_basket_that_another_device_has_changed_needs_a_new_press(browser, clu
     assert charged(cluster, event) == [4000]
 
 
+@pytest.mark.slow
 def test_a_payment_that_is_resumed_after_a_reload_keeps_its_amount(browser, cluster):
     event = make_event(cluster)
     with open_event(browser, cluster, event, refusals=[409, 503]) as page:
@@ -95,6 +97,7 @@ def reserve(page):
     press(page, "Reserve seats")
 
 
+@pytest.mark.slow_except("sale")
 @pytest.mark.parametrize("kind", ["sale", "reservation"])
 def test_a_till_books_nothing_if_the_hold_changes_just_before_its_commit(browser, cluster, kind):
     theatre = Theatre(cluster)
@@ -112,6 +115,7 @@ def test_a_till_books_nothing_if_the_hold_changes_just_before_its_commit(browser
     assert charged(cluster, event) == []
 
 
+@pytest.mark.slow
 def test_a_till_does_not_reserve_at_a_price_that_it_has_not_shown(browser, cluster):
     theatre = Theatre(cluster)
     event = theatre.add_show()
@@ -147,6 +151,7 @@ def found_at_level_11(cluster):
     return cluster
 
 
+@pytest.mark.slow_except("old leader")
 @pytest.mark.parametrize("obstacle", ["old leader", "level 11"])
 def test_the_pages_sell_while_the_cluster_refuses_the_amount(
         browser, cluster, start_cluster, obstacle):

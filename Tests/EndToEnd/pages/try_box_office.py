@@ -113,6 +113,7 @@ def enter_run(page):
     enter(page, Code="ARIEL", Sales_open_to_everybody="2031-01-10T10:00")
 
 
+@pytest.mark.slow_except("desktop")
 @DEVICES
 def test_a_run_of_six_goes_on_sale_in_one_step(page, theatre):
     enter_run(page)
@@ -140,6 +141,7 @@ def test_a_run_of_six_goes_on_sale_in_one_step(page, theatre):
     check(page, "the list of shows")
 
 
+@pytest.mark.slow
 def test_an_interrupted_run_creates_no_date_twice(page, theatre):
     enter_run(page)
     lose_answer(page, "/events$", "Save as draft")
@@ -152,6 +154,7 @@ def test_an_interrupted_run_creates_no_date_twice(page, theatre):
     assert [theatre.counts(show["event_id"])["blocked"] for show in theatre.shows()] == [300] * 6
 
 
+@pytest.mark.slow
 def test_a_copy_keeps_the_presale_and_closes_before_its_own_start(page, theatre):
     event = theatre.add_show(off_sale_at="2031-03-28T18:45:00Z")
     theatre.add_presale(event, ["STALLS-B-1", "STALLS-B-2"], closes_at="2031-01-10T10:00:00Z")
@@ -179,6 +182,7 @@ def test_a_copy_keeps_the_presale_and_closes_before_its_own_start(page, theatre)
         ("The Storm", "2031-03-28T18:45"), ("The Storm", "2031-04-06T14:15")]
 
 
+@pytest.mark.slow
 def test_a_show_moves_only_after_a_confirmation(page, theatre):
     theatre.open(page, f"show/{theatre.add_show()}")
     follow(page, "Details")
@@ -192,6 +196,7 @@ def test_a_show_moves_only_after_a_confirmation(page, theatre):
     assert theatre.shows()[0]["starts_at"][:16] == "2031-04-06T15:00"
 
 
+@pytest.mark.slow
 def test_a_date_at_which_the_hall_is_taken_needs_a_confirmation(page, theatre):
     event = theatre.add_show(starts_at="2999-01-16T19:30:00Z")
     theatre.open(page, f"new/{theatre.hall}/{event}")
@@ -208,6 +213,7 @@ def test_a_date_at_which_the_hall_is_taken_needs_a_confirmation(page, theatre):
     see(page, "The Tempest is in this hall on")
 
 
+@pytest.mark.slow
 def test_a_time_in_the_past_needs_a_confirmation(page, theatre):
     event = theatre.add_show(starts_at="2999-01-16T19:30:00Z")
     theatre.add_presale(event, ["STALLS-B-1"])
@@ -226,6 +232,7 @@ def test_a_time_in_the_past_needs_a_confirmation(page, theatre):
     assert theatre.shows() == before
 
 
+@pytest.mark.slow
 def test_resuming_a_show_after_its_date_needs_a_confirmation(page, theatre):
     event = theatre.add_show(starts_at="2020-01-16T19:30:00Z", status="paused")
     theatre.open(page, f"show/{event}")
@@ -244,6 +251,7 @@ def test_a_closed_presale_offers_to_release_its_seats(page, theatre):
     figure(page, "Available", "300")
 
 
+@pytest.mark.slow
 def test_a_past_show_is_over_and_passes_on_its_currency(page, theatre):
     start = datetime.datetime.now(datetime.UTC) - datetime.timedelta(days=6)
     event = theatre.add_show(starts_at=f"{start:%Y-%m-%dT%H:%M:%SZ}")
@@ -255,6 +263,7 @@ def test_a_past_show_is_over_and_passes_on_its_currency(page, theatre):
     see(page, "This show is over.")
 
 
+@pytest.mark.slow
 def test_the_list_of_orders_goes_on_after_fifty(page, theatre):
     event = theatre.add_show(prices={"*": 0}, ticket_types=[])
     for index in range(52):
@@ -350,6 +359,7 @@ def refund_in_cash(page):
     figure(page, "Cash", "£60.50")
 
 
+@pytest.mark.slow_except("desktop")
 @DEVICES
 def test_a_day_at_the_till_matches_the_drawer(page, theatre):
     tonight = theatre.add_show()

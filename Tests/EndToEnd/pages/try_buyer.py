@@ -402,6 +402,7 @@ def read_german(browser, cluster):
         check_accessibility(page, "the events in the dark")
 
 
+@pytest.mark.slow_except("phone")
 @pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone"])
 def test_a_purchase_survives_a_reload_after_each_step(browser, cluster, phone):
     buy(browser, cluster, phone)
@@ -410,16 +411,16 @@ def test_a_purchase_survives_a_reload_after_each_step(browser, cluster, phone):
 test_a_click_on_the_map_chooses_a_seat = buy_on_map
 test_a_pinch_zooms_and_a_tap_chooses_a_seat = choose_by_finger
 test_the_best_seats_are_reserved_by_keyboard = buy_best
-test_a_hold_whose_answer_is_lost_is_made_once = lose_answer
-test_an_event_from_an_older_node_can_be_sold = read_older_event
+test_a_hold_whose_answer_is_lost_is_made_once = pytest.mark.slow(lose_answer)
+test_an_event_from_an_older_node_can_be_sold = pytest.mark.slow(read_older_event)
 test_declined_slow_and_approved_payments_are_explained = pay_badly
-test_seats_can_be_chosen_before_the_sale_starts = await_sale
+test_seats_can_be_chosen_before_the_sale_starts = pytest.mark.slow(await_sale)
 test_sold_out_paused_and_cancelled_events_offer_no_seats = come_too_late
-test_the_limit_on_seats_is_explained = buy_for_a_class
+test_the_limit_on_seats_is_explained = pytest.mark.slow(buy_for_a_class)
 test_an_expired_hold_is_explained = run_out_of_time
-test_two_tabs_share_one_basket = use_two_tabs
+test_two_tabs_share_one_basket = pytest.mark.slow(use_two_tabs)
 test_a_buyer_waits_in_the_queue_and_then_reserves = wait_in_line
-test_a_missed_turn_offers_to_rejoin_only_if_allowed = miss_turn
-test_waiting_times_are_grammatical_in_every_language = read_waits
+test_a_missed_turn_offers_to_rejoin_only_if_allowed = pytest.mark.slow(miss_turn)
+test_waiting_times_are_grammatical_in_every_language = pytest.mark.slow(read_waits)
 test_the_list_of_events_follows_language_and_colour_scheme = read_german
-test_a_purchase_survives_the_death_of_two_nodes_in_turn = lose_leader
+test_a_purchase_survives_the_death_of_two_nodes_in_turn = pytest.mark.slow(lose_leader)

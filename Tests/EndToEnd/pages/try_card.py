@@ -42,6 +42,7 @@ def see_clean_address(page):
     assert page.evaluate("performance.getEntriesByType('navigation').length") == 1
 
 
+@pytest.mark.slow
 def test_stripes_form_keeps_its_input_while_the_basket_changes(browser, shop):
     """The form keeps what was entered while seats come and go."""
     event = shop.make_event("Card", HALL, PRICES)
@@ -112,6 +113,7 @@ def test_3d_secure_can_fail_be_resumed_and_succeed(browser, shop):
         see_clean_address(page)
 
 
+@pytest.mark.slow
 def test_an_ideal_payment_returns_to_the_ticket_in_every_tab(browser, shop):
     """Another tab looks on, and hears of the order first. Another browser is told where the ticket
     is."""
@@ -139,6 +141,7 @@ def test_an_ideal_payment_returns_to_the_ticket_in_every_tab(browser, shop):
         see_clean_address(page)
 
 
+@pytest.mark.slow
 def test_a_payment_form_that_fails_to_load_can_be_retried(browser, shop):
     """The provider's script doesn't come at first."""
     event = shop.make_event("Blocked", HALL, PRICES)
@@ -155,6 +158,7 @@ def test_a_payment_form_that_fails_to_load_can_be_retried(browser, shop):
         see_ticket(page, 1)
 
 
+@pytest.mark.slow
 def test_a_rejected_request_is_not_called_a_declined_card(browser, shop):
     """The provider has rejected the request, so nobody says that the card was declined."""
     event = shop.make_event("Refused", HALL, PRICES)
@@ -189,6 +193,7 @@ def test_razorpays_window_can_be_closed_fail_and_succeed(browser, shop):
         see_ticket(page, 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shop", ["razorpay"], indirect=True)
 def test_razorpay_brings_buyers_back_in_instagrams_browser(browser, shop):
     event = shop.make_event("In an app", HALL, PRICES, currency="INR")
@@ -202,6 +207,7 @@ def test_razorpay_brings_buyers_back_in_instagrams_browser(browser, shop):
         see_clean_address(page)
 
 
+@pytest.mark.slow
 def test_stripes_form_leaves_out_vouchers_and_blik(browser, shop):
     with open_event(browser, shop, shop.make_event("Vouchers", HALL, PRICES)) as page:
         reserve(page, 1)

@@ -1,5 +1,6 @@
 """The box office corrects an order on the organizer's page."""
 
+import pytest
 from playwright.sync_api import expect
 from test_exchanges import Office
 from test_ledger import CASH
@@ -47,6 +48,7 @@ def test_an_order_is_corrected_and_then_refunded(browser, cluster):
     assert sum(one["amount"] for one in transfers if one["type"] == "refund") == 5000
 
 
+@pytest.mark.slow
 def test_cash_is_called_refunded_only_once_it_is_paid_out(browser, cluster):
     office = Office(cluster, is_move=False)
     order = office.commit(office.hold(office.old, [1]), paid=CASH)
@@ -76,6 +78,7 @@ def test_first_buyer_cannot_list_tickets_that_were_handed_on(browser, cluster):
     assert [one["tickets"] for one in cluster.ask("GET", "/users/first/orders")["data"]] == [[]]
 
 
+@pytest.mark.slow
 def test_the_box_office_takes_the_addresses_that_the_api_takes(browser, cluster):
     event = cluster.make_event("Addresses", HALL, {"*": 3000})
     with visit(browser, f"{cluster.url}/organize#show/{event}/sell", refusals=[404]) as page:

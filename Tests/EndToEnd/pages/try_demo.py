@@ -32,6 +32,7 @@ def box_of(picture):
     return picture.bounding_box()
 
 
+@pytest.mark.slow
 @on_both
 @pytest.mark.parametrize("width", [600, 300], ids=["wide", "tall"])
 def test_an_svg_with_only_a_view_box_keeps_its_shape_on_every_page(browser, demo, phone, width):
@@ -54,6 +55,7 @@ def test_an_svg_with_only_a_view_box_keeps_its_shape_on_every_page(browser, demo
         check(".preview img")
 
 
+@pytest.mark.slow
 @on_both
 def test_a_picture_that_fails_to_load_leaves_no_gap(browser, demo, phone):
     with open_event(browser, demo, demo.demo_event, [NO_PICTURE], phone=phone,
@@ -82,6 +84,7 @@ def choose_todays_show(page, demo):
 
 
 # The first and the last minutes of the day on which the cluster was started, in UTC.
+@pytest.mark.slow
 @pytest.mark.parametrize(("time", "zone"), [
     ("00:00", "Pacific/Pago_Pago"), ("23:59", "Pacific/Kiritimati")])
 def test_a_ticket_for_the_first_show_is_admitted_today(browser, demo, time, zone):

@@ -8,6 +8,7 @@ import io
 import json
 import re
 
+import pytest
 import zxingcpp
 from network import Network
 from PIL import Image
@@ -232,6 +233,7 @@ def test_offline_gates_report_a_ticket_admitted_twice(browser, cluster):
         scan(north, late, "Admit", "seat 9")
 
 
+@pytest.mark.slow
 def test_a_scan_whose_answer_is_lost_counts_once(browser, cluster):
     """The cluster admits a ticket, but its answer never arrives."""
     event, _, codes = show_with_tickets(cluster, "Hanging", 2)
@@ -262,6 +264,7 @@ def test_a_scan_whose_answer_is_lost_counts_once(browser, cluster):
         scan(page, late, "Admit")
 
 
+@pytest.mark.slow
 def test_the_scanner_asks_to_stay_open_while_scans_are_unsent(browser, cluster):
     event, _, [code] = show_with_tickets(cluster, "Private Window", 1)
     with scanner(browser, cluster, event, "North") as (page, network):
@@ -279,6 +282,7 @@ def test_the_scanner_asks_to_stay_open_while_scans_are_unsent(browser, cluster):
         assert asked == ["beforeunload"]
 
 
+@pytest.mark.slow
 def test_unsent_scans_survive_a_revoked_key_and_signing_out(browser, cluster):
     event, _, codes = show_with_tickets(cluster, "Revoked", 2)
     other, key = make_show(cluster, "The Next Show"), new_key(cluster)
@@ -308,6 +312,7 @@ def test_unsent_scans_survive_a_revoked_key_and_signing_out(browser, cluster):
         assert inside(cluster, event) == (1, 0)
 
 
+@pytest.mark.slow
 def test_a_new_version_and_a_stadiums_list_work_offline(browser, cluster):
     event = make_show(cluster, "Stadium")
 
@@ -334,6 +339,7 @@ def test_a_new_version_and_a_stadiums_list_work_offline(browser, cluster):
         print(f"82,500 tickets take {size / 1e6:.1f} MB", flush=True)
 
 
+@pytest.mark.slow
 def test_the_scanner_works_online_without_https(browser, cluster):
     event, _, codes = show_with_tickets(cluster, "Plain", 2)
     with Network(cluster.url) as network:

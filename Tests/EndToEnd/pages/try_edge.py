@@ -36,6 +36,7 @@ def full_shop(tmp_path_factory):
         yield shop
 
 
+@pytest.mark.slow_except("503")
 @pytest.mark.parametrize("status", [503, 429])
 def test_a_map_without_a_stream_polls_seats_prices_and_the_waiting_room(browser, full_shop, status):
     shop, event = full_shop, full_shop.make_event()

@@ -5,6 +5,7 @@ import json
 import math
 import pathlib
 
+import pytest
 from playwright.sync_api import expect
 from visit import check_accessibility, visit
 
@@ -145,6 +146,7 @@ def draw_at_a_desk(browser, cluster):
     return venue, drawing
 
 
+@pytest.mark.slow
 def test_a_hall_is_drawn_by_touch(browser, cluster):
     with editor(browser, cluster, phone=True) as page:
         for name in ("Add rows of seats", "Rows: more", "Aisles: more", "Balcony"):
@@ -166,6 +168,7 @@ def test_a_hall_is_drawn_by_touch(browser, cluster):
     assert balcony > stalls + 24, "a finger moves the selected block"
 
 
+@pytest.mark.slow
 def test_a_hall_is_saved_once_when_answers_are_lost(browser, cluster):
     """The cluster does each of the two calls, but its answer is lost, and the page loads again."""
     with editor(browser, cluster, refusals=[DEAD_NODE]) as page:
@@ -267,6 +270,7 @@ def test_an_import_says_which_seats_go_first_and_lets_that_change(browser, clust
     assert [section["id"] for section in venue["sections"]] == ["Centre", "Left", "Right"]
 
 
+@pytest.mark.slow
 def test_large_halls_are_edited_up_to_the_limit(browser, cluster):
     def hall(row_count):
         rows = [{"id": str(row), "seats": {"from": 1, "to": 100}} for row in range(row_count)]
@@ -301,5 +305,6 @@ def test_the_editors_model_passes_its_own_checks(browser, cluster):
         print(page.evaluate(MODEL_CHECKS.read_text()), flush=True)
 
 
+@pytest.mark.slow
 def test_a_hall_is_drawn_by_mouse_corrected_and_copied(browser, cluster):
     correct(browser, cluster, *draw_at_a_desk(browser, cluster))

@@ -57,6 +57,7 @@ def scan_twice(page, code):
     see(page, re.compile(r"Scanned at .*\sGate: Foyer"))
 
 
+@pytest.mark.slow_except("desktop")
 @pytest.mark.parametrize("device", ["desktop", "phone"])
 def test_a_new_theatre_draws_a_hall_sells_a_ticket_and_scans_it(browser, cluster, device):
     options = {"phone": device == "phone", "refusals": REFUSALS}

@@ -109,6 +109,7 @@ def test_a_buyer_sees_all_groups_and_buys_while_group_0_is_down(browser, site):
         see_ticket(page, 5)
 
 
+@pytest.mark.slow
 def test_an_organizer_works_in_the_chosen_group(browser, site, shows):
     site.sell(shows[1][0], "Zoe", 9)
     with visit(browser, f"{site.url}/organize#hall/new", refusals=REFUSALS) as page:
@@ -143,6 +144,7 @@ def test_an_organizer_works_in_the_chosen_group(browser, site, shows):
         check_accessibility(page, "the takings of one group")
 
 
+@pytest.mark.slow
 def test_keys_of_one_group_work_with_its_shows(browser, site, shows):
     key = site.post("/keys", {"name": "second", "role": "admin"}, group=1)["key"]
     with visit(browser, f"{site.url}/organize#hall/new", refusals=REFUSALS) as page:
@@ -167,6 +169,7 @@ def test_keys_of_one_group_work_with_its_shows(browser, site, shows):
         see(page, "saved for offline use")
 
 
+@pytest.mark.slow
 def test_the_operators_page_names_its_group(browser, site):
     with visit(browser, f"{site.url}/operate", refusals=REFUSALS) as page:
         see(page, "Showing group 0")

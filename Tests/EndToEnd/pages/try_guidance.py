@@ -39,6 +39,7 @@ def test_the_page_thanks_and_names_the_address_and_the_print_names_the_theatre(b
         see(page.locator(".ticket .seller"), "The Lantern Theatre")
 
 
+@pytest.mark.slow
 def test_a_shop_without_mail_promises_none(browser, cluster):
     order = sell(cluster, make_show(cluster, "Mute"), 1, holder={"email": "ann@example.org"})
     with visit(browser, f"{cluster.url}/#order/{order}") as page:
@@ -49,6 +50,7 @@ def test_a_shop_without_mail_promises_none(browser, cluster):
         expect(page.locator("input")).to_have_count(0)
 
 
+@pytest.mark.slow
 def test_an_unpaid_basket_is_no_booking_and_its_end_is_reported(browser, cluster):
     first, second = make_show(cluster, "Hamlet"), make_show(cluster, "Tosca")
     with open_event(browser, cluster, first, phone=True) as page:
@@ -110,6 +112,7 @@ def test_a_search_for_lost_tickets_stops_after_100_events_and_can_go_on(browser,
             assert len(accepted) == len(set(accepted)) == count
 
 
+@pytest.mark.slow
 def test_a_phone_shows_the_whole_poster_the_map_and_the_way_to_more_time(browser, theatre):
     with visit(browser, "about:blank", True, [NO_ROOM]) as page:
         page.set_viewport_size(SMALL)
@@ -128,6 +131,7 @@ def test_a_phone_shows_the_whole_poster_the_map_and_the_way_to_more_time(browser
         expect(page.locator("#extend")).to_be_in_viewport(ratio=1)
 
 
+@pytest.mark.slow
 def test_typed_text_survives_a_reload_and_a_change_of_language(browser, theatre):
     with open_event(browser, theatre, theatre.make_event("Type", HALL, PRICES), phone=True) as page:
         page.get_by_text("Have a presale code?").click()
@@ -145,6 +149,7 @@ def test_typed_text_survives_a_reload_and_a_change_of_language(browser, theatre)
             "name": "Jörg", "email": "jo@example.org", "language": "de"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "typed", ["ann@bücher.example", "mailto:a@example.org", "JÖRG@example.org"])
 def test_the_checkout_takes_the_addresses_that_the_api_takes(browser, theatre, typed):

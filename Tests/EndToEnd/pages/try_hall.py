@@ -3,6 +3,7 @@
 import math
 import re
 
+import pytest
 from playwright.sync_api import expect
 from visit import check_accessibility, visit
 
@@ -122,6 +123,7 @@ def test_each_seat_is_where_the_drawing_puts_it(browser, cluster):
         see_drawing(page, corrected)
 
 
+@pytest.mark.slow
 def test_the_wheel_scrolls_the_page_and_zooms_with_control(browser, cluster):
     with visit(browser, "about:blank") as page:
         page.set_viewport_size({"width": 1280, "height": 700})
@@ -142,6 +144,7 @@ def test_the_wheel_scrolls_the_page_and_zooms_with_control(browser, cluster):
         expect(page.locator(".chosen")).to_be_hidden()
 
 
+@pytest.mark.slow
 def test_a_finger_scrolls_the_page_and_a_tap_zooms(browser, cluster):
     """One finger scrolls the page. A tap zooms in, where rows keep their letters, and chooses."""
     with visit(browser, "about:blank", phone=True, reduced_motion="reduce") as page:
@@ -163,6 +166,7 @@ def test_a_finger_scrolls_the_page_and_a_tap_zooms(browser, cluster):
         see_texts(page, "A", "B")
 
 
+@pytest.mark.slow
 def test_a_lost_seat_is_replaced_by_the_nearest(browser, cluster):
     """When a section sells out, the drawing says what is nearest, or else the layout's order."""
     for is_drawn, nearest in ((True, "Stalls, row A, seat 12"), (False, "Side, row Z, seat 1")):
@@ -180,6 +184,7 @@ def test_a_lost_seat_is_replaced_by_the_nearest(browser, cluster):
             page.get_by_role("button", name=f"Remove {nearest}", exact=True).wait_for()
 
 
+@pytest.mark.slow
 def test_a_hall_without_a_drawing_is_never_called_a_map(browser, cluster):
     event = make_hall(cluster, is_drawn=False)
     for language, words in MAP_WORDS.items():
@@ -191,6 +196,7 @@ def test_a_hall_without_a_drawing_is_never_called_a_map(browser, cluster):
             assert not re.search(rf"({words})\b", said, re.IGNORECASE), said
 
 
+@pytest.mark.slow
 def test_seats_sell_while_the_drawing_fails_or_hangs(browser, cluster):
     """Seats sell while the drawing fails or hangs, and a late drawing replaces the blocks."""
     event, hanging = make_hall(cluster), []
@@ -208,6 +214,7 @@ def test_seats_sell_while_the_drawing_fails_or_hangs(browser, cluster):
             page.get_by_text("Time left to pay").wait_for()
 
 
+@pytest.mark.slow
 def test_map_and_blocks_are_accessible_on_desktop_and_phone(browser, cluster):
     for view, event in (("map", make_hall(cluster)), ("blocks", make_hall(cluster, False))):
         for device, scheme in (("desktop", "light"), ("phone", "dark")):

@@ -87,6 +87,7 @@ def event(cluster):
 
 
 # The page; its strings and the events; for an event, its venue and seats.
+@pytest.mark.slow_except("event")
 @pytest.mark.parametrize(("view", "words", "ready", "waves_max"), [
     ("", ".events h2", ".events .price", 2), ("#event/{}", "h1", "canvas", 3)],
     ids=["list", "event"])

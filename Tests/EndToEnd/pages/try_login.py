@@ -83,6 +83,7 @@ def test_open_reads_show_the_ticket_after_the_token_has_expired(browser, readabl
         see(page, "Your order is paid")
 
 
+@pytest.mark.slow
 def test_a_payment_that_outlives_its_token_is_not_offered_again(browser, closed):
     with signed_in(browser, closed, "late", [401]) as page:
         begin_payment(page)
@@ -118,6 +119,7 @@ def test_rate_limits_during_a_payment_only_delay_the_ticket(browser, closed):
         see_ticket(page, 1)
 
 
+@pytest.mark.slow
 def test_each_seat_costs_the_quota_once_and_the_limit_is_explained(browser, readable):
     with signed_in(browser, readable, "many", [429]) as page:
         choose(page, 7, 7, 1, 2)

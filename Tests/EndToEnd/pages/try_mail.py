@@ -59,6 +59,7 @@ def test_a_buyer_who_has_lost_their_storage_gets_the_tickets_back(browser, shop)
         see(page, "The tickets go to bob@example.org")
 
 
+@pytest.mark.slow
 def test_an_offer_is_bought_from_its_mail_on_another_device(browser, shop):
     show = Show(shop)
     taken, _ = show.hold(1, 2), show.hold(3, 4)
@@ -75,6 +76,7 @@ def test_an_offer_is_bought_from_its_mail_on_another_device(browser, shop):
         assert link_in_mail(shop, "cy@example.org", 2) == page.url
 
 
+@pytest.mark.slow
 def test_a_released_pages_id_keeps_its_turn(browser, shop):
     event = shop.make_event("Former", HALL, PRICES)
     shop.ask("PUT", f"/events/{event}/queue", {"state": "open"})

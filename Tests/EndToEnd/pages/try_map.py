@@ -108,7 +108,7 @@ def move_map(browser, url, phone):
 
 
 # A busy machine would fail the limits on a frame's time.
-@pytest.mark.slow
+@pytest.mark.timing
 def test_a_stadiums_map_moves_smoothly(browser, cluster):
     event = make_stadium(cluster)
     draw_stadium(cluster, event)

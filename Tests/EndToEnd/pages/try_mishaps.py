@@ -52,6 +52,7 @@ def sell_without_answer(page, cluster, name, arrives):
     return event
 
 
+@pytest.mark.slow
 def test_an_unanswered_sale_is_not_booked_by_a_reload(page, cluster):
     """The buyer has left without paying, so opening the box office again must not book."""
     event = sell_without_answer(page, cluster, "Gone", arrives=False)
@@ -80,6 +81,7 @@ def test_an_unanswered_sale_is_retried_or_found_booked(page, cluster):
         assert sold(cluster, event) == [["STALLS-A-1"]]
 
 
+@pytest.mark.slow
 def test_refunding_a_used_ticket_warns_first(page, cluster):
     event = cluster.make_event("Used", HALL, PRICES)
     order = buy(cluster, event, "Ina Side", "A-1", "A-2")
@@ -93,6 +95,7 @@ def test_refunding_a_used_ticket_warns_first(page, cluster):
     see(page, "Already used at the door: Stalls, row A: 1. A new ticket admits")
 
 
+@pytest.mark.slow
 def test_a_private_show_stays_private_after_a_pause(page, cluster):
     event = cluster.make_event("Private", HALL, PRICES, listed=False)
     buy(cluster, event, "Guest", "A-1")
@@ -103,6 +106,7 @@ def test_a_private_show_stays_private_after_a_pause(page, cluster):
     assert not cluster.ask("GET", f"/events/{event}?consistency=linearizable")["listed"]
 
 
+@pytest.mark.slow
 def test_an_archived_show_offers_only_reading_and_refunds(page, cluster):
     event = cluster.make_event("Past", HALL, PRICES, starts_at="2020-01-16T19:30:00Z")
     buy(cluster, event, "Old Friend", "A-1")

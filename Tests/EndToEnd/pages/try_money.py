@@ -3,6 +3,7 @@
 import re
 from fractions import Fraction
 
+import pytest
 from cluster import ROOT
 from try_buyer import HALL, NO_ROOM, choose, see_ticket
 from visit import visit
@@ -24,6 +25,7 @@ def source(name):
     return path.read_text()
 
 
+@pytest.mark.slow
 def test_prices_have_their_currencys_decimals(browser, cluster):
     """From the list of events to the ticket."""
     for currency, amount, shown in PRICES:

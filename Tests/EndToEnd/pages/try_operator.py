@@ -283,6 +283,7 @@ def url(cluster, event):
     return f"{cluster.url}/operate#{event}"
 
 
+@pytest.mark.slow_except("desktop")
 @pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone"])
 def test_a_healthy_cluster_shows_all_is_well(browser, url, phone):
     see_all_is_well(browser, url, phone)
@@ -298,7 +299,7 @@ def test_a_sale_shows_in_the_rates_and_in_the_days_record(browser, url, cluster,
 
 
 test_the_page_opens_with_the_next_event = begin_with_the_next_event
-test_a_whole_day_tells_of_peaks_leaders_and_gaps = see_a_whole_day
+test_a_whole_day_tells_of_peaks_leaders_and_gaps = pytest.mark.slow(see_a_whole_day)
 test_the_waiting_room_is_opened_paused_and_closed = lead_a_queue
 test_a_seats_history_is_shown = ask_for_a_seat
-test_killing_the_leader_asks_first_and_shows_the_failover = kill_the_leader
+test_killing_the_leader_asks_first_and_shows_the_failover = pytest.mark.slow(kill_the_leader)

@@ -78,6 +78,7 @@ def test_a_buyer_accepts_one_shift_and_declines_another(browser, cluster):
         see_seats(page, 1, 2, 4)
 
 
+@pytest.mark.slow
 def test_a_shift_follows_the_map_and_is_undone_if_its_seat_is_lost(browser, cluster):
     event = cluster.make_event("Race", HALL, PRICES)
     with open_event(browser, cluster, event) as page:

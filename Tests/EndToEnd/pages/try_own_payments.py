@@ -34,6 +34,7 @@ def test_seats_that_cost_money_are_shown_but_not_offered(browser, cluster):
         check_accessibility(page, "an event that is sold elsewhere")
 
 
+@pytest.mark.slow
 def test_only_the_free_seats_of_an_event_can_be_held(browser, cluster):
     event = cluster.make_event("Lear", HALL, {"*": 4500, "STALLS-B": 0})
     with open_event(browser, cluster, event) as page:
@@ -52,6 +53,7 @@ def test_only_the_free_seats_of_an_event_can_be_held(browser, cluster):
         page.get_by_role("heading", name="Your ticket").first.wait_for()
 
 
+@pytest.mark.slow
 def test_a_basket_has_no_checkout_until_its_tickets_are_free(browser, cluster):
     types = [{"id": "adult", "name": "Adult"}, {"id": "baby", "name": "Baby", "prices": {"*": 0}}]
     event = cluster.make_event("Lear", HALL, {"*": 4500}, ticket_types=types)
@@ -66,6 +68,7 @@ def test_a_basket_has_no_checkout_until_its_tickets_are_free(browser, cluster):
         see_ticket(page, 1)
 
 
+@pytest.mark.slow
 def test_the_box_office_sells_and_promises_no_automatic_refund(browser, cluster):
     event = cluster.make_event("Lear", HALL, {"*": 4500})
     with visit(browser, f"{cluster.url}/organize#show/{event}/sell", refusals=[404]) as page:

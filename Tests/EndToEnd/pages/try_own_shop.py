@@ -121,6 +121,7 @@ def see_own_hold(page):
     expect(page.locator("#pay")).to_have_text("Pay 90.00 EUR")
 
 
+@pytest.mark.slow
 def test_the_example_knows_the_buyers_hold_after_back(browser, shop, event):
     # Playwright turns the back/forward cache off, which people's browsers have.
     options = {"executable_path": require("chromium-headless-shell", "chromium-headless-shell"),
@@ -135,6 +136,7 @@ def test_the_example_knows_the_buyers_hold_after_back(browser, shop, event):
         see_own_hold(page)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("selected", [[1, 2], [5]], ids=["same-seats", "other-seats"])
 def test_the_example_learns_of_the_buyers_hold_in_another_tab(
         browser, cluster, shop, event, selected):

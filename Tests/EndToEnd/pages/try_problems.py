@@ -1,5 +1,6 @@
 """The organizer and the operator see the same list of problems."""
 
+import pytest
 from playwright.sync_api import expect
 from try_organizer import new_key, see, sign_in
 from visit import check_accessibility, visit
@@ -29,6 +30,7 @@ def test_both_pages_show_a_problem_until_it_is_repaired(browser, cluster):
         expect(office.get_by_text(DETAIL)).to_have_count(0)
 
 
+@pytest.mark.slow
 def test_the_staff_read_that_payments_are_simulated(browser, cluster):
     warning = "Payments are simulated: anybody who may buy gets tickets for free."
     for role in ("organizer", "seller"):

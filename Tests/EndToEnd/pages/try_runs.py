@@ -2,6 +2,7 @@
 
 import re
 
+import pytest
 import try_box_office
 from cluster import wait_until
 from playwright.sync_api import expect
@@ -43,6 +44,7 @@ def test_prices_and_times_change_on_the_ticked_dates(page, theatre):
         ("30T19:00", "30T22:00", "30T18:00", {"STALLS": 3000, "CIRCLE": 2400})]
 
 
+@pytest.mark.slow
 def test_the_page_asks_before_it_replaces_a_dates_own_price(page, theatre):
     first = theatre.add_show()
     theatre.add_show(starts_at="2031-03-29T14:00:00Z", prices={"*": 1500})
@@ -53,6 +55,7 @@ def test_the_page_asks_before_it_replaces_a_dates_own_price(page, theatre):
     assert theatre.shows()[1]["prices"] == {"*": 1500}
 
 
+@pytest.mark.slow
 def test_a_change_that_stops_in_the_middle_of_a_run_can_be_finished(page, theatre):
     dates = [theatre.add_show(starts_at=f"2031-03-0{day}T19:30:00Z") for day in "1234"]
     theatre.open(page, f"show/{dates[0]}/details")
@@ -68,6 +71,7 @@ def test_a_change_that_stops_in_the_middle_of_a_run_can_be_finished(page, theatr
     assert [show["starts_at"][11:13] for show in theatre.shows()] == ["20", "20", "19", "20"]
 
 
+@pytest.mark.slow
 def test_a_type_stays_for_the_box_office_only_in_the_whole_run(page, theatre):
     first = theatre.add_show()
     theatre.add_show(starts_at="2031-03-29T19:30:00Z", ticket_types=[])
@@ -106,6 +110,7 @@ def reserve(theatre, event, name, seat):
                        paying={"reservation": True})["payment_id"]
 
 
+@pytest.mark.slow
 def test_a_cancelled_show_keeps_its_people_to_contact(page, theatre):
     event = theatre.add_show()
     partly = theatre.buy(event, "Ann", "STALLS-B-1", "STALLS-B-2")
@@ -132,6 +137,7 @@ def test_a_cancelled_show_keeps_its_people_to_contact(page, theatre):
         ("Ann", "1", ""), ("Bo", "4", ""), ("Cy", "5", "020 7946 0123")]
 
 
+@pytest.mark.slow
 def test_a_waiting_list_has_names_and_its_offers_outlast_a_night(page, theatre):
     event = theatre.add_show()
     theatre.open(page, f"show/{event}/wishes")
@@ -148,6 +154,7 @@ def test_a_waiting_list_has_names_and_its_offers_outlast_a_night(page, theatre):
     look(page, "who is waiting")
 
 
+@pytest.mark.slow
 def test_lists_count_free_tickets_in_a_show_without_types(page, theatre):
     event = theatre.add_show(ticket_types=[])
     theatre.buy(event, "Critic", "STALLS-B-1", "STALLS-B-2", amounts={"STALLS-B-1": 0})

@@ -41,6 +41,7 @@ def buy(page, seat):
     return page.url.split("/")[-1]
 
 
+@pytest.mark.slow_except("phone")
 @on_both
 def test_a_buyer_sees_the_seller_and_the_play_and_leaves_an_address(browser, theatre, phone):
     with visit(browser, theatre.url, phone, [NO_ROOM]) as page:
@@ -79,6 +80,7 @@ def test_a_buyer_sees_the_seller_and_the_play_and_leaves_an_address(browser, the
         assert order["holder"]["email"] == "ann@example.org"
 
 
+@pytest.mark.slow
 def test_any_colour_of_a_shop_stays_readable(browser, cluster):
     event = cluster.make_event("Colours", HALL, PRICES)
     for colour, scheme in (("#ffee00", "light"), ("#777777", "light"), ("#000033", "dark")):
@@ -103,6 +105,7 @@ def test_a_run_longer_than_a_page_of_events_is_one_play(browser, cluster):
         expect(page.locator(".dates a")).to_have_count(23)
 
 
+@pytest.mark.slow
 def test_the_page_stops_selling_when_a_show_is_over(browser, cluster):
     for text, times in (("This event is over", {"starts_at": -6 * 24}),
                         ("This event is over", {"starts_at": -2, "ends_at": -1}),
@@ -130,6 +133,7 @@ def test_a_wheelchair_space_is_named_in_list_basket_and_ticket(browser, cluster)
         see_ticket(page, "1, wheelchair space", 2)
 
 
+@pytest.mark.slow
 def test_a_phone_keeps_the_tapped_seat_and_a_declined_card_in_view(browser, theatre):
     with open_event(browser, theatre, theatre.demo_event, [402], phone=True) as page:
         page.set_viewport_size({"width": 390, "height": 664})
@@ -167,6 +171,7 @@ def test_the_selection_moves_a_tapped_map_out_of_its_way(browser, cluster):
         expect(basket(page)).to_have_count(0)
 
 
+@pytest.mark.slow
 def test_one_tab_leads_from_a_seat_to_the_button_that_reserves(browser, cluster):
     with open_event(browser, cluster, make_show(cluster, "Keys")) as page:
         choose(page)
@@ -179,6 +184,7 @@ def test_one_tab_leads_from_a_seat_to_the_button_that_reserves(browser, cluster)
         see_seats(page, 1)
 
 
+@pytest.mark.slow_except("desktop")
 @on_both
 def test_a_typed_code_opens_its_presale(browser, cluster, phone):
     event = make_show(cluster, "Members", on_sale_at=in_hours(48))
@@ -198,6 +204,7 @@ def test_a_typed_code_opens_its_presale(browser, cluster, phone):
         buy(page, 4)
 
 
+@pytest.mark.slow
 def test_a_presale_code_is_kept_for_the_plays_other_dates(browser, cluster):
     first = make_show(cluster, "Two evenings", on_sale_at=in_hours(48), starts_at=in_hours(100))
     venue = cluster.ask("GET", f"/events/{first}")["venue_id"]
@@ -232,6 +239,7 @@ def test_a_hall_that_is_mostly_held_back_is_not_sold_out(browser, cluster):
         expect(page.get_by_role("heading", name="No seats on sale right now")).to_be_visible()
 
 
+@pytest.mark.slow
 def test_bookings_follow_exchanges_and_cancellations(browser, cluster):
     friday, sunday = make_show(cluster, "Friday Show"), make_show(cluster, "Sunday Show")
     with open_event(browser, cluster, friday) as page:

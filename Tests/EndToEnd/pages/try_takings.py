@@ -86,7 +86,7 @@ def read_ledger(cluster, state):
     return ids
 
 
-@pytest.mark.slow
+@pytest.mark.timing
 @pytest.mark.timeout(900 * SCALE)
 def test_a_month_of_1100_shows_is_one_download_within_a_shops_limits(browser, cluster):
     cluster.reconfigure('"data_dir"', '"archive_after_days": 0, "data_dir"')

@@ -8,6 +8,7 @@ import re
 import uuid
 
 import pypdfium2
+import pytest
 import zxingcpp
 from PIL import Image, ImageOps
 from playwright.sync_api import expect
@@ -53,6 +54,7 @@ def decode(picture):
     return sorted(one.text for one in zxingcpp.read_barcodes(picture, formats=zxingcpp.QRCode))
 
 
+@pytest.mark.slow
 def test_qr_codes_decode_without_error_correction(browser, cluster):
     alphabet, dice = "0123456789ABCDEFGHJKMNPQRSTVWXYZ", random.Random(1)
     codes = [letter * 20 for letter in alphabet]
@@ -142,6 +144,7 @@ def test_refunded_cancelled_and_expired_tickets_lose_their_codes(browser, cluste
         see_after_a_while(0, "Expired")
 
 
+@pytest.mark.slow
 def test_times_are_shown_in_the_venues_time_zone(browser, cluster):
     event = make_show(cluster, "Broadway")
     later = make_show(cluster, "Broadway Late", ends_at="2031-01-18T03:00:00Z",
@@ -242,6 +245,7 @@ def pay_with_name(page):
     pay.click()
 
 
+@pytest.mark.slow
 def test_an_old_link_leads_to_the_exchanged_tickets(browser, cluster):
     friday, sunday = make_show(cluster, "Friday Show"), make_show(cluster, "Sunday Show")
     first = sell(cluster, friday, 1, 2)

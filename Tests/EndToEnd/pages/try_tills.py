@@ -41,6 +41,7 @@ def now(theatre, order):
     return theatre.read(f"/orders/{order['order_id']}")
 
 
+@pytest.mark.slow
 def test_a_school_of_60_becomes_57_in_at_most_six_clicks(till, theatre):
     event = theatre.add_show(ticket_types=[*TYPES, SCHOOL])
     order = book(theatre, event, "Hill School", SIXTY, tickets=dict.fromkeys(SIXTY, "school"))
@@ -87,6 +88,7 @@ def test_a_reservation_gets_other_seats_types_and_a_phone_number(till, theatre):
     see(page, "1 order found")
 
 
+@pytest.mark.slow
 def test_two_tills_that_each_drop_a_seat_do_not_end_the_reservation(till, theatre):
     order = book(theatre, theatre.add_show(), "Ann", front(1, 2))
     page = till(f"reseat/{order['order_id']}")
@@ -97,6 +99,7 @@ def test_two_tills_that_each_drop_a_seat_do_not_end_the_reservation(till, theatr
     see(page, "Reserved. 1 seat · £24 to pay")
 
 
+@pytest.mark.slow
 def test_a_till_takes_no_money_for_a_changed_reservation_or_a_cancelled_show(till, theatre):
     event = theatre.add_show()
     order = book(theatre, event, "Ann", front(1, 2, 3, 4))
@@ -112,6 +115,7 @@ def test_a_till_takes_no_money_for_a_changed_reservation_or_a_cancelled_show(til
     assert ledger(theatre) == []
 
 
+@pytest.mark.slow
 def test_no_date_of_a_subscription_is_paid_if_another_till_has_changed_one(till, theatre):
     dates = [book(theatre, theatre.add_show(), "Sue", front(1, 2)) for _ in range(2)]
     form = {"sale_holds": " ".join(order["hold_id"] for order in dates)}
@@ -126,6 +130,7 @@ def test_no_date_of_a_subscription_is_paid_if_another_till_has_changed_one(till,
     see(page, "Sold. 3 tickets · £72")
 
 
+@pytest.mark.slow
 def test_a_buyers_metadata_does_not_pass_a_reservation_off_as_paid(till, theatre):
     event = theatre.add_show()
     reserved, own = book(theatre, event, "Sly", front(1, 2)), theatre.buy(event, "Sly", *front(3))
@@ -191,6 +196,7 @@ def begin_payout(till, theatre):
     return page, order
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("arrives", [False, True])
 def test_an_unfinished_payout_is_discarded_only_if_it_is_not_recorded(till, theatre, arrives):
     page, _ = begin_payout(till, theatre)
@@ -204,6 +210,7 @@ def test_an_unfinished_payout_is_discarded_only_if_it_is_not_recorded(till, thea
     assert sum(row[2] for row in ledger(theatre)) == (0 if arrives else 2400)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("action", ["Try again", "Discard"])
 def test_an_unfinished_payout_ends_if_a_dispute_has_settled_its_refund(till, theatre, action):
     page, order = begin_payout(till, theatre)
@@ -219,6 +226,7 @@ def test_an_unfinished_payout_ends_if_a_dispute_has_settled_its_refund(till, the
     assert len(ledger(theatre)) == 1
 
 
+@pytest.mark.slow
 def test_a_late_answer_does_not_tell_a_cashier_to_pay_again(till, theatre):
     page, _ = begin_payout(till, theatre)
     late = []
@@ -237,6 +245,7 @@ def test_a_late_answer_does_not_tell_a_cashier_to_pay_again(till, theatre):
     assert "Now pay" not in page.locator("body").inner_text()
 
 
+@pytest.mark.slow
 def test_a_duplicated_tab_does_not_tell_a_cashier_to_pay_again(till, theatre):
     page, _ = begin_payout(till, theatre)
     with outage(page, "**/refunded", arrives=True):
@@ -252,6 +261,7 @@ def test_a_duplicated_tab_does_not_tell_a_cashier_to_pay_again(till, theatre):
     see(opened.value, "Pay nothing. This payout was finished in another tab.")
 
 
+@pytest.mark.slow
 def test_another_tills_payout_is_not_taken_for_an_unfinished_one_during_an_upgrade(till, theatre):
     page, order = begin_payout(till, theatre)
     with outage(page, "**/refunded", arrives=False):
@@ -268,6 +278,7 @@ def test_another_tills_payout_is_not_taken_for_an_unfinished_one_during_an_upgra
     see(page, "it may be another till’s")
 
 
+@pytest.mark.slow
 def test_a_refund_is_not_paid_out_if_a_dispute_has_begun_meanwhile(till, theatre):
     page, order = begin_payout(till, theatre)
     disputed = now(theatre, order)
@@ -278,6 +289,7 @@ def test_a_refund_is_not_paid_out_if_a_dispute_has_begun_meanwhile(till, theatre
     assert len(ledger(theatre)) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["handover", "reissue"])
 def test_a_refund_stays_with_its_creditor(till, theatre, how):
     first = book(theatre, theatre.add_show(), "Ann", front(1), "cash")
@@ -296,6 +308,7 @@ def test_a_refund_stays_with_its_creditor(till, theatre, how):
         see(page, "We owe you £5.")
 
 
+@pytest.mark.slow
 def test_a_cashier_is_offered_only_what_their_key_may_do(till, theatre):
     event, key = theatre.add_show(ticket_types=[*TYPES, SCHOOL]), cashier(theatre, "Cas")
     own = book(theatre, event, "Own", front(1), "cash", key)
@@ -323,6 +336,7 @@ def test_a_cashier_is_offered_only_what_their_key_may_do(till, theatre):
         "school", "adult"]
 
 
+@pytest.mark.slow
 def test_a_cashier_is_warned_of_used_tickets_and_of_an_exchange_for_fewer(till, theatre):
     event, key = theatre.add_show(), cashier(theatre, "Cas")
     order = book(theatre, event, "Ina", front(1, 2), "cash", key)
@@ -345,6 +359,7 @@ def test_a_cashier_is_warned_of_used_tickets_and_of_an_exchange_for_fewer(till, 
     see(page, "the earlier order")
 
 
+@pytest.mark.slow
 def test_enter_in_a_field_or_a_double_click_moves_no_money(till, theatre):
     page = till(f"show/{theatre.add_show()}/sell")
     page.evaluate("""window.sent = [];
@@ -365,6 +380,7 @@ def test_enter_in_a_field_or_a_double_click_moves_no_money(till, theatre):
     assert page.evaluate("sent") == ["Find seats", "Reserve seats", "Mark as paid"]
 
 
+@pytest.mark.slow
 def test_3_of_60_seats_are_refunded_in_six_clicks(till, theatre):
     key = cashier(theatre, "Cas")
     order = book(theatre, theatre.add_show(), "Hill School", SIXTY, "cash", key)
@@ -379,6 +395,7 @@ def test_3_of_60_seats_are_refunded_in_six_clicks(till, theatre):
     assert now(theatre, order)["seat_ids"] == SIXTY[:57]
 
 
+@pytest.mark.slow
 def test_an_orders_money_names_a_dispute_that_was_won(till, theatre):
     order = theatre.buy(theatre.add_show(), "Ann", *front(1))
 

@@ -99,6 +99,7 @@ def test_the_sale_goes_on_while_the_pages_node_is_killed_and_comes_back(browser,
     assert demo.ask("GET", "/events?consistency=linearizable")["data"] == shows
 
 
+@pytest.mark.slow
 def test_the_pause_grows_while_nobody_can_pay(browser, demo):
     provider = int((demo.folder / "provider/pid").read_text())
     with visit(browser, f"{demo.url}/operate", refusals=REFUSALS) as page:
@@ -114,6 +115,7 @@ def test_the_pause_grows_while_nobody_can_pay(browser, demo):
         await_verdict(page, GREEN)
 
 
+@pytest.mark.slow
 def test_a_kill_before_any_sale_leaves_the_days_holds_known(browser, start_cluster):
     cluster = start_cluster(node_count=1)
     with visit(browser, f"{cluster.url}/operate", phone=True, refusals=REFUSALS) as page:
@@ -130,6 +132,7 @@ def test_a_kill_before_any_sale_leaves_the_days_holds_known(browser, start_clust
         assert fits(page)
 
 
+@pytest.mark.slow
 def test_a_node_that_the_script_kills_stays_dead(demo):
     """A later kill by the page shows that the first node has had its chance to come back."""
     demo.do("kill", "3")
@@ -149,6 +152,7 @@ def lose_a_seat(orders):
     orders[0]["seat_ids"].pop()
 
 
+@pytest.mark.slow_except("sell_twice-counts0")
 @pytest.mark.parametrize(("plant", "counts"), [(sell_twice, ["1", "0"]), (lose_a_seat, ["0", "1"])])
 def test_a_fault_in_the_clusters_orders_turns_the_verdict_red(browser, demo, plant, counts):
     def answer(route):
@@ -165,6 +169,7 @@ def test_a_fault_in_the_clusters_orders_turns_the_verdict_red(browser, demo, pla
         assert [figure(page, name).inner_text() for name in ("Sold twice", "Lost")] == counts
 
 
+@pytest.mark.slow
 def test_an_order_that_is_cancelled_behind_its_buyers_back_counts_as_lost(browser, demo):
     with visit(browser, f"{demo.url}/operate", refusals=REFUSALS) as page:
         event = start_crowd(page, demo)
@@ -176,6 +181,7 @@ def test_an_order_that_is_cancelled_behind_its_buyers_back_counts_as_lost(browse
         assert figure(page, "Lost").inner_text() == str(len(order["seat_ids"]))
 
 
+@pytest.mark.slow
 def test_without_the_simulated_provider_the_crowd_pays_nothing(browser, start_cluster):
     own = start_cluster(node_count=1, options=["--payments", "own"])
     with visit(browser, f"{own.url}/operate?lang=de", refusals=REFUSALS) as page:
@@ -201,6 +207,7 @@ def open_bank(page):
     return opened.value
 
 
+@pytest.mark.slow
 def test_the_banks_page_declines_or_approves_and_leads_back(browser, demo):
     with open_event(browser, demo, demo.demo_event, [402]) as page:
         page.get_by_role("button", name="Reserve the best").click()

@@ -2,6 +2,7 @@
 
 import re
 
+import pytest
 from cluster import ROOT
 from playwright.sync_api import expect
 from try_buyer import HALL, PRICES, basket, choose, open_event, pay_with, see_seats, see_ticket
@@ -38,6 +39,7 @@ def take(cluster, event, *seats):
         "seat_ids": [f"STALLS-A-{seat}" for seat in seats]})
 
 
+@pytest.mark.slow
 def test_a_payment_made_offline_is_not_sent_later(browser, cluster):
     """A payment that never left isn't under way, and isn't sent later by itself."""
     event = cluster.make_event("Offline", HALL, PRICES)
@@ -53,6 +55,7 @@ def test_a_payment_made_offline_is_not_sent_later(browser, cluster):
         assert not cluster.ask("GET", f"/events/{event}/orders")["data"]
 
 
+@pytest.mark.slow
 def test_coming_back_does_not_send_an_abandoned_payment(browser, cluster):
     """A buyer who leaves before the payment is sent doesn't pay by coming back."""
     event = cluster.make_event("Second thoughts", HALL, PRICES)
@@ -92,6 +95,7 @@ def test_a_payment_without_an_answer_is_called_unknown_and_made_once(browser, cl
     assert len(cluster.ask("GET", f"/events/{event}/payments")["data"]) == 1
 
 
+@pytest.mark.slow
 def test_a_buyer_can_give_up_a_payment_that_awaits_approval(browser, cluster):
     event = cluster.make_event("Way back", HALL, PRICES)
     with open_event(browser, cluster, event) as page:
@@ -114,6 +118,7 @@ def test_a_buyer_can_give_up_a_payment_that_awaits_approval(browser, cluster):
     assert [order["seat_ids"] for order in orders] == [["STALLS-A-2"]], orders
 
 
+@pytest.mark.slow
 def test_a_party_that_loses_a_seat_is_offered_seats_together(browser, cluster):
     """A party stays together and doesn't sit across an aisle, for as long as that is possible."""
     hall = [{"id": "STALLS", "name": "Stalls", "rows": [
@@ -156,6 +161,7 @@ def test_the_best_seats_never_cost_more_than_the_button_said(browser, cluster):
         see_seats(page, 1, 12)
 
 
+@pytest.mark.slow
 def test_no_problem_code_shows_the_apis_text(browser, cluster):
     """Every code of the API, as the answer to a change of the basket."""
     source = next((ROOT / "Sources").rglob("ProblemCode.swift")).read_text()
@@ -175,6 +181,7 @@ def test_no_problem_code_shows_the_apis_text(browser, cluster):
             assert "PROGRAMMERS" not in alert.inner_text(), code
 
 
+@pytest.mark.slow
 def test_sold_out_free_paused_and_refunded_are_labelled(browser, cluster):
     """Sold out, free and refunded, in the list, at the event and in the basket."""
     full = cluster.make_event("Label Full", [HALL[1] | {"standing": 1}], {"*": 0})
@@ -219,6 +226,7 @@ def test_a_draft_can_be_previewed_until_it_goes_on_sale(browser, cluster):
         page.get_by_role("button", name="Join the queue").wait_for()
 
 
+@pytest.mark.slow
 def test_a_cancelled_event_empties_the_basket(browser, cluster):
     """A basket goes when its event is cancelled, and nobody is told that their time ran out."""
     event = cluster.make_event("Called off", HALL, PRICES)
@@ -229,6 +237,7 @@ def test_a_cancelled_event_empties_the_basket(browser, cluster):
         expect(page.locator(".note:visible")).to_have_text([re.compile("has been cancelled")])
 
 
+@pytest.mark.slow
 def test_long_names_fit_a_narrow_phone(browser, cluster):
     types = [{"id": "a", "name": LONG}, {"id": "b", "name": "Child"}]
     cluster.make_event(LONG, [HALL[0] | {"name": LONG}], {"*": 4500}, ticket_types=types)
@@ -243,6 +252,7 @@ def test_long_names_fit_a_narrow_phone(browser, cluster):
         check_looks(page, "long names in the basket")
 
 
+@pytest.mark.slow
 def test_links_and_buttons_react_to_the_mouse(browser, cluster):
     event = cluster.make_event("Mouse", HALL, PRICES)
     look = "one => ['color', 'background', 'border'].map((name) => getComputedStyle(one)[name])"

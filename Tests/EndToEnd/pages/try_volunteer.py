@@ -54,6 +54,7 @@ def find(page, name):
     page.keyboard.press("Enter")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("device", ["desktop", "phone"])
 def test_an_evening_at_the_door(browser, cluster, device):
     phone, tomorrow = device == "phone", soon(hours=30)
@@ -134,6 +135,7 @@ def test_a_party_is_admitted_with_one_tap(browser, cluster):
         wait_until(lambda: inside(cluster, event) == (16, 0))
 
 
+@pytest.mark.slow
 def test_a_scanner_for_another_day_warns_and_still_reports_yesterdays_scans(browser, cluster):
     event, _, [code] = show_with_tickets(cluster, "Tonight", 1)
     later = make_show(cluster, "Tomorrow", starts_at=soon(hours=30))
@@ -162,6 +164,7 @@ def press_keys(page, code, layout, computer):
     page.keyboard.press("Enter")
 
 
+@pytest.mark.slow
 def test_hand_scanners_work_with_any_keyboard_layout(browser, cluster):
     event = make_show(cluster, "Layouts", starts_at=soon(), hall=[
         {"id": "STALLS", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 90}}]},

@@ -78,6 +78,7 @@ def test_a_cashier_gets_a_key_sees_only_the_till_and_loses_the_key(till, theatre
     see(page, "Your key has expired or was revoked")
 
 
+@pytest.mark.slow
 def test_the_till_holds_its_seats_while_it_names_their_price(till, theatre):
     event = theatre.add_show()
     page = till(f"show/{event}/sell", key=theatre.key)
@@ -137,6 +138,7 @@ def test_any_till_releases_a_reservation_or_takes_its_money_once(till, theatre):
     assert "0161 496" not in json.dumps(orders(theatre, event))
 
 
+@pytest.mark.slow
 def test_a_school_of_60_takes_at_most_12_clicks(till, theatre):
     event = theatre.add_show(ticket_types=[*TYPES, SCHOOL])
     page = till("shows")
@@ -155,6 +157,7 @@ def test_a_school_of_60_takes_at_most_12_clicks(till, theatre):
     assert [seat["ticket_type"] for seat in order["seats"]] == ["school"] * 60
 
 
+@pytest.mark.slow
 def test_free_tickets_count_as_free_and_stay_free_in_an_exchange(till, theatre):
     event = theatre.add_show()
     page = till(f"show/{event}/sell", key=theatre.key)
@@ -238,6 +241,7 @@ def test_a_subscription_is_finished_after_its_tab_is_closed_twice(till, theatre,
     assert page.evaluate("localStorage.length") == 0
 
 
+@pytest.mark.slow
 def test_a_subscription_is_undone_after_its_tab_is_closed(till, theatre, season):
     page = close_tab_during(subscribe(till, season), theatre, "/commit$", "Continue to payment")
     press(page, "Discard")

@@ -3,6 +3,7 @@
 import datetime
 import re
 
+import pytest
 from playwright.sync_api import expect
 from try_buyer import basket, open_event, see_ticket
 from try_organizer import enter, figure, look, press, see, sign_in
@@ -124,6 +125,7 @@ def test_a_ballots_loser_gets_the_seats_that_the_winner_declines(browser, cluste
             loser.get_by_role("heading", name="Your tickets").wait_for()
 
 
+@pytest.mark.slow
 def test_a_party_too_large_for_the_free_seats_can_join_the_list(browser, cluster):
     """Also: a lost answer, a withdrawal, a pause, and an offer that runs out."""
     show = Show(cluster)
@@ -169,6 +171,7 @@ def test_a_party_too_large_for_the_free_seats_can_join_the_list(browser, cluster
         expect(page.get_by_text("reserve them again")).to_be_hidden()
 
 
+@pytest.mark.slow
 def test_the_waiting_list_needs_no_turn_in_the_waiting_room(browser, cluster):
     show = Show(cluster)
     first, _ = show.hold(1, 2), show.hold(3, 4)
@@ -192,6 +195,7 @@ def test_the_waiting_list_needs_no_turn_in_the_waiting_room(browser, cluster):
         expect(unlucky.get_by_role("button", name=JOIN)).to_be_hidden()
 
 
+@pytest.mark.slow
 def test_the_public_sale_waits_for_the_ballots_draw(browser, cluster):
     """The draw waits for its public value, and the public waits for the draw."""
     show = Show(cluster, on_sale_at=LATER)

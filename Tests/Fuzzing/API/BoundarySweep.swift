@@ -24,10 +24,16 @@ package struct BoundarySweep {
     package private(set) var worst = Cost()
     private var sale: GeneratedSale
 
-    /// - Parameter share: the sale is run to its end after every `share` accepted writes.
-    package init(of call: String, carryingOnAfter share: Int) throws(BrokenProperty) {
+    /// - Parameters:
+    ///   - share: the sale is run to its end after every `share` accepted writes.
+    ///   - step: once the call has been both accepted and refused, only one in `step` of the
+    ///     remaining requests is sent.
+    package init(
+        of call: String, carryingOnAfter share: Int, sendingOneIn step: Int = 1
+    ) throws(BrokenProperty) {
         sale = try GeneratedSale()
         var writes = 0
+        var random = PRNG(seed: 1)
         let samples = SampleSale.shared.samples.filter { $0.call.name == call }
         for (place, sample) in samples.enumerated() {
             // Headers are tried once for each caller.
@@ -36,6 +42,8 @@ package struct BoundarySweep {
             }
             let slots = sample.slots.filter { !isRepeated || $0.steps[0] != .field("header") }
             for request in Self.requests(from: GeneratedRequest(sample), slots) {
+                let hasBoth = acceptedCount > 0 && acceptedCount < requestCount
+                if hasBoth, random.next(in: 1...step) > 1 { continue }
                 try send(request)
                 guard sale.hasChanged else { continue }
                 writes += 1
