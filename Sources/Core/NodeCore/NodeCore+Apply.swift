@@ -1,3 +1,18 @@
+// Applies committed entries to the inventory, and answers the requests that wait for them.
+//
+// Every node applies the same entries in the same order, and must reach the same state. So an
+// outcome may depend only on the state and on the entry, which brings its own time and feature
+// level. A node's clock, role and settings must play no part. A node that can't read an entry
+// halts, because skipping it would leave the node with different seats from the others. After each
+// entry, the node records a digest of its state, so that members notice if they differ anyway.
+//
+// Only the node that proposed an entry has requests waiting for it. They are matched by term as
+// well as by index. If another leader's entry was committed at that index, their commands will
+// never be applied, and the requests can safely go to the new leader.
+//
+// `Inventory.replay` applies entries outside a running node, for example to bring the shards up to
+// date at a start. It must change the state exactly as `NodeCore.apply` does.
+
 package import Inventory
 import Primitives
 package import Raft

@@ -1,11 +1,23 @@
+// A whole node as one state machine. It joins Raft, which orders commands without understanding
+// them, to the inventory, which applies them without knowing about the cluster. In between, it
+// keeps the requests that wait for an answer.
+//
+// The core has no clock, thread, file or socket. Its host passes each input to `handle`, with the
+// time, and carries out the effects. The server is one host and the simulator is another, so the
+// simulator tests the very decisions that a real node makes.
+//
+// The host feeds in everything that has arrived, and then sends `.turn` to complete one iteration
+// of its loop. New commands and reads gather until then. So many commands share one entry, one
+// write and one message, and many reads share one read index.
+//
+// To follow a write, read `NodeCore+Requests.swift` and then `NodeCore+Apply.swift`. Reads are in
+// `NodeCore+Reads.swift`. This file fixes the order in which all parts get to act.
+
 package import Inventory
 package import Primitives
 package import Raft
 import Wire
 
-/// The whole node as one state machine: consensus, inventory and all waiting requests. It takes
-/// inputs and returns what must be done. It has no clock, thread, file or socket.
-///
 /// Each part of its state has one owner, which alone can change it: the part's own type, or the
 /// extension next to which the type is declared (`MembersState` and `NodeCore+Members`).
 ///
@@ -105,9 +117,7 @@ package struct NodeCore: Sendable {
     }
 
     /// The node's single entry point. An input changes one part of the node, usually Raft, and the
-    /// consequences of Raft's decisions follow immediately. Output for others is collected until
-    /// the host gives a turn, after a batch of inputs. So many commands share one entry, one write
-    /// and one message, and many reads share one request to the leader.
+    /// consequences of Raft's decisions follow immediately.
     package mutating func handle(_ input: Input, at now: Instant, effects: inout Effects) {
         effects.halt = halted
         guard halted == nil else { return }

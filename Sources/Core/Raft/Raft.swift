@@ -1,11 +1,29 @@
+// Raft keeps the same log on several nodes (Ongaro and Ousterhout, 2014). This file has one
+// member's state, and the path by which its messages and writes leave. "Thesis" in comments means
+// Ongaro's dissertation.
+//
+// Time is divided into terms, and each term has at most one leader. Only the leader creates
+// entries. An entry of its term is committed once a majority of the voters has it on disk. A new
+// leader also needs a majority, and any two majorities share a node. That node votes only for a log
+// that is at least as up to date as its own, so every later leader has the entry.
+//
+// `Raft` does no I/O and has no clock. The code around it, called the host, repeats four steps:
+//
+// 1. Feed in inputs: `tick` every 10 ms, `receive` for each message, `propose` for new data.
+// 2. Carry out what they have added to `RaftEffects`. Messages and writes may go out at the same
+//    time, because a message that depends on a write is held back inside `Raft`.
+// 3. Report synced writes through `durable`.
+// 4. Apply the entries up to `commitIndex`.
+//
+// The host may lose, repeat or reorder messages, but it must make the writes in order.
+//
+// `Raft` is a value so that a test can decide which message arrives when. An actor could handle
+// other messages at every `await`. No test could then force a particular order, and bugs that
+// depend on the order would stay hidden.
+
 package import Primitives
 
-/// One member's share of the Raft consensus algorithm (Ongaro and Ousterhout, 2014), as a value
-/// that turns inputs into effects. "Thesis" in comments means Ongaro's dissertation.
-///
-/// The host does this, in order: it feeds in inputs (`tick`, `receive`, `propose`…), carries out
-/// what they add to `RaftEffects`, reports synced writes through `durable`, and applies entries up
-/// to `commitIndex`. It may send the messages and make the writes at the same time.
+/// One member's part in the Raft algorithm, as a value that turns inputs into effects.
 package struct Raft: Sendable {
     package let configuration: RaftConfiguration
     private let inPlace = InPlace()

@@ -1,8 +1,21 @@
+// The clock from which the leader stamps each entry with a time.
+//
+// If each node expired holds by its own clock, a purchase could succeed on one node and come too
+// late on another. So the rules know no time but these stamps, and all nodes agree on what has
+// expired.
+//
+// The leader can't simply use its wall clock, because one jump of that clock could end every hold.
+// Instead, a stamp is the last stamp plus the monotonic time since then. To stay near the real
+// time, the clock runs up to 1 % faster or slower, toward the median of a quorum's wall clocks.
+// This is called slewing. The only node of a cluster has nobody to compare with, so it does follow
+// its wall clock forward.
+//
+// Stamps never go back, even when the leader changes, because a deadline that has passed must stay
+// in the past.
+
 package import Primitives
 
-/// The leader's clock, which gives each entry its stamp. Holds expire only by these stamps. The
-/// clock continues from the last stamp at the speed of the monotonic clock, slewed by at most 1%
-/// toward the median of a quorum's wall clocks. It never goes back.
+/// The log's time during one leadership.
 package struct LogClock: Sendable {
     private var nanoseconds: Int64
     private var readAt: MonotonicTime

@@ -1,3 +1,21 @@
+// Decides whether this node is fit to lead.
+//
+// Raft replaces a leader that falls silent. It doesn't replace one that keeps sending heartbeats
+// but is useless or wrong, so such a leader has to notice that by itself. It steps down in these
+// cases:
+//
+// - Its clock is more than 500 ms away from a quorum's.
+// - Its own log has been stuck for 1 s.
+// - The members' state digests differ, and no majority is known to agree with its own.
+// - It has committed nothing for 5 s although entries are waiting.
+//
+// The first three also keep a node from campaigning. It still votes, because the others may need it
+// for a majority. If the stall comes from full disks on a majority, the leader stays, because no
+// other could do better.
+//
+// A node halts if a majority agrees on a state that differs from its own, because even its reads
+// could be wrong.
+
 import Primitives
 import Raft
 
@@ -20,8 +38,6 @@ struct HealthState: Sendable {
 extension NodeCore {
     mutating func watchLog(_ effects: inout Effects) {
         let delay = health.log.delay(at: now.monotonic)
-        // If the majority has no disk space left, another leader could do no better, and this one
-        // still answers reads.
         let isStalled = delay >= configuration.logStallMax && roomOfMajority != .exhausted
         if isStalled != health.isLogStalled {
             effects.events.append(isStalled ? .logStalled(delay) : .logRecovered)

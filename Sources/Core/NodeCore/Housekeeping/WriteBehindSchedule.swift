@@ -1,14 +1,22 @@
+// Decides when changed rows go to the storage thread, which writes them to SQLite.
+//
+// No buyer waits for this, because the log has already made their change durable. The rows are
+// written so that the log can be cut, and so that a start has little to replay. Waiting even saves
+// work, because a row that changes twice in the meantime is written only once.
+//
+// Shards are written one at a time, so that no step takes long. The one furthest behind comes
+// first, even if it hasn't changed, because the log can only be cut up to the oldest file's index.
+//
+// A file must never be ahead of this node's log, or a start after a power failure would find rows
+// without their entries. Yet a node can apply an entry before its own disk has it, because other
+// members may form the majority. So rows are taken from the inventory when they are due, and handed
+// over later, once their entries are on this node's disk. Waiting for both conditions at once would
+// never end on a busy leader whose disk is slower than its followers'.
+
 package import Inventory
 package import Primitives
 
-/// When changed rows go to the storage thread, and which requests wait until they are in the files.
-///
-/// Shards take turns, and the one furthest behind comes first, whether it has changed or not. If a
-/// row changes twice between two turns, it is written only once, and no turn takes long.
-///
-/// Rows are taken from the inventory when they are due, and handed over once their entries are on
-/// this node's own disk. So the log always has everything that a shard's file has. Waiting for both
-/// conditions at once would never end on a leader whose disk is slower than its followers'.
+/// The rows on their way to the files, and the requests that wait until they are there.
 package struct WriteBehindSchedule: Sendable {
     /// Rows taken at the same time.
     private struct Batch {

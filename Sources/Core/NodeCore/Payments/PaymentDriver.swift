@@ -1,14 +1,24 @@
+// Calls the payment provider about open payments and due refunds, until its answer is final. Only
+// the leader does this, with one call at a time for each payment.
+//
+// A charge and a log entry can't be made in one transaction, and the leader may fail between them.
+// So the log comes first. A payment is committed before the provider hears of it, and the calls'
+// idempotency keys are derived from its id. The next leader finds the open payment and continues
+// with the same keys, so nobody is charged twice. Everything in this type may be lost with the
+// leadership.
+//
+// A call without an answer may still have moved money. So the driver never takes silence for
+// failure, but asks what became of the payment. For the same reason, `payment_deadline_seconds`
+// doesn't free the seats. The driver asks the provider to cancel, and waits for the result.
+// Otherwise the payment could succeed after the seats had been sold again.
+
 package import Inventory
 package import PaymentProtocol
 package import Primitives
 
-/// Takes open payments and due refunds to the provider until the provider's answer is final, with
-/// one call at a time for each. Only a leader does this. Its state is lost with the leadership.
-/// Everything that must survive is in the log and at the provider.
-///
-/// The driver remembers how far the conversation about each payment has come, but not the payments
-/// themselves. Their state right before a call decides what is asked. It remembers less about
-/// refunds (`RefundRounds`), because there may be very many.
+/// Remembers how far the conversation about each payment has come, but not the payment itself. Its
+/// state right before a call decides what is asked. The driver remembers less about refunds
+/// (`RefundRounds`), because there may be very many.
 package struct PaymentDriver: Sendable {
     /// The subject of a conversation with the provider.
     package enum Subject: Hashable, Sendable {

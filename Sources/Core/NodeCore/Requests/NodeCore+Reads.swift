@@ -1,3 +1,17 @@
+// Answers reads, and carries out all other work that has waited for a read index.
+//
+// A linearizable read waits until this node has applied everything that was committed when the read
+// arrived (`Raft+Reads.swift`). A local read skips that round trip, so its answer may be out of
+// date. It is refused if the node hasn't recently been known to be current. Otherwise a node that
+// is cut off would show old seats for ever.
+//
+// A local read that finds nothing is repeated as a linearizable read. A client may have just
+// created the object through another node, and must not be told that it doesn't exist.
+//
+// Refusals and calls to the payment provider wait in the same queue (`ConfirmedWork`). They also
+// act on this node's state without going through the log, so nothing else would stop a deposed
+// leader from making them.
+
 import Inventory
 import Primitives
 import Raft
@@ -19,8 +33,6 @@ extension NodeCore {
         if awaitsPast(.localRead(request, operation)) { return }
         prepare(operation)
         let found = read(operation)
-        // Something that was just created may not have reached this node yet. So the leader
-        // confirms that it doesn't exist.
         if case .outcome(.refused(.notFound)) = found {
             guard queueDepth < configuration.queueDepthMax else {
                 return answer(request, .unavailable(.overloaded), &effects)

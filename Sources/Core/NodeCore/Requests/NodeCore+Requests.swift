@@ -1,3 +1,24 @@
+// Takes a client's write from its arrival to an entry in the log.
+//
+// The leader plans a command for the request, and tries it against the applied state. If the
+// command could succeed, it is queued for the next entry. This check decides nothing, because
+// commands ahead of it may still take the same seat. The outcome is decided when the entry is
+// applied.
+//
+// If the command would be refused, it needs no entry. That matters when thousands of buyers want
+// the same seats. But a refusal must be as reliable as a success, and a leader that was deposed
+// without knowing it could refuse a seat that is free by now. So the node refuses only after a read
+// index that began after the request arrived, and only if it still leads the same term. A command
+// that fails only because of the time, such as the purchase of a hold that is due to expire, goes
+// into the log anyway, because only the log says what time it is.
+//
+// Batches need no timer. While four entries are under way, new commands gather for the next one. So
+// batches grow with the load, and a hold that arrives alone leaves at once.
+//
+// `unavailable` (503) promises that the request had no effect. The node can't promise that while
+// the command may still be committed, so it answers `outcomeUnknown` (504) instead. A deposed
+// leader first waits for 2 s, because the next leader may commit its entries.
+
 import Inventory
 import Primitives
 import Raft
@@ -31,8 +52,7 @@ extension NodeCore {
         }
     }
 
-    /// A write that could succeed in applied state is proposed immediately. A refusal first waits
-    /// for a read index, because a deposed leader must not refuse a request based on old state.
+    /// Queues the write's command, or makes the write wait for a read index.
     private mutating func submit(
         _ operation: WriteOperation, from request: RequestID, _ effects: inout Effects
     ) {
@@ -187,8 +207,7 @@ extension NodeCore {
             && proposals.entriesInFlight < configuration.proposalsInFlightMax
     }
 
-    /// Makes entries from the waiting commands. While enough entries are in progress, commands keep
-    /// waiting. This is the only batching, and it needs no timer.
+    /// Makes entries from the waiting commands, unless enough entries are already under way.
     mutating func propose() {
         guard let clock = clocks.log else { return }
         let stamp = clock.stamp(at: now.monotonic)

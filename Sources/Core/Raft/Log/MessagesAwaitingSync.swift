@@ -1,8 +1,19 @@
+// Holds messages back until the disk has what they promise.
+//
+// A vote promises that this node won't vote for anybody else in the term. An acceptance promises
+// that it has the entries. If either were sent before the sync, a power failure could make the node
+// forget its promise. The cluster could then get two leaders, or lose a committed entry.
+//
+// The host can't make that mistake, because it never sees such a message early. Every message
+// passes through `Raft.send`, and `Message.prerequisite` below says what each kind must wait for.
+// Releasing a message takes a `DurabilityReport`, which is the result of the log's `sync`.
+//
+// Heartbeats and their answers wait only for the term and the vote, not for entries. So a busy disk
+// delays commits, but doesn't make a node look dead.
+
 package import Primitives
 
-/// Messages that must not be sent before the data that they vouch for is on disk (Raft paper,
-/// figure 2: "updated on stable storage before responding"). Only the log's own report releases
-/// them.
+/// Raft paper, figure 2: state is "updated on stable storage before responding".
 struct MessagesAwaitingSync: Sendable {
     private struct Waiting: Sendable {
         let outbound: Outbound

@@ -1,10 +1,22 @@
+// Tracks how much of Raft's state is on disk.
+//
+// Raft changes its log in memory at once, and goes on while the disk catches up. Everything that
+// one call changes is staged here, and issued as one numbered write. The log later reports the
+// number up to which it has synced.
+//
+// A report names a write rather than an entry's index, because an index can be used twice:
+//
+// 1. Write 7 has entry 20 from the leader of term 3, and is on its way to the disk.
+// 2. The leader of term 4 replaces entry 20. That is write 8.
+// 3. The log reports write 7.
+//
+// If the report said "entry 20", this node would acknowledge the new entry while its disk had the
+// old one (etcd-io/raft calls this the ABA race). For the same reason, a truncation lowers the
+// index that each earlier write vouches for.
+
 import Primitives
 
 /// The writes that this process has requested from its log, and how many of them are on disk.
-///
-/// Everything that one call into `Raft` changes becomes one write. Completions are matched by
-/// `WriteID`, and a truncation lowers what earlier writes still prove: if an entry was replaced,
-/// the completion of its old version says nothing about the new one (etcd-io/raft's "ABA race").
 struct WriteLedger: Sendable {
     private struct Append: Sendable {
         let write: WriteID

@@ -1,7 +1,22 @@
+// How members are added, promoted and removed while the cluster runs (thesis, chapter 4).
+//
+// Nodes learn of a change at different times, so the danger is that the old and the new members
+// each elect a leader. If only one voter is added or removed, every old majority overlaps every new
+// one, and a single entry is enough. Larger changes go through joint consensus, a stage in which
+// decisions need both majorities. Only one change is under way at a time.
+//
+// An entry of the kind `configuration` carries the whole `ClusterMembership`. It takes effect as
+// soon as it is appended, and is undone if it is truncated. On each tick, the leader derives the
+// next step from the membership itself: a learner that keeps up becomes a voter, and the node that
+// it replaces is removed. So a new leader continues where the last one stopped.
+//
+// A leader never writes the entry that removes itself. The thesis (§4.2.2) allows that, but suppose
+// that the leader restarts before anyone else has the entry. By its own log it is no member and
+// can't lead. Yet its log is the longest, so it refuses to vote for the others. If one more node is
+// down, nobody can be elected. So the leader hands over, and its successor writes the entry.
+
 package import Primitives
 
-// Membership changes (thesis, chapter 4). Every step is an entry in the log, so a new leader
-// continues where the last one stopped.
 extension Raft {
     /// Starts a change. The next change can start once this one is committed. Members that have not
     /// responded for `responseTicks` count as down.
@@ -60,10 +75,8 @@ extension Raft {
             } ?? false
     }
 
-    /// Appends the next step toward `target`, unless that step removes this leader's own vote.
-    /// Suppose that such an entry reached no other node: this node could never lead again, and the
-    /// others couldn't either while they lacked an entry that it has committed. So this leader
-    /// hands over, and its successor takes the step.
+    /// Appends the next step toward `target`. Hands over instead if that step would remove this
+    /// leader's own vote.
     @discardableResult
     private mutating func appendStep(
         toward target: ClusterMembership, effects: inout RaftEffects

@@ -1,6 +1,24 @@
+// How a node becomes leader (Raft paper §5.2 and §5.4.1).
+//
+//     follower --timeout--> pre-candidate --majority--> candidate --majority--> leader
+//
+// Two rules make elections safe. A node votes at most once in a term, and stores its vote before it
+// answers, so a term can't have two leaders. And it votes only for a candidate whose log is at
+// least as up to date as its own, so the winner has every committed entry.
+//
+// Two more rules protect a working leader. Without them, a node that is cut off would raise its
+// term at every timeout, and would depose the leader with that term when it returned.
+//
+// - Pre-vote (thesis §9.6): a node first asks whether it could win, without raising its term.
+// - Stickiness (thesis §4.2.3): a node that has recently heard from a leader rejects candidates,
+//   unless the leader itself has asked them to take over.
+//
+// Timers decide only how soon an election begins. Nothing relies on a leader's lease, so it is safe
+// to begin early when the leader's connection closes (`noteDisconnection`). A machine that loses
+// power closes nothing, so its followers wait for the whole timeout.
+
 package import Primitives
 
-// Elections: Raft paper §5.2 and §5.4.1; pre-vote, thesis §9.6; stickiness, thesis §4.2.3.
 extension Raft {
     /// Called once, after `eligibility` is set and before any other input. If this node is the only
     /// voter, it needn't wait to find out that there is no leader.

@@ -1,6 +1,20 @@
+// How a follower makes its log match the leader's (Raft paper §5.3 and figure 2).
+//
+// Each append names the index and term of the entry just before the new ones. The follower accepts
+// the append only if it has that entry. A leader creates at most one entry for each index, so by
+// induction, two logs that share an entry also share everything before it. If the check fails, the
+// follower sends a hint, and the leader tries again from an earlier entry.
+//
+// An append proves only that the logs match up to its last entry. Beyond that, the follower may
+// have newer entries from this leader, or leftovers from a deposed one. So it doesn't remove those
+// entries unless they conflict, and it neither acknowledges nor commits them on the strength of
+// this append.
+//
+// The code below seems to acknowledge entries before they are written. In fact, `send` holds each
+// acceptance back until the log is on disk (`MessagesAwaitingSync`).
+
 import Primitives
 
-// A follower's side of replication (Raft paper §5.3 and figure 2, "AppendEntries RPC").
 extension Raft {
     /// Whether a leader's message is from the current term. If so, this node follows the sender.
     private mutating func follows(

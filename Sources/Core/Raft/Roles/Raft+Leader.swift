@@ -1,3 +1,19 @@
+// What a leader does, from its first entry until it steps down or hands over.
+// `Raft+Replication.swift` sends the entries, and this file decides when they are committed.
+//
+// `propose` sends an entry to the followers and to the leader's own disk at the same time, so a
+// commit waits for one sync rather than two in a row (thesis §10.2.1). The majority needn't include
+// the leader. If its disk is slow, `commitIndex` can therefore be ahead of `durableIndex`.
+//
+// A new leader has every committed entry, but doesn't know which of its last entries those are.
+// Counting copies wouldn't tell it, because an entry of an earlier term can still be replaced even
+// if a majority has it. So the leader begins by appending an entry of its own term. Committing that
+// entry commits everything before it. Linearizable reads and membership changes wait for this
+// moment (`hasCommittedInTerm`).
+//
+// A proposal has no result of its own. If the leader is deposed, its successor may either commit
+// the entry or replace it. The host finds out by looking at what is committed at that index.
+
 package import Primitives
 
 /// Why a proposal was rejected. Nothing was written.
@@ -18,7 +34,6 @@ package enum TransferError: Error, Hashable, Sendable {
     case transferring(to: NodeID)
 }
 
-// A leadership from its first entry to its end. Replication itself is in `Raft+Replication.swift`.
 extension Raft {
     /// Appends an entry with at most `Entry.dataBytesMax` of data to the log. The entry is
     /// committed if `commitIndex` reaches the returned position's index while the term there is

@@ -1,7 +1,20 @@
+// Linearizable reads without a log entry (ReadIndex, thesis §6.4).
+//
+// A linearizable read must see every write that was acknowledged before the read began. Even a
+// leader can't simply answer from its own state, because it may have been deposed without knowing
+// it. So a read takes three steps:
+//
+// 1. The leader notes its commit index. This is the read index.
+// 2. It sends heartbeats, and waits until a majority has answered them in its term. That proves
+//    that no newer leader had committed anything when the read began.
+// 3. The host answers the read once it has applied the log up to the read index.
+//
+// A follower asks the leader to take the first two steps, and takes the third itself. All waiting
+// reads share one round of heartbeats, and nothing is written to disk. A lease would save the round
+// trip, but a paused process or a faulty clock could then cause a stale read.
+
 import Primitives
 
-// Linearizable reads that need no log entry (ReadIndex, thesis §6.4), also for clients of
-// followers.
 extension Raft {
     /// Asks for the index that must be applied before a read that begins now may be answered. The
     /// outcome arrives as an effect, now or later. If the request is lost on its way to the leader,

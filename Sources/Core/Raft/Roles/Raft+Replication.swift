@@ -1,6 +1,22 @@
+// How a leader gets its entries to the other members. It keeps a `Progress` for each member, which
+// decides what to send next. This file turns those decisions into effects, and feeds the answers
+// back.
+//
+// A new leader doesn't know where a member's log stops matching its own, so it probes with one
+// append at a time. Once an append is accepted, it sends further ones without waiting for answers.
+// A window limits the messages and bytes in flight, so a slow member can't fill the leader's
+// buffers.
+//
+// Recent entries come from memory. For older ones, the leader asks the host to read the log's files
+// (`LogFetch`), and goes on with other work meanwhile. If the files no longer have them either, it
+// offers a snapshot, which the member downloads by itself.
+//
+// Lost appends need no timer. When a member that is behind answers a heartbeat, the leader sends it
+// an append, if necessary an empty one. The member rejects that append if something before it was
+// lost, and the leader returns to probing.
+
 package import Primitives
 
-// A leader's side of replication. `Progress` decides about probing, pipelining and backing up.
 extension Raft {
     mutating func replicateToAll(_ effects: inout RaftEffects) {
         for slot in state.leading.peers.indices { replicate(to: slot, effects: &effects) }

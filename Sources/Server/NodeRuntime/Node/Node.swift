@@ -1,3 +1,18 @@
+// The host of `NodeCore` in a real process. It turns what happens on sockets and other threads into
+// the core's inputs, and carries out the core's effects. It makes no decision about seats or
+// consensus, because the simulator doesn't run this code.
+//
+// Each iteration of its loop (`Node.turn`) does the following:
+//
+// 1. Wait for sockets and timers, for one tick at most. Their handlers feed the core.
+// 2. Take the other threads' reports, and then their clients' requests.
+// 3. Let the core act on everything that has gathered.
+// 4. Carry out the effects, and flush the connections.
+//
+// This thread also sends the heartbeats, so a long pause would cause an election. It therefore
+// leaves the log and the shards' files to other threads. And because clients can ask for any amount
+// of work, it reads requests and writes answers in time slices of 20 ms.
+
 import API
 import Inventory
 import NodeCore
@@ -378,8 +393,7 @@ final class Node {
         updateGauges(&core)
     }
 
-    /// Processes items until the time slice ends, and leaves the rest for the next turn. Clients
-    /// may want thousands of large answers at once, but peers must still hear from this node.
+    /// Processes items until the time slice ends, and leaves the rest for the next iteration.
     private func work<Item>(off items: inout [Item], _ body: (Node, Item) -> Void) {
         guard !items.isEmpty else { return }
         let end = isRunning ? loop.timeSliceEnd : MonotonicTime(nanoseconds: .max)

@@ -1,3 +1,17 @@
+// A node's HTTP side. It turns requests into operations for the core, and the core's replies into
+// responses. A request waits in `pending` in between. If the reply says that another node leads,
+// the handler forwards the request or redirects the client.
+//
+// A node has only one core, on one thread. So the work that needs no inventory happens here, where
+// more threads can share it: parsing, checking keys and rate limits, and rendering JSON.
+//
+// A handler doesn't know which thread it runs on. It and the node call each other through the two
+// protocols in `NodeInterface.swift`. On the same thread these are direct calls. Between threads
+// they are values in a pair of mailboxes.
+//
+// The handler answers by itself if it needs no state, as for invalid requests, `/healthz` and
+// `/metrics`. `/readyz` goes to the node's thread, so a node that hangs doesn't look ready.
+
 import API
 package import NodeDirectory
 import HTTPProtocol
@@ -9,8 +23,7 @@ package import SystemIO
 package import Telemetry
 import Wire
 
-/// A node's HTTP side. It turns requests into operations and replies into responses, and forwards
-/// to the leader the requests that need it.
+/// Serves the clients of one thread, and requests that peers have forwarded.
 package final class RequestHandler {
     let loop: EventLoop
     let decoder: RequestDecoder

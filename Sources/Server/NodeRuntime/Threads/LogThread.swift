@@ -1,3 +1,18 @@
+// The thread that owns the write-ahead log. A sync blocks, and the node's thread must keep
+// answering peers and clients meanwhile. So the node posts tasks here, and gets the results in its
+// mailbox.
+//
+// The thread uses group commit. It takes all writes that have gathered while the disk was busy,
+// syncs once, and sends one report. A sync costs about as much for one hold as for fifty, so under
+// load the thread also rests for up to 1 ms to let more gather. It doesn't rest after a small
+// batch, so a quiet node pays nothing for this.
+//
+// Writes come first in each batch, because clients are waiting for them. Reads for lagging members
+// and backups follow, and then cuts. The next segment is prepared only while the log is idle.
+//
+// If the disk is full, the thread keeps retrying the write. If a write fails in any other way, the
+// thread reports that and ends, and so does the node.
+
 import API
 import NodeDirectory
 import NodeCore
@@ -30,9 +45,6 @@ struct LogRoom: Sendable {
     }
 }
 
-/// The thread that writes the log, using group commit. It takes everything that accumulated while
-/// the disk was busy, writes it with one sync, and reports. A sync costs as much for one hold as
-/// for fifty, so under load the thread pauses briefly to let more accumulate.
 struct LogThread {
     private var log: WriteAheadLog<PosixDisk>
     private let room: LogRoom

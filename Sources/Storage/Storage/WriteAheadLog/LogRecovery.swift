@@ -1,8 +1,22 @@
+// Turns the files that the last process left behind into a log that can be appended to.
+// `WriteAheadLog.open` takes three steps:
+//
+// 1. `findSegments` checks that the segments belong to this node, and that their numbers have no
+//    gap.
+// 2. `scan` reads their records, and finds where the log ends (`LogScan`).
+// 3. `makeDurable` makes sure that the disk has everything that was just read.
+//
+// The last step is needed because being readable doesn't make a record durable. If the last process
+// was killed, or its sync failed, the record may exist only in the kernel's cache. Raft treats the
+// whole restored log as synced, and will acknowledge it to the leader.
+//
+// The first two steps change nothing, so a damaged log stays as it was found. The third may be
+// interrupted at any point, and the next start then begins again.
+
 import Primitives
 import Raft
 import Wire
 
-/// The steps that turn segment files into a log that can be appended to.
 struct LogRecovery<D: Disk> {
     /// A segment's open file and its valid header.
     struct Found {

@@ -1,3 +1,20 @@
+// Reads the log's files when a node starts, and tells a torn tail from damage.
+//
+// Both look like a record with a wrong checksum, but they need opposite treatment. A torn tail is a
+// write that a crash cut short. It was never acknowledged, so it can be dropped. Damage has hit
+// something that was synced, and that a majority may depend on. If the node dropped it and went on
+// voting, it could help to elect a leader that lacks a committed entry. So damage is an error, and
+// the node has to get its data from the others.
+//
+// A valid record after the bad one doesn't settle the question, because a disk may store the
+// sectors of one write in any order. So each record states how far its segment was synced when the
+// record was made. A bad record below the highest such offset is damage. Any other counts as a torn
+// tail. Nothing follows the newest batch to vouch for it, so an idle log appends an empty record,
+// called a mark.
+//
+// Only the newest segment can have a torn tail. Each record also repeats the checksum of the one
+// before it, so a leftover from an earlier write can't pass for the log's continuation.
+
 import Primitives
 import Raft
 

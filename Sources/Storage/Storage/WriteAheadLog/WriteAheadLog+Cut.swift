@@ -1,3 +1,15 @@
+// Removes old entries from the front of the log, or replaces the whole log after a snapshot.
+// (Removing entries from its end is called truncation.)
+//
+// This node no longer needs an entry once all shards' files durably contain its changes. But a
+// member that was away catches up much faster from the log than from a snapshot. So old entries
+// stay for `log_retention_seconds`, or until the log exceeds `log_bytes_max`.
+//
+// Only whole segments are removed, so nothing is copied. Each segment's header has the term, the
+// vote and the position of the entry before it, called its base. That is enough for the log to
+// begin there, with one exception. If a later truncation has removed the base, the header describes
+// a log that no longer exists, and the segment can't be the first (`baseIsLive`).
+
 package import Primitives
 package import Raft
 package import Wire

@@ -1,13 +1,24 @@
+// Raft's log on disk. Every acknowledged write depends on this file's promise: once `sync` has
+// returned, everything that was appended before it survives a power failure.
+//
+// The log is a series of files, called segments, of 64 MiB by default. Entries, votes and
+// truncations are all records in one stream (`LogRecord`). A truncation erases nothing, but says
+// which earlier entries no longer count. So a batch takes one write and one sync whatever it
+// contains, and its records never replace any that were reported as durable.
+//
+// A failed write or sync stops the log for good, and the node ends. After a failed sync, the kernel
+// may still show the data while treating it as written. The next sync then succeeds without writing
+// it (Rebello et al., ATC 2020), so a retry would acknowledge data that isn't on disk.
+//
+// A write that the disk refuses because it is full is different, because nothing is lost. The
+// records stay in the buffer, and the next `sync` writes the same bytes to the same place.
+
 package import Primitives
 package import Raft
 import Wire
 
-/// One Raft group's durable stream: term, vote, truncations and entries, in the order in which they
-/// were appended, in segment files. One thread owns it; calls block.
-///
-/// After a failed write or sync every call throws `stopped`. Nothing is retried, because the kernel
-/// may have dropped what it could not write (Rebello et al., ATC 2020). A full disk is different.
-/// The write throws `refused`, and the next `sync` writes the same bytes to the same place.
+/// One thread owns the log, and its calls block. They throw `refused` if the disk is full, and
+/// `stopped` after an earlier failure.
 package struct WriteAheadLog<D: Disk> {
     package internal(set) var disk: D
     let directory: String
