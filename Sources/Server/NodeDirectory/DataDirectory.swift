@@ -58,7 +58,7 @@ package struct DataDirectory {
             configuration.unusable(
                 key, configured,
                 "the node in data_dir has \(found) (\(identityFile)); correct the "
-                    + "configuration, or set this node's own data_dir")
+                    + "configuration, or point data_dir at this node's own folder")
         }
         let node = identity.node
         if node.cluster != configuration.clusterID {

@@ -63,7 +63,7 @@ extension Finding {
             + "doesn't know every member's settings."
         return Finding(
             code: HealthCode.memberDown.rawValue,
-            detail: "Node \(node) is silent, so the cluster tolerates one failure less. Start it, "
+            detail: "Node \(node) is silent, so the cluster tolerates fewer failures. Start it, "
                 + "or replace it: see \"A dead node\" in the runbook.\(leaderWaits ? wait : "")",
             subject: "\(node)", patience: restartMax - silenceMin)
     }
@@ -87,7 +87,7 @@ extension Finding {
             detail: "`\(setting.rawValue)` has one value "
                 + places.joined(separator: ", and another ") + ". "
                 + (setting.decidesDeletion ? "The longest one counts. " : "")
-                + "Use the same on all nodes, and restart those that you change.",
+                + "Use the same value on all nodes, and restart those that you change.",
             subject: setting.rawValue,
             patience: setting.decidesDeletion ? restartMax : rollingChangeMax)
     }

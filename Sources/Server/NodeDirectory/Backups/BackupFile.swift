@@ -45,7 +45,7 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
         case .disk(let error): "\(error)"
         case .mixed(let file, let other, let choices):
             "\(file) and \(other) are from different clusters, or from before and after a restore. "
-                + "To restore it, add one of these:" + choices.map { "\n  \($0)" }.joined()
+                + "To choose one, add its options:" + choices.map { "\n  \($0)" }.joined()
         case .damagedLog(let file, let index):
             "\(file) is damaged at entry \(index.rawValue). Use another copy of it. If `holdfast "
                 + "restore` needs this file, you can give up the later entries with "

@@ -11,7 +11,7 @@ enum FileLoss: Sendable {
             + "files\" in the runbook."
         return switch self {
         case .repaired:
-            "Its Raft log or its identity was deleted, and is there again. Nothing is lost. Stop "
+            "Its Raft log or its identity was deleted, but is back in place. Nothing is lost. Stop "
                 + "whatever deletes files in its `data_dir`, and then restart the node."
         case .log: "Files of its Raft log were deleted and can't be written again, \(danger)"
         case .identity: "The file `identity` in its `data_dir` was deleted, \(danger)"

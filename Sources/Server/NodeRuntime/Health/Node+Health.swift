@@ -97,7 +97,7 @@ extension Node {
         metrics.needs.refundsDueByHand.set(Int64(byHand.sellersCount + byHand.bounced.count))
         return findings(
             about: byHand.bounced,
-            "A refund has come back. Pay the buyer another way, and confirm that on its order."
+            "A refund has come back. Pay the buyer another way, and record that in the order."
         )
             + findings(
                 about: core.blockedRefunds,
@@ -105,7 +105,7 @@ extension Node {
                     ? "Refunds wait for the former provider, which may have made some of them "
                         + "already. Pay nothing before you have read \"Change the provider\" in "
                         + "the runbook."
-                    : "The payment provider holds back refunds. Top up your balance there, or "
+                    : "The payment provider is delaying refunds. Top up your balance there, or "
                         + "follow \"Refunds due\" in the runbook.")
             + findings(
                 about: byHand.unexplained,

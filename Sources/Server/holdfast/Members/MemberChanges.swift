@@ -117,7 +117,7 @@ struct MemberChanges {
                     returned: [404]))
             // The learner may have caught up while its removal waited.
             if let replaced, let after = look(orAt: node), after.member(replaced) == nil {
-                return "Node \(replaced) is no member any more, so add a node with `cluster add`"
+                return "Node \(replaced) is no longer a member, so add a node with `cluster add`"
             }
             return "The members are as before, and you can repeat this command"
         } catch {

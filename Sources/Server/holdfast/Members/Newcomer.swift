@@ -47,7 +47,7 @@ struct Newcomer {
         guard status.shards == cluster.shards else {
             throw CommandFailure(
                 "`shards` is \(status.shards ?? 0) at \(url), but \(cluster.shards ?? 0) in the "
-                    + "cluster; correct the new node's and initialise it again")
+                    + "cluster; correct it on the new node, and initialise that node again")
         }
         try checkHistory(against: cluster)
         try checkLevel(against: cluster)

@@ -182,8 +182,8 @@ struct BackupFollower: ~Copyable {
             failedDownloads += 1
             guard failedDownloads > 3 else { return }
             snapshotProblem =
-                "The backup can't take its daily snapshot. Make room on its disk and the nodes', "
-                + "or see `journalctl -u holdfast-backup`: \(failure.reason)"
+                "The backup can't take its daily snapshot. Free up disk space on its machine and "
+                + "on the nodes, or see `journalctl -u holdfast-backup`: \(failure.reason)"
         }
     }
 

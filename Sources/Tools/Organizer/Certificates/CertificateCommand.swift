@@ -87,7 +87,7 @@ package enum CertificateCommand {
         }
         return .init(
             "your order", text ?? "", isSound: order != nil,
-            fault: "not listed; it belongs in the list if it was booked before the time above")
+            fault: "not listed; that is an error if the order was booked before the time above")
     }
 
     private static func compare(

@@ -167,7 +167,7 @@ struct DrawCheck {
             return finding("\(name) has this value, and appeared after the lobby closed", .sound)
         }
         guard publishedAt <= closedAt + EntryDraw.beaconTimeout else {
-            return finding("\(name) wasn't due in time, so its value can't have been known", .wrong)
+            return finding("\(name) was due too late, so its value can't have been known", .wrong)
         }
         return finding(
             "the value was not compared; pass the randomness from "
