@@ -161,7 +161,6 @@ struct StorageThread {
 
     private mutating func take(_ delta: ShardDelta) {
         let place = store.place(of: delta.shard)
-        if !unsettled.contains(place) { unsettled.append(place) }
         if !delta.changes.venueParts.isEmpty { hasImported = true }
         metrics.shardRowsWritten[place].add(UInt64(delta.changes.count))
         unwritten.append(delta)
@@ -178,6 +177,8 @@ struct StorageThread {
                 let deltas = unwritten.filter { $0.shard == shard }
                 try store[shard].write(deltas, betweenRows: betweenRows)
                 unwritten.removeAll { $0.shard == shard }
+                let place = store.place(of: shard)
+                if !unsettled.contains(place) { unsettled.append(place) }
                 if deltas.contains(where: \.changes.past.shelves) {
                     _ = mailboxes.node.offer(.shelved(shard))
                 }
