@@ -46,14 +46,14 @@ private func joined(_ files: [String: String]) -> JoinedPage? {
     #expect(page?.html == expected)
 }
 
-@Test func onlyCommentsThatFillWholeLinesAreLeftOut() {
+@Test func onlyIndentationAndCommentsThatFillWholeLinesAreLeftOut() {
     let code = """
         /** @type {A} */ (a).start(); /* soon */
         go("https://example.org"); // now
 
         """
     let comments = "  // One.\n/** Two. */\n  /**\n   * Three.\n   */\n"
-    #expect(joined(["buyer/app.js": comments + code])?.html.contains("app.js\n\(code)") == true)
+    #expect(joined(["buyer/app.js": comments + "  " + code])?.html.contains("app.js\n\(code)") == true)
 }
 
 /// The page is then slow, but it works.

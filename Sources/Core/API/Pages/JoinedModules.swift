@@ -11,7 +11,8 @@
 ///
 /// This is not a parser. It reads `import { a, b as c } from "./file.js";` and `export` before a
 /// `const`, `function` or `class`, each at the start of a line. Modules behind `import()` stay
-/// separate files. Comments that fill whole lines are left out, so that the page arrives sooner.
+/// separate files. Comments that fill whole lines are left out, so that the page arrives sooner. So
+/// is indentation, even inside a template literal.
 struct JoinedModules {
     private let read: (String) -> String?
     private var blocks: [(path: String, code: String)] = []
@@ -50,7 +51,7 @@ struct JoinedModules {
                 line = line.dropFirst("export ".count)
                 guard Self.declarations.contains(where: line.hasPrefix) else { return false }
             }
-            code += Self.anchoringImports(of: line, in: folder) + "\n"
+            code += Self.anchoringImports(of: line.drop { $0 == " " }, in: folder) + "\n"
         }
         blocks.append((path, code))
         return true
