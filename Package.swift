@@ -69,55 +69,57 @@ let sources: [Target] = [
 
 let tests: [Target] = [
     // Code that several test targets share.
-    library("Tests/TestSupport", "HTTPConnections"),
-    library("Tests/RaftClusters", "Simulation"),
-    library("Tests/RandomSales", "SaleChecks"),
-    library("Tests/StripeDescription", "ProviderStandIns SystemIO"),
-    .target(name: "CAllocations", path: "Tests/CAllocations"),
-    library("Tests/Fuzzing", "NodeRuntime Simulation", exclude: ["Program"]),
+    library("Tests/Support/TestSupport", "HTTPConnections"),
+    library("Tests/Support/RaftClusters", "Simulation"),
+    library("Tests/Support/RandomSales", "SaleChecks"),
+    library("Tests/Support/StripeDescription", "ProviderStandIns SystemIO"),
+    .target(name: "CAllocations", path: "Tests/Support/CAllocations"),
+    library("Tests/Support/Fuzzing", "NodeRuntime Simulation", exclude: ["Program"]),
 
-    // `test("Raft", …)` is the directory Tests/RaftTests.
-    test("Primitives", "Primitives"),
-    test("Raft", "RaftClusters"),
-    test("Inventory", "RandomSales"),
-    test("Wire", "Wire", exclude: ["Golden"]),
-    test("HTTPProtocol", "HTTPProtocol"),
-    test("PaymentProtocol", "PaymentProtocol"),
-    test("NodeCore", "Simulation"),
-    test("SeatingPlans", "API"),
-    test("API", "API"),
-    test("WriteAheadLog", "Simulation"),
-    test("SeatStore", "Storage RandomSales TestSupport", exclude: ["Golden"]),
-    test("SystemIO", "SystemIO"),
-    test("Telemetry", "Telemetry"),
-    test("HTTPConnections", "TestSupport"),
-    test("Configuration", "NodeDirectory TestSupport"),
-    test("NodeDirectory", "NodeDirectory Simulation TestSupport"),
-    test("NodeRuntime", "NodeRuntime TestSupport"),
-    test("PeerTransport", "NodeRuntime TestSupport"),
-    test("PaymentClient", "NodeRuntime PaymentPrograms TestSupport"),
-    test("Holdfast", "holdfast TestSupport"),
-    test("Inspection", "Inspection RandomSales"),
-    test("PaymentProviders", "StripeDescription"),
-    test("PaymentPrograms", "PaymentPrograms Simulation TestSupport"),
-    test("PaymentGateway", "PaymentGateway holdfast-stand-in TestSupport"),
-    test("HoldfastPayments", "holdfast-payments TestSupport"),
-    test("HoldfastClient", "HoldfastClient"),
-    test("SaleChecks", "RandomSales SystemIO"),
-    test("Simulation", "Simulation TestSupport"),
-    test("ProviderStandIns", "StripeDescription", exclude: ["stripe.json", "additions.json"]),
-    test("HoldfastStandIn", "holdfast-stand-in TestSupport"),
-    test("HoldfastBench", "holdfast-bench TestSupport"),
+    // `test("Core/Raft", …)` is the directory Tests/Core/RaftTests.
+    test("Core/Primitives", "Primitives"),
+    test("Core/Raft", "RaftClusters"),
+    test("Core/Inventory", "RandomSales"),
+    test("Core/Wire", "Wire", exclude: ["Golden"]),
+    test("Core/HTTPProtocol", "HTTPProtocol"),
+    test("Core/PaymentProtocol", "PaymentProtocol"),
+    test("Core/NodeCore", "Simulation"),
+    test("Core/SeatingPlans", "API"),
+    test("Core/API", "API"),
+    test("Storage/WriteAheadLog", "Simulation"),
+    test("Storage/SeatStore", "Storage RandomSales TestSupport", exclude: ["Golden"]),
+    test("Server/SystemIO", "SystemIO"),
+    test("Server/Telemetry", "Telemetry"),
+    test("Server/HTTPConnections", "TestSupport"),
+    test("Server/Configuration", "NodeDirectory TestSupport"),
+    test("Server/NodeDirectory", "NodeDirectory Simulation TestSupport"),
+    test("Server/NodeRuntime", "NodeRuntime TestSupport"),
+    test("Server/PeerTransport", "NodeRuntime TestSupport"),
+    test("Server/PaymentClient", "NodeRuntime PaymentPrograms TestSupport"),
+    test("Server/Holdfast", "holdfast TestSupport"),
+    test("Tools/Inspection", "Inspection RandomSales"),
+    test("Payments/PaymentProviders", "StripeDescription"),
+    test("Payments/PaymentPrograms", "PaymentPrograms Simulation TestSupport"),
+    test("Payments/PaymentGateway", "PaymentGateway holdfast-stand-in TestSupport"),
+    test("Payments/HoldfastPayments", "holdfast-payments TestSupport"),
+    test("Clients/HoldfastClient", "HoldfastClient"),
+    test("Verification/SaleChecks", "RandomSales SystemIO"),
+    test("Verification/Simulation", "Simulation TestSupport"),
+    test(
+        "Verification/ProviderStandIns", "StripeDescription",
+        exclude: ["stripe.json", "additions.json"]),
+    test("Verification/HoldfastStandIn", "holdfast-stand-in TestSupport"),
+    test("Verification/HoldfastBench", "holdfast-bench TestSupport"),
 
     // Tests that span layers.
-    test("Golden", "RaftClusters", exclude: ["Scripts"]),
-    test("WholeLife", "Inspection SaleChecks TestSupport"),
-    test("Crash", "Inspection Simulation ProviderStandIns TestSupport RandomSales"),
-    test("Fuzzing", "Fuzzing"),
-    test("CallCosts", "Fuzzing CAllocations"),
-    test("Mail", "Followers Fuzzing TestSupport"),
-    test("Integration", "NodeDirectory", exclude: ["Releases"]),
-    test("Tidy"),
+    test("Core/Golden", "RaftClusters", exclude: ["Scripts"]),
+    test("AcrossLayers/WholeLife", "Inspection SaleChecks TestSupport"),
+    test("AcrossLayers/Crash", "Inspection Simulation ProviderStandIns TestSupport RandomSales"),
+    test("AcrossLayers/Fuzzing", "Fuzzing"),
+    test("AcrossLayers/CallCosts", "Fuzzing CAllocations"),
+    test("Tools/Mail", "Followers Fuzzing TestSupport"),
+    test("AcrossLayers/Integration", "NodeDirectory", exclude: ["Releases"]),
+    test("AcrossLayers/Tidy"),
 ]
 
 /// `scripts/test` names the test targets that it needs, because SwiftPM would build all of them.
@@ -127,7 +129,7 @@ let wantedTests = tests.filter { layers.isEmpty || !$0.isTest || layers.contains
 /// Only `scripts/fuzz` builds this program. The variable is the path of libFuzzer.
 let fuzzer = Context.environment["HOLDFAST_FUZZER_LIBRARY"].map { path in
     program(
-        "Tests/Fuzzing/Program", named: "holdfast-fuzz", "Fuzzing",
+        "Tests/Support/Fuzzing/Program", named: "holdfast-fuzz", "Fuzzing",
         linking: words(
             "-sanitize=address -Xlinker --whole-archive -Xlinker \(path) "
                 + "-Xlinker --no-whole-archive -lstdc++"))
@@ -185,9 +187,10 @@ func program(
 }
 
 /// Test code is never optimised, because most of it runs only once.
-func test(_ layer: String, _ imports: String = "", exclude files: [String] = []) -> Target {
+func test(_ folder: String, _ imports: String = "", exclude files: [String] = []) -> Target {
     .testTarget(
-        name: "\(layer)Tests", dependencies: targets(imports), exclude: files,
+        name: "\(name(of: folder))Tests", dependencies: targets(imports),
+        path: "Tests/\(folder)Tests", exclude: files,
         swiftSettings: settings() + [.unsafeFlags(["-Onone"])])
 }
 

@@ -1,4 +1,4 @@
-"""The mail about money that a guest owes, or is owed. Tests/MailTests has the rarer cases."""
+"""The mail about money that a guest owes, or is owed. MailTests has the rarer cases."""
 
 import pytest
 from letters import Theatre, codes_in, person, text_of

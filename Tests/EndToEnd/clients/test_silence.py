@@ -1,5 +1,5 @@
 """Calls while a node's machine drops all packets. `chaos/silent-machine` checks how long they take.
-Tests/HoldfastClientTests/SilenceTests.swift has the same cases for the client in Swift."""
+HoldfastClientTests/SilenceTests.swift has the same cases for the client in Swift."""
 
 import pytest
 from cluster import wait_until

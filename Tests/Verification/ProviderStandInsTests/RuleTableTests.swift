@@ -5,7 +5,7 @@ import Testing
 struct RuleTableTests {
     @Test func eachRuleHasItsTest() throws {
         let folder = URL(filePath: #filePath).deletingLastPathComponent()
-        let page = folder.appending(path: "../../Sources/Documentation/Contributing/StandIns.md")
+        let page = folder.appending(path: "../../../Sources/Documentation/Contributing/StandIns.md")
         let names = try String(contentsOf: page, encoding: .utf8)
             .matches(of: /`(\w+Tests)\.(\w+)` \|\n/)
         #expect(names.count >= 19)

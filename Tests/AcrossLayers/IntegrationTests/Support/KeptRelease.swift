@@ -9,7 +9,8 @@ struct KeptRelease: CustomTestStringConvertible {
     /// The release's commit.
     let name: String
 
-    static let folder = ClusterFiles.repository.appending(path: "Tests/IntegrationTests/Releases")
+    static let folder = ClusterFiles.repository.appending(
+        path: "Tests/AcrossLayers/IntegrationTests/Releases")
     static let all = names(endingIn: ending).map(KeptRelease.init)
     /// The first three releases had no `backup --follow`.
     static let withBackupFolder = all.filter {

@@ -2,9 +2,10 @@ import Foundation
 
 /// The repository's text files, read once.
 enum Tree {
-    /// Two levels above this file's folder.
+    /// Three levels above this file's folder.
     static let root = URL(filePath: #filePath)
         .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+        .deletingLastPathComponent()
 
     static let swift = files(in: ["Sources", "Tests"]) { $0.hasSuffix(".swift") }
     static let scripts = files(in: ["scripts", "chaos", ".ci"]) { path in

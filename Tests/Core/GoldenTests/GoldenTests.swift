@@ -15,12 +15,14 @@ import Testing
         } else if played.text != text {
             Issue.record("\(Self.complaint(path, expected: text, actual: played.text))")
         }
-        if let fault = played.fault { Issue.record("Tests/GoldenTests/Scripts/\(path): \(fault)") }
+        if let fault = played.fault {
+            Issue.record("Tests/Core/GoldenTests/Scripts/\(path): \(fault)")
+        }
     }
 
     private static func complaint(_ path: String, expected: String, actual: String) -> String {
         """
-        Tests/GoldenTests/Scripts/\(path) prints something else:
+        Tests/Core/GoldenTests/Scripts/\(path) prints something else:
         \(lineDiff(expected: Script.lines(expected), actual: Script.lines(actual)))
         If every line of it is right, accept it:
             \(ScriptFolder.rewriteVariable)=1 scripts/test --filter GoldenTests

@@ -54,7 +54,7 @@ struct NewClusterTests {
         func limits(_ text: String) -> Set<Substring> {
             Set(text.split(separator: "\n").filter { $0.contains(#""calls""#) })
         }
-        let root = "\(#filePath)".split(separator: "/").dropLast(3).joined(separator: "/")
+        let root = "\(#filePath)".split(separator: "/").dropLast(4).joined(separator: "/")
         let bytes = try readFile("/\(root)/cluster-configs/\(example).json")
         let own = limits(try cluster(["--node", "10.0.0.1"]).files[0].text)
         let others = limits(String(decoding: bytes, as: UTF8.self))

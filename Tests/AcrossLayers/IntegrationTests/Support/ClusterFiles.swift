@@ -155,6 +155,7 @@ struct ClusterFiles {
 
     static let repository = URL(filePath: #filePath).deletingLastPathComponent()
         .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+        .deletingLastPathComponent()
 }
 
 /// Ports that this process has given to one of its tests.

@@ -14,8 +14,8 @@ package struct StripeDescription: Sendable {
 
     /// The description that is stored beside the stand-ins' tests.
     package static func ofTheTests() throws -> StripeDescription {
-        let root = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(3)
-        let folder = "\(root.joined(separator: "/"))/Tests/ProviderStandInsTests"
+        let root = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(4)
+        let folder = "\(root.joined(separator: "/"))/Tests/Verification/ProviderStandInsTests"
         return StripeDescription(
             try ["stripe.json", "additions.json"].map {
                 try JSONValue(parsing: try readFile("\(folder)/\($0)"))

@@ -19,7 +19,7 @@ private let impureWords = [
 
 @Suite struct TreeTests {
     @Test func repositoryFilesAreFound() {
-        #expect(Tree.swift.contains { $0.path == "Tests/TidyTests/TreeTests.swift" })
+        #expect(Tree.swift.contains { $0.path == "Tests/AcrossLayers/TidyTests/TreeTests.swift" })
         #expect(Tree.scripts.contains { $0.path == "scripts/test" })
         #expect(Tree.pages.contains { $0.path == "README.md" })
     }

@@ -6,7 +6,7 @@ import Testing
 
 /// `HOLDFAST_REWRITE_GOLDEN=1 scripts/test API` writes the page.
 @Test func thePageOfCallsFollowsTheRoutes() throws {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../..")
+    let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../..")
     let file = root.appending(path: "Sources/Documentation/Reference/API/Calls.md").standardized
     let page = introduction + Route.all.map(row).joined()
     if ProcessInfo.processInfo.environment["HOLDFAST_REWRITE_GOLDEN"] == "1" {
@@ -18,7 +18,7 @@ import Testing
 private let introduction = """
     # All calls
 
-    <!-- Generated from the routes by Tests/APITests/CallsPageTests.swift. -->
+    <!-- Generated from the routes by Tests/Core/APITests/CallsPageTests.swift. -->
 
     [The API reference](README.md) explains the calls, their [roles](README.md#keys-and-roles) and
     the [error codes](Problems.md). The last column leaves out errors that most calls share,
