@@ -5,7 +5,7 @@ import { make, onEnter } from "../common/dom.js";
 import { sendsMail } from "../common/settings.js";
 import { draftOf, keepDraft } from "./memory.js";
 import { alertBox } from "./trouble.js";
-import { language, words } from "./words.js";
+import { locale, words } from "./words.js";
 
 /** @typedef {{name?: string, email?: string, language?: string}} Holder */
 
@@ -16,6 +16,7 @@ export class HolderForm {
   #email = emailInput();
   #alert = alertBox();
   #drafts;
+  #doubted = "";
 
   /** @param {string} event */
   constructor(
@@ -68,7 +69,21 @@ export class HolderForm {
     }
     const fault = !required ? words.emailInvalid : value ? words.emailNeeded : words.emailMissing;
     this.#alert.tell(isValid ? "" : fault);
-    return isValid;
+    return isValid && !this.#doubt(emailAddress(value) ?? "");
+  }
+
+  /**
+   * Mail to `jürgen@` needs SMTPUTF8, which many servers lack. The buyer hears of that once, while
+   * they can still choose another address.
+   * @param {string} address
+   */
+  #doubt(address) {
+    if (!sendsMail || address === this.#doubted || !/[^ -~].*@/.test(address)) return false;
+    this.#doubted = address;
+    this.element.toggleAttribute("open", true);
+    this.#email.focus();
+    this.#alert.tell(words.emailAccents);
+    return true;
   }
 
   /**
@@ -79,6 +94,8 @@ export class HolderForm {
     const [name, email] = [this.#name.value.trim(), emailAddress(this.#email.value) ?? ""];
     if (name === this.#name.defaultValue && email === this.#email.defaultValue) return undefined;
     if (!name && !email) return null;
+    // The region decides the formats of dates and money. The API takes no long extensions.
+    const language = locale.split("-", 2).join("-");
     return { ...(name && { name }), ...(email && { email, ...(sendsMail && { language }) }) };
   }
 }

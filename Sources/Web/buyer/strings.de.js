@@ -192,6 +192,8 @@ export default {
   signInAgain: "Ihre Anmeldung ist abgelaufen. Bitte öffnen Sie diese Seite erneut über den Shop.",
   signInFirst: "Bitte melden Sie sich auf der Website des Anbieters an und machen Sie dort weiter.",
   emailInvalid: "Bitte prüfen Sie Ihre E-Mail-Adresse oder lassen Sie das Feld leer.",
+  emailAccents: "Viele Mailserver lehnen Umlaute vor dem @ ab. Nutzen Sie eine andere "
+    + "Adresse, oder fahren Sie fort und speichern Sie Ihre Tickets von dieser Seite.",
   nameInvalid: "Bitte kürzen Sie Ihren Namen oder lassen Sie das Feld leer.",
   extend: "Ich brauche mehr Zeit",
   extended: "Sie haben jetzt mehr Zeit zum Bezahlen.",

@@ -183,6 +183,8 @@ export default {
   signInAgain: "Your sign-in has expired. Please open this page from the shop again.",
   signInFirst: "Please sign in on the seller’s website, and continue from there.",
   emailInvalid: "Please check your email address, or leave it empty.",
+  emailAccents: "Many mail servers refuse accents before the @. "
+    + "Use another address, or continue and save your tickets from this page.",
   nameInvalid: "Please shorten your name, or leave it empty.",
   extend: "I need more time",
   extended: "You have more time to pay now.",

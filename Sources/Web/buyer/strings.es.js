@@ -190,6 +190,8 @@ const words = {
   signInAgain: "Tu sesión ha caducado. Vuelve a abrir esta página desde la tienda.",
   signInFirst: "Inicia sesión en la web del vendedor y continúa desde allí.",
   emailInvalid: "Revisa tu dirección de correo o deja el campo vacío.",
+  emailAccents: "Muchos servidores de correo rechazan los acentos antes de la @. "
+    + "Usa otra dirección, o continúa y guarda tus entradas desde esta página.",
   nameInvalid: "Acorta tu nombre o deja el campo vacío.",
   extend: "Necesito más tiempo",
   extended: "Ahora tienes más tiempo para pagar.",

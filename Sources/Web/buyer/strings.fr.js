@@ -193,6 +193,8 @@ const words = {
   signInAgain: "Votre connexion a expiré. Rouvrez cette page depuis la boutique.",
   signInFirst: "Connectez-vous sur le site du vendeur pour continuer.",
   emailInvalid: "Vérifiez votre adresse e-mail ou laissez le champ vide.",
+  emailAccents: "De nombreux serveurs refusent les accents avant le @. Utilisez une autre "
+    + "adresse, ou continuez et enregistrez vos billets depuis cette page.",
   nameInvalid: "Raccourcissez votre nom ou laissez le champ vide.",
   extend: "J’ai besoin de plus de temps",
   extended: "Vous avez maintenant plus de temps pour payer.",

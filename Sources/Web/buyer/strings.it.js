@@ -188,6 +188,8 @@ const words = {
   signInAgain: "Il tuo accesso è scaduto. Riapri questa pagina dal negozio.",
   signInFirst: "Accedi al sito del venditore e continua da lì.",
   emailInvalid: "Controlla il tuo indirizzo email o lascia vuoto il campo.",
+  emailAccents: "Molti server di posta rifiutano gli accenti prima della @. "
+    + "Usa un altro indirizzo, oppure continua e salva i biglietti da questa pagina.",
   nameInvalid: "Abbrevia il tuo nome o lascia vuoto il campo.",
   extend: "Mi serve più tempo",
   extended: "Ora hai più tempo per pagare.",

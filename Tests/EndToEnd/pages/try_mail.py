@@ -34,15 +34,29 @@ def buy(page, seat, **texts):
     see_ticket(page, seat)
 
 
+def test_a_buyer_hears_before_paying_that_mail_may_not_reach_them(browser, shop):
+    event = shop.make_event("Accents", HALL, PRICES)
+    with open_event(browser, shop, event) as page:
+        choose(page, 3)
+        page.get_by_role("button", name="Reserve 1 seat").click()
+        see(page, "Time left to pay")
+        enter(page, Email="jürgen@example.org")
+        press(page, "Pay €45")
+        see(page, "refuse accents before the @")
+        assert shop.ask("GET", f"/events/{event}/orders")["data"] == []
+        press(page, "Pay €45")
+        see_ticket(page, 3)
+
+
 def test_a_buyer_who_has_lost_their_storage_gets_the_tickets_back(browser, shop):
     event = shop.make_event("Lost", HALL, PRICES)
     with open_event(browser, shop, event) as page:
-        bearers = []
+        bearers, locale = [], page.evaluate("navigator.language")
         page.on("request", lambda one: bearers.append((one.method, "authorization" in one.headers)))
         buy(page, 3, Email="ann@example.org")
         assert ("POST", True) in bearers and ("GET", True) not in bearers
     (order,) = shop.ask("GET", f"/events/{event}/orders")["data"]
-    assert order["user_id"].startswith("hfu_") and order["holder"]["language"] == "en"
+    assert order["user_id"].startswith("hfu_") and order["holder"]["language"] == locale
     link_in_mail(shop, "ann@example.org", 1)
     with open_event(browser, shop, event, phone=True) as page:
         page.get_by_text("Find my tickets").click()
