@@ -2,6 +2,7 @@
 
 import datetime
 import os
+import re
 
 import pytest
 from cluster import wait_until
@@ -85,7 +86,7 @@ def test_a_redirect_does_not_take_the_key_out_of_tls(tmp_path):
         done = attempt(*trusting(tmp_path / "certificate.pem"), PROGRAMS / "holdfast", "event",
                        "list", "--url", server.url, "--key-file", tmp_path / "key")
     assert (done.returncode, requests) == (1, [])
-    assert "has no TLS" in done.stdout
+    assert re.search(r"is at http://[^/]+, which has no TLS", done.stdout)
 
 
 def test_the_payment_program_calls_its_provider_over_tls(tmp_path):

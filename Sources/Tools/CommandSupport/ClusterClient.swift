@@ -215,8 +215,10 @@ package final class ClusterClient {
                 redirects += 1
                 target = answer.location ?? call.url
                 guard !wouldExposeKey(target) else {
+                    // The path may have an order's id, which opens its tickets.
+                    let leader = target.split(separator: "/").prefix(2).joined(separator: "//")
                     throw CommandFailure(
-                        "the leader is at \(target), which has no TLS. Pass that address with "
+                        "the leader is at \(leader), which has no TLS. Pass that address with "
                             + "--url if you trust the network. Nothing was done.")
                 }
                 continue
