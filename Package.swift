@@ -38,12 +38,12 @@ let sources: [Target] = [
         exclude: ["README.md"]),
     library("Sources/Server/NodeRuntime", "NodeDirectory CPages"),
     program(
-        "Sources/Server/holdfast", "NodeRuntime PaymentPrograms Organizer Followers Inspection"),
+        "Sources/Server/holdfast", "NodeRuntime PaymentPrograms Organizer Daemons Inspection"),
 
     // The commands of `holdfast` that run outside a node.
     library("Sources/Tools/CommandSupport", "HTTPConnections"),
     library("Sources/Tools/Organizer", "CommandSupport API"),
-    library("Sources/Tools/Followers", "CommandSupport NodeDirectory"),
+    library("Sources/Tools/Daemons", "CommandSupport NodeDirectory"),
     library("Sources/Tools/Inspection", "CommandSupport NodeDirectory"),
 
     // The program between the nodes and a payment provider.
@@ -117,7 +117,7 @@ let tests: [Target] = [
     test("AcrossLayers/Crash", "Inspection Simulation ProviderStandIns TestSupport RandomSales"),
     test("AcrossLayers/Fuzzing", "Fuzzing"),
     test("AcrossLayers/CallCosts", "Fuzzing CAllocations"),
-    test("Tools/Mail", "Followers Fuzzing TestSupport"),
+    test("Tools/Mail", "Daemons Fuzzing TestSupport"),
     test("AcrossLayers/Integration", "NodeDirectory", exclude: ["Releases"]),
     test("AcrossLayers/Tidy"),
 ]

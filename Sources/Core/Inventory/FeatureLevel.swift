@@ -61,7 +61,7 @@ extension FeatureLevel {
     /// Whether holds and orders remember all the seats that they had, and holds remember many
     /// changes.
     var remembersSeats: Bool { self >= .ninth }
-    /// Whether seats that are given back make room for the seats that replace them.
+    /// Whether seats that are given back are set off against the seats that replace them.
     var countsExchanges: Bool { self >= .ninth }
     /// Whether only an organizer can exchange one user's seats for another user's.
     package var keepsHolders: Bool { self >= .ninth }
@@ -120,9 +120,9 @@ extension FeatureLevel {
     var refusesWithoutProvider: Bool { self >= .twelfth }
     /// Whether a change of an event stores its `EndedPause`.
     var keepsShowsAfterPauses: Bool { self >= .twelfth }
-    /// Whether sellers can change a reservation, the feed reports it, and nobody can pay for it
+    /// Whether sellers can change a pay-later order, the feed reports it, and nobody can pay for it
     /// once its show is cancelled.
-    package var managesReservations: Bool { self >= .twelfth }
+    package var managesPayLaterOrders: Bool { self >= .twelfth }
     /// Whether an order remembers the former holders that its refunds belong to, and learns that
     /// another event's refund for it has bounced.
     package var keepsCreditors: Bool { self >= .twelfth }

@@ -6,7 +6,7 @@ import Primitives
 package struct Buggify: Equatable, Sendable {
     /// Something that may be done differently than usual.
     enum Choice {
-        /// Waiting commands are proposed in a later turn.
+        /// Waiting commands are proposed in a later iteration.
         case proposeLater
         /// An entry has only one command.
         case batchOfOne

@@ -6,9 +6,9 @@
 // time, and carries out the effects. The server is one host and the simulator is another, so the
 // simulator tests the very decisions that a real node makes.
 //
-// The host feeds in everything that has arrived, and then sends `.turn` to complete one iteration
-// of its loop. New commands and reads gather until then. So many commands share one entry, one
-// write and one message, and many reads share one read index.
+// The host feeds in everything that has arrived, and then sends `.iteration` to complete one
+// iteration of its loop. New commands and reads gather until then. So many commands share one
+// entry, one write and one message, and many reads share one read index.
 //
 // To follow a write, read `NodeCore+Requests.swift` and then `NodeCore+Apply.swift`. Reads are in
 // `NodeCore+Reads.swift`. This file fixes the order in which all parts get to act.
@@ -128,7 +128,7 @@ package struct NodeCore: Sendable {
             if case .heartbeatResponse(let response) = message {
                 clocks.peers.received(response, with: clock, from: peer.node, at: now.monotonic)
             }
-            if !lacksRoom(for: message) {
+            if !lacksSpace(for: message) {
                 raft.receive(message, from: peer, effects: &raftEffects)
             }
         case .gossip(let gossip, let peer, let clock):
@@ -171,25 +171,26 @@ package struct NodeCore: Sendable {
             raft.cut(to: base)
         case .snapshotArrived(let position):
             install(position, &effects)
-        case .turn:
-            beginTurn(&effects)
+        case .iteration:
+            beginIteration(&effects)
         }
         followRaft(&effects)
-        if case .turn = input { endTurn(&effects) }
+        if case .iteration = input { endIteration(&effects) }
     }
 
-    /// Whether there is work that needs no further input. If so, give another `.turn` without
+    /// Whether there is work that needs no further input. If so, send another `.iteration` without
     /// waiting.
     package var hasWorkLeft: Bool {
-        (appliedIndex < raft.commitIndex && !mustPauseApplying || past.needsTurn) && halted == nil
+        (appliedIndex < raft.commitIndex && !mustPauseApplying || past.needsIteration)
+            && halted == nil
     }
 
-    /// Whether a `.turn` would now do more than tick. If the host gives turns often enough for
-    /// ticks anyway, it may skip turns that would do nothing else.
-    package mutating func needsTurn(at now: MonotonicTime) -> Bool {
+    /// Whether an `.iteration` would now do more than tick. If the host runs iterations often
+    /// enough for ticks anyway, it may skip iterations that would do nothing else.
+    package mutating func needsIteration(at now: MonotonicTime) -> Bool {
         if hasWorkLeft { return true }
-        // Rare choices may be made at any turn. These are separate statements, because as operands
-        // of one expression they would be closures, each with a copy of the core.
+        // Rare choices may be made at any iteration. These are separate statements, because as
+        // operands of one expression they would be closures, each with a copy of the core.
         if buggify.isOn { return true }
         if !raftEffects.isEmpty { return true }
         if reads.isDue(at: now, every: configuration.freshnessInterval) { return true }
@@ -243,12 +244,12 @@ package struct NodeCore: Sendable {
     }
 }
 
-// The steps of a turn, in order.
+// The steps of an iteration, in order.
 extension NodeCore {
     /// Ticks come first, because they may end this node's leadership, and then it must not call any
     /// provider. Due calls go with the reads, because they also need a confirmed leader. Calls for
     /// payments come before calls for refunds.
-    private mutating func beginTurn(_ effects: inout Effects) {
+    private mutating func beginIteration(_ effects: inout Effects) {
         tick(&effects)
         if isLeading, payments.isDue(at: now.monotonic) {
             payments.resume(inventory, at: now.monotonic)
@@ -264,14 +265,14 @@ extension NodeCore {
 
     /// If the process was paused, this must not look like a hundred ticks without a word from the
     /// others.
-    private static let ticksPerTurnMax = 3
+    private static let ticksPerIterationMax = 3
 
     private mutating func tick(_ effects: inout Effects) {
         let elapsed = now.monotonic.milliseconds(since: lastTickAt).rawValue
         let ticks = elapsed / NodeCoreConfiguration.tick.rawValue
         guard ticks > 0 else { return }
         lastTickAt =
-            ticks > Self.ticksPerTurnMax
+            ticks > Self.ticksPerIterationMax
             ? now.monotonic
             : lastTickAt + Milliseconds(ticks * NodeCoreConfiguration.tick.rawValue)
         // Whether this node may lead must be known before Raft's timers make it campaign or keep
@@ -286,11 +287,11 @@ extension NodeCore {
         watchMemory()
         repairPast(&effects)
         updateEligibility()
-        for _ in 0..<min(Int(ticks), Self.ticksPerTurnMax) { raft.tick(effects: &raftEffects) }
+        for _ in 0..<min(Int(ticks), Self.ticksPerIterationMax) { raft.tick(effects: &raftEffects) }
         // Everything below depends on the node's role after the ticks.
         followRole(&effects)
         watchRemoval(&effects)
-        // Requests that have waited too long make room before the node proposes work of its own.
+        // Requests that have waited too long make space before the node proposes work of its own.
         expireReads(&effects)
         expireTimeouts(&effects)
         expireProposals(&effects)
@@ -321,9 +322,9 @@ extension NodeCore {
     /// Commands are proposed last, so that commands that `followRaft` has just checked get into the
     /// same entry as those already waiting. Rows come after the entries, because no request waits
     /// for them.
-    private mutating func endTurn(_ effects: inout Effects) {
+    private mutating func endIteration(_ effects: inout Effects) {
         guard halted == nil else { return }
-        if past.needsTurn { beginPastRound(&effects) }
+        if past.needsIteration { beginPastRound(&effects) }
         if !buggify.takes(.proposeLater) { propose() }
         emitRaftEffects(&effects)
         if buggify.takes(.takeRowsEarly) { writeBehind.scheduleImmediately() }

@@ -1,7 +1,7 @@
 package import HTTPProtocol
 
 /// A payment as its provider knows it. Used in answers, webhooks, and the simulated provider's
-/// ledger.
+/// book.
 package struct ProviderPayment: Hashable, Sendable {
     /// Raw values are the protocol's words.
     package enum Status: String, Sendable {

@@ -71,7 +71,7 @@ extension ByteReaderError: CustomStringConvertible {
         var shift: UInt64 = 0
         while true {
             let byte = try u8()
-            // The tenth byte only has room for the 64th bit.
+            // The tenth byte only has space for the 64th bit.
             if shift == 63, byte > 1 { throw .overlongVarint }
             value |= UInt64(byte & 0x7F) &<< shift
             if byte < 0x80 {

@@ -3,7 +3,7 @@
 @usableFromInline package struct ByteWriter: Sendable {
     @usableFromInline var storage: [UInt8] = []
 
-    /// An empty writer with room for `capacity` bytes.
+    /// An empty writer with space for `capacity` bytes.
     @inlinable package init(capacity: Int = 0) {
         if capacity > 0 { storage.reserveCapacity(capacity) }
     }
@@ -15,8 +15,8 @@
     @inlinable package var bytes: [UInt8] { storage }
     @inlinable package var count: Int { storage.count }
 
-    /// Makes room for `count` more bytes. Meant for one large message, because repeated calls would
-    /// defeat the array's own doubling.
+    /// Makes space for `count` more bytes. Meant for one large message, because repeated calls
+    /// would defeat the array's own doubling.
     @inlinable package mutating func reserve(_ count: Int) {
         storage.reserveCapacity(storage.count + count)
     }

@@ -1,4 +1,4 @@
-/// How much room is left on a node's disk, or in its memory. Raw values are the encoding on the
+/// How much space is left on a node's disk, or in its memory. Raw values are the encoding on the
 /// wire.
 package enum Headroom: UInt8, Hashable, Sendable {
     case ample = 0

@@ -20,7 +20,7 @@
         return String(repeating: "0", count: Number.bitWidth / 4 - digits.count) + digits
     }
 
-    /// Writes the 64 digits of a digest. The buffer must have room for them.
+    /// Writes the 64 digits of a digest. The buffer must have space for them.
     package static func writeHex(
         _ digest: Digest256, to text: UnsafeMutableBufferPointer<UInt8>
     ) {

@@ -123,13 +123,13 @@
     case ledgerRewritten = "ledger-rewritten"
     /// The ledger misses a refund that comes back.
     case bounceNotPosted = "bounce-not-posted"
-    /// A reservation's payment keeps its amount when the seats change.
+    /// A pay-later order's payment keeps its amount when the seats change.
     case reservationKeepsAmount = "reservation-keeps-amount"
-    /// A till is paid for a reservation that costs something else by now.
+    /// A till is paid for a pay-later order that costs something else by now.
     case reportedAmountIgnored = "reported-amount-ignored"
-    /// A till is paid for a reservation of a cancelled show.
+    /// A till is paid for a pay-later order of a cancelled show.
     case cancelledReservationPaid = "cancelled-reservation-paid"
-    /// The feed misses the end of a reservation.
+    /// The feed misses the end of a pay-later order.
     case releaseNotTold = "release-not-told"
     /// A refund goes to the next holder of its order.
     case debtHandedOver = "debt-handed-over"

@@ -30,8 +30,8 @@
 
     /// Adds an element at the back. The ring must not be full.
     @inlinable package mutating func append(_ element: Element) {
-        let hasRoom = offer(element)
-        invariant(hasRoom, "a ring of capacity \(capacity) is full")
+        let hasSpace = offer(element)
+        invariant(hasSpace, "a ring of capacity \(capacity) is full")
     }
 
     /// Removes and returns everything.

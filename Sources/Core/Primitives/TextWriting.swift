@@ -1,4 +1,4 @@
-// Writes text into byte arrays and buffers. Each call makes room once for everything that it
+// Writes text into byte arrays and buffers. Each call makes space once for everything that it
 // writes.
 
 extension [UInt8] {
@@ -31,8 +31,8 @@ extension [UInt8] {
         countMax: Int, _ write: (inout TextCursor) -> Void
     ) {
         append(addingCapacity: countMax) { span in
-            span.withUnsafeMutableBufferPointer { room, written in
-                var cursor = TextCursor(room.extracting(..<countMax))
+            span.withUnsafeMutableBufferPointer { buffer, written in
+                var cursor = TextCursor(buffer.extracting(..<countMax))
                 write(&cursor)
                 written = cursor.count
             }
@@ -44,8 +44,8 @@ extension [UInt8] {
         count: Int, _ write: (UnsafeMutableBufferPointer<UInt8>) -> Void
     ) {
         append(addingCapacity: count) { span in
-            span.withUnsafeMutableBufferPointer { room, written in
-                write(room.extracting(..<count))
+            span.withUnsafeMutableBufferPointer { buffer, written in
+                write(buffer.extracting(..<count))
                 written = count
             }
         }
@@ -53,17 +53,17 @@ extension [UInt8] {
 }
 
 /// A function of its own, so that its message isn't inlined with every piece of text.
-@usableFromInline @inline(never) func lacksRoom(for count: Int) -> Never {
+@usableFromInline @inline(never) func lacksSpace(for count: Int) -> Never {
     invariantFailure("no room for \(count) bytes")
 }
 
-/// Writes many short pieces of text into room that was made once. Each `append` to an array checks
+/// Writes many short pieces of text into space that was made once. Each `append` to an array checks
 /// its capacity and that it isn't shared, which costs more than copying a few bytes.
 @usableFromInline package struct TextCursor {
-    @usableFromInline let room: UnsafeMutableBufferPointer<UInt8>
+    @usableFromInline let buffer: UnsafeMutableBufferPointer<UInt8>
     @usableFromInline var count = 0
 
-    @inlinable init(_ room: UnsafeMutableBufferPointer<UInt8>) { self.room = room }
+    @inlinable init(_ buffer: UnsafeMutableBufferPointer<UInt8>) { self.buffer = buffer }
 
     /// The most digits of a 64-bit number, with its sign.
     @inlinable package static var decimalLengthMax: Int { 20 }
@@ -71,9 +71,10 @@ extension [UInt8] {
     /// The next bytes. The caller must set all of them.
     @inlinable @inline(__always)
     package mutating func next(_ length: Int) -> UnsafeMutableBufferPointer<UInt8> {
-        if length < 0 || length > room.count &- count { lacksRoom(for: length) }
+        if length < 0 || length > buffer.count &- count { lacksSpace(for: length) }
         defer { count &+= length }
-        return UnsafeMutableBufferPointer(start: room.baseAddress.map { $0 + count }, count: length)
+        return UnsafeMutableBufferPointer(
+            start: buffer.baseAddress.map { $0 + count }, count: length)
     }
 
     @inlinable @inline(__always) package mutating func put(_ text: StaticString) {
@@ -130,7 +131,7 @@ extension UnsafeMutableBufferPointer<UInt8> {
     }
 
     /// Writes a number's decimal digits so that the last one is just before `end`. There must be
-    /// room for them.
+    /// space for them.
     /// - Returns: the position of the first digit.
     @inlinable @discardableResult
     package func put(decimal number: UInt64, before end: Int) -> Int {
@@ -144,16 +145,16 @@ extension UnsafeMutableBufferPointer<UInt8> {
         return place
     }
 
-    /// Writes a text's UTF-8 bytes. There must be room for them.
+    /// Writes a text's UTF-8 bytes. There must be space for them.
     @inlinable @inline(__always) package func put(_ text: StaticString, at place: Int) {
         put(UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount), at: place)
     }
 
-    /// Writes bytes. There must be room for them.
+    /// Writes bytes. There must be space for them.
     @inlinable @inline(__always)
     package func put(_ bytes: UnsafeBufferPointer<UInt8>, at place: Int) {
         guard let source = bytes.baseAddress, let target = baseAddress else { return }
-        if bytes.count > count &- place { lacksRoom(for: bytes.count) }
+        if bytes.count > count &- place { lacksSpace(for: bytes.count) }
         (target + place).update(from: source, count: bytes.count)
     }
 }

@@ -62,7 +62,7 @@ extension Raft {
             break
         }
         hardState = HardState(term: message.term, vote: nil)
-        ledger.stage(hardState)
+        writeTracker.stage(hardState)
         awaitingSync.removeAll()
         becomeFollower(of: nil, effects: &effects)
     }

@@ -48,7 +48,7 @@ package struct Raft: Sendable {
     /// Members last heard from in an incarnation that the membership doesn't name. Until the
     /// cluster is bootstrapped, that is all of them; afterwards, those that were wiped.
     var unnamed: [UnnamedInstance] = []
-    var ledger: WriteLedger
+    var writeTracker: WriteTracker
     var awaitingSync = MessagesAwaitingSync()
     var random: PRNG
     /// Read ids are masked when they leave this process. Every process starts with the same id, and
@@ -72,7 +72,7 @@ package struct Raft: Sendable {
         memberships = MembershipHistory(
             restored.membership.map { PlacedMembership(index: restored.committed, membership: $0) }
                 ?? PlacedMembership(index: .zero, membership: configuration.bootstrap))
-        ledger = WriteLedger(durableIndex: restored.last.index)
+        writeTracker = WriteTracker(durableIndex: restored.last.index)
         for entry in restored.tail where entry.index > memberships.newest.index {
             adoptMembership(entry)
         }
@@ -126,7 +126,7 @@ extension Raft {
     /// The last entry of the log, on disk or not.
     package var lastPosition: LogPosition { log.last }
     /// The log is on this node's own disk up to here. May be less than `commitIndex`.
-    package var durableIndex: LogIndex { ledger.durableIndex }
+    package var durableIndex: LogIndex { writeTracker.durableIndex }
     /// Whether this node leads and has committed an entry in its own term. Only then does it know
     /// everything that is committed.
     package var hasCommittedInTerm: Bool {
@@ -174,7 +174,7 @@ extension Raft {
     package mutating func releaseEntries(upTo applied: LogIndex, bytesMax: Int? = nil) {
         invariant(applied <= commitIndex, "INV-03: applied \(applied) of \(commitIndex)")
         log.release(
-            through: min(applied, ledger.durableIndex),
+            through: min(applied, writeTracker.durableIndex),
             bytesMax: bytesMax ?? configuration.tailBytesMax)
     }
 
@@ -191,7 +191,7 @@ extension Raft {
     /// node's own vote and entries begin to count.
     package mutating func durable(_ report: DurabilityReport, effects: inout RaftEffects) {
         defer { issueWrite(&effects) }
-        ledger.record(report)
+        writeTracker.record(report)
         awaitingSync.release(report, effects: &effects)
         switch state {
         case .candidate: countOwnVote(&effects)
@@ -203,8 +203,8 @@ extension Raft {
     private func mayLeave(_ message: Message) -> Bool {
         switch message.prerequisite {
         case .nothing: true
-        case .hardState: ledger.isHardStateSynced
-        case .log: ledger.isSynced
+        case .hardState: writeTracker.isHardStateSynced
+        case .log: writeTracker.isSynced
         }
     }
 
@@ -214,14 +214,14 @@ extension Raft {
         if mayLeave(message) {
             effects.messages.append(outbound)
         } else {
-            awaitingSync.append(outbound, until: ledger.horizon)
+            awaitingSync.append(outbound, until: writeTracker.horizon)
         }
     }
 
     /// Ends every input that may change the log or the hard state, so that each call makes at most
     /// one write.
     mutating func issueWrite(_ effects: inout RaftEffects) {
-        if let write = ledger.issue() { effects.writes.append(write) }
+        if let write = writeTracker.issue() { effects.writes.append(write) }
     }
 
     mutating func appendToLog(_ entries: [Entry]) {
@@ -229,6 +229,6 @@ extension Raft {
             log.append(entry)
             adoptMembership(entry)
         }
-        ledger.stage(entries)
+        writeTracker.stage(entries)
     }
 }

@@ -57,7 +57,7 @@ package struct RaftConfiguration: Equatable, Sendable {
     /// lost.
     package var responseTicks: Int { 2 * heartbeatTicks + 1 }
 
-    /// The upper limit for `appendBytesMax`: a frame of 256 KiB, less room for its header.
+    /// The upper limit for `appendBytesMax`: a frame of 256 KiB, minus its header.
     package static let appendBytesLimit = 224 * 1_024
 
     /// Throws if these limits can't work together. The error names the setting at fault.

@@ -94,7 +94,7 @@ struct PlanBuilder {
     /// file may have any number of both, so readers stop then.
     var isFull: Bool { placeCount > PlanLimits.seats || faults.count >= PlanLimits.faultCount }
 
-    /// Whether there is room for more places. If not, a fault is noted.
+    /// Whether there is space for more places. If not, a fault is noted.
     private mutating func count(_ places: Int, at place: PlanFault.Place) -> Bool {
         guard !isFull else { return false }
         placeCount += places
@@ -136,12 +136,12 @@ struct PlanBuilder {
     private mutating func claim(
         _ runs: [LabelRun], prefix: String, at place: PlanFault.Place
     ) -> Bool {
-        let room = PlanLimits.textBytes - prefix.utf8.count
+        let space = PlanLimits.textBytes - prefix.utf8.count
         var repeated: SeatSet.Repetition?
         var count = 0
         claims.append(place)
         for labels in runs {
-            if let label = labels.ends.first(where: { $0.utf8.count > room }) {
+            if let label = labels.ends.first(where: { $0.utf8.count > space }) {
                 complain(
                     "section, row and seat together exceed \(PlanLimits.textBytes) bytes",
                     value: prefix + label, at: place)

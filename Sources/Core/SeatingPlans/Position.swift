@@ -19,7 +19,7 @@ struct Position {
     }
 
     /// A function that turns positions clockwise around the origin, by thousandths of a degree.
-    static func turn(by angle: Int64) -> (Position) -> Position {
+    static func rotation(by angle: Int64) -> (Position) -> Position {
         guard angle != 0 else { return { $0 } }
         let (sine, cosine) = (Self.sine(angle), Self.sine(angle + 90_000))
         return { position in

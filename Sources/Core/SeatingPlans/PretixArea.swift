@@ -29,7 +29,7 @@ struct PretixArea {
     func shapes(from origin: Position) -> [PlanShape]? {
         guard let outline else { return nil }
         let anchor = origin + (Position(node["position"]) ?? .zero)
-        let turn = Position.turn(by: node["rotation"]?.thousandths ?? 0)
+        let rotate = Position.rotation(by: node["rotation"]?.thousandths ?? 0)
         let spot = Position(node["text"]?["position"])
         let isApart = outline.isEmpty || spot.map { Self.isBesideMiddle($0, of: outline) } == true
         let shapes = [
@@ -38,7 +38,7 @@ struct PretixArea {
         ]
         return shapes.filter { !$0.points.isEmpty }.map { shape in
             var shape = shape
-            shape.points = shape.points.map { anchor + turn($0) }
+            shape.points = shape.points.map { anchor + rotate($0) }
             return shape
         }
     }
@@ -64,7 +64,7 @@ struct PretixArea {
     }
 
     private static let circle = (0..<cornersOfCircle).map {
-        Position.turn(by: $0 * 360_000 / cornersOfCircle)(Position(x: 1_000_000, y: 0))
+        Position.rotation(by: $0 * 360_000 / cornersOfCircle)(Position(x: 1_000_000, y: 0))
     }
 
     private static func ellipse(_ radius: Position) -> [Position] {

@@ -76,8 +76,8 @@ struct SeatSet {
             let (base, isPadded) = (number / 64 * 64, number < padded)
             let low = isPadded ? base : max(base, padded)
             let high = isPadded ? min(base + 64, padded) : base + 64
-            let room = labels.step > 0 ? high - 1 - number : number - low
-            let end = min(labels.count, index + room / abs(labels.step) + 1)
+            let space = labels.step > 0 ? high - 1 - number : number - low
+            let end = min(labels.count, index + space / abs(labels.step) + 1)
             let bits =
                 labels.step == 1
                 ? (UInt64.max >> (64 - (end - index))) << (number - base)

@@ -32,13 +32,13 @@ struct BlockingCaller {
     private func sendOnce(_ call: OutgoingCall) -> (response: WebResponse?, failure: String) {
         link.send(call.request, as: 0)
         while true {
-            loop.turn(waitingAtMost: Milliseconds(100))
+            loop.iterate(waitingAtMost: Milliseconds(100))
             if let answer = link.takeAnswers().first { return (answer.response, answer.failure) }
         }
     }
 
     func pause(for span: Milliseconds) {
         let end = loop.now + span
-        while loop.now < end { loop.turn(waitingAtMost: span) }
+        while loop.now < end { loop.iterate(waitingAtMost: span) }
     }
 }

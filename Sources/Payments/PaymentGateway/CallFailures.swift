@@ -34,7 +34,7 @@ struct CallFailures {
     /// Call this when the provider is back after an outage, which explains its errors.
     mutating func forgetOutage() { streaks = streaks.filter { $0.value.status < 500 } }
 
-    func problem(at now: MonotonicTime) -> String? {
+    func incident(at now: MonotonicTime) -> String? {
         streaks.values.compactMap { streak -> String? in
             if streak.status == 403 { return AccountCheck.lacksPermission }
             guard streak.count >= Self.countMin else { return nil }

@@ -1,7 +1,7 @@
 package import PaymentProviders
 package import Primitives
 
-/// Calls that wait for their turn. Each operation is paced, and so is the total, because above its
+/// Calls that wait to be made. Each operation is paced, and so is the total, because above its
 /// limits the provider answers 429 and counts those calls too. Payments go before lookups, and both
 /// go before refunds, of which only a few run at a time. Each operation is first come, first
 /// served.
@@ -53,8 +53,8 @@ struct CallQueue<Element> {
     mutating func add(
         _ element: Element, for operation: OutgoingCall.Operation, ofRefund isOfRefund: Bool = false
     ) {
-        let hasRoom = lines[line(operation, isOfRefund)].waiting.offer(element)
-        invariant(hasRoom, "INV-64: more calls wait than conversations are under way")
+        let hasSpace = lines[line(operation, isOfRefund)].waiting.offer(element)
+        invariant(hasSpace, "INV-64: more calls wait than conversations are under way")
         count += 1
     }
 

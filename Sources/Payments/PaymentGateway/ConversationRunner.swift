@@ -104,7 +104,7 @@ final class ConversationRunner {
         return true
     }
 
-    /// Processes the answers that have arrived. Call it after each turn of the loop.
+    /// Processes the answers that have arrived. Call it after each iteration of the loop.
     func takeAnswers() {
         for answer in link.takeAnswers() {
             connections -= 1
@@ -175,7 +175,7 @@ final class ConversationRunner {
         scheduleNext()
     }
 
-    /// If all connections are in use, the next answer makes room.
+    /// If all connections are in use, the next answer makes space.
     private func scheduleNext() {
         if let timer { loop.cancel(timer) }
         timer = nil

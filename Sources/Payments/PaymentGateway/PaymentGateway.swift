@@ -108,11 +108,11 @@ package final class PaymentGateway {
     /// Whether all connections have closed. Use it after `stop`.
     package var hasNoConnections: Bool { server?.connectionCount == 0 }
 
-    /// Runs one turn of the loop, and handles its results.
-    package func turn() { turn(waitingAtMost: .seconds(1)) }
+    /// Runs one iteration of the loop, and handles its results.
+    package func iterate() { iterate(waitingAtMost: .seconds(1)) }
 
-    func turn(waitingAtMost timeout: Milliseconds) {
-        loop.turn(waitingAtMost: timeout)
+    func iterate(waitingAtMost timeout: Milliseconds) {
+        loop.iterate(waitingAtMost: timeout)
         runner.takeAnswers()
         server?.flush()
     }
@@ -244,21 +244,22 @@ package final class PaymentGateway {
 
     /// A stand-in serves the form's script, but a proxy in front of the provider doesn't.
     private func giveForm(at place: ResponsePlace) {
-        if let form { return respond(withProblem(.json { form.writeForm(to: &$0) }), at: place) }
+        if let form { return respond(withIncident(.json { form.writeForm(to: &$0) }), at: place) }
         runner.make(adapter.formCall) { [weak self] response in
             guard let self else { return }
             switch response?.status {
             case 200?: form = adapter.form(from: providerURL)
             case (201...428)?: form = adapter.form(from: nil)
-            default: return respond(withProblem(Self.isSlow.response), at: place)
+            default: return respond(withIncident(Self.isSlow.response), at: place)
             }
             giveForm(at: place)
         }
     }
 
     /// Nodes ask for the form all the time, so its answer also tells them how the account is.
-    private func withProblem(_ response: HTTPResponse) -> HTTPResponse {
-        notices.reporting(reviewer?.problem ?? runner.failures.problem(at: loop.now), in: response)
+    private func withIncident(_ response: HTTPResponse) -> HTTPResponse {
+        notices.reporting(
+            reviewer?.incident ?? runner.failures.incident(at: loop.now), in: response)
     }
 }
 
@@ -297,7 +298,7 @@ extension PaymentGateway: HTTPService {
         switch error {
         case .malformed(let error):
             ProviderProblem(error.status, error.detail.description).response
-        case .noRoom: ProviderProblem(.serviceUnavailable, "The server is overloaded.").response
+        case .noSpace: ProviderProblem(.serviceUnavailable, "The server is overloaded.").response
         case .tooSlow:
             ProviderProblem(.requestTimeout, "The request took too long to arrive.").response
         }

@@ -45,7 +45,7 @@ final class ProviderLink {
         }
     }
 
-    /// Call this after each turn of the loop.
+    /// Call this after each iteration of the loop.
     func takeAnswers() -> [ProviderAnswer] {
         defer { answers.removeAll(keepingCapacity: true) }
         return answers

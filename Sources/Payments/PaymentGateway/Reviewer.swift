@@ -70,7 +70,7 @@ final class Reviewer {
     }
 
     /// Why the account doesn't work. A single failure is normal.
-    var problem: String? { failure.flatMap { $0.count > 1 ? $0.reason : nil } }
+    var incident: String? { failure.flatMap { $0.count > 1 ? $0.reason : nil } }
 
     private func finish() {
         pause =
@@ -92,8 +92,9 @@ final class Reviewer {
             guard let response,
                 let found = adapter.reviewPage(response, page: page, at: loop.instant.wall)
             else {
-                // In a rush, payments use up the provider's limits, and this call may get no turn.
-                // A refused key is no rush, even if the form's call, which needs none, has worked.
+                // In a rush, payments use up the provider's limits, and this call may never be
+                // made. A refused key is no rush, even if the form's call, which needs none, has
+                // worked.
                 let isBusy = loop.now < runner.lastSuccessAt + Self.firstPause
                 let isRush = response?.status == 429 || isBusy && response?.status != 401
                 let count = (failure?.count ?? 0) + 1

@@ -37,7 +37,7 @@ package final class BytePipe: Sendable {
 
     /// - Parameters:
     ///   - bytesMax: the sender blocks once this many bytes are waiting.
-    ///   - receiver: the wakeup of the loop that checks the pipe after each turn.
+    ///   - receiver: the wakeup of the loop that checks the pipe after each iteration.
     package init(bytesMax: Int, receiver: Wakeup) throws(SystemError) {
         invariant(bytesMax > 0, "a pipe of \(bytesMax) bytes takes nothing")
         self.bytesMax = bytesMax
@@ -50,7 +50,7 @@ package final class BytePipe: Sendable {
         contents.withLock { ($0.bytes, $0.bytesTaken) }
     }
 
-    /// Sender: waits for room, and adds a chunk. Returns false if the receiver has given up.
+    /// Sender: waits for space, and adds a chunk. Returns false if the receiver has given up.
     package func send(_ chunk: [UInt8]) -> Bool {
         while true {
             let result = contents.withLock { contents -> SendResult in

@@ -11,16 +11,16 @@ package struct Interest: OptionSet, Hashable, Sendable {
 }
 
 /// The operations that a descriptor is ready for. Readiness is level-triggered, so a handler that
-/// leaves bytes unread is called again in the next turn.
+/// leaves bytes unread is called again in the next iteration.
 package struct Readiness: OptionSet, Hashable, Sendable {
     package let rawValue: UInt32
     package init(rawValue: UInt32) { self.rawValue = rawValue }
     /// There are bytes to receive, a connection to accept, or the end of the stream to see.
     package static let read = Readiness(rawValue: EPOLLIN.rawValue)
-    /// There is room to send, or a `connect` has ended.
+    /// There is space to send, or a `connect` has ended.
     package static let write = Readiness(rawValue: EPOLLOUT.rawValue)
-    /// The descriptor failed, or both directions are shut down. Reported in each turn until the
-    /// handler deregisters. A read reveals the cause.
+    /// The descriptor failed, or both directions are shut down. Reported in each iteration until
+    /// the handler deregisters. A read reveals the cause.
     package static let failed = Readiness(rawValue: EPOLLERR.rawValue | EPOLLHUP.rawValue)
 
     /// Whether any bit of `other` is set. `.failed` has two bits, and either may be set alone.
@@ -34,18 +34,18 @@ package struct Registration: Hashable {
 }
 
 /// A thread's reactor. It waits for descriptors and timers with epoll(7), and calls their handlers.
-/// Create and use it only on the thread that owns it. The owner calls `turn` repeatedly, and does
-/// its own work in between:
+/// Create and use it only on the thread that owns it. The owner calls `iterate` repeatedly, and
+/// does its own work in between:
 ///
 ///     let loop = try EventLoop(wakeup: wakeup)
 ///     while !stopping {
-///         loop.turn(waitingAtMost: .seconds(1))
-///         inbox.drain(into: &batch)   // after every turn: a signal is not repeated
+///         loop.iterate(waitingAtMost: .seconds(1))
+///         inbox.drain(into: &batch)   // after every iteration: a signal is not repeated
 ///         …
 ///     }
 package final class EventLoop {
     /// Called with what the descriptor is ready for. It may register, modify and deregister any
-    /// descriptor, its own included, and must not call `turn`.
+    /// descriptor, its own included, and must not call `iterate`.
     package typealias Handler = (Readiness) -> Void
 
     private struct Slot {
@@ -57,38 +57,39 @@ package final class EventLoop {
 
     private enum Phase {
         case between
-        case inTurn
+        case inIteration
     }
 
-    /// Enough to amortize the wait's cost. Other ready descriptors are served in the next turn.
-    private static let eventsPerTurnMax = 256
+    /// Enough to amortize the wait's cost. Other ready descriptors are served in the next
+    /// iteration.
+    private static let eventsPerIterationMax = 256
     /// The wakeup's epoll data. It can't collide, because no descriptor is -1.
     private static let wakeupData = UInt64.max
 
     private let epoll: Descriptor
-    /// Has the descriptors that may not wait once more. It is asked only after a full turn.
+    /// Has the descriptors that may not wait once more. It is asked only after a full iteration.
     private let urgent: Descriptor
     /// Ends this loop's wait when signalled.
     package let wakeup: Wakeup
     /// By descriptor number. The kernel assigns the lowest free one, so the array stays dense.
     private var slots: [Slot] = []
     private var lastGeneration: UInt32 = 0
-    private var events = [epoll_event](repeating: epoll_event(), count: eventsPerTurnMax)
+    private var events = [epoll_event](repeating: epoll_event(), count: eventsPerIterationMax)
     private var timers = TimerHeap()
     private var phase = Phase.between
 
     private let clock: LoopClock
     // Private, so that Swift sees all its uses and needs no exclusivity check for each.
-    private var turnStart: Instant
-    /// Both clocks at the end of the last wait, shared by all of a turn's handlers. If read
+    private var iterationStart: Instant
+    /// Both clocks at the end of the last wait, shared by all of an iteration's handlers. If read
     /// separately, they would disagree after a pause of the process, and its clock would look
     /// wrong.
-    package var instant: Instant { turnStart }
+    package var instant: Instant { iterationStart }
     /// The monotonic clock of `instant`.
-    package var now: MonotonicTime { turnStart.monotonic }
+    package var now: MonotonicTime { iterationStart.monotonic }
 
-    /// How long one kind of work may run in a turn while the thread's other work waits. Heartbeats
-    /// to peers are late after a few hundred milliseconds.
+    /// How long one kind of work may run in an iteration while the thread's other work waits.
+    /// Heartbeats to peers are late after a few hundred milliseconds.
     private static let timeSlice = Milliseconds(20)
 
     /// When a time slice that begins now ends.
@@ -101,11 +102,11 @@ package final class EventLoop {
     package var exactNow: MonotonicTime { clock.monotonicNow }
 
     /// The time since the last wait ended.
-    package var nanosecondsInTurn: UInt64 { clock.monotonicNow.nanoseconds - now.nanoseconds }
+    package var nanosecondsInIteration: UInt64 { clock.monotonicNow.nanoseconds - now.nanoseconds }
 
     private var probe: (count: Int, sentAt: MonotonicTime)?
     private var measuredBacklog = (count: 0, wait: Milliseconds.zero)
-    /// About how many ready descriptors wait for a turn, and for how long.
+    /// About how many ready descriptors wait for an iteration, and for how long.
     package var backlog: (count: Int, wait: Milliseconds) { measuredBacklog }
 
     /// The number of registered descriptors, excluding the wakeup.
@@ -121,17 +122,17 @@ package final class EventLoop {
             owning: try checked("epoll_create1") { epoll_create1(Int32(EPOLL_CLOEXEC)) })
         self.wakeup = wakeup
         self.clock = clock
-        turnStart = clock.now
+        iterationStart = clock.now
         // Edge-triggered, so the eventfd needn't be read. Each write is a new edge.
         try control(
             EPOLL_CTL_ADD, wakeup.descriptor.rawValue,
             events: EPOLLIN.rawValue | EPOLLET.rawValue, data: Self.wakeupData, mayWait: true)
     }
 
-    /// Calls `handler` in each turn in which the descriptor is ready for something of `interest`,
-    /// until `deregister`, which must come before the descriptor is closed. The loop keeps the
-    /// handler, so it must capture the descriptor's owner weakly or unowned. Throws when the
-    /// kernel's limit of watches is reached.
+    /// Calls `handler` in each iteration in which the descriptor is ready for something of
+    /// `interest`, until `deregister`, which must come before the descriptor is closed. The loop
+    /// keeps the handler, so it must capture the descriptor's owner weakly or unowned. Throws when
+    /// the kernel's limit of watches is reached.
     /// - Parameter mayWait: true for clients' connections. Other descriptors don't queue behind
     ///   thousands of these, because a purchase needs several messages from peers and the provider.
     package func register(
@@ -172,7 +173,7 @@ package final class EventLoop {
         registrationCount -= 1
     }
 
-    /// Runs `action` once, in the first turn at `delay` or more after `now`.
+    /// Runs `action` once, in the first iteration at `delay` or more after `now`.
     @discardableResult
     package func schedule(
         after delay: Milliseconds, _ action: @escaping () -> Void
@@ -189,18 +190,19 @@ package final class EventLoop {
     /// Waits once, until a descriptor is ready, a timer is due, the wakeup is signalled or
     /// `timeout` has passed. Calls the handlers of all ready descriptors, then the actions of all
     /// due timers, and returns. It may return early, with nothing done. At most 256 descriptors
-    /// that may wait are served in a turn. In the next turn, the kernel reports the others first.
-    package func turn(waitingAtMost timeout: Milliseconds) {
-        invariant(phase == .between, "turn was called from a handler")
-        phase = .inTurn
+    /// that may wait are served in an iteration. In the next iteration, the kernel reports the
+    /// others first.
+    package func iterate(waitingAtMost timeout: Milliseconds) {
+        invariant(phase == .between, "iterate was called from a handler")
+        phase = .inIteration
         defer { phase = .between }
         let count = wait(atMost: timeout)
         serve(count)
         probeBacklog(afterServing: count)
-        if count == Self.eventsPerTurnMax {
+        if count == Self.eventsPerIterationMax {
             serve(Int(max(0, epoll_wait(urgent.rawValue, &events, Int32(events.count), 0))))
         }
-        // Timers that these actions schedule wait for the next turn, even with no delay.
+        // Timers that these actions schedule wait for the next iteration, even with no delay.
         let limit = timers.nextSequence
         while let action = timers.popDue(at: now, before: limit) { action() }
     }
@@ -215,8 +217,8 @@ package final class EventLoop {
                 continue
             }
             let slot = slots[Int(truncatingIfNeeded: event.data.u64 & 0xFFFF_FFFF)]
-            // An earlier handler of this turn may have closed the descriptor, and its number may
-            // already belong to another. In that case, the generations differ.
+            // An earlier handler of this iteration may have closed the descriptor, and its number
+            // may already belong to another. In that case, the generations differ.
             guard slot.generation == UInt32(truncatingIfNeeded: event.data.u64 >> 32),
                 let handler = slot.handler
             else { continue }
@@ -227,7 +229,7 @@ package final class EventLoop {
     /// The kernel reports descriptors in the order in which they became ready. So the wakeup waits
     /// for as long as a request that arrives at the same time.
     private func probeBacklog(afterServing count: Int) {
-        guard count == Self.eventsPerTurnMax else {
+        guard count == Self.eventsPerIterationMax else {
             return (probe, measuredBacklog) = (nil, (0, .zero))
         }
         probe?.count += count
@@ -236,16 +238,16 @@ package final class EventLoop {
         wakeup.makeReady()
     }
 
-    /// Turns until the condition holds, which is checked after each turn.
+    /// Iterates until the condition holds, which is checked after each iteration.
     package func run(until isDone: () -> Bool) {
-        repeat { turn(waitingAtMost: .seconds(3_600)) } while !isDone()
+        repeat { iterate(waitingAtMost: .seconds(3_600)) } while !isDone()
     }
 
     /// Calls epoll_wait(2) once, and returns the number of events.
     private func wait(atMost timeout: Milliseconds) -> Int {
         var limit = timeout
         if let earliest = timers.earliest {
-            // Rounded up, because waking before the deadline would waste a turn.
+            // Rounded up, because waking before the deadline would waste an iteration.
             let time = clock.monotonicNow
             let left =
                 time < earliest ? earliest.milliseconds(since: time) + Milliseconds(1) : .zero
@@ -257,7 +259,7 @@ package final class EventLoop {
             epoll.rawValue, &events, Int32(events.count), Int32(clamping: span.rawValue))
         let code = errno
         wakeup.finishSleep()
-        turnStart = clock.now
+        iterationStart = clock.now
         guard result >= 0 else {
             invariant(code == EINTR, "epoll_wait failed: errno \(code)")
             return 0

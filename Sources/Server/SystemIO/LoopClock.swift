@@ -35,10 +35,12 @@ package enum LoopClock {
 }
 
 /// A clock that stands still until it is advanced. A loop with this clock never sleeps. Its owner
-/// advances the time between turns, and due timers fire in the next turn. Descriptors are real.
+/// advances the time between iterations, and due timers fire in the next iteration. Descriptors are
+/// real.
 package final class ManualClock {
     package private(set) var now: Instant
-    /// How long the loop could have slept in its last wait, by its timers and the turn's limit.
+    /// How long the loop could have slept in its last wait, by its timers and the iteration's
+    /// limit.
     package fileprivate(set) var lastWait = Milliseconds.zero
 
     package init(at now: Instant = Instant(monotonic: .zero, wall: .zero) + .seconds(3_600)) {

@@ -4,8 +4,8 @@ public import Synchronization
 /// A bounded queue from any number of threads to one. The receiver takes everything with one swap,
 /// so a batch of any size costs one lock. A sender wakes the receiver only if the mailbox was
 /// empty. The receiver is either a loop, which drains every mailbox of its `Wakeup` after each
-/// turn, or a worker thread, which blocks in `wait`. The hot functions are inlinable so that other
-/// targets specialise them for their message.
+/// iteration, or a worker thread, which blocks in `wait`. The hot functions are inlinable so that
+/// other targets specialise them for their message.
 @usableFromInline package final class Mailbox<Message: Sendable>: Sendable {
     @usableFromInline
     struct Contents {
@@ -46,7 +46,7 @@ public import Synchronization
     }
 
     /// Adds a message without blocking. Returns false if the mailbox is full or closed.
-    /// - Parameter reserve: room that must be left, for messages that matter more.
+    /// - Parameter reserve: space that must be left, for messages that matter more.
     @inlinable
     package func offer(_ message: Message, leaving reserve: Int = 0) -> Bool {
         let before: Int? = contents.withLock { contents in

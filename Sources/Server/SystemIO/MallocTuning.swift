@@ -4,9 +4,9 @@ import Glibc
 /// The environment variable that glibc reads its settings from.
 let tunables = "GLIBC_TUNABLES"
 
-/// Makes malloc keep more freed memory in each thread's cache. One turn of a node frees the memory
-/// of hundreds of requests. By default, the cache holds seven blocks of each size, and malloc has
-/// to search for all others.
+/// Makes malloc keep more freed memory in each thread's cache. One iteration of a node frees the
+/// memory of hundreds of requests. By default, the cache holds seven blocks of each size, and
+/// malloc has to search for all others.
 ///
 /// Glibc reads the setting only when a program starts (mallopt(3) has no such parameter), so the
 /// program restarts itself once. Existing settings in the environment are kept. Returns if there is

@@ -3,7 +3,7 @@ import Synchronization
 /// The memory that large pieces of work may still take. Thread-safe.
 package final class MemoryBudget: Sendable {
     /// Memory that is set aside for as long as this object lives.
-    package final class Reservation: Sendable {
+    package final class Grant: Sendable {
         private let budget: MemoryBudget
         private let bytes: Int
 
@@ -24,17 +24,17 @@ package final class MemoryBudget: Sendable {
     /// Records a new measurement.
     package func update(spareBytes: Int) { measuredBytes.store(spareBytes, ordering: .relaxed) }
 
-    /// The spare memory at the last measurement, minus reservations. May be negative.
+    /// The spare memory at the last measurement, minus grants. May be negative.
     package var spareBytes: Int {
         measuredBytes.load(ordering: .relaxed) - reservedBytes.load(ordering: .relaxed)
     }
 
-    package func hasRoom(for bytes: Int) -> Bool { bytes <= spareBytes }
+    package func hasSpace(for bytes: Int) -> Bool { bytes <= spareBytes }
 
-    /// Nil if there is no room.
-    package func reserve(_ bytes: Int) -> Reservation? {
+    /// Nil if there is no space.
+    package func reserve(_ bytes: Int) -> Grant? {
         reservedBytes.add(bytes, ordering: .relaxed)
-        let reservation = Reservation(bytes, of: self)
-        return hasRoom(for: 0) ? reservation : nil
+        let grant = Grant(bytes, of: self)
+        return hasSpace(for: 0) ? grant : nil
     }
 }

@@ -69,7 +69,7 @@ package enum Flushed: Hashable, Sendable {
     package mutating func append(writing write: (inout [UInt8]) -> Void) {
         if !tailTakesMore {
             chunks.append(spare.recycle())
-            // A response is written in parts, so reserving room for all of them saves allocations.
+            // A response is written in parts, so reserving space for all of them saves allocations.
             chunks[chunks.count - 1].reserveCapacity(Self.messageBytesUsual)
         }
         let before = chunks[chunks.count - 1].count

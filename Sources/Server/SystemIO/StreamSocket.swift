@@ -55,8 +55,8 @@ package struct StreamSocket: ~Copyable, Sendable {
         invariant(start < buffer.count, "no room: \(start) of \(buffer.count) bytes are taken")
         let number = descriptor.rawValue
         let count = buffer.withUnsafeMutableBytes { bytes in
-            let room = UnsafeMutableRawBufferPointer(rebasing: bytes[start...])
-            return uninterrupted { recv(number, room.baseAddress, room.count, 0) }
+            let space = UnsafeMutableRawBufferPointer(rebasing: bytes[start...])
+            return uninterrupted { recv(number, space.baseAddress, space.count, 0) }
         }
         switch count {
         case 0: return .closed

@@ -27,7 +27,7 @@ package struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
 
 /// Retries a call for as long as a signal interrupts it (signal(7), "Interruption of system
 /// calls"). Every blocking call goes through here, except close(2), which must not be retried, and
-/// epoll_wait(2), where an interruption is an empty turn.
+/// epoll_wait(2), where an interruption is an empty iteration.
 @inline(__always)
 func uninterrupted<Result: FixedWidthInteger & SignedInteger>(_ call: () -> Result) -> Result {
     while true {

@@ -31,7 +31,7 @@ package final class Thread: Sendable {
     private init(id: pthread_t) { self.id = id }
 
     /// Starts a thread that runs `body` and ends. `name` has at most 15 bytes (the kernel's limit)
-    /// and is what `top -H` shows. Throws when the system has no room for another thread.
+    /// and is what `top -H` shows. Throws when the system has no space for another thread.
     package static func start(
         name: String, priority: Priority = .normal, stackBytes: Int = 4 << 20,
         _ body: @escaping @Sendable () -> Void

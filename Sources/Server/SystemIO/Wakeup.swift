@@ -3,7 +3,7 @@ import Glibc
 import Primitives
 import Synchronization
 
-/// Wakes one receiving thread, which is in `EventLoop.turn` or `Mailbox.wait`, from any other
+/// Wakes one receiving thread, which is in `EventLoop.iterate` or `Mailbox.wait`, from any other
 /// thread. The receiver announces when it goes to sleep, so a signal to a busy receiver costs one
 /// atomic exchange, and any number of signals to a sleeping one cost one write.
 @usableFromInline package final class Wakeup: Sendable {

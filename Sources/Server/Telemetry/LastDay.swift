@@ -87,7 +87,7 @@ package struct DayRecorder {
         self.holdRoute = holdRoute
     }
 
-    /// Call it in every turn. It does something once a second, and when the leader changes.
+    /// Call it in every iteration. It does something once a second, and when the leader changes.
     /// - Parameter confirmedAt: when a leader last confirmed this node's state.
     package mutating func observe(leader: NodeID?, confirmedAt: MonotonicTime?, at now: Instant) {
         let elapsed = now.monotonic.milliseconds(since: recordedAt)

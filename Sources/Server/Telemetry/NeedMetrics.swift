@@ -1,13 +1,13 @@
 /// What may need a person.
 package struct NeedMetrics: Sendable {
     /// In the order of the codes.
-    package let problems: [Gauge]
+    package let incidents: [Gauge]
     package let refundsDue: Gauge
     package let refundsDueByHand: Gauge
     package let paymentsOverdue: Gauge
 
     init(_ codes: [String], in registry: inout MetricsRegistry) {
-        problems = registry.gauges(
+        incidents = registry.gauges(
             "problems", "Problems that GET /health lists, by code.",
             labels: codes.map { [MetricLabelPair("code", $0)] })
         refundsDue = registry.gauge("refunds_due", "Refunds not confirmed yet.")

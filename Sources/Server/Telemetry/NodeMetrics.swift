@@ -2,7 +2,7 @@
 package struct NodeMetrics: Sendable {
     package let httpRequests: RequestDurations
     package let httpConnections: Gauge
-    package let followers: Gauge
+    package let subscribers: Gauge
     package let holds: Labeled<HoldOutcome, Counter>
     package let purchases: Labeled<PurchaseOutcome, Counter>
     package let limitedCalls: Labeled<LimitedCalls, Counter>
@@ -47,13 +47,14 @@ package struct NodeMetrics: Sendable {
     ///   - codes: those of `GET /health`.
     package init(
         routes: [RouteLabels], shards: [String], build: [MetricLabelPair],
-        problems codes: [String] = []
+        incidents codes: [String] = []
     ) {
         var registry = MetricsRegistry()
         registry.info("build_info", "Version of the running program.", labels: build)
         httpRequests = RequestDurations(routes: routes, in: &registry)
         httpConnections = registry.gauge("http_connections", "Open client connections.")
-        followers = registry.gauge("followers", "Clients that follow an event's seats as a stream.")
+        subscribers = registry.gauge(
+            "followers", "Clients that follow an event's seats as a stream.")
         holds = registry.counters(
             "holds_total", "Requests for holds, by outcome.", by: HoldOutcome.self)
         purchases = registry.counters(

@@ -1,5 +1,5 @@
 import CommandSupport
-import Followers
+import Daemons
 import Inspection
 import NodeDirectory
 import NodeRuntime

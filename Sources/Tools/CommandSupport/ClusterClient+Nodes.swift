@@ -16,7 +16,7 @@ extension ClusterClient {
                 return try answer(to: attempt)
             } catch {
                 guard error.isOfNode, call.isIdempotent else { throw error }
-                turnToNextNode()
+                switchToNextNode()
                 attemptsLeft -= 1
                 guard attemptsLeft > 0 else { throw error }
             }
@@ -24,7 +24,7 @@ extension ClusterClient {
     }
 
     /// Skips the nodes that were silent recently, unless all were.
-    package func turnToNextNode() {
+    package func switchToNextNode() {
         let next = (1...nodes.count).first { silence(of: nodes[$0 % nodes.count]) == nil } ?? 1
         nodes = Array(nodes[next...] + nodes[..<next])
     }

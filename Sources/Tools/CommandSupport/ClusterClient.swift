@@ -122,7 +122,7 @@ package final class ClusterClient {
     /// Waits while the loop keeps serving the connections.
     package func wait(_ span: Milliseconds) {
         let end = loop.exactNow + span
-        while loop.now < end { loop.turn(waitingAtMost: Milliseconds(20)) }
+        while loop.now < end { loop.iterate(waitingAtMost: Milliseconds(20)) }
     }
 
     /// The status of a node that the user has named.
@@ -283,7 +283,7 @@ package final class ClusterClient {
         var failure = CommandFailure(
             answer.explanation(of: call)
                 + (needsKey ? " Pass the file with \(keyHolder)'s key with --key-file." : ""))
-        failure.problem = answer.document?["code"]?.text
+        failure.problemCode = answer.document?["code"]?.text
         failure.isOfNode = answer.status >= 500
         return failure
     }
@@ -315,7 +315,7 @@ package final class ClusterClient {
         client.send(request, timeout: Self.answerTimeout) { result = $0 }
         while true {
             if let result { return outcome(result, of: url, from: client) }
-            loop.turn(waitingAtMost: Milliseconds(20))
+            loop.iterate(waitingAtMost: Milliseconds(20))
         }
     }
 
@@ -357,7 +357,7 @@ package final class ClusterClient {
                 guard answer.status == 200 else { throw refusal(answer, of: call) }
                 return nil
             }
-            loop.turn(waitingAtMost: Milliseconds(20))
+            loop.iterate(waitingAtMost: Milliseconds(20))
         }
         // The rest of the body would block the connection.
         kept = nil
@@ -383,8 +383,8 @@ package final class ClusterClient {
         if !call.body.isEmpty { headers.add("Prefer", "handling=strict") }
         let request = HTTPRequest(
             call.method, url.target, host: url.authority, headers: headers, body: call.body)
-        // Timeouts count from the loop's last turn, which may be long ago.
-        loop.turn(waitingAtMost: .zero)
+        // Timeouts count from the loop's last iteration, which may be long ago.
+        loop.iterate(waitingAtMost: .zero)
         let client = client(for: call, at: url)
         client.silenceWatch =
             mayGiveUp(call, at: text)

@@ -4,7 +4,7 @@ package struct CommandFailure: Error, CustomStringConvertible {
     /// Whether the command line was invalid.
     package var isMisuse = false
     /// The `code` in the problem document of a node's refusal.
-    package var problem: String?
+    package var problemCode: String?
     /// Whether the node was unable to answer, so that another node may do better.
     package var isOfNode = false
 

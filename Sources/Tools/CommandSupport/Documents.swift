@@ -12,7 +12,7 @@ extension ClusterClient.Answer {
         .seconds(min(max(fields.text("retry-after").flatMap { Int64($0) } ?? 1, 1), 86_400))
     }
 
-    /// The detail, plus the problems with individual fields or seats of the call.
+    /// The detail, plus the errors in individual fields or seats of the call.
     package func explanation(of call: ClusterClient.Call) -> String {
         guard let document else { return detail }
         let sent = (try? JSONValue(parsing: call.body))?.list("seat_ids") ?? []
@@ -51,7 +51,7 @@ extension JSONValue {
     package var seatIDs: [String] { list("seat_ids").compactMap(\.text) }
 
     /// Whether the order's guest is yet to pay at a till.
-    package var isReservation: Bool {
+    package var isPayLater: Bool {
         self["status"]?.text == "pending" && self["payment"]?["reservation"] != nil
     }
 }

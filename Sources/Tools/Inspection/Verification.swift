@@ -7,7 +7,7 @@ struct Verification: Hashable, Sendable {
     enum Finding: Hashable, Sendable {
         /// The check passed. The text describes what was found.
         case sound(String)
-        /// The problem, and what to do about it.
+        /// The error, and what to do about it.
         case flawed(String)
         /// Not checked, because an earlier check failed.
         case unchecked(String)

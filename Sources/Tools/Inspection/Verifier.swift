@@ -10,7 +10,7 @@ extension Verification {
     /// Checks a stopped node's directory without changing it: its identity; every shard's file
     /// (SQLite's own check, digest and checksum, seats against holds, orders and `booked_seats`,
     /// and the money); the log; and that all shards reach one state. Throws if there is nothing to
-    /// check. Any other problem is a finding.
+    /// check. Any other flaw is a finding.
     init(of node: borrowing StoppedNode) throws(InspectionError) {
         var verifier = Verifier(
             shardDirectory: node.layout.shardDirectory, logDirectory: node.layout.logDirectory)

@@ -33,8 +33,8 @@ enum OrderRepairs {
     private static func change(
         _ order: JSONValue, _ client: OrganizerClient, _ arguments: ParsedArguments
     ) throws {
-        let isReservation = order["status"]?.text == "pending"
-        let target = isReservation ? hold(of: order) : path("/orders", arguments.words[0])
+        let isPayLater = order["status"]?.text == "pending"
+        let target = isPayLater ? hold(of: order) : path("/orders", arguments.words[0])
         _ = try client.sendWrite(.patch, target, Array(arguments.words[1].utf8))
     }
 
@@ -60,7 +60,7 @@ enum OrderRepairs {
         do throws(CommandFailure) {
             _ = try client.sendWrite(.delete, hold(of: order))
         } catch {
-            guard error.problem == "hold_expired" else { throw error }
+            guard error.problemCode == "hold_expired" else { throw error }
         }
     }
 

@@ -126,7 +126,7 @@ struct OrganizerClient {
         do throws(CommandFailure) {
             return try list(path)
         } catch {
-            guard error.problem == "not_found" else { throw error }
+            guard error.problemCode == "not_found" else { throw error }
             return nil
         }
     }

@@ -88,7 +88,9 @@ package enum VenueCommand {
                 isNew ? saved : "It already has a drawing. To replace that, run: \(retry)\n")
         } catch {
             let advice = "The venue exists, and can sell seats. To add its drawing, run: \(retry)"
-            guard error.problem == "not_found" else { throw CommandFailure("\(error)\n\(advice)") }
+            guard error.problemCode == "not_found" else {
+                throw CommandFailure("\(error)\n\(advice)")
+            }
             writeToStandardError("note: \(tooOld)\n\(advice)\n")
         }
     }
@@ -109,7 +111,7 @@ package enum VenueCommand {
             case .text: writeToStandardOutput(saved)
             }
         } catch {
-            throw error.problem == "not_found" ? CommandFailure(tooOld) : error
+            throw error.problemCode == "not_found" ? CommandFailure(tooOld) : error
         }
     }
 

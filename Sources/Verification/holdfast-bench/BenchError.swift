@@ -1,6 +1,6 @@
 import SystemIO
 
-/// An error that prevents a run. Problems that a run finds in the cluster go in its report instead.
+/// An error that prevents a run. Flaws that a run finds in the cluster go in its report instead.
 enum BenchError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The command line is invalid.
     case usage(String)

@@ -50,6 +50,6 @@ struct Driver {
 
 extension EventLoop {
     func run(until deadline: MonotonicTime, while isBusy: () -> Bool = { true }) {
-        while isBusy(), now < deadline { turn(waitingAtMost: Milliseconds(10)) }
+        while isBusy(), now < deadline { iterate(waitingAtMost: Milliseconds(10)) }
     }
 }

@@ -1,6 +1,6 @@
 import HTTPProtocol
 
-/// The problems that a run found, counted by kind, with descriptions of the first few.
+/// The flaws that a run found, counted by kind, with descriptions of the first few.
 struct Findings: Hashable, Sendable {
     /// A kind of finding and its cases.
     struct Kind: Hashable, Sendable {
@@ -34,8 +34,8 @@ struct Findings: Hashable, Sendable {
                 kinds.append(kind)
             } else {
                 kinds[place].count += kind.count
-                let room = Self.examplesMax - kinds[place].examples.count
-                kinds[place].examples += kind.examples.prefix(room)
+                let capacity = Self.examplesMax - kinds[place].examples.count
+                kinds[place].examples += kind.examples.prefix(capacity)
             }
         }
     }

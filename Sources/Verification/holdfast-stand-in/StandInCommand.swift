@@ -101,7 +101,7 @@ enum StandInCommand {
                     "anybody who reaches this address can act as a buyer; use it only for trials",
                     ["address": "\(address)"])
             }
-            while true { try service.turn() }
+            while true { try service.iterate() }
         } catch {
             logger.error("could not continue", ["reason": .string("\(error)")])
             return 1

@@ -71,16 +71,16 @@ final class StandInService<Account: ProviderAccount> {
 
     var address: SocketAddress? { server?.address }
 
-    /// Runs one turn: reads requests, makes them durable, then answers. After an error, nothing has
-    /// been answered, and the process must exit.
-    func turn() throws(ProviderError) {
-        loop.turn(waitingAtMost: answers.isEmpty ? Self.pause : .zero)
+    /// Runs one iteration: reads requests, makes them durable, then answers. After an error,
+    /// nothing has been answered, and the process must exit.
+    func iterate() throws(ProviderError) {
+        loop.iterate(waitingAtMost: answers.isEmpty ? Self.pause : .zero)
         let webhooks = webhookURL == nil ? [] : provider.takeWebhooks(at: loop.instant.wall)
         for input in provider.takeInputs() { bookFile.append(input) }
         try bookFile.commit()
-        let turnAnswers = answers
+        let iterationAnswers = answers
         answers.removeAll(keepingCapacity: true)
-        for (place, answer) in turnAnswers {
+        for (place, answer) in iterationAnswers {
             if answer.isLost {
                 server?.abandon(place)
             } else {
@@ -118,7 +118,7 @@ extension StandInService: HTTPService {
     func errorResponse(to error: RequestError, head: RequestHead?) -> HTTPResponse {
         switch error {
         case .malformed(let error): HTTPResponse(error.status)
-        case .noRoom: HTTPResponse(.serviceUnavailable)
+        case .noSpace: HTTPResponse(.serviceUnavailable)
         case .tooSlow: HTTPResponse(.requestTimeout)
         }
     }

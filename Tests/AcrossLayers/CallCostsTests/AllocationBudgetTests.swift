@@ -33,7 +33,7 @@ struct AllocationBudgetTests {
     }
 }
 
-/// Buyers who keep their connections, and whose requests arrive in the same turn of a node.
+/// Buyers who keep their connections, and whose requests arrive in the same iteration of a node.
 private final class CountedSale {
     private final class Buyer {
         let socket: StreamSocket
@@ -54,12 +54,12 @@ private final class CountedSale {
         buyers = try (0..<Self.many).map { [stage] _ in try Buyer(stage.address) }
     }
 
-    /// What one more request adds to a turn. Tables that grow add to some turns, so the cheapest of
-    /// many counts.
-    /// - Parameter turn: sends this many requests, and returns their allocations.
-    func allocationsOfEach(_ turn: (Int) throws -> Int) throws -> Int {
+    /// What one more request adds to an iteration. Tables that grow add to some iterations, so the
+    /// cheapest of many counts.
+    /// - Parameter iterate: sends this many requests, and returns their allocations.
+    func allocationsOfEach(_ iterate: (Int) throws -> Int) throws -> Int {
         func cheapest(_ count: Int) throws -> Int {
-            try (0..<150).map { _ in try turn(count) }.min() ?? 0
+            try (0..<150).map { _ in try iterate(count) }.min() ?? 0
         }
         let difference = try cheapest(Self.many) - cheapest(Self.few)
         let each = Double(difference) / Double(Self.many - Self.few)
@@ -119,13 +119,13 @@ private final class CountedSale {
             _ = try output.flush(to: buyer.socket)
         }
         let before = holdfast_allocation_count()
-        for _ in 0..<Self.turnsMax { stage.turn() }
+        for _ in 0..<Self.iterationsMax { stage.iterate() }
         let allocations = Int(holdfast_allocation_count() - before)
         return (allocations, try buyers.prefix(requests.count).map(body(receivedBy:)))
     }
 
     /// A purchase needs about half as many.
-    private static let turnsMax = 24
+    private static let iterationsMax = 24
 
     private func body(receivedBy buyer: Buyer) throws -> JSONValue {
         var buffer = [UInt8](repeating: 0, count: 4_096)

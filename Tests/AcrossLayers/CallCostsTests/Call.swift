@@ -65,11 +65,11 @@ struct Call {
         bytesMax: Int = Call.bodyBytesMax, countMax: Int = .max, _ item: (Int) -> String
     ) -> String {
         var text = before
-        var room = bytesMax - before.utf8.count - after.utf8.count
+        var space = bytesMax - before.utf8.count - after.utf8.count
         for number in 0..<countMax {
             let next = (number > 0 ? separator : "") + item(number)
-            room -= next.utf8.count
-            guard room >= 0 else { break }
+            space -= next.utf8.count
+            guard space >= 0 else { break }
             text += next
         }
         return text + after

@@ -8,7 +8,7 @@ struct CostTable {
     struct Row {
         let call: Call
         let cost: StagedAnswer
-        /// Its longest turn, divided by the total time of a hold for two seats.
+        /// Its longest iteration, divided by the total time of a hold for two seats.
         let ratio: Int
     }
 

@@ -199,7 +199,7 @@ extension ClusterTests {
                             if case .success(let answer) = $0 { answers.append(answer) }
                         }
                     }
-                    while answers.isEmpty { cluster.client.turn() }
+                    while answers.isEmpty { cluster.client.iterate() }
                     return answers[0].status == 200 ? nil : answers[0]
                 }
                 #expect(refusal.status == 503)

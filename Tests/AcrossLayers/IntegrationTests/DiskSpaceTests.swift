@@ -53,7 +53,7 @@ extension ClusterTests {
 
         @Test func rejectedShardWritesAreReportedWhileTheSaleContinues() throws {
             try withNode { cluster, sale, disk in
-                try disk.refuse([.writes, .ofShardsOnly, .forWantOfRoom])
+                try disk.refuse([.writes, .ofShardsOnly, .forWantOfSpace])
                 #expect(try cluster.send(sale.hold(["S-A-1"], key: "a"), to: 1).status == 201)
                 let flushed = try cluster.ask(.post("/cluster/flush").asAdmin, of: 1)
                 #expect(flushed.code == "storage_full", "\(flushed.text)")
@@ -70,7 +70,7 @@ extension ClusterTests {
 
         @Test func rejectedLogWritesRefuseNewHoldsUntilTheDiskRecovers() throws {
             try withNode { cluster, sale, disk in
-                try disk.refuse([.writes, .ofLogOnly, .forWantOfRoom])
+                try disk.refuse([.writes, .ofLogOnly, .forWantOfSpace])
                 // The first request already has an entry in flight, and waits for it.
                 let first = try? cluster.ask(
                     sale.hold(["S-A-1"], key: "a"), of: 1, timeout: .seconds(1))

@@ -63,13 +63,13 @@ extension ClusterTests {
                 let call = sale.hold(["S-A-1"], key: "lost")
                 try cluster.client.start(call, to: cluster.files.httpPort(of: 1)) { result = $0 }
                 _ = try eventually("both followers have the entry") {
-                    cluster.client.turn()
+                    cluster.client.iterate()
                     let reached = try [2, 3].map { try cluster.status($0).durableIndex }
                     return reached.allSatisfy { $0 > before } ? true : nil
                 }
                 try cluster.kill([1])
                 let outcome = try eventually("the connection ends") {
-                    cluster.client.turn()
+                    cluster.client.iterate()
                     return result
                 }
                 if case .success(let answer) = outcome, answer.status != 201 {

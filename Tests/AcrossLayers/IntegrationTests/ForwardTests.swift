@@ -99,7 +99,7 @@ extension ClusterTests {
                 try cluster.client.start(sale.hold(["S-A-1"], key: "k"), to: port) { _ in }
                 let route = "POST /events/{id}/reservations"
                 _ = try eventually("node 1 has answered the request") {
-                    cluster.client.turn()
+                    cluster.client.iterate()
                     return try cluster.metrics(of: 1).requests(route, 503) == 1 ? true : nil
                 }
                 #expect(try cluster.metrics(of: 2).requests(route, 201) ?? 0 == 0)
@@ -126,7 +126,7 @@ extension ClusterTests {
                 }
                 try cluster.kill([leader])
                 let lost = try eventually("the forwarder answers") {
-                    cluster.client.turn()
+                    cluster.client.iterate()
                     return answer
                 }
                 #expect(lost.status == 504)

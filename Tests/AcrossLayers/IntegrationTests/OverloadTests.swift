@@ -24,7 +24,7 @@ extension ClusterTests {
                     }
                 }
                 _ = try eventually("what is too much is refused") {
-                    cluster.client.turn()
+                    cluster.client.iterate()
                     return outcomes.count >= 4 ? true : nil
                 }
                 // The mailbox is still full and the leader still leads, so that was immediate.
@@ -41,10 +41,10 @@ extension ClusterTests {
                 for follower in followers { try cluster.resume(follower) }
                 try cluster.awaitReady()
                 _ = try eventually("all are answered") {
-                    cluster.client.turn()
+                    cluster.client.iterate()
                     return outcomes.count == Self.depth + 4 ? true : nil
                 }
-                // 503 promised that nothing was done, and there is room again.
+                // 503 promised that nothing was done, and there is space again.
                 for number in shed {
                     #expect(try sale.seatsNow(at: leader)["S-A-\(number)"] == "A")
                     let again = try cluster.persist(

@@ -89,7 +89,7 @@ extension ClusterTests {
                 let process = try cluster.process(leader)
                 process.signal(SIGTERM)
                 let outcome = try eventually("the commit ends") {
-                    cluster.client.turn()
+                    cluster.client.iterate()
                     return result
                 }
                 #expect(try process.wait() == .exited(0))
@@ -133,7 +133,7 @@ extension ClusterTests {
                 ) { result = $0 }
                 #expect(try cluster.send(.get("/healthz"), to: leader).status == 200)
                 try body(cluster, leader) {
-                    cluster.client.turn()
+                    cluster.client.iterate()
                     return result
                 }
             }

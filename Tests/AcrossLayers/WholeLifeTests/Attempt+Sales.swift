@@ -113,7 +113,7 @@ extension Attempt {
             guard sale.level >= .eleventh else { return [] }
             return purchase("", .free).commands(show, &sale).compactMap { command in
                 guard case .shard(_, .beginPayment(var payment)) = command else { return nil }
-                payment.isReservation = true
+                payment.isPayLater = true
                 return .beginPayment(payment)
             }
         },

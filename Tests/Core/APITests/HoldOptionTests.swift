@@ -151,7 +151,7 @@ func invalidHoldOptionsAreRefused(_ more: String, _ status: Int, _ field: String
 
 // MARK: venues
 
-@Test func aVenueHasAislesAccessibleSeatsAndRoomToStand() throws {
+@Test func aVenueHasAislesAccessibleSeatsAndStandingPlaces() throws {
     let sections =
         #"[{"id":"PIT","name":"Pit","standing":400},{"id":"S","name":"S","rows":[{"id":"A","#
         + #""seats":["1",null,{"id":"2","accessible":true},{"id":"3"}]}]}]"#

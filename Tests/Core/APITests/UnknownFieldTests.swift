@@ -5,7 +5,7 @@ import Testing
 
 @testable import API
 
-/// A call whose body has room for more fields.
+/// A call whose body can take more fields.
 struct OpenCall: Sendable, CustomTestStringConvertible {
     let method: String
     let path: String

@@ -63,7 +63,7 @@ func unknownSeatNameFindsNoSeat(name: String) {
     let decoded = try LayoutCodec.decode(bytes)
     #expect(decoded.sections == sections)
     #expect(decoded.hash == LayoutCodec.hash(ofEncoded: bytes))
-    // A range takes no more room than its ends.
+    // A range takes no more space than its ends.
     let long = LayoutCodec.encode([section("S", [("A", .range(first: 1, last: 100_000))])])
     #expect(long.count < 20)
 }
@@ -94,28 +94,28 @@ func unknownSeatNameFindsNoSeat(name: String) {
 @Test func layoutFaultNamesItsField() {
     let good = section("S", [("A", .range(first: 1, last: 2))])
     #expect(fault([good]) == nil)
-    #expect(fault([]) == LayoutFault(field: "sections", problem: .empty))
+    #expect(fault([]) == LayoutFault(field: "sections", kind: .empty))
     #expect(
         fault([good, section("T", [])])
-            == LayoutFault(field: "sections[1].rows", problem: .empty))
+            == LayoutFault(field: "sections[1].rows", kind: .empty))
     #expect(
         fault([section("S", [("A", .labels([]))])])
-            == LayoutFault(field: "sections[0].rows[0].seats", problem: .empty))
+            == LayoutFault(field: "sections[0].rows[0].seats", kind: .empty))
     #expect(
         fault([section("S", [("A", .range(first: 2, last: 1))])])
-            == LayoutFault(field: "sections[0].rows[0].seats", problem: .range))
+            == LayoutFault(field: "sections[0].rows[0].seats", kind: .range))
     #expect(
         fault([section("", [("", .range(first: 1, last: 1))])])
-            == LayoutFault(field: "sections[0].rows[0].id", problem: .text))
+            == LayoutFault(field: "sections[0].rows[0].id", kind: .text))
     #expect(
         fault([section("S", [("A", .labels(["1", "\u{7}"]))])])
-            == LayoutFault(field: "sections[0].rows[0].seats[1]", problem: .text))
+            == LayoutFault(field: "sections[0].rows[0].seats[1]", kind: .text))
     #expect(
         fault([section(String(repeating: "x", count: 129), [("A", .labels(["1"]))])])
-            == LayoutFault(field: "sections[0].id", problem: .text))
+            == LayoutFault(field: "sections[0].id", kind: .text))
     #expect(
         fault([good, good])
-            == LayoutFault(field: "sections[1].id", problem: .repeatedSection))
+            == LayoutFault(field: "sections[1].id", kind: .repeatedSection))
 }
 
 /// Ids in requests have the same limit, so nobody could request such a seat.
@@ -124,32 +124,32 @@ func unknownSeatNameFindsNoSeat(name: String) {
     #expect(fault([section(part, [(part, .labels(["10"]))])]) == nil)
     #expect(
         fault([section(part, [(part, .labels(["10", "100"]))])])
-            == LayoutFault(field: "sections[0].rows[0].seats[1]", problem: .longSeat))
+            == LayoutFault(field: "sections[0].rows[0].seats[1]", kind: .longSeat))
 }
 
 @Test func seatNamesHaveToDifferAfterJoining() {
     #expect(
         fault([section("S", [("A", .labels(["1", "2", "1"]))])])
             == LayoutFault(
-                field: "sections[0].rows[0].seats[2]", problem: .repeatedSeat(name: "S-A-1")))
+                field: "sections[0].rows[0].seats[2]", kind: .repeatedSeat(name: "S-A-1")))
     #expect(
         fault([section("S", [("A", .range(first: 1, last: 3)), ("A", .labels(["3"]))])])
             == LayoutFault(
-                field: "sections[0].rows[1].seats[0]", problem: .repeatedSeat(name: "S-A-3")))
+                field: "sections[0].rows[1].seats[0]", kind: .repeatedSeat(name: "S-A-3")))
     #expect(
         fault([
             section("S", [("A", .labels(["B-1"])), ("A-B", .labels(["1"]))])
         ])
             == LayoutFault(
-                field: "sections[0].rows[1].seats[0]", problem: .repeatedSeat(name: "S-A-B-1")))
+                field: "sections[0].rows[1].seats[0]", kind: .repeatedSeat(name: "S-A-B-1")))
     #expect(
         fault([section("S", [("A", .range(first: 4, last: 9)), ("A", .range(first: 1, last: 4))])])
             == LayoutFault(
-                field: "sections[0].rows[1].seats[3]", problem: .repeatedSeat(name: "S-A-4")))
+                field: "sections[0].rows[1].seats[3]", kind: .repeatedSeat(name: "S-A-4")))
     #expect(
         fault([section("S", [("A", .labels(["B-2"])), ("A-B", .range(first: 1, last: 3))])])
             == LayoutFault(
-                field: "sections[0].rows[1].seats[1]", problem: .repeatedSeat(name: "S-A-B-2")))
+                field: "sections[0].rows[1].seats[1]", kind: .repeatedSeat(name: "S-A-B-2")))
 }
 
 /// The middle label has the same `StableHash` as the others, which anybody can compute.
@@ -159,7 +159,7 @@ func unknownSeatNameFindsNoSeat(name: String) {
         fault([section("R", [("R", .labels(labels))])])
             == LayoutFault(
                 field: "sections[0].rows[0].seats[2]",
-                problem: .repeatedSeat(name: "R-R-abcdefghijklmn")))
+                kind: .repeatedSeat(name: "R-R-abcdefghijklmn")))
 }
 
 @Test func repeatedSeatNameIsFoundInAnyPosition() {
@@ -179,7 +179,7 @@ func unknownSeatNameFindsNoSeat(name: String) {
         let names = (0..<layout.seatCount).map { layout.seatName(SeatIndex(UInt32($0))) }
         let fault = fault(sections)
         #expect((fault == nil) == (Set(names).count == names.count))
-        if case .repeatedSeat(let name)? = fault?.problem {
+        if case .repeatedSeat(let name)? = fault?.kind {
             faultCount += 1
             #expect(names.count { $0 == name } > 1)
         }
@@ -192,18 +192,18 @@ func unknownSeatNameFindsNoSeat(name: String) {
     #expect(fault([section("S", [("A", .range(first: 1, last: UInt32(max)))])]) == nil)
     #expect(
         fault([section("S", [("A", .range(first: 0, last: UInt32(max)))])])
-            == LayoutFault(field: "sections[0].rows[0].seats", problem: .tooMany(max: max)))
+            == LayoutFault(field: "sections[0].rows[0].seats", kind: .tooMany(max: max)))
     let labels = (0...Layout.labelCountMax).map(String.init)
     #expect(fault([section("S", [("A", .labels(Array(labels.dropLast())))])]) == nil)
     #expect(
         fault([section("S", [("A", .labels(labels))])])
             == LayoutFault(
                 field: "sections[0].rows[0].seats",
-                problem: .tooManyLabels(max: Layout.labelCountMax)))
+                kind: .tooManyLabels(max: Layout.labelCountMax)))
     let sections = (0...Layout.sectionCountMax).map { section("\($0)", []) }
     #expect(
         fault(sections)
-            == LayoutFault(field: "sections", problem: .tooMany(max: Layout.sectionCountMax)))
+            == LayoutFault(field: "sections", kind: .tooMany(max: Layout.sectionCountMax)))
 }
 
 @Test func layoutHashRoundTripsThroughItsText() {

@@ -105,7 +105,7 @@ import Wire
             var effects = Effects()
             var halts = 0
             for tick in 1...20 as ClosedRange<Int64> {
-                core.handle(.turn, at: Self.instant(tick * 10), effects: &effects)
+                core.handle(.iteration, at: Self.instant(tick * 10), effects: &effects)
                 if let write = effects.writes.last {
                     effects.removeAll()
                     core.handle(

@@ -40,7 +40,7 @@ struct LogRetentionTests {
         #expect(rest?.mayGo == LogIndex(200))
     }
 
-    @Test func recentEntriesAreKeptWhileThereIsRoom() throws {
+    @Test func recentEntriesAreKeptWhileThereIsSpace() throws {
         var retention = retention(after: 50)
         let cut = retention.cut(safeThrough: LogIndex(40), snapshot: nil, at: time(50))
         #expect(cut == LogCut(mayGo: LogIndex(40), shouldGo: .zero))

@@ -73,7 +73,7 @@ import Testing
         #expect(words == ["event", "event", "memoryFull"])
     }
 
-    @Test func openHoldsKeepRoomForTheirOrders() {
+    @Test func openHoldsKeepSpaceForTheirOrders() {
         var (cluster, sale) = Self.cluster()
         Self.use(1_199_999, at: NodeID(1), &cluster)
         #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")

@@ -5,7 +5,7 @@ import Raft
 import Testing
 import Wire
 
-/// Linearizable reads, turn by turn.
+/// Linearizable reads, iteration by iteration.
 @Suite struct ReadBatchesTests {
     private static func time(_ milliseconds: UInt64) -> MonotonicTime {
         MonotonicTime(nanoseconds: milliseconds * 1_000_000)
@@ -27,7 +27,7 @@ import Wire
         }
     }
 
-    @Test func readsOfOneTurnShareAnIndexAndWaitUntilItIsApplied() throws {
+    @Test func readsOfOneIterationShareAnIndexAndWaitUntilItIsApplied() throws {
         var queue = ReadBatches()
         queue.append(Self.read(1))
         queue.append(Self.read(2))

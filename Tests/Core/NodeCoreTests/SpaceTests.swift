@@ -22,7 +22,7 @@ import Testing
         cluster.run(for: Milliseconds(500))
     }
 
-    @Test func aLeaderWithoutRoomHandsOverToAMemberWithRoom() throws {
+    @Test func aLeaderWithoutSpaceHandsOverToAMemberWithSpace() throws {
         for odd in 1...3 as ClosedRange<UInt16> {
             var (cluster, sale) = Self.cluster()
             let leader = try #require(cluster.leader)
@@ -30,13 +30,13 @@ import Testing
             Self.leave(5_000, to: short, &cluster)
             cluster.run(for: .seconds(1))
             #expect(cluster.leader.map { !short.contains($0) } == true)
-            // The hold succeeds only if a majority still has room.
+            // The hold succeeds only if a majority still has space.
             let answer = cluster.answer(to: sale.hold([0], key: "k", number: 1)).word
             #expect(answer == (Set(short).count == 1 ? "held" : "storageFull"))
         }
     }
 
-    /// Each has heard that the others have room.
+    /// Each has heard that the others have space.
     @Test func disksThatFillUpTogetherDoNotRotateLeadership() throws {
         var (cluster, _) = Self.cluster()
         let leader = try #require(cluster.leader)
@@ -168,7 +168,7 @@ import Testing
     }
 
     /// Another leader could do no better, and this one answers reads.
-    @Test func withoutRoomAnywhereTheLeaderStays() {
+    @Test func withoutSpaceAnywhereTheLeaderStays() {
         var (cluster, sale) = Self.cluster(1)
         let id = NodeID(1)
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")

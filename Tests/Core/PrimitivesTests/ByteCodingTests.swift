@@ -103,11 +103,11 @@ func varintHasOneEncoding(value: UInt64, encoding: [UInt8]) throws {
     writer.reserve(100)
     writer.u8(3)
     #expect(writer.bytes == [1, 2, 3])
-    let room = writer.bytes.capacity
-    #expect(room >= 102)
+    let capacity = writer.bytes.capacity
+    #expect(capacity >= 102)
     writer.removeAll()
     #expect(writer.count == 0)
     writer.u8(4)
     #expect(writer.bytes == [4])
-    #expect(writer.bytes.capacity == room)
+    #expect(writer.bytes.capacity == capacity)
 }

@@ -14,14 +14,14 @@ import Testing
     }
 
     @Test(arguments: [0, 9, 10, -1, .max, .min] as [Int64])
-    func aCursorHasRoomForEveryNumber(number: Int64) {
+    func aCursorHasSpaceForEveryNumber(number: Int64) {
         var bytes: [UInt8] = []
         bytes.appendText(countMax: TextCursor.decimalLengthMax) { $0.put(decimal: number) }
         bytes.appendDecimal(UInt64.max)
         #expect(String(decoding: bytes, as: UTF8.self) == "\(number)\(UInt64.max)")
     }
 
-    @Test func writingBeyondACursorsRoomTraps() async {
+    @Test func writingBeyondACursorsSpaceTraps() async {
         await #expect(processExitsWith: .failure) {
             var bytes: [UInt8] = []
             bytes.reserveCapacity(100)

@@ -255,7 +255,7 @@ struct MembersTests {
 
     /// The leader does not know which of the others can't take over.
     @Test(arguments: [1, 2])
-    func aLeaderBeingRemovedTriesEachSuccessorInTurn(unwilling: Int) throws {
+    func aLeaderBeingRemovedTriesOneSuccessorAfterAnother(unwilling: Int) throws {
         var cluster = try cluster()
         cluster.step(ids[unwilling]) { raft, _ in raft.eligibility = .votesOnly }
         let isFirst = cluster.raft(ids[0]).bestSuccessor() == ids[unwilling]

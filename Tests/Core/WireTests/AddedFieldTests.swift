@@ -69,7 +69,7 @@ private func reader(of bytes: some Sequence<UInt8>) throws -> CommandReader {
 
     @Test func lenientFieldIsIgnoredOnlyBelowItsLevel() {
         var payment = BeginPayment.blank
-        payment.isReservation = true
+        payment.isPayLater = true
         #expect(!FeatureLevel.tenth.ignoresField(of: .beginPayment(payment)))
         payment.expectedAmount = 1
         #expect(FeatureLevel.eleventh.ignoresField(of: .beginPayment(payment)))

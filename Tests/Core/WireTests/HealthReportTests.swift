@@ -5,9 +5,9 @@ import Testing
 
 /// Later versions must read these bytes.
 @Test func healthReportsOfProtocolSevenAreUnchanged() throws {
-    let problem = HealthProblem(code: "c", organization: nil, detail: "d", since: WallTime(9))
+    let incident = Incident(code: "c", organization: nil, detail: "d", since: WallTime(9))
     let report = HealthReport(
-        from: .init(program: "p", organization: "o", name: "n"), age: Milliseconds(7), [problem])
+        from: .init(program: "p", organization: "o", name: "n"), age: Milliseconds(7), [incident])
     var writer = ByteWriter()
     report.encode(into: &writer)
     #expect(Hex.encode(writer.bytes) == "0170016f016e0700000001630001640900000000000000")

@@ -16,7 +16,7 @@ private let settings = SharedSettings(
     #expect(Hex.encode(writer.bytes) == "ff0100000002000000030000000400000001010500000000000000")
 }
 
-@Test(arguments: [nil, MemoryReport(room: .scarce, spareBytes: 7)])
+@Test(arguments: [nil, MemoryReport(headroom: .scarce, spareBytes: 7)])
 func gossipHasItsSettingsWithOrWithoutMemory(memory: MemoryReport?) throws {
     let gossip = Gossip(
         state: StateDigest(index: .zero, digest: 1),

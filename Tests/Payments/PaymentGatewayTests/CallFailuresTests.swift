@@ -5,7 +5,7 @@ import Testing
 @testable import PaymentGateway
 
 @Test(arguments: [400, 403, 500])
-func paymentsThatAllFailAreAProblemUntilOneSucceeds(status: Int) {
+func paymentsThatAllFailAreAnIncidentUntilOneSucceeds(status: Int) {
     var failures = CallFailures()
     let times = [0, 20, 40].map { MonotonicTime.zero + .seconds($0) }
     for time in times {
@@ -13,7 +13,7 @@ func paymentsThatAllFailAreAProblemUntilOneSucceeds(status: Int) {
         failures.note(.fetchPayment, 200, at: time)
         failures.note(.confirmPayment, 400, at: time)
     }
-    #expect(failures.problem(at: times[2]) != nil)
+    #expect(failures.incident(at: times[2]) != nil)
     failures.note(.createPayment, 200, at: times[2])
-    #expect(failures.problem(at: times[2]) == nil)
+    #expect(failures.incident(at: times[2]) == nil)
 }

@@ -25,7 +25,7 @@ struct EarlyConfirmationTests {
     }
 
     private func awaitCalls(_ count: Int) throws {
-        try fixture.turn { provider.requests.count >= count }
+        try fixture.iterate { provider.requests.count >= count }
     }
 
     @Test func oneCallCreatesAndConfirmsAPayment() throws {
@@ -53,7 +53,7 @@ struct EarlyConfirmationTests {
         let look = try fixture.call(.get, "/v1/payments?attempt_id=pay_1")
         #expect(look.body?["status"]?.text == "processing")
         provider.release(StubServer.intent("succeeded"))
-        try fixture.turn { fixture.notices == ["succeeded"] }
+        try fixture.iterate { fixture.notices == ["succeeded"] }
     }
 
     @Test(arguments: [
@@ -73,7 +73,7 @@ struct EarlyConfirmationTests {
         clock.advance(by: .seconds(3))
         #expect(try fixture.outcome() == "503")
         provider.release(StubServer.intent("requires_payment_method"))
-        try fixture.turn { fixture.gateway.runner.count == 0 }
+        try fixture.iterate { fixture.gateway.runner.count == 0 }
         #expect(provider.requests.count == 1)
     }
 

@@ -48,9 +48,9 @@ final class GatewayFixture {
         client = HTTPClient(loop: loop, addresses: [address], connectionsMax: 64, waitingMax: 64)
     }
 
-    /// Uses short turns, because a stand-in on the same loop may consume an answer's wakeup.
-    func turn(until isDone: () -> Bool) throws {
-        try TestSupport.turn({ gateway.turn(waitingAtMost: Milliseconds(5)) }, until: isDone)
+    /// Uses short iterations, because a stand-in on the same loop may consume an answer's wakeup.
+    func iterate(until isDone: () -> Bool) throws {
+        try TestSupport.iterate({ gateway.iterate(waitingAtMost: Milliseconds(5)) }, until: isDone)
     }
 
     /// An answer's status and body.
@@ -78,7 +78,7 @@ final class GatewayFixture {
     ) throws -> Reply {
         var reply: Reply?
         try send(method, path, body, headers: headers) { reply = $0 }
-        try turn { reply != nil }
+        try iterate { reply != nil }
         guard let reply else { throw NeverHappened() }
         return reply
     }
@@ -104,7 +104,7 @@ final class GatewayFixture {
 
     /// Waits for the purchase's answer, and returns the payment's status or the HTTP status.
     func outcome() throws -> String {
-        try turn { !replies.isEmpty }
+        try iterate { !replies.isEmpty }
         let reply = replies.removeFirst()
         return reply.body?["status"]?.text ?? "\(reply.status)"
     }

@@ -77,7 +77,7 @@ struct GatewayTests {
         for _ in 1...2 {
             try fixture.send(.post, "/v1/payments/pi_1/confirm", confirm) { replies.append($0) }
         }
-        try fixture.turn { replies.count == 2 }
+        try fixture.iterate { replies.count == 2 }
         #expect(replies.map(\.status) == [200, 200])
         #expect(replies.allSatisfy { $0.body?["status"]?.text == "processing" })
         #expect(replies.first?.body?["amount"]?.integer == 4_500)
@@ -87,7 +87,7 @@ struct GatewayTests {
         let look = try fixture.call(.get, "/v1/payments?attempt_id=pay_1&payment_id=pi_1")
         #expect(look.body?["status"]?.text == "processing")
         provider.release(StubServer.intent("succeeded"))
-        try fixture.turn { !fixture.nodes[0].requests.isEmpty }
+        try fixture.iterate { !fixture.nodes[0].requests.isEmpty }
         #expect(fixture.nodes[0].requests[0].json?["data"]?["status"]?.text == "succeeded")
     }
 
@@ -101,7 +101,7 @@ struct GatewayTests {
         _ = try fixture.create()
         let confirm = #"{"attempt_id":"pay_1","token":"pm_card_visa"}"#
         try fixture.send(.post, "/v1/payments/pi_1/confirm", confirm) { _ in }
-        try fixture.turn { provider.requests.contains { $0.path.hasSuffix("confirm") } }
+        try fixture.iterate { provider.requests.contains { $0.path.hasSuffix("confirm") } }
         for _ in 1...9 {
             clock.advance(by: .seconds(1))
             let look = try fixture.call(.get, "/v1/payments?attempt_id=pay_1&payment_id=pi_1")
@@ -124,7 +124,7 @@ struct GatewayTests {
                 #"{"id":"re_1","object":"refund","status":"succeeded","amount":4500,"#
                     + #""currency":"eur","payment_intent":"pi_1","#
                     + #""metadata":{"holdfast_refund":"ref_1"}}"#))
-        try fixture.turn { !fixture.nodes[0].requests.isEmpty }
+        try fixture.iterate { !fixture.nodes[0].requests.isEmpty }
         let told = try #require(fixture.nodes[0].requests.first?.json)
         #expect(told["type"]?.text == "refund.succeeded")
         #expect(told["data"]?["holdfast_refund_id"]?.text == "ref_1")
@@ -137,7 +137,7 @@ struct GatewayTests {
         let terms = #"{"refund_id":"ref_1","payment_id":"pi_1","amount":4500,"currency":"EUR"}"#
         var replies: [GatewayFixture.Reply] = []
         for _ in 1...2 { try fixture.send(.post, "/v1/refunds", terms) { replies.append($0) } }
-        try fixture.turn {
+        try fixture.iterate {
             fixture.gateway.refunds.waiting["ref_1"]?.count == 2 && !provider.requests.isEmpty
         }
         provider.answer = { _ in
@@ -148,7 +148,7 @@ struct GatewayTests {
                     + #""metadata":{"holdfast_refund":"ref_1"}}"#)
         }
         provider.release(.json(.ok, #"{"data":[]}"#))
-        try fixture.turn { replies.count == 2 }
+        try fixture.iterate { replies.count == 2 }
         #expect(replies.allSatisfy { $0.body?["refund_reference"]?.text == "re_1" })
         #expect(provider.requests.map(\.head.method) == [.get, .post])
     }
@@ -163,11 +163,11 @@ struct GatewayTests {
             try fixture.send(.post, "/v1/payments", terms) { replies.append($0) }
         }
         try fixture.send(.get, "/v1/payments?attempt_id=pay_1") { replies.append($0) }
-        try fixture.turn {
+        try fixture.iterate {
             fixture.gateway.creates.waiting["pay_1"]?.count == 3 && !provider.requests.isEmpty
         }
         provider.release(StubServer.intent("requires_payment_method"))
-        try fixture.turn { replies.count == 3 }
+        try fixture.iterate { replies.count == 3 }
         #expect(replies.allSatisfy { $0.body?["payment_id"]?.text == "pi_1" })
         #expect(provider.requests.count == 1)
         // The payment need not be searched for among all the others.
@@ -186,7 +186,7 @@ struct GatewayTests {
                 #"{"attempt_id":"pay_\#(number)","amount":4500,"currency":"EUR","token":"t"}"#
             ) { statuses.append($0.status) }
         }
-        try fixture.turn { !statuses.isEmpty }
+        try fixture.iterate { !statuses.isEmpty }
         #expect(statuses == [429])
     }
 
@@ -211,7 +211,7 @@ struct GatewayTests {
         }
         let fixture = try fixture()
         _ = try fixture.create(token: "ctoken_1")
-        try fixture.turn { fixture.gateway.runner.count == 0 }
+        try fixture.iterate { fixture.gateway.runner.count == 0 }
         let body = #"{"attempt_id":"pay_1","token":"ctoken_1"}"#
         _ = try fixture.call(.post, "/v1/payments/pi_1/confirm", body)
         let sent = try #require(provider.requests.last { $0.path.hasSuffix("/confirm") })
@@ -275,7 +275,7 @@ struct GatewayTests {
         provider.answer = { _ in StubServer.intent("requires_payment_method") }
         let fixture = try fixture()
         _ = try fixture.create("pay_04\(digits)")
-        try fixture.turn { fixture.gateway.runner.count == 0 }
+        try fixture.iterate { fixture.gateway.runner.count == 0 }
         func callsAfterWebhook(about id: String) throws -> Int {
             let body =
                 #"{"id":"evt_1","type":"payment_intent.payment_failed","livemode":false,"#
@@ -306,12 +306,12 @@ struct GatewayTests {
         try fixture.send(
             .post, "/webhooks", body, headers: signed(body, at: loop.instant.wall)
         ) { status = $0.status }
-        try fixture.turn { !provider.requests.isEmpty }
+        try fixture.iterate { !provider.requests.isEmpty }
         clock.advance(by: .seconds(3))
-        fixture.gateway.turn(waitingAtMost: .zero)
+        fixture.gateway.iterate(waitingAtMost: .zero)
         #expect(status == nil)
         clock.advance(by: Milliseconds(1_500))
-        try fixture.turn { status != nil }
+        try fixture.iterate { status != nil }
         #expect(status == 503)
     }
 }

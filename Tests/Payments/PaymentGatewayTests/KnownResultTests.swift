@@ -26,7 +26,7 @@ struct KnownResultTests {
     }
 
     private func awaitCalls(_ count: Int) throws {
-        try fixture.turn { provider.requests.count >= count }
+        try fixture.iterate { provider.requests.count >= count }
     }
 
     private func event(_ status: String, id: String = "pi_1") -> String {
@@ -44,7 +44,7 @@ struct KnownResultTests {
         var status: UInt16?
         try fixture.send(.post, "/webhooks", event, headers: headers) { status = $0.status }
         try meanwhile()
-        try fixture.turn { status != nil }
+        try fixture.iterate { status != nil }
         #expect(status == 200)
     }
 
@@ -69,7 +69,7 @@ struct KnownResultTests {
         try fixture.purchase()
         try awaitCalls(2)
         try deliver(event("succeeded")) {
-            try fixture.turn { fixture.gateway.earlyNews.isUnderWay("pi_1") }
+            try fixture.iterate { fixture.gateway.earlyNews.isUnderWay("pi_1") }
             guard isAnswered else { return clock.advance(by: .seconds(1)) }
             provider.release(StubServer.intent("succeeded"))
         }
@@ -90,7 +90,7 @@ struct KnownResultTests {
     @Test func aMuchLaterWebhookIsPassedOnForARestoredCluster() throws {
         try report("succeeded")
         clock.advance(by: .seconds(121))
-        fixture.gateway.turn(waitingAtMost: .zero)
+        fixture.gateway.iterate(waitingAtMost: .zero)
         try deliver(event("succeeded"))
         #expect(fixture.notices == ["succeeded"])
     }
@@ -100,7 +100,7 @@ struct KnownResultTests {
         let page = #"{"data":[\#(event("succeeded")),\#(event("succeeded", id: "pi_2"))]}"#
         provider.answer = { _ in .json(.ok, page) }
         clock.advance(by: .seconds(6))
-        try fixture.turn { !fixture.notices.isEmpty }
+        try fixture.iterate { !fixture.notices.isEmpty }
         #expect(fixture.nodes[0].requests.first?.json?["data"]?["payment_id"]?.text == "pi_2")
     }
 

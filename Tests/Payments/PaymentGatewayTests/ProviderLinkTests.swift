@@ -22,7 +22,7 @@ struct ProviderLinkTests {
     ) throws -> ProviderAnswer {
         link.send(request, as: 7)
         var answers: [ProviderAnswer] = []
-        try turn({ loop.turn(waitingAtMost: Milliseconds(5)) }) {
+        try iterate({ loop.iterate(waitingAtMost: Milliseconds(5)) }) {
             answers += link.takeAnswers()
             return !answers.isEmpty
         }

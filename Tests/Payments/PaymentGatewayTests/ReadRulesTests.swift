@@ -20,7 +20,7 @@ struct ReadRulesTests {
         let fixture = try GatewayFixture(provider: provider.address, loop: loop)
         let end = clock.now.monotonic + .seconds(86_400)
         while clock.now.monotonic < end {
-            fixture.gateway.turn(waitingAtMost: .zero)
+            fixture.gateway.iterate(waitingAtMost: .zero)
             clock.advance(by: fixture.gateway.runner.count > 0 ? Milliseconds(1) : .seconds(20))
         }
         #expect(provider.requests.count > 90)
@@ -39,8 +39,8 @@ struct ReadRulesTests {
         #expect(try fixture.call(.get, "/v1/form").status == 200)
         for pause in [4, 6] as [Int64] {
             clock.advance(by: .seconds(pause))
-            fixture.gateway.turn(waitingAtMost: .zero)
-            try fixture.turn { fixture.gateway.runner.count == 0 }
+            fixture.gateway.iterate(waitingAtMost: .zero)
+            try fixture.iterate { fixture.gateway.runner.count == 0 }
         }
         #expect(provider.requests.count == 3)
     }
@@ -62,7 +62,7 @@ struct ReadRulesTests {
         let fixture = try GatewayFixture(provider: provider.address, loop: loop)
         for (pause, count) in [(5, 20), (60, 25)] as [(Int64, Int)] {
             clock.advance(by: .seconds(pause))
-            try fixture.turn {
+            try fixture.iterate {
                 clock.advance(by: Milliseconds(10))
                 let told = fixture.nodes.flatMap(\.requests).map { $0.json?["data"]?["attempt_id"] }
                 return Set(told.compactMap { $0?.text }).count == count

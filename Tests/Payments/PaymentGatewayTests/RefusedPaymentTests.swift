@@ -15,7 +15,7 @@ import Testing
             #"{"attempt_id":"pay_\#(number)","amount":4500,"currency":"EUR","token":"pm_1","#
             + #""description":"Lear"}"#
         #expect(try fixture.call(.post, "/v1/payments", terms).status == 422)
-        #expect((fixture.gateway.runner.failures.problem(at: loop.now) != nil) == (number == 3))
+        #expect((fixture.gateway.runner.failures.incident(at: loop.now) != nil) == (number == 3))
     }
     #expect(stripe.requests.count >= 9)
 }

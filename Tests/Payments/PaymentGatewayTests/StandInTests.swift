@@ -42,16 +42,16 @@ struct StandInTests {
         let provider = try stripe(
             at: address, webhookURL: ServerURL("http://\(gateway)/webhooks"),
             Misbehaviour(nil, .answerLost))
-        func turn(until isDone: () -> Bool) throws {
-            try fixture.turn {
-                try? provider.turn()
+        func iterate(until isDone: () -> Bool) throws {
+            try fixture.iterate {
+                try? provider.iterate()
                 return isDone()
             }
         }
         func call(_ method: HTTPMethod, _ path: String, _ body: String) throws -> JSONValue? {
             var reply: GatewayFixture.Reply?
             try fixture.send(method, path, body) { reply = $0 }
-            try turn { reply != nil }
+            try iterate { reply != nil }
             return reply?.body
         }
         let made = try call(
@@ -62,7 +62,7 @@ struct StandInTests {
             .post, "/v1/payments/\(reference)/confirm",
             #"{"attempt_id":"pay_1","token":"pm_card_visa"}"#)
         #expect(confirmed?["status"]?.text == "succeeded")
-        try turn { (try? fixture.metrics())?.contains(#"{outcome="known"} 1"#) == true }
+        try iterate { (try? fixture.metrics())?.contains(#"{outcome="known"} 1"#) == true }
         #expect(fixture.notices.isEmpty)
     }
 }

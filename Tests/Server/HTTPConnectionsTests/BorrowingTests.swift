@@ -13,11 +13,11 @@ struct BorrowingTests {
         let server = try ScriptedServer(connectionsMax: 100)
         server.client?.allowance = allowance
         for _ in 0..<9 { try server.send() }
-        try server.turn { server.peers.count { !$0.text.isEmpty } >= 3 }
+        try server.iterate { server.peers.count { !$0.text.isEmpty } >= 3 }
         #expect(server.loop.registrationCount == 3)
         #expect((0..<300).count { _ in allowance.take() } == 256)
         for peer in server.peers { try peer.send("HTTP/1.1 204 No Content\r\n\r\n") }
-        try server.turn { server.outcomes.count == 3 }
+        try server.iterate { server.outcomes.count == 3 }
         #expect((0..<300).count { _ in allowance.take() } == 2)
         #expect(server.loop.registrationCount == 1)
         #expect(server.client?.requestsUnderWay == 6)
@@ -29,12 +29,12 @@ struct BorrowingTests {
         #expect((0..<255).allSatisfy { _ in allowance.take() })
         let server = try TestServer(.atOnce, allowance)
         let clients = try (0..<2).map { _ in try RawClient(server) }
-        server.turn { server.connectionCount == 1 }
+        server.iterate { server.connectionCount == 1 }
         server.pass(Milliseconds(600))
         #expect(server.loop.registrationCount == 1, "a ready listener would keep the loop spinning")
         _ = loan.take()
         server.pass(Milliseconds(600))
-        server.turn { server.connectionCount == 2 }
+        server.iterate { server.connectionCount == 2 }
         withExtendedLifetime((others, clients)) {}
     }
 
@@ -43,7 +43,7 @@ struct BorrowingTests {
         let server = try ScriptedServer(after: [closed])
         server.client?.allowance = allowance
         for _ in 0..<3 { try server.send(timeout: Milliseconds(10)) }
-        try server.turn { server.peers.count { !$0.text.isEmpty } == 3 }
+        try server.iterate { server.peers.count { !$0.text.isEmpty } == 3 }
         #expect(allowance.lendableCount == 0)
         try server.pass(Milliseconds(60))
         #expect(server.labels == ["timed out", "timed out", "timed out"])

@@ -15,10 +15,10 @@ struct ClientTests {
         let server = try ScriptedServer()
         for number in 1...3 {
             try server.send(.post, "/\(number)", body: "b")
-            try server.turn { server.peers.first?.text.hasSuffix("\r\n\r\nb") == true }
+            try server.iterate { server.peers.first?.text.hasSuffix("\r\n\r\nb") == true }
             #expect(server.client?.requestsUnderWay == 1)
             try server.peers[0].send(ok)
-            try server.turn { server.outcomes.count == number }
+            try server.iterate { server.outcomes.count == number }
             #expect(server.client?.requestsUnderWay == 0)
         }
         #expect(server.labels == ["200 ok", "200 ok", "200 ok"])
@@ -29,7 +29,9 @@ struct ClientTests {
     @Test func requestsWaitForAFreeConnectionInOrder() throws {
         let server = try ScriptedServer(connectionsMax: 2)
         for number in 1...5 { try server.send(.get, "/\(number)") }
-        try server.turn { server.peers.count == 2 && server.peers.allSatisfy { !$0.text.isEmpty } }
+        try server.iterate {
+            server.peers.count == 2 && server.peers.allSatisfy { !$0.text.isEmpty }
+        }
         #expect(server.client?.requestsUnderWay == 5)
         try server.pass(Milliseconds(10))
         #expect(server.peers.count == 2)
@@ -37,7 +39,7 @@ struct ClientTests {
             for peer in server.peers where server.outcomes.count < 5 {
                 let answered = server.outcomes.count
                 try peer.send(ok)
-                try server.turn { server.outcomes.count > answered }
+                try server.iterate { server.outcomes.count > answered }
             }
         }
         #expect(server.labels.allSatisfy { $0 == "200 ok" })
@@ -50,7 +52,7 @@ struct ClientTests {
         for number in 1...3 { try server.send(.get, "/\(number)") }
         // The completion is not called before `send` returns.
         #expect(server.outcomes.isEmpty)
-        try server.turn { server.outcomes.count == 1 }
+        try server.iterate { server.outcomes.count == 1 }
         #expect(server.labels == ["not sent"])
     }
 
@@ -67,7 +69,7 @@ struct ClientTests {
                 if case .failure(.notSent(let reason)) = outcome { reasons.append(reason) }
             }
         }
-        while reasons.count < 3 { loop.turn(waitingAtMost: .seconds(10)) }
+        while reasons.count < 3 { loop.iterate(waitingAtMost: .seconds(10)) }
         #expect(reasons.allSatisfy { $0.contains("refused") })
         #expect(client.requestsUnderWay == 0)
     }
@@ -78,16 +80,18 @@ struct ClientTests {
         let server = try ScriptedServer(
             after: [closed, .ipv6(high: 0xFE80 << 48, low: 1, port: 1)], connectionsMax: 2)
         for number in 1...2 { try server.send(.get, "/\(number)") }
-        try server.turn { server.peers.count == 2 && server.peers.allSatisfy { !$0.text.isEmpty } }
+        try server.iterate {
+            server.peers.count == 2 && server.peers.allSatisfy { !$0.text.isEmpty }
+        }
         for peer in server.peers { try peer.send(ok) }
-        try server.turn { server.outcomes.count == 2 }
+        try server.iterate { server.outcomes.count == 2 }
         #expect(server.labels == ["200 ok", "200 ok"])
     }
 
     @Test func aRequestWithoutAnAnswerTimesOutAndItsConnectionIsNotUsedAgain() throws {
         let server = try ScriptedServer(connectionsMax: 1)
         try server.send(timeout: .seconds(5))
-        try server.turn { server.peers.first?.text.isEmpty == false }
+        try server.iterate { server.peers.first?.text.isEmpty == false }
         try server.pass(Milliseconds(4_999))
         #expect(server.outcomes.isEmpty)
         try server.pass(sweep)
@@ -95,9 +99,9 @@ struct ClientTests {
         // The late answer must not be taken for the next request's.
         try server.peers[0].send("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nlate")
         try server.send()
-        try server.turn { server.peers.count == 2 && !server.peers[1].text.isEmpty }
+        try server.iterate { server.peers.count == 2 && !server.peers[1].text.isEmpty }
         try server.peers[1].send(ok)
-        try server.turn { server.outcomes.count == 2 }
+        try server.iterate { server.outcomes.count == 2 }
         #expect(server.labels == ["timed out", "200 ok"])
     }
 
@@ -115,13 +119,13 @@ struct ClientTests {
     @Test func waitingForAConnectionDoesNotShortenTheResponseTimeout() throws {
         let server = try ScriptedServer(connectionsMax: 1)
         for _ in 1...2 { try server.send(timeout: .seconds(5)) }
-        try server.turn { server.peers.first?.text.isEmpty == false }
+        try server.iterate { server.peers.first?.text.isEmpty == false }
         try server.pass(Milliseconds(4_900))
         try server.peers[0].send(ok)
-        try server.turn { server.outcomes.count == 1 }
+        try server.iterate { server.outcomes.count == 1 }
         try server.pass(Milliseconds(4_900))
         try server.peers[0].send(ok)
-        try server.turn { server.outcomes.count == 2 }
+        try server.iterate { server.outcomes.count == 2 }
         #expect(server.labels == ["200 ok", "200 ok"])
     }
 
@@ -131,80 +135,80 @@ struct ClientTests {
     func aServerThatClosesEarlyLeavesARequestUnanswered(_ part: String) throws {
         let server = try ScriptedServer()
         try server.send()
-        try server.turn { server.peers.first?.text.isEmpty == false }
+        try server.iterate { server.peers.first?.text.isEmpty == false }
         try server.peers[0].send(part)
         server.drop(0)
-        try server.turn { server.outcomes.count == 1 }
+        try server.iterate { server.outcomes.count == 1 }
         #expect(server.labels == ["unanswered"])
     }
 
     @Test func aMalformedResponseLeavesARequestUnanswered() throws {
         let server = try ScriptedServer()
         try server.send()
-        try server.turn { server.peers.first?.text.isEmpty == false }
+        try server.iterate { server.peers.first?.text.isEmpty == false }
         try server.peers[0].send("SMTP ready\r\n")
-        try server.turn { server.outcomes.count == 1 }
+        try server.iterate { server.outcomes.count == 1 }
         #expect(server.labels == ["unanswered"])
     }
 
     @Test func aBodyBeyondTheLimitIsUnanswered() throws {
         let server = try ScriptedServer(limits: HTTPLimits(bodyBytesMax: 3))
         try server.send()
-        try server.turn { server.peers.first?.text.isEmpty == false }
+        try server.iterate { server.peers.first?.text.isEmpty == false }
         try server.peers[0].send("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nmuch")
-        try server.turn { server.outcomes.count == 1 }
+        try server.iterate { server.outcomes.count == 1 }
         #expect(server.labels == ["unanswered"])
     }
 
     @Test func aBodyThatEndsWithTheConnectionIsWhole() throws {
         let server = try ScriptedServer()
         try server.send()
-        try server.turn { server.peers.first?.text.isEmpty == false }
+        try server.iterate { server.peers.first?.text.isEmpty == false }
         try server.peers[0].send("HTTP/1.1 200 OK\r\n\r\nwhole")
         try server.pass(Milliseconds(5))
         #expect(server.outcomes.isEmpty)
         server.drop(0)
-        try server.turn { server.outcomes.count == 1 }
+        try server.iterate { server.outcomes.count == 1 }
         #expect(server.labels == ["200 whole"])
     }
 
     @Test func interimResponsesAreSkippedAndHeadHasNoBody() throws {
         let server = try ScriptedServer()
         try server.send(.head)
-        try server.turn { server.peers.first?.text.isEmpty == false }
+        try server.iterate { server.peers.first?.text.isEmpty == false }
         try server.peers[0].send(
             "HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n")
-        try server.turn { server.outcomes.count == 1 }
+        try server.iterate { server.outcomes.count == 1 }
         try server.send()
-        try server.turn { server.peers[0].text.contains("GET") }
+        try server.iterate { server.peers[0].text.contains("GET") }
         try server.peers[0].send(ok)
-        try server.turn { server.outcomes.count == 2 }
+        try server.iterate { server.outcomes.count == 2 }
         #expect(server.labels == ["200 ", "200 ok"])
     }
 
     @Test func aConnectionThatTheServerWantsClosedIsNotReused() throws {
         let server = try ScriptedServer()
         try server.send()
-        try server.turn { server.peers.first?.text.isEmpty == false }
+        try server.iterate { server.peers.first?.text.isEmpty == false }
         try server.peers[0].send(
             "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n")
-        try server.turn { server.outcomes.count == 1 }
+        try server.iterate { server.outcomes.count == 1 }
         try server.send()
-        try server.turn { server.peers.count == 2 }
+        try server.iterate { server.peers.count == 2 }
     }
 
     /// The server closed the kept-alive connection, and the loop has not turned since.
     @Test func aStaleConnectionIsNotUsed() throws {
         let server = try ScriptedServer()
         try server.send()
-        try server.turn { server.peers.first?.text.isEmpty == false }
+        try server.iterate { server.peers.first?.text.isEmpty == false }
         try server.peers[0].send(ok)
-        try server.turn { server.outcomes.count == 1 }
+        try server.iterate { server.outcomes.count == 1 }
         server.drop(0)
         try server.send()
-        try server.turn { server.peers.first?.text.isEmpty == false }
+        try server.iterate { server.peers.first?.text.isEmpty == false }
         try server.peers[0].send(ok)
-        try server.turn { server.outcomes.count == 2 }
+        try server.iterate { server.outcomes.count == 2 }
         #expect(server.labels == ["200 ok", "200 ok"])
     }
 
@@ -213,17 +217,17 @@ struct ClientTests {
     func unsolicitedBytesEndTheConnection(_ unasked: String) throws {
         let server = try ScriptedServer(connectionsMax: 1)
         try server.send()
-        try server.turn { server.peers.first?.text.isEmpty == false }
+        try server.iterate { server.peers.first?.text.isEmpty == false }
         try server.peers[0].send(ok + unasked)
         // The next request is already waiting for the first to finish.
         try server.send()
         let answering = unasked.isEmpty ? 0 : 1
-        try server.turn {
+        try server.iterate {
             server.peers.count == answering + 1
                 && server.peers[answering].text.ranges(of: "GET").count == 2 - answering
         }
         try server.peers[answering].send(ok)
-        try server.turn { server.outcomes.count == 2 }
+        try server.iterate { server.outcomes.count == 2 }
         #expect(server.labels == ["200 ok", "200 ok"])
     }
 
@@ -231,14 +235,14 @@ struct ClientTests {
     @Test func aResponseBeforeTheRequestIsFullySentCounts() throws {
         let server = try ScriptedServer(connectionsMax: 1)
         try server.send(.post, "/", body: String(repeating: "b", count: 32 << 20))
-        try server.turn { server.peers.count == 1 }
+        try server.iterate { server.peers.count == 1 }
         let refusal = "HTTP/1.1 413 Content Too Large\r\nContent-Length: 0\r\n\r\n"
         try server.peers[0].send(refusal)
-        try server.turn { server.outcomes.count == 1 }
+        try server.iterate { server.outcomes.count == 1 }
         #expect(server.labels == ["413 "])
         // The rest of the body is not sent, so nothing may follow on this connection.
         try server.send()
-        try server.turn { server.peers.count == 2 && !server.peers[1].text.isEmpty }
+        try server.iterate { server.peers.count == 2 && !server.peers[1].text.isEmpty }
         #expect(server.peers[1].text.hasPrefix("GET / "))
     }
 
@@ -256,14 +260,14 @@ struct ClientTests {
             }
         }
         again()
-        while failures < 2_000 { loop.turn(waitingAtMost: .seconds(10)) }
+        while failures < 2_000 { loop.iterate(waitingAtMost: .seconds(10)) }
         #expect(client.requestsUnderWay == 0)
     }
 
     @Test func aReleasedClientLeavesNothingOnTheLoop() throws {
         let server = try ScriptedServer()
         try server.send()
-        try server.turn { server.peers.first?.text.isEmpty == false }
+        try server.iterate { server.peers.first?.text.isEmpty == false }
         server.stop()
         #expect(server.loop.registrationCount == 0)
         try server.pass(Milliseconds(60))
@@ -284,12 +288,12 @@ struct ClientTests {
             .get, try #require(RequestTarget("/")), host: try #require(HTTPHost("a")))
         var outcome: ScriptedServer.Outcome?
         client.send(request, timeout: .seconds(60)) { outcome = $0 }
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         clock.advance(by: Milliseconds(999))
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(outcome == nil)
         clock.advance(by: sweep)
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         guard case .failure(.notSent)? = outcome else {
             Issue.record("\(String(describing: outcome))")
             return

@@ -12,9 +12,9 @@ struct ClientToleranceTests {
 
     private func exchange(on peer: Int, _ response: String = "HTTP/1.1 204 \r\n\r\n") throws {
         let count = server.outcomes.count
-        try server.turn { server.peers.count > peer && !server.peers[peer].text.isEmpty }
+        try server.iterate { server.peers.count > peer && !server.peers[peer].text.isEmpty }
         try server.peers[peer].send(response)
-        try server.turn { server.outcomes.count > count }
+        try server.iterate { server.outcomes.count > count }
     }
 
     @Test(arguments: [
@@ -41,11 +41,11 @@ struct ClientToleranceTests {
         try exchange(on: 0)
         try server.send(.post, "/second")
         for _ in 1...2 {
-            try server.turn { server.peers.first?.text.contains("/second") == true }
+            try server.iterate { server.peers.first?.text.contains("/second") == true }
             #expect(server.labels == ["204 "])
             server.drop(0)
         }
-        try server.turn { server.outcomes.count == 2 }
+        try server.iterate { server.outcomes.count == 2 }
         #expect(server.labels == ["204 ", "unanswered"])
     }
 

@@ -14,19 +14,19 @@ struct ConnectionTests {
         var clients = try (0..<4).map { _ in try RawClient(server) }
         // Each begins another request, so that none is idle.
         for (number, client) in clients.enumerated() { try client.send(get("/\(number)") + "G") }
-        server.turn { server.requests.count == 2 }
+        server.iterate { server.requests.count == 2 }
         server.pass(Milliseconds(20))
         #expect(server.connectionCount == 2)
         #expect(server.requests.count == 2)
         for number in 3...4 {
             clients.removeFirst()
-            // This happens within a few turns, not at the next sweep.
-            var turns = 0
-            server.turn {
-                turns += 1
+            // This happens within a few iterations, not at the next sweep.
+            var iterations = 0
+            server.iterate {
+                iterations += 1
                 return server.requests.count == number
             }
-            #expect(turns < 20)
+            #expect(iterations < 20)
             #expect(server.connectionCount == 2)
         }
         #expect(clients.flatMap { $0.responses(1) }.map(\.body) == ["/2", "/3"])
@@ -39,15 +39,15 @@ struct ConnectionTests {
         let server = try TestServer(.whenTold, limits: limits)
         let busy = try RawClient(server)
         try busy.send(get("/busy"))
-        server.turn { server.requests.count == 1 }
+        server.iterate { server.requests.count == 1 }
         let idle = try (1..<40).map { _ in
             server.pass(Milliseconds(1))
             return try RawClient(server)
         }
-        server.turn { server.connectionCount == 40 }
+        server.iterate { server.connectionCount == 40 }
         let new = try RawClient(server)
         try new.send(get("/new"))
-        server.turn { server.requests.count == 2 }
+        server.iterate { server.requests.count == 2 }
         for number in 0...1 { server.answer(number) }
         #expect(busy.responses(1).map(\.body) == ["/busy"])
         #expect(new.responses(1).map(\.body) == ["/new"])
@@ -63,36 +63,36 @@ struct ConnectionTests {
         let server = try TestServer(limits: limits)
         let slow = try (0..<2).map { _ in try RawClient(server) }
         for client in slow { try client.send("G") }
-        server.turn { server.connectionCount == 2 }
+        server.iterate { server.connectionCount == 2 }
         let new = try RawClient(server)
         try new.send(get("/new"))
         server.pass(Milliseconds(900))
         #expect(server.requests.isEmpty)
         server.pass(Milliseconds(600))
-        server.turn { server.requests.count == 1 }
+        server.iterate { server.requests.count == 1 }
         #expect(new.responses(1).map(\.body) == ["/new"])
         for client in slow { client.awaitEnd() }
     }
 
-    /// Closing a connection on one server makes room on the other.
+    /// Closing a connection on one server makes space on the other.
     @Test func serversWithOneAllowanceShareTheLimit() throws {
         let allowance = ConnectionAllowance(connectionsMax: 3)
         let servers = try (0..<2).map { _ in try TestServer(.atOnce, allowance) }
-        func turn(until isDone: () -> Bool) {
-            servers[0].turn {
-                servers[1].turn()
+        func iterate(until isDone: () -> Bool) {
+            servers[0].iterate {
+                servers[1].iterate()
                 return isDone()
             }
         }
         var clients = try [0, 1, 0, 1].map { try RawClient(servers[$0]) }
         for client in clients { try client.send(get("/") + "G") }
-        turn { servers.map(\.requests.count).reduce(0, +) == 3 }
-        for _ in 0..<20 { turn { true } }
+        iterate { servers.map(\.requests.count).reduce(0, +) == 3 }
+        for _ in 0..<20 { iterate { true } }
         #expect(servers.map(\.connectionCount).reduce(0, +) == 3)
         let full = servers.firstIndex { $0.requests.count == 2 }
         #expect(full != nil)
         clients.removeAll { $0.server === servers[full ?? 0] }
-        turn {
+        iterate {
             for server in servers { server.pass(Milliseconds(1)) }
             return servers.map(\.requests.count) == [2, 2]
         }
@@ -104,24 +104,24 @@ struct ConnectionTests {
         var client: RawClient? = try RawClient(server)
         try client?.send(get("/", "Connection: close"))
         client = nil
-        server.turn { server.requests.count == 1 && server.connectionCount == 0 }
+        server.iterate { server.requests.count == 1 && server.connectionCount == 0 }
     }
 
     @Test func aResponseToAClientThatIsGoneIsDropped() throws {
         let server = try TestServer(.whenTold)
         var client: RawClient? = try RawClient(server)
         try client?.send(get("/a") + get("/b"))
-        server.turn { server.requests.count == 2 }
+        server.iterate { server.requests.count == 2 }
         client?.resetAtEnd()
         client = nil
-        server.turn { server.connectionCount == 0 }
+        server.iterate { server.connectionCount == 0 }
         server.answer(1)
         server.answer(0)
-        server.turn()
+        server.iterate()
         // The next connection reuses the slot, and must not get a late response.
         let next = try RawClient(server)
         try next.send(get("/c"))
-        server.turn { server.requests.count == 3 }
+        server.iterate { server.requests.count == 3 }
         server.answer(0)
         server.pass(Milliseconds(5))
         next.receive()
@@ -135,11 +135,11 @@ struct ConnectionTests {
         server.answerBody = [UInt8](repeating: 0x78, count: 32 << 20)
         var client: RawClient? = try RawClient(server)
         try client?.send(get("/"))
-        server.turn { server.requests.count == 1 }
+        server.iterate { server.requests.count == 1 }
         server.pass(Milliseconds(5))
         client?.resetAtEnd()
         client = nil
-        server.turn { server.connectionCount == 0 }
+        server.iterate { server.connectionCount == 0 }
     }
 
     @Test func aSlowReadersFurtherRequestsAreNotRead() throws {
@@ -151,7 +151,7 @@ struct ConnectionTests {
         server.pass(Milliseconds(50))
         let asked = server.requests.count
         #expect((1..<60).contains(asked))
-        server.turn {
+        server.iterate {
             client.receive()
             return client.received.count > 60 * 500_000
         }
@@ -162,13 +162,13 @@ struct ConnectionTests {
         let server = try TestServer(.whenTold)
         let client = try RawClient(server)
         try client.send(get("/a") + get("/b"))
-        server.turn { server.requests.count == 2 }
+        server.iterate { server.requests.count == 2 }
         server.server?.abandon(server.requests[0].place)
         client.awaitEnd()
         #expect(client.received.isEmpty)
         #expect(server.connectionCount == 0)
         server.answer(1)
-        server.turn()
+        server.iterate()
     }
 
     /// The service may abandon a request from within `respond`. Later requests on that connection
@@ -186,10 +186,10 @@ struct ConnectionTests {
         output.append(Array((get("/a") + get("/b")).utf8))
         #expect(try output.flush(to: socket) == .everything)
         while service.count == 0 {
-            loop.turn(waitingAtMost: .seconds(1))
+            loop.iterate(waitingAtMost: .seconds(1))
             server.flush()
         }
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(service.count == 1)
         #expect(server.connectionCount == 0)
         service.server = nil
@@ -214,7 +214,7 @@ struct ConnectionTests {
         let server = try TestServer(.whenTold)
         let client = try RawClient(server)
         try client.send(get("/"))
-        server.turn { server.requests.count == 1 }
+        server.iterate { server.requests.count == 1 }
         server.stop()
         #expect(server.loop.registrationCount == 0)
         client.awaitEnd()

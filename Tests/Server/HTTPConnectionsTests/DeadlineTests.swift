@@ -71,7 +71,7 @@ struct DeadlineTests {
 
     @Test func aConnectionWithoutARequestEndsSilently() throws {
         let client = try RawClient(TestServer(limits: .with(\.idleTimeout, .seconds(1))))
-        client.server.turn { client.server.connectionCount == 1 }
+        client.server.iterate { client.server.connectionCount == 1 }
         client.server.pass(Milliseconds(999))
         #expect(client.server.connectionCount == 1)
         client.server.pass(sweep)
@@ -82,7 +82,7 @@ struct DeadlineTests {
 
     @Test func aKeptAliveConnectionEndsWhenItStaysIdle() throws {
         let client = try RawClient(TestServer(limits: .with(\.idleTimeout, .seconds(1))))
-        client.server.turn { client.server.connectionCount == 1 }
+        client.server.iterate { client.server.connectionCount == 1 }
         client.server.pass(Milliseconds(900))
         try client.send(get("/"))
         #expect(client.responses(1).map(\.closes) == [false])
@@ -101,10 +101,10 @@ struct DeadlineTests {
         limits.idleTimeout = .seconds(1)
         limits.requestTimeout = .seconds(1)
         let client = try RawClient(TestServer(.whenTold, limits: limits))
-        client.server.turn { client.server.connectionCount == 1 }
+        client.server.iterate { client.server.connectionCount == 1 }
         client.server.pass(Milliseconds(900))
         try client.send(request)
-        client.server.turn { client.server.requests.count == 1 }
+        client.server.iterate { client.server.requests.count == 1 }
         client.server.pass(.seconds(60))
         client.receive()
         #expect(client.end == .open)
@@ -130,16 +130,16 @@ struct DeadlineTests {
         let slow = try RawClient(server)
         try stopped.send(get("/"))
         try slow.send(get("/"))
-        server.turn { server.requests.count == 2 }
+        server.iterate { server.requests.count == 2 }
         for round in 1...13 where server.connectionCount == 2 {
             server.pass(Milliseconds(100))
-            server.turn {
+            server.iterate {
                 slow.receive(atMost: 250_000)
                 return slow.received.count >= round * 1_000_000
             }
         }
         #expect(server.connectionCount == 1)
-        server.turn {
+        server.iterate {
             slow.receive()
             return slow.received.count > 32 << 20 || slow.end != .open
         }

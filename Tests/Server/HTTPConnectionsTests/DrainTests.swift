@@ -13,7 +13,7 @@ struct DrainTests {
         let used = try RawClient(server)
         try used.send(get("/"))
         #expect(used.responses(1).count == 1)
-        server.turn { server.connectionCount == 2 }
+        server.iterate { server.connectionCount == 2 }
         server.server?.drain()
         #expect(server.connectionCount == 0)
         fresh.awaitEnd()
@@ -40,7 +40,7 @@ struct DrainTests {
         let server = try TestServer(.whenTold)
         let client = try RawClient(server)
         try client.send(get("/a") + get("/b"))
-        server.turn { server.requests.count == 2 }
+        server.iterate { server.requests.count == 2 }
         server.server?.drain()
         server.pass(Milliseconds(10))
         server.answer(0)
@@ -60,10 +60,10 @@ struct DrainTests {
         let client = try RawClient(server)
         try client.send(post("/a", "x") + post("/b", "x") + get("/c") + post("/d", "x"))
         try client.socket.shutdownSending()
-        server.turn { server.requests.count == 1 }
+        server.iterate { server.requests.count == 1 }
         server.server?.drain()
         for number in 0..<4 {
-            server.turn { server.requests.count == number + 1 }
+            server.iterate { server.requests.count == number + 1 }
             server.answer(number)
         }
         client.awaitEnd()
@@ -75,7 +75,7 @@ struct DrainTests {
         let server = try TestServer()
         let client = try RawClient(server)
         try client.send("GET /a HTT")
-        server.turn { server.connectionCount == 1 }
+        server.iterate { server.connectionCount == 1 }
         server.server?.drain()
         server.pass(Milliseconds(10))
         try client.send("P/1.1\r\nHost: a\r\n\r\n" + get("/b"))
@@ -87,7 +87,7 @@ struct DrainTests {
     @Test func aRequestThatArrivedBeforeTheDrainIsAnswered() throws {
         let server = try TestServer()
         let client = try RawClient(server)
-        server.turn { server.connectionCount == 1 }
+        server.iterate { server.connectionCount == 1 }
         try client.send(get("/a"))
         // The loop has not turned since.
         server.server?.drain()
@@ -98,7 +98,7 @@ struct DrainTests {
     @Test func allRequestsThatArrivedBeforeTheDrainAreAnswered() throws {
         let server = try TestServer()
         let client = try RawClient(server)
-        server.turn { server.connectionCount == 1 }
+        server.iterate { server.connectionCount == 1 }
         try client.send(get("/a") + post("/b", "x") + get("/c"))
         server.server?.drain()
         client.awaitEnd()

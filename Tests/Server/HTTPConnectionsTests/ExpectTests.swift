@@ -13,7 +13,7 @@ struct ExpectTests {
     @Test func anAcceptableBodyGets100Continue() throws {
         let client = try RawClient(TestServer())
         try client.send(expecting)
-        client.server.turn {
+        client.server.iterate {
             client.receive()
             return client.text == interim
         }
@@ -44,18 +44,18 @@ struct ExpectTests {
     @Test func continueIsSentAfterEarlierAnswers() throws {
         let client = try RawClient(TestServer(.whenTold))
         try client.send(get("/first") + expecting)
-        client.server.turn { client.server.requests.count == 1 }
+        client.server.iterate { client.server.requests.count == 1 }
         client.server.pass(Milliseconds(10))
         client.receive()
         #expect(client.received.isEmpty)
         client.server.answer(0)
-        client.server.turn {
+        client.server.iterate {
             client.receive()
             return client.text.hasSuffix(interim)
         }
         #expect(client.parsed().map(\.body) == ["/first"])
         try client.send("body")
-        client.server.turn { client.server.requests.count == 2 }
+        client.server.iterate { client.server.requests.count == 2 }
         client.server.answer(1)
         #expect(client.responses(2).map(\.body) == ["/first", "/a"])
     }

@@ -32,7 +32,7 @@ extension TestServer {
     private func client(_ requests: [String]) throws -> RawClient {
         let client = try RawClient(TestServer(.whenTold))
         try client.send(requests.joined())
-        client.server.turn { client.server.requests.count == requests.count }
+        client.server.iterate { client.server.requests.count == requests.count }
         return client
     }
 
@@ -43,7 +43,7 @@ extension TestServer {
     }
 
     private func receive(_ client: RawClient, until isThere: (String) -> Bool) {
-        client.server.turn {
+        client.server.iterate {
             client.receive()
             return isThere(client.text)
         }
@@ -55,7 +55,7 @@ extension TestServer {
         let place = server.requests[1].place
         #expect(server.beginLive(at: place) == true)
         #expect(write("one", to: 1, server))
-        server.turn()
+        server.iterate()
         client.receive()
         #expect(client.received.isEmpty)
         // The live answer begins once the request before it is answered.
@@ -81,7 +81,7 @@ extension TestServer {
         var pieces = 0
         while write(piece, to: 0, server), pieces < 1_000 {
             pieces += 1
-            server.turn()
+            server.iterate()
         }
         #expect(pieces < 1_000)
         #expect(server.server?.connectionCount == 0)
@@ -94,7 +94,7 @@ extension TestServer {
         let server = try TestServer(.whenTold, limits: limits)
         let clients = try (0..<4).map { _ in try RawClient(server) }
         for client in clients { try client.send(get("/")) }
-        server.turn { server.requests.count == 4 }
+        server.iterate { server.requests.count == 4 }
         for request in server.requests {
             #expect(server.beginLive(at: request.place) == true)
         }
@@ -114,10 +114,10 @@ extension TestServer {
         var client: RawClient? = try client([get("/0")])
         let server = try #require(client?.server)
         #expect(server.beginLive(at: server.requests[0].place) == true)
-        server.turn()
+        server.iterate()
         #expect(server.server?.connectionCount == 1)
         client = nil
-        server.turn { server.server?.connectionCount == 0 }
+        server.iterate { server.server?.connectionCount == 0 }
     }
 
     @Test func aLiveAnswerToHEADHasNoBody() throws {

@@ -11,10 +11,10 @@ struct PipelineTests {
         let client = try RawClient(TestServer(.whenTold))
         let paths = (0..<8).map { "/\($0)" }
         try client.send(paths.map { get($0) }.joined())
-        client.server.turn { client.server.requests.count == 8 }
+        client.server.iterate { client.server.requests.count == 8 }
         for number in [3, 7, 1, 2, 5] {
             client.server.answer(number)
-            client.server.turn()
+            client.server.iterate()
             client.receive()
             #expect(client.received.isEmpty)
         }
@@ -31,7 +31,7 @@ struct PipelineTests {
         var unsent = Array(paths.map { get($0) }.joined().utf8)[...]
         var known = 0
         var unanswered: [Int] = []
-        client.server.turn {
+        client.server.iterate {
             let part = unsent.prefix(random.next(in: 1...90))
             unsent = unsent.dropFirst(part.count)
             do { try client.send(Array(part)) } catch { Issue.record(error) }
@@ -54,7 +54,7 @@ struct PipelineTests {
             get("/0") + get("/1") + post("/2", "x") + post("/3", "y") + get("/4") + get("/5"))
         var answered = 0
         for known in [2, 3, 4, 6] {
-            client.server.turn { client.server.requests.count == known }
+            client.server.iterate { client.server.requests.count == known }
             client.server.pass(Milliseconds(10))
             #expect(client.server.requests.count == known)
             for number in (answered..<known).reversed() { client.server.answer(number) }
@@ -96,18 +96,18 @@ struct PipelineTests {
         let client = try RawClient(TestServer(.whenTold, limits: limits))
         let paths = (0..<10).map { "/\($0)" }
         try client.send(paths.map { get($0) }.joined())
-        client.server.turn { client.server.requests.count == 4 }
+        client.server.iterate { client.server.requests.count == 4 }
         client.server.pass(Milliseconds(10))
         #expect(client.server.requests.count == 4)
         client.server.answer(2)
         client.server.pass(Milliseconds(10))
         #expect(client.server.requests.count == 4)
         client.server.answer(0)
-        client.server.turn { client.server.requests.count == 5 }
+        client.server.iterate { client.server.requests.count == 5 }
         for number in [1, 3, 4] { client.server.answer(number) }
-        client.server.turn { client.server.requests.count == 9 }
+        client.server.iterate { client.server.requests.count == 9 }
         for number in 5..<9 { client.server.answer(number) }
-        client.server.turn { client.server.requests.count == 10 }
+        client.server.iterate { client.server.requests.count == 10 }
         client.server.answer(9)
         #expect(client.responses(10).map(\.body) == paths)
     }
@@ -116,7 +116,7 @@ struct PipelineTests {
         let client = try RawClient(TestServer())
         for byte in Array((post("/a", "xyz") + get("/b")).utf8) {
             try client.send([byte])
-            client.server.turn()
+            client.server.iterate()
         }
         #expect(client.responses(2).map(\.body) == ["/axyz", "/b"])
         #expect(client.server.connectionCount == 1)
@@ -125,7 +125,7 @@ struct PipelineTests {
     @Test func connectionCloseEndsTheConnectionAfterTheResponse() throws {
         let client = try RawClient(TestServer(.whenTold))
         try client.send(get("/a") + get("/b", "Connection: close") + get("/c"))
-        client.server.turn { client.server.requests.count == 2 }
+        client.server.iterate { client.server.requests.count == 2 }
         client.server.answer(1)
         client.server.answer(0)
         client.awaitEnd()
@@ -149,19 +149,19 @@ struct PipelineTests {
         let client = try RawClient(TestServer(.whenTold))
         try client.send(get("/a") + get("/b"))
         try client.socket.shutdownSending()
-        client.server.turn { client.server.requests.count == 2 }
+        client.server.iterate { client.server.requests.count == 2 }
         client.server.pass(Milliseconds(10))
         client.server.answer(1)
         client.server.answer(0)
         client.awaitEnd()
         #expect(client.parsed().map(\.body) == ["/a", "/b"])
-        client.server.turn { client.server.connectionCount == 0 }
+        client.server.iterate { client.server.connectionCount == 0 }
     }
 
     @Test func aLargeResponseThatIsReadyEarlyArrivesWhole() throws {
         let client = try RawClient(TestServer(.whenTold))
         try client.send(get("/a") + get("/b") + get("/c"))
-        client.server.turn { client.server.requests.count == 3 }
+        client.server.iterate { client.server.requests.count == 3 }
         let large = String(repeating: "0123456789", count: 300_000)
         client.server.answer(1, large)
         client.server.answer(2)

@@ -32,14 +32,14 @@ final class RawClient {
     func send(_ text: String) throws { try send(Array(text.utf8)) }
 
     /// Sends all the bytes, turning the server when the socket is full.
-    func send(_ bytes: [UInt8]) throws { try socket.sendAll(bytes) { server.turn() } }
+    func send(_ bytes: [UInt8]) throws { try socket.sendAll(bytes) { server.iterate() } }
 
     /// Sends the beginning of a request, and waits until the server has it. The request's deadline
     /// starts then.
     func begin(_ text: String) throws {
         let before = server.requestsBegun
         try send(text)
-        server.turn { server.requestsBegun > before }
+        server.iterate { server.requestsBegun > before }
     }
 
     /// Reads what has arrived, up to `most` bytes.
@@ -57,21 +57,21 @@ final class RawClient {
         }
     }
 
-    /// Turns the server until it has ended the connection.
+    /// Runs the server until it has ended the connection.
     func awaitEnd(sourceLocation: SourceLocation = #_sourceLocation) {
-        server.turn(sourceLocation: sourceLocation) {
+        server.iterate(sourceLocation: sourceLocation) {
             receive()
             return end != .open
         }
     }
 
-    /// Turns the server until the given number of complete responses has arrived, and returns them.
+    /// Runs the server until the given number of complete responses has arrived, and returns them.
     func responses(
         _ count: Int, answering method: HTTPMethod = .get,
         sourceLocation: SourceLocation = #_sourceLocation
     ) -> [Response] {
         var responses: [Response] = []
-        server.turn(sourceLocation: sourceLocation) {
+        server.iterate(sourceLocation: sourceLocation) {
             receive()
             responses = parsed(answering: method)
             return responses.count >= count || end != .open

@@ -80,7 +80,7 @@ struct RefusalTests {
         let client = try RawClient(TestServer())
         for byte in Array(refused.request.utf8) where client.end == .open {
             try client.send([byte])
-            client.server.turn()
+            client.server.iterate()
             client.receive()
         }
         client.awaitEnd()
@@ -91,9 +91,9 @@ struct RefusalTests {
     @Test func requestsBeforeABadRequestAreAnsweredFirst() throws {
         let client = try RawClient(TestServer(.whenTold))
         try client.send(get("/a") + get("/b") + "BAD\r\n\r\n" + get("/c"))
-        client.server.turn { client.server.requests.count == 2 }
+        client.server.iterate { client.server.requests.count == 2 }
         client.server.answer(1)
-        client.server.turn()
+        client.server.iterate()
         client.server.answer(0)
         client.awaitEnd()
         #expect(client.parsed().map(\.body) == ["/a", "/b", "invalidMethod"])

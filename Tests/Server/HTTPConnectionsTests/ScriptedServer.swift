@@ -49,28 +49,28 @@ final class ScriptedServer {
             waitingMax: waitingMax, limits: limits)
     }
 
-    func turn() throws {
-        loop.turn(waitingAtMost: .zero)
+    func iterate() throws {
+        loop.iterate(waitingAtMost: .zero)
         while let socket = try listener.accept() { peers.append(Peer(socket)) }
         for peer in peers { peer.receive() }
     }
 
-    /// Turns until the condition holds. Records an issue if that takes more than a minute.
-    func turn(
+    /// Iterates until the condition holds. Records an issue if that takes more than a minute.
+    func iterate(
         sourceLocation: SourceLocation = #_sourceLocation, until isDone: () -> Bool
     ) throws {
         #expect(throws: Never.self, "\(labels)", sourceLocation: sourceLocation) {
-            try TestSupport.turn(turn, until: isDone)
+            try TestSupport.iterate(iterate, until: isDone)
         }
     }
 
-    /// Lets time pass, with a turn at each millisecond and at the end.
+    /// Lets time pass, with an iteration at each millisecond and at the end.
     func pass(_ span: Milliseconds) throws {
         for _ in 0..<span.rawValue {
-            try turn()
+            try iterate()
             clock.advance(by: Milliseconds(1))
         }
-        try turn()
+        try iterate()
     }
 
     func drop(_ peer: Int) { peers.remove(at: peer) }

@@ -12,11 +12,11 @@ struct SharingTests {
         server.workSpan = Milliseconds(10)
         let greedy = try RawClient(server)
         let modest = try RawClient(server)
-        server.turn { server.connectionCount == 2 }
+        server.iterate { server.connectionCount == 2 }
         let paths = (0..<40).map { "/\($0)" }
         try greedy.send(paths.map { get($0) }.joined())
         try modest.send(get("/modest"))
-        server.turn { server.paths.contains("/modest") }
+        server.iterate { server.paths.contains("/modest") }
         #expect(server.requests.count < 12, "\(server.paths)")
         #expect(greedy.responses(40).map(\.body) == paths)
         #expect(modest.responses(1).map(\.body) == ["/modest"])
@@ -27,11 +27,11 @@ struct SharingTests {
         let server = try TestServer()
         server.workSpan = Milliseconds(30)
         let clients = try (0..<3).map { _ in try RawClient(server) }
-        server.turn { server.connectionCount == 3 }
+        server.iterate { server.connectionCount == 3 }
         for (number, client) in clients.enumerated() {
             try client.send((0..<20).map { get("/\(number)/\($0)") }.joined())
         }
-        server.turn { server.requests.count >= 12 }
+        server.iterate { server.requests.count >= 12 }
         for number in 0..<3 {
             let count = server.paths.count { $0.hasPrefix("/\(number)/") }
             #expect(count >= 2, "\(server.paths)")
@@ -39,25 +39,25 @@ struct SharingTests {
         for client in clients { #expect(client.responses(20).count == 20) }
     }
 
-    /// Once its time slice is used up a turn reads no more requests.
-    @Test func aTurnEndsEvenIfMoreRequestsAreWaiting() throws {
+    /// Once its time slice is used up an iteration reads no more requests.
+    @Test func anIterationEndsEvenIfMoreRequestsAreWaiting() throws {
         let server = try TestServer()
         server.workSpan = Milliseconds(10)
         let clients = try (0..<30).map { _ in try RawClient(server) }
-        server.turn { server.connectionCount == 30 }
+        server.iterate { server.connectionCount == 30 }
         for client in clients { try client.send(get("/")) }
-        server.turn()
+        server.iterate()
         #expect(server.requests.count < 6)
-        server.turn { server.requests.count == 30 }
+        server.iterate { server.requests.count == 30 }
         for client in clients { #expect(client.responses(1).count == 1) }
     }
 
     /// Nobody reads, and the kernel buffers a few megabytes for each connection.
-    @Test func aTurnSendsNoMoreThanItsShare() throws {
+    @Test func anIterationSendsNoMoreThanItsShare() throws {
         let server = try TestServer(.whenTold)
         let clients = try (0..<40).map { _ in try RawClient(server) }
         for client in clients { try client.send(get("/")) }
-        server.turn { server.requests.count == 40 }
+        server.iterate { server.requests.count == 40 }
         let body = String(repeating: "x", count: 8 << 20)
         for number in 0..<40 { server.answer(number, body) }
         func waiting() -> Int {
@@ -66,14 +66,14 @@ struct SharingTests {
         var before = waiting()
         #expect(before > 40 << 23)
         for _ in 0..<5 {
-            server.turn()
+            server.iterate()
             let now = waiting()
             #expect(before - now <= 10 << 20)
             before = now
         }
         // Each client gets its whole response in the end.
         for client in clients {
-            server.turn {
+            server.iterate {
                 client.receive(atMost: 1 << 20)
                 return client.received.count > 8 << 20 || client.end != .open
             }

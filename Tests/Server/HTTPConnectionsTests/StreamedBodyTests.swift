@@ -15,7 +15,7 @@ import Testing
     ) throws -> RawClient {
         let client = try RawClient(TestServer(.whenTold, limits: limits))
         try client.send((0..<count).map { get("/\($0)") }.joined())
-        client.server.turn { client.server.requests.count == count }
+        client.server.iterate { client.server.requests.count == count }
         return client
     }
 
@@ -55,7 +55,7 @@ import Testing
         client.server.answer(2)
         let pipe = try begin(1, client.server, bytes: bytes)
         let sender = try send(40, into: pipe)
-        client.server.turn()
+        client.server.iterate()
         client.receive()
         #expect(client.received.isEmpty)
         client.server.answer(0)
@@ -66,7 +66,7 @@ import Testing
         sender.join()
         // The connection stays open.
         try client.send(get("/3"))
-        client.server.turn { client.server.requests.count == 4 }
+        client.server.iterate { client.server.requests.count == 4 }
         client.server.answer(3)
         #expect(client.responses(4).last?.body == "/3")
     }
@@ -75,11 +75,11 @@ import Testing
         let client = try client()
         let pipe = try begin(0, client.server, bytes: 400 * Self.pieceBytes)
         let sender = try send(400, into: pipe)
-        client.server.turn {
+        client.server.iterate {
             client.server.server?.connections[0]?.pipeline.output.isEmpty == false
         }
         for _ in 0..<200 {
-            client.server.turn()
+            client.server.iterate()
             #expect(client.server.server?.connections[0]?.pipeline.output.count ?? 0 < 700_000)
         }
         expect(client.responses(1)[0].body, 400)
@@ -92,7 +92,7 @@ import Testing
         let client = try client()
         let pipe = try begin(0, client.server, bytes: 1_000)
         #expect(pipe.send([UInt8](repeating: 0x61, count: 999)))
-        client.server.turn {
+        client.server.iterate {
             client.receive()
             return client.text.hasSuffix("aaa")
         }
@@ -110,11 +110,11 @@ import Testing
         let server = try TestServer(.whenTold)
         var client: RawClient? = try RawClient(server)
         try client?.send(get("/"))
-        server.turn { server.requests.count == 1 }
+        server.iterate { server.requests.count == 1 }
         let sender = try send(10_000, into: try begin(0, server, bytes: 10_000 * Self.pieceBytes))
-        server.turn { server.server?.connections[0]?.pipeline.output.isEmpty == false }
+        server.iterate { server.server?.connections[0]?.pipeline.output.isEmpty == false }
         client = nil
-        server.turn { server.connectionCount == 0 }
+        server.iterate { server.connectionCount == 0 }
         sender.join()
         // A body for a connection that is already closed is refused too.
         let late = try begin(0, server, bytes: nil)
@@ -129,7 +129,7 @@ import Testing
         #expect(client.server.connectionCount == 1)
         let sender = try send(10_000, into: pipe)
         // The sockets buffer a few megabytes before they are full.
-        client.server.turn {
+        client.server.iterate {
             client.server.pass(Milliseconds(1))
             return client.server.connectionCount == 0
         }
@@ -139,7 +139,7 @@ import Testing
     @Test func aStreamedAnswerToHEADHasNoBody() throws {
         let client = try RawClient(TestServer(.whenTold))
         try client.send("HEAD /0 HTTP/1.1\r\nHost: a\r\n\r\n")
-        client.server.turn { client.server.requests.count == 1 }
+        client.server.iterate { client.server.requests.count == 1 }
         let pipe = try begin(0, client.server, bytes: nil)
         #expect(!pipe.send([1]))
         #expect(client.responses(1, answering: .head).map(\.status) == [200])

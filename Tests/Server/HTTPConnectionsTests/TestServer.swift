@@ -6,7 +6,7 @@ import Testing
 
 @testable import HTTPConnections
 
-/// A server on its own loop, which the test turns. Its service records requests and answers at once
+/// A server on its own loop, which the test runs. Its service records requests and answers at once
 /// or when told to. Time advances only when the test moves it.
 final class TestServer: HTTPService {
     enum Answering {
@@ -47,25 +47,25 @@ final class TestServer: HTTPService {
             loop: loop, listener: listener, limits: limits, allowance: allowance, service: self)
     }
 
-    func turn() {
-        loop.turn(waitingAtMost: .zero)
+    func iterate() {
+        loop.iterate(waitingAtMost: .zero)
         server?.flush()
     }
 
-    /// Turns until the condition holds. Records an issue if that takes more than a minute.
-    func turn(sourceLocation: SourceLocation = #_sourceLocation, until isDone: () -> Bool) {
+    /// Iterates until the condition holds. Records an issue if that takes more than a minute.
+    func iterate(sourceLocation: SourceLocation = #_sourceLocation, until isDone: () -> Bool) {
         #expect(throws: Never.self, sourceLocation: sourceLocation) {
-            try TestSupport.turn(turn, until: isDone)
+            try TestSupport.iterate(iterate, until: isDone)
         }
     }
 
-    /// Lets time pass, with a turn at each millisecond and at the end.
+    /// Lets time pass, with an iteration at each millisecond and at the end.
     func pass(_ span: Milliseconds) {
         for _ in 0..<span.rawValue {
-            turn()
+            iterate()
             clock.advance(by: Milliseconds(1))
         }
-        turn()
+        iterate()
     }
 
     func stop() { server = nil }
@@ -115,7 +115,7 @@ final class TestServer: HTTPService {
         return switch error {
         case .malformed(let error):
             HTTPResponse(error.status, body: Array("\(error)".utf8))
-        case .noRoom: HTTPResponse(.serviceUnavailable)
+        case .noSpace: HTTPResponse(.serviceUnavailable)
         case .tooSlow:
             HTTPResponse(.requestTimeout, body: Array("too slow".utf8))
         }

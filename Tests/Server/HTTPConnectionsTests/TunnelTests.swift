@@ -22,7 +22,7 @@ struct TunnelTests {
             let request = HTTPRequest(.post, url.target, host: url.host, body: body)
             client.send(request, timeout: .seconds(3_600)) { results.append($0) }
         }
-        try loop.turn { results.count == bodies.count }
+        try loop.iterate { results.count == bodies.count }
         withExtendedLifetime(client) {}
         return results
     }
@@ -46,7 +46,7 @@ struct TunnelTests {
             }
         }
         #expect(client.connectingCount == 8)
-        try loop.turn { client.requestsUnderWay == 0 }
+        try loop.iterate { client.requestsUnderWay == 0 }
         #expect(answered == 40)
         #expect(server.requests.count == 40)
     }
@@ -60,7 +60,7 @@ struct TunnelTests {
         let request = HTTPRequest(.get, url.target, host: url.host)
         for _ in 0..<40 { client.send(request, timeout: .seconds(60)) { _ in } }
         clock.advance(by: .seconds(1))
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(client.connectingCount == 16)
         _ = consume silent
     }

@@ -51,7 +51,7 @@ final class Shell {
             let result = work()
             ending.result.withLock { $0 = result }
         }
-        try loop.turn { ending.result.withLock { $0 != nil } }
+        try loop.iterate { ending.result.withLock { $0 != nil } }
         thread.join()
         return try #require(ending.result.withLock { $0 })
     }

@@ -25,7 +25,7 @@ import Testing
         #expect(metrics.queueDepth[.logWriter].value == 0)
         // A single node's first write is its vote for itself, at the latest after an election
         // timeout; nothing else is written before that is durable.
-        for _ in 0..<500 where metrics.queueDepth[.logWriter].value == 0 { node.turn() }
+        for _ in 0..<500 where metrics.queueDepth[.logWriter].value == 0 { node.iterate() }
         #expect(metrics.queueDepth[.logWriter].value == 1)
         node.end(.stopped)
     }

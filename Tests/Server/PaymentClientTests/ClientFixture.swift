@@ -11,7 +11,7 @@ import TestSupport
 final class ClientFixture {
     let loop: EventLoop
     let client: PaymentClient
-    private let turn: () throws -> Void
+    private let iterate: () throws -> Void
     private var lastCall: UInt64 = 0
     /// In order of arrival.
     private(set) var results: [(call: ProviderCallID, result: ProviderResult)] = []
@@ -19,10 +19,10 @@ final class ClientFixture {
     init(
         loop: EventLoop, address: SocketAddress, connectionsMax: Int = 256,
         waitingMax: Int = 1_000, timeout: Milliseconds = waitLimit,
-        turn: @escaping () throws -> Void
+        iterate: @escaping () throws -> Void
     ) throws {
         self.loop = loop
-        self.turn = turn
+        self.iterate = iterate
         guard let host = HTTPHost("\(address)") else { throw NeverHappened() }
         client = PaymentClient(
             loop: loop, addresses: [address], host: host, connectionsMax: connectionsMax,
@@ -33,7 +33,7 @@ final class ClientFixture {
     convenience init(to stub: StubServer, loop: EventLoop, timeout: Milliseconds = waitLimit) throws
     {
         try self.init(loop: loop, address: stub.address, timeout: timeout) {
-            loop.turn(waitingAtMost: Milliseconds(50))
+            loop.iterate(waitingAtMost: Milliseconds(50))
         }
     }
 
@@ -48,14 +48,14 @@ final class ClientFixture {
     }
 
     func wait(forResults count: Int) throws {
-        try TestSupport.turn(turn) { results.count >= count }
+        try TestSupport.iterate(iterate) { results.count >= count }
     }
 
     func call(
         _ request: ProviderCall.Request, settled: [SettledRefund]? = nil
     ) throws -> ProviderResult {
         let id = start(request, settled: settled)
-        try TestSupport.turn(turn) { results.contains { $0.call == id } }
+        try TestSupport.iterate(iterate) { results.contains { $0.call == id } }
         guard let result = results.first(where: { $0.call == id })?.result else {
             throw NeverHappened()
         }

@@ -27,9 +27,9 @@ struct FailureTests {
         let stub = try StubServer(loop: loop) { _ in .silence }
         let client = try ClientFixture(to: stub, loop: loop, timeout: .seconds(5))
         for request in requests { client.start(request) }
-        try loop.turn { stub.requests.count == requests.count }
+        try loop.iterate { stub.requests.count == requests.count }
         clock.advance(by: Milliseconds(4_999))
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(client.results.isEmpty)
         clock.advance(by: Milliseconds(51))
         try client.wait(forResults: requests.count)
@@ -43,11 +43,11 @@ struct FailureTests {
         let stub = try StubServer(loop: loop) { _ in .silence }
         let client = try ClientFixture(to: stub, loop: loop, timeout: .seconds(3))
         for _ in 0..<5 { client.start(.fetch(.sample())) }
-        try loop.turn { stub.requests.count == 5 }
+        try loop.iterate { stub.requests.count == 5 }
         stub.release(.json(.ok, "{}"))
         try client.wait(forResults: 5)
         client.start(.fetch(.sample()))
-        try loop.turn { stub.requests.count == 6 }
+        try loop.iterate { stub.requests.count == 6 }
         clock.advance(by: Milliseconds(3_050))
         try client.wait(forResults: 6)
         stub.answer = { _ in .json(.ok, "{}") }
@@ -68,7 +68,7 @@ struct FailureTests {
         let address = try ListeningSocket(at: .ipv4(0x7F04_0001, port: 0)).address
         let loop = loop
         let client = try ClientFixture(loop: loop, address: address) {
-            loop.turn(waitingAtMost: Milliseconds(50))
+            loop.iterate(waitingAtMost: Milliseconds(50))
         }
         for request in requests {
             #expect(try client.call(request).unknownReason?.hasPrefix("not sent: ") == true)
@@ -213,7 +213,7 @@ struct FailureTests {
         let loop = loop
         let client = try ClientFixture(
             loop: loop, address: stub.address, connectionsMax: 2, waitingMax: 3
-        ) { loop.turn(waitingAtMost: Milliseconds(50)) }
+        ) { loop.iterate(waitingAtMost: Milliseconds(50)) }
         for number in 1...20 { client.start(.fetch(.sample(UInt128(number)))) }
         try client.wait(forResults: 17)
         #expect(client.results.count == 17)
@@ -228,12 +228,12 @@ struct FailureTests {
         }
         let loop = loop
         let client = try ClientFixture(loop: loop, address: stub.address, connectionsMax: 2) {
-            loop.turn(waitingAtMost: Milliseconds(50))
+            loop.iterate(waitingAtMost: Milliseconds(50))
         }
         for number in 1...3 {
             client.start(.refund(.sample(of: .sample(UInt128(number)), reference: "pi_1")))
         }
-        try loop.turn { stub.requests.count >= 2 }
+        try loop.iterate { stub.requests.count >= 2 }
         #expect(try client.call(.fetch(.sample())).isAbsent)
         #expect(client.results.count == 1)
     }
@@ -243,16 +243,16 @@ struct FailureTests {
         let listener = try ListeningSocket(at: .loopback)
         let loop = loop
         let client = try ClientFixture(loop: loop, address: listener.address) {
-            loop.turn(waitingAtMost: Milliseconds(20))
+            loop.iterate(waitingAtMost: Milliseconds(20))
         }
         let registrations = loop.registrationCount
         for number in 1...3 {
             let call = client.start(.fetch(.sample(UInt128(number))))
             // Returning closes the connection, although the answer promised to keep it alive.
             try answerOnce(on: listener)
-            try loop.turn { client.results.contains { $0.call == call } }
+            try loop.iterate { client.results.contains { $0.call == call } }
             #expect(client.results.last?.result.isAbsent == true)
-            try loop.turn { loop.registrationCount == registrations }
+            try loop.iterate { loop.registrationCount == registrations }
         }
     }
 
@@ -261,14 +261,14 @@ struct FailureTests {
         var accepted: StreamSocket?
         while accepted == nil {
             guard SystemClock.monotonicNow() < deadline else { throw NeverHappened() }
-            loop.turn(waitingAtMost: Milliseconds(5))
+            loop.iterate(waitingAtMost: Milliseconds(5))
             accepted = try listener.accept()
         }
         guard let socket = accepted.take() else { throw NeverHappened() }
         var buffer = [UInt8](repeating: 0, count: 4_096)
         while try socket.receiveBytes(into: &buffer) == .wouldBlock {
             guard SystemClock.monotonicNow() < deadline else { throw NeverHappened() }
-            loop.turn(waitingAtMost: Milliseconds(5))
+            loop.iterate(waitingAtMost: Milliseconds(5))
         }
         var output = OutputBuffer(byteLimit: 4_096)
         let head = "HTTP/1.1 404 Not Found\r\nContent-Length: 14\r\n\r\n"

@@ -21,7 +21,7 @@ struct FormTests {
         let client = try ClientFixture(to: stub, loop: loop, timeout: Milliseconds(200))
         var answers: [PaymentForm?] = []
         client.client.askForForm(of: "stripe") { form, _ in answers.append(form) }
-        try loop.turn { !answers.isEmpty }
+        try loop.iterate { !answers.isEmpty }
         #expect(answers.count == 1)
         #expect(stub.requests.first?.path == "/v1/form")
         return answers[0]

@@ -23,7 +23,7 @@ struct ProviderTests {
                 webhookSecret: SavedSecret(file: [1]), webhookURLs: []))
         self.provider = provider
         guard let address = provider.address else { throw NeverHappened() }
-        client = try ClientFixture(loop: loop, address: address) { try provider.turn() }
+        client = try ClientFixture(loop: loop, address: address) { try provider.iterate() }
     }
 
     private var charges: [ProviderPayment] { Array(provider.provider.book.charges) }

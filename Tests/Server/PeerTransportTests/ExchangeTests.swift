@@ -14,7 +14,7 @@ struct ExchangeTests {
             urgentFrames + [append(1, bytes: 100), request(1, bytes: 10), response(2, bytes: 3)]
         let before = SystemClock.wallNow()
         for frame in sent { #expect(nodes[0].send(frame, to: two) == .queued) }
-        turn(nodes) { nodes[1].received.count == sent.count }
+        iterate(nodes) { nodes[1].received.count == sent.count }
         let after = SystemClock.wallNow()
         #expect(nodes[1].frames == sent.map(\.label))
         #expect(nodes[1].received.allSatisfy { $0.peer == one })
@@ -29,7 +29,7 @@ struct ExchangeTests {
                 #expect(node.send(heartbeat(UInt64(place)), to: peer) == .queued)
             }
         }
-        turn(nodes) { nodes.allSatisfy { $0.received.count == 2 } }
+        iterate(nodes) { nodes.allSatisfy { $0.received.count == 2 } }
         for (place, node) in nodes.enumerated() {
             let expected = (0..<3).filter { $0 != place }.map { heartbeat(UInt64($0)).label }
             #expect(Set(node.frames) == Set(expected))
@@ -42,7 +42,7 @@ struct ExchangeTests {
         #expect(nodes[0].send(append(1, bytes: 9_000), to: two) == .queued)
         #expect(nodes[1].send(append(2, bytes: 9_000), to: one) == .queued)
         #expect(nodes[1].send(append(3, bytes: 9_000), to: three) == .queued)
-        turn(nodes) { nodes.allSatisfy { !$0.received.isEmpty } }
+        iterate(nodes) { nodes.allSatisfy { !$0.received.isEmpty } }
         let expected = [2, 1, 3].map { [append($0, bytes: 9_000).label] }
         #expect(nodes.map(\.frames) == expected)
     }
@@ -69,7 +69,7 @@ struct ExchangeTests {
     @Test func countersAgreeOnBothEnds() throws {
         let nodes = try connectedNodes(2)
         for number in 0..<50 { _ = nodes[0].send(heartbeat(UInt64(number)), to: two) }
-        turn(nodes) { nodes[1].received.count == 50 }
+        iterate(nodes) { nodes[1].received.count == 50 }
         #expect(nodes[0].counters.framesSent == 50)
         #expect(nodes[1].counters.framesReceived == 50)
         #expect(nodes[0].counters.bytesSent == nodes[1].counters.bytesReceived)
@@ -82,11 +82,11 @@ struct ExchangeTests {
         let nodes = try connectedNodes(2, clock)
         nodes[0].mesh?.setPeers([])
         #expect(nodes[1].send(heartbeat(1), to: one) == .queued)
-        turn(nodes) { nodes[0].frames == [heartbeat(1).label] }
+        iterate(nodes) { nodes[0].frames == [heartbeat(1).label] }
         #expect(nodes[0].send(heartbeat(2), to: two) == .queued)
-        turn(nodes) { nodes[1].frames == [heartbeat(2).label] }
+        iterate(nodes) { nodes[1].frames == [heartbeat(2).label] }
         nodes[1].stop()
-        turn(nodes) { nodes[0].events.contains(.lost(two, .receiving, .closedByPeer)) }
+        iterate(nodes) { nodes[0].events.contains(.lost(two, .receiving, .closedByPeer)) }
         let dials = nodes[0].counters.dialsFailed
         pass(Milliseconds(60), by: clock, nodes)
         #expect(nodes[0].counters.dialsFailed == dials)
@@ -109,12 +109,12 @@ struct ExchangeTests {
         let nodes = try nodesWithoutPeers()
         let address = try #require(nodes[0].mesh?.address)
         nodes[1].mesh?.setPeers([PeerEndpoint(node: one, addresses: [address])])
-        turn(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
+        iterate(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
         #expect(nodes[0].mesh?.instance(of: two) == NodeInstance(two, Incarnation(9)))
         #expect(nodes[0].send(heartbeat(1), to: two) == .queued)
         // Broadcasts reach the peer too, because it would consider a silent node dead.
         nodes[0].mesh?.sendToAll(heartbeat(2))
-        turn(nodes) { nodes[1].frames == [heartbeat(1), heartbeat(2)].map(\.label) }
+        iterate(nodes) { nodes[1].frames == [heartbeat(1), heartbeat(2)].map(\.label) }
     }
 
     /// The member moved while this node was down. The entry with its new address has yet to arrive.
@@ -122,20 +122,20 @@ struct ExchangeTests {
         let nodes = try nodesWithoutPeers()
         let left = try listener().address
         nodes[0].mesh?.setPeers([PeerEndpoint(node: two, addresses: [left])])
-        turn(nodes) { nodes[0].counters.dialsFailed > 0 }
+        iterate(nodes) { nodes[0].counters.dialsFailed > 0 }
         let address = try #require(nodes[0].mesh?.address)
         nodes[1].mesh?.setPeers([PeerEndpoint(node: one, addresses: [address])])
-        turn(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
+        iterate(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
         #expect(nodes[0].send(heartbeat(1), to: two) == .queued)
         nodes[0].mesh?.sendToAll(heartbeat(2))
-        turn(nodes) { nodes[1].frames == [heartbeat(1), heartbeat(2)].map(\.label) }
+        iterate(nodes) { nodes[1].frames == [heartbeat(1), heartbeat(2)].map(\.label) }
     }
 
     @Test func thousandsOfFramesArriveInOrder() throws {
         let nodes = try connectedNodes(2)
         let count = 5_000
         var next = 0
-        turn(nodes) {
+        iterate(nodes) {
             for _ in 0..<100 where next < count {
                 #expect(nodes[0].send(append(UInt64(next + 1), bytes: 64), to: two) == .queued)
                 next += 1
@@ -145,16 +145,16 @@ struct ExchangeTests {
         #expect(nodes[1].frames == (1...count).map { append(UInt64($0), bytes: 64).label })
     }
 
-    @Test func onePeerGetsABoundedShareOfATurn() throws {
+    @Test func onePeerGetsABoundedShareOfAnIteration() throws {
         let nodes = try connectedNodes(2)
         for index in 1...20 {
             #expect(nodes[0].send(append(UInt64(index), bytes: 100_000), to: two) == .queued)
         }
-        for _ in 0..<4 { nodes[0].turn() }
+        for _ in 0..<4 { nodes[0].iterate() }
         var largest: UInt64 = 0
-        turn(nodes) {
+        iterate(nodes) {
             let before = nodes[1].counters.bytesReceived
-            nodes[1].turn()
+            nodes[1].iterate()
             largest = max(largest, nodes[1].counters.bytesReceived - before)
             return nodes[1].received.count == 20
         }

@@ -23,7 +23,7 @@ struct HandshakeTests {
     @Test func theDiallerRefusesAWrongSecret() throws {
         let nodes = try dial(answering: identity(2), secret: .other)
         let refusal = TestNode.Event.dialFailed(two, .handshake(.wrongSecret))
-        turn(nodes) { nodes[0].events.contains(refusal) && !nodes[1].events.isEmpty }
+        iterate(nodes) { nodes[0].events.contains(refusal) && !nodes[1].events.isEmpty }
         #expect(nodes[1].events == [.peerRejected(.closed)])
         #expect(nodes[0].mesh?.isConnected(to: two) == false)
     }
@@ -48,7 +48,7 @@ struct HandshakeTests {
 
     @Test func anotherClusterIsRefusedAndBothAreTold() throws {
         let nodes = try dial(answering: identity(2, cluster: 0xC2))
-        turn(nodes) { nodes.allSatisfy { !$0.events.isEmpty } }
+        iterate(nodes) { nodes.allSatisfy { !$0.events.isEmpty } }
         #expect(nodes[0].events.first == .dialFailed(two, .handshake(.rejected(.wrongCluster))))
         #expect(
             nodes[1].events.first
@@ -58,7 +58,7 @@ struct HandshakeTests {
     /// Such nodes would count different majorities for one event's seats.
     @Test func aLogThatBeganWithOtherMembersIsRefusedAndBothAreTold() throws {
         let nodes = try dial(answering: identity(2), origin: .alone)
-        turn(nodes) { nodes.allSatisfy { !$0.events.isEmpty } }
+        iterate(nodes) { nodes.allSatisfy { !$0.events.isEmpty } }
         #expect(nodes[0].events.first == .dialFailed(two, .handshake(.otherOrigin(.alone))))
         #expect(nodes[1].events.first == .peerRejected(.handshake(.otherOrigin(.test))))
         #expect(nodes.allSatisfy { $0.sessions.isEmpty })
@@ -66,7 +66,7 @@ struct HandshakeTests {
 
     @Test func anotherNodeAtThePeersAddressIsRefused() throws {
         let nodes = try dial(answering: identity(3))
-        turn(nodes) { nodes.allSatisfy { !$0.events.isEmpty } }
+        iterate(nodes) { nodes.allSatisfy { !$0.events.isEmpty } }
         #expect(nodes[0].events.first == .dialFailed(two, .handshake(.rejected(.unexpectedNode))))
         #expect(nodes[1].events.first == .peerRejected(.handshake(.unexpectedNode(two))))
     }
@@ -77,7 +77,7 @@ struct HandshakeTests {
         try node.start(identity(2), at: listener())
         let raw = try RawPeer(to: node)
         try raw.send(recorded.hello)
-        turn([node]) { (try? raw.receive(1, turning: node).isEmpty) == false }
+        iterate([node]) { (try? raw.receive(1, turning: node).isEmpty) == false }
         try raw.send(recorded.proof)
         raw.awaitEnd(turning: node)
         #expect(node.events == [.peerRejected(.handshake(.wrongSecret))])
@@ -108,7 +108,7 @@ struct HandshakeTests {
                 try raw.send(proof + encoded([heartbeat(1), heartbeat(2)]))
             }
         }
-        turn([node]) { node.received.count == 2 }
+        iterate([node]) { node.received.count == 2 }
         #expect(node.frames == [heartbeat(1).label, heartbeat(2).label])
     }
 
@@ -122,7 +122,7 @@ struct HandshakeTests {
         while handshake.bytesWanted > 0 {
             for byte in toSend {
                 try raw.send([byte])
-                node.turn()
+                node.iterate()
             }
             toSend = []
             switch handshake.advanceHandshake(try raw.receive(1, turning: node)) {
@@ -134,9 +134,9 @@ struct HandshakeTests {
         }
         for byte in toSend {
             try raw.send([byte])
-            node.turn()
+            node.iterate()
         }
-        turn([node]) { node.events == [.connected(one, .receiving)] }
+        iterate([node]) { node.events == [.connected(one, .receiving)] }
     }
 
     @Test func aConnectionThatNeverAuthenticatesTimesOut() throws {
@@ -147,27 +147,27 @@ struct HandshakeTests {
         try node.start(identity(2), limits: limits, at: listener())
         let registrations = node.loop.registrationCount
         let raw = try RawPeer(to: node)
-        turn([node]) { node.loop.registrationCount > registrations }
+        iterate([node]) { node.loop.registrationCount > registrations }
         clock.advance(by: Milliseconds(1_999))
-        node.turn()
+        node.iterate()
         #expect(node.events.isEmpty)
         clock.advance(by: Milliseconds(1))
         raw.awaitEnd(turning: node)
         #expect(node.events == [.peerRejected(.timedOut)])
     }
 
-    @Test func theOldestUnauthenticatedConnectionMakesRoomAndPeersStillGetIn() throws {
+    @Test func theOldestUnauthenticatedConnectionMakesSpaceAndPeersStillGetIn() throws {
         var limits = PeerLimits.test
         limits.unauthenticatedMax = 4
         let node = try TestNode()
         try node.start(identity(2), limits: limits, at: listener())
         let crowd = try (0..<12).map { _ in try RawPeer(to: node) }
-        turn([node]) { node.counters.peersRejected == 8 }
+        iterate([node]) { node.counters.peersRejected == 8 }
         let peer = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
         #expect(node.counters.peersRejected == 9)
         for raw in crowd[..<9] { raw.awaitEnd(turning: node) }
         try peer.send(encoded([heartbeat(1)]))
-        turn([node]) { node.frames == [heartbeat(1).label] }
+        iterate([node]) { node.frames == [heartbeat(1).label] }
     }
 
     @Test func allRejectionsAreCountedAndOnePerSecondIsReported() throws {

@@ -28,8 +28,8 @@ private final class ProxiedPair {
         for _ in 0..<seconds * 4 {
             for index in running { nodes[index].mesh?.sendToAll(digest(1)) }
             for _ in 0..<25 {
-                for index in running { nodes[index].turn() }
-                for proxy in proxies { try proxy.turn() }
+                for index in running { nodes[index].iterate() }
+                for proxy in proxies { try proxy.iterate() }
                 clock.advance(by: Milliseconds(10))
             }
         }
@@ -115,7 +115,7 @@ struct HangingLinkTests {
     @Test func aSlowLinkIsKeptWhileOneFrameTakesLongerThanTheTimeout() throws {
         let pair = try ProxiedPair()
         try pair.pass(seconds: 1)
-        pair.proxies[1].bytesPerTurn = 10
+        pair.proxies[1].bytesPerIteration = 10
         #expect(pair.nodes[0].send(append(1, bytes: 15_000), to: two) == .queued)
         try pair.pass(seconds: 20)
         #expect(pair.nodes[1].frames.contains(append(1, bytes: 15_000).label))

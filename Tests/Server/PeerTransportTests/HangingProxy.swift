@@ -24,8 +24,8 @@ final class HangingProxy {
     private var connections: [Connection] = []
     /// The first connection hangs after this many messages.
     var firstReadsMax = Int.max
-    /// The most bytes that one turn forwards in each direction.
-    var bytesPerTurn = 4_096
+    /// The most bytes that one iteration forwards in each direction.
+    var bytesPerIteration = 4_096
 
     init(to target: SocketAddress) throws {
         socket = try listener()
@@ -43,7 +43,7 @@ final class HangingProxy {
         }
     }
 
-    func turn() throws {
+    func iterate() throws {
         while let dialler = try socket.accept() {
             let acceptor = RawPeer(try .connected(to: target))
             connections.append(
@@ -58,7 +58,7 @@ final class HangingProxy {
     }
 
     private func pump(_ source: RawPeer, _ sink: RawPeer, _ flow: Flow, _ readsLeft: inout Int) {
-        var bytes = [UInt8](repeating: 0, count: bytesPerTurn)
+        var bytes = [UInt8](repeating: 0, count: bytesPerIteration)
         guard flow != .unread,
             case .bytes(let count)? = try? source.socket.receiveBytes(into: &bytes),
             flow == .forwarded, readsLeft > 0

@@ -120,7 +120,7 @@ struct MalformedTests {
         #expect(node.received.isEmpty)
         let honest = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
         try honest.send(encoded([heartbeat(1)]))
-        turn([node]) { node.frames == [heartbeat(1).label] }
+        iterate([node]) { node.frames == [heartbeat(1).label] }
     }
 
     @Test func incomingBytesEndASendOnlyConnection() throws {
@@ -130,10 +130,10 @@ struct MalformedTests {
             identity(1), peers: [PeerEndpoint(node: two, addresses: [socket.address])],
             at: listener())
         let raw = try answer(node, on: socket)
-        turn([node]) { node.events == [.connected(two, .sending)] }
+        iterate([node]) { node.events == [.connected(two, .sending)] }
         try raw.send([1])
         let lost = TestNode.Event.lost(two, .sending, .unexpectedBytes)
-        turn([node]) { node.events.contains(lost) }
+        iterate([node]) { node.events.contains(lost) }
     }
 
     /// Acts as node 2, which the node dials.
@@ -142,7 +142,7 @@ struct MalformedTests {
     ) throws -> RawPeer {
         var request = pollfd(
             fd: listener.descriptor.rawValue, events: Int16(POLLIN), revents: 0)
-        node.turn()
+        node.iterate()
         #expect(poll(&request, 1, 60_000) == 1)
         guard let socket = try listener.accept() else { throw PeerConnectionError.closed }
         let raw = RawPeer(socket)
@@ -167,7 +167,7 @@ struct MalformedTests {
             pass(Milliseconds(299), by: clock, [node])
             let before = node.counters.bytesReceived
             try raw.send([byte])
-            turn([node]) { node.counters.bytesReceived > before }
+            iterate([node]) { node.counters.bytesReceived > before }
         }
         #expect(node.frames == [heartbeat(1).label])
         pass(Milliseconds(299), by: clock, [node])
@@ -200,7 +200,7 @@ struct MalformedTests {
             limits: limits, versions: .checksummed, at: listener())
         let raw = try answer(node, on: socket)
         var index: UInt64 = 0
-        turn([node]) {
+        iterate([node]) {
             index += 1
             _ = node.send(append(index, bytes: 190_000), to: two)
             return node.counters.connectionsLost == 1

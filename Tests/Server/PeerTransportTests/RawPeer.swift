@@ -39,7 +39,7 @@ final class RawPeer {
             }
         }
         let before = node.events.count
-        turn([node]) { node.events.count > before }
+        iterate([node]) { node.events.count > before }
     }
 
     func send(_ bytes: [UInt8]) throws { try socket.sendAll(bytes) }
@@ -52,17 +52,17 @@ final class RawPeer {
         while filled < count, !isClosed {
             switch try socket.receiveBytes(into: &bytes, at: filled) {
             case .bytes(let more): filled += more
-            case .wouldBlock: node.turn()
+            case .wouldBlock: node.iterate()
             case .closed: isClosed = true
             }
         }
         return Array(bytes[..<filled])
     }
 
-    /// Turns the node until it has ended this connection.
+    /// Runs the node until it has ended this connection.
     func awaitEnd(turning node: TestNode) {
         var isOver = false
-        turn([node]) {
+        iterate([node]) {
             var bytes = [UInt8](repeating: 0, count: 4_096)
             do {
                 if try socket.receiveBytes(into: &bytes) == .closed { isOver = true }

@@ -11,7 +11,7 @@ struct ReconnectTests {
         let nodes = try connectedNodes(2)
         let addresses = nodes.compactMap { $0.mesh?.address }
         nodes[1].stop()
-        turn(nodes) {
+        iterate(nodes) {
             nodes[0].events.contains(.lost(two, .sending, .closedByPeer))
                 && nodes[0].events.contains(.lost(two, .receiving, .closedByPeer))
         }
@@ -22,10 +22,10 @@ struct ReconnectTests {
             identity(2), peers: [PeerEndpoint(node: one, addresses: [addresses[0]])],
             at: ListeningSocket(at: addresses[1]))
         let back: Set<TestNode.Event> = [.connected(two, .sending), .connected(two, .receiving)]
-        turn(nodes) { back.isSubset(of: nodes[0].events) && nodes[1].events.count == 2 }
+        iterate(nodes) { back.isSubset(of: nodes[0].events) && nodes[1].events.count == 2 }
         _ = nodes[0].send(heartbeat(2), to: two)
         _ = nodes[1].send(heartbeat(3), to: one)
-        turn(nodes) { nodes.allSatisfy { !$0.received.isEmpty } }
+        iterate(nodes) { nodes.allSatisfy { !$0.received.isEmpty } }
         #expect(nodes[1].frames == [heartbeat(2).label])
         #expect(nodes[0].frames == [heartbeat(3).label])
     }
@@ -39,7 +39,7 @@ struct ReconnectTests {
             outcomes.append(node.send(request(1, bytes: 1), to: two))
         }
         nodes[1].stop()
-        turn(nodes) { outcomes.count == 2 }
+        iterate(nodes) { outcomes.count == 2 }
         #expect(outcomes == [.dropped(.notConnected), .dropped(.notConnected)])
     }
 
@@ -48,14 +48,14 @@ struct ReconnectTests {
         let addresses = nodes.compactMap { $0.mesh?.address }
         #expect(nodes[0].mesh?.send(heartbeat(1), to: two) == .queued)
         nodes[1].stop()
-        nodes[0].loop.turn(waitingAtMost: .seconds(1))
-        turn(nodes) { nodes[0].mesh?.isConnected(to: two) == false }
+        nodes[0].loop.iterate(waitingAtMost: .seconds(1))
+        iterate(nodes) { nodes[0].mesh?.isConnected(to: two) == false }
         try nodes[1].start(
             identity(2), peers: [PeerEndpoint(node: one, addresses: [addresses[0]])],
             at: ListeningSocket(at: addresses[1]))
-        turn(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
+        iterate(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
         #expect(nodes[0].send(heartbeat(2), to: two) == .queued)
-        turn(nodes) { !nodes[1].received.isEmpty }
+        iterate(nodes) { !nodes[1].received.isEmpty }
         #expect(nodes[1].frames == [heartbeat(2).label])
     }
 
@@ -98,7 +98,7 @@ struct ReconnectTests {
     /// The failures follow waits of at least 4, 8, 16, 32 and 32 ms.
     private func awaitSixFailures(of node: TestNode, _ clock: ManualClock, _ nodes: [TestNode]) {
         let start = clock.now.monotonic
-        turn(nodes) {
+        iterate(nodes) {
             clock.advance(by: Milliseconds(1))
             return node.counters.dialsFailed == 6
         }
@@ -131,13 +131,13 @@ struct ReconnectTests {
         try nodes[0].start(
             identity(1), peers: [PeerEndpoint(node: two, addresses: closed + [address])],
             at: listener())
-        turn(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
+        iterate(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
         #expect(nodes[0].events == [.connected(two, .sending)])
         nodes[1].stop()
-        turn(nodes) { nodes[0].mesh?.isConnected(to: two) == false }
+        iterate(nodes) { nodes[0].mesh?.isConnected(to: two) == false }
         try nodes[1].start(identity(2), at: ListeningSocket(at: address))
         clock.advance(by: .seconds(1))
-        turn(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
+        iterate(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
         #expect(nodes[0].counters.dialsFailed == 2)
     }
 
@@ -152,12 +152,12 @@ struct ReconnectTests {
         try nodes[0].start(
             identity(1), peers: [PeerEndpoint(node: two, addresses: [address])], limits: limits,
             at: listener())
-        turn(nodes) { nodes[0].counters.dialsFailed == 1 }
+        iterate(nodes) { nodes[0].counters.dialsFailed == 1 }
         let back = try #require(nodes[0].mesh).address
         try nodes[1].start(
             identity(2), peers: [PeerEndpoint(node: one, addresses: [back])], limits: limits,
             at: ListeningSocket(at: address))
-        turn(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
+        iterate(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
     }
 
     /// Nothing answers at the peer's old address, not even with a refusal.
@@ -176,9 +176,9 @@ struct ReconnectTests {
         try nodes[1].start(
             identity(2), peers: [PeerEndpoint(node: one, addresses: [address])], limits: limits,
             at: ListeningSocket(at: .ipv4(0, port: 0)))
-        turn(nodes) { nodes[1].mesh?.isConnected(to: one) == true }
+        iterate(nodes) { nodes[1].mesh?.isConnected(to: one) == true }
         pass(.seconds(2), by: clock, nodes)
-        turn(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
+        iterate(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
         // A name server's answer may be out of date, so a working connection is kept.
         nodes[0].mesh?.setPeers([PeerEndpoint(node: two, addresses: [elsewhere.address])])
         pass(.seconds(3), by: clock, nodes)
@@ -198,7 +198,7 @@ struct ReconnectTests {
                 .connected(one, .receiving),
             ])
         try newer.send(encoded([heartbeat(1)]))
-        turn([node]) { node.frames == [heartbeat(1).label] }
+        iterate([node]) { node.frames == [heartbeat(1).label] }
     }
 
     /// The old machine runs again, at the address that the log still has.
@@ -215,9 +215,9 @@ struct ReconnectTests {
         try nodes[2].start(
             successor, peers: [PeerEndpoint(node: two, addresses: [address])],
             at: ListeningSocket(at: everywhere))
-        turn(nodes) { nodes[0].mesh?.instance(of: one)?.incarnation == successor.incarnation }
+        iterate(nodes) { nodes[0].mesh?.instance(of: one)?.incarnation == successor.incarnation }
         _ = nodes[0].send(heartbeat(1), to: one)
-        turn(nodes) { !nodes[2].received.isEmpty }
+        iterate(nodes) { !nodes[2].received.isEmpty }
         #expect(nodes[1].received.isEmpty)
     }
 
@@ -251,7 +251,7 @@ struct ReconnectTests {
         try thief.send(hello + [UInt8](repeating: 0, count: 400))
         thief.awaitEnd(turning: node)
         try peer.send(encoded([heartbeat(1)]))
-        turn([node]) { node.frames == [heartbeat(1).label] }
+        iterate([node]) { node.frames == [heartbeat(1).label] }
     }
 }
 

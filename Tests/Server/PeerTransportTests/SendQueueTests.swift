@@ -80,7 +80,7 @@ struct SendQueueTests {
             state: StateDigest(index: .zero, digest: 1),
             memberList: MemberList(sentAt: .zero, index: .zero, members: []))
         let plain = PeerFrame.gossip(gossip).label
-        gossip.memory = MemoryReport(room: .scarce, spareBytes: 7)
+        gossip.memory = MemoryReport(headroom: .scarce, spareBytes: 7)
         for (version, expected) in [(UInt8(5), plain), (6, "7 bytes spare")] {
             let link = try Link(version: version)
             #expect(link.append(.gossip(gossip)) == .queued)

@@ -54,8 +54,8 @@ final class TestNode: PeerReceiver {
     /// Ends the mesh, as an exiting process would.
     func stop() { mesh = nil }
 
-    func turn() {
-        loop.turn(waitingAtMost: .zero)
+    func iterate() {
+        loop.iterate(waitingAtMost: .zero)
         mesh?.flush()
     }
 
@@ -98,24 +98,24 @@ extension PeerMesh {
     func isConnected(to peer: NodeID) -> Bool { instance(of: peer) != nil }
 }
 
-/// Turns all the nodes' loops, one after another, until the condition holds. Records an issue if
+/// Runs all the nodes' loops, one after another, until the condition holds. Records an issue if
 /// that takes more than a minute.
-func turn(
+func iterate(
     _ nodes: [TestNode], sourceLocation: SourceLocation = #_sourceLocation,
     until isDone: () -> Bool
 ) {
     #expect(throws: Never.self, "\(nodes.map(\.events))", sourceLocation: sourceLocation) {
-        try TestSupport.turn({ for node in nodes { node.turn() } }, until: isDone)
+        try TestSupport.iterate({ for node in nodes { node.iterate() } }, until: isDone)
     }
 }
 
-/// Turns the nodes' loops at each millisecond of a span, and at its end.
+/// Runs the nodes' loops at each millisecond of a span, and at its end.
 func pass(_ span: Milliseconds, by clock: ManualClock, _ nodes: [TestNode]) {
     for _ in 0..<span.rawValue {
-        for node in nodes { node.turn() }
+        for node in nodes { node.iterate() }
         clock.advance(by: Milliseconds(1))
     }
-    for node in nodes { node.turn() }
+    for node in nodes { node.iterate() }
 }
 
 /// Nodes 1…`count`, each knowing the others, all connected both ways.
@@ -139,7 +139,7 @@ func connectedNodes(
     for (place, node) in nodes.enumerated() {
         node.mesh?.setPeers(endpoints.filter { $0.node.rawValue != UInt16(place + 1) })
     }
-    turn(nodes) {
+    iterate(nodes) {
         nodes.allSatisfy { $0.events.count == 2 * (count - 1) }
     }
     return nodes

@@ -58,7 +58,7 @@ struct BytePipeTests {
         let pipe = try pipe()
         let answer = Mutex<[Bool]>([])
         let sender = try Thread.start(name: "sender") {
-            // Waits for room after the second send.
+            // Waits for space after the second send.
             for _ in 0..<3 {
                 let isTaken = pipe.send([1, 2, 3])
                 answer.withLock { $0.append(isTaken) }

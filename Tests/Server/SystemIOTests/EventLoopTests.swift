@@ -5,17 +5,17 @@ import SystemIO
 import Testing
 
 @Suite struct EventLoopTests {
-    @Test func aHandlerIsCalledEachTurnUntilTheBytesAreRead() throws {
+    @Test func aHandlerIsCalledEachIterationUntilTheBytesAreRead() throws {
         let loop = try makeLoop()
         let pair = try DescriptorPair()
         var calls: [Readiness] = []
         let registration = try loop.register(pair.near, for: .read) { calls.append($0) }
         pair.sendByte()
-        loop.turn(waitingAtMost: .seconds(10))
-        loop.turn(waitingAtMost: .seconds(10))
+        loop.iterate(waitingAtMost: .seconds(10))
+        loop.iterate(waitingAtMost: .seconds(10))
         #expect(calls == [.read, .read])
         #expect(pair.receiveAll() == 1)
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(calls.count == 2)
         loop.deregister(registration)
     }
@@ -27,11 +27,11 @@ import Testing
         let registration = try loop.register(pair.near, for: .read) { calls.append($0) }
         pair.sendByte()
         loop.modify(registration, for: .write)
-        loop.turn(waitingAtMost: .seconds(10))
+        loop.iterate(waitingAtMost: .seconds(10))
         loop.modify(registration, for: [.read, .write])
-        loop.turn(waitingAtMost: .seconds(10))
+        loop.iterate(waitingAtMost: .seconds(10))
         loop.modify(registration, for: [])
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(calls == [.write, [.read, .write]])
         loop.deregister(registration)
     }
@@ -42,7 +42,7 @@ import Testing
         var calls: [Readiness] = []
         let registration = try loop.register(pair.near, for: []) { calls.append($0) }
         #expect(shutdown(pair.far.rawValue, Int32(SHUT_RDWR)) == 0)
-        loop.turn(waitingAtMost: .seconds(10))
+        loop.iterate(waitingAtMost: .seconds(10))
         #expect(calls.count == 1)
         #expect(calls.allSatisfy { $0.intersects(.failed) })
         loop.deregister(registration)
@@ -57,7 +57,7 @@ import Testing
         #expect(loop.registrationCount == 1)
         pair.sendByte()
         loop.deregister(registration)
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(loop.registrationCount == 0)
     }
 
@@ -76,12 +76,12 @@ import Testing
         registrations.append(try loop.register(pairs.1.near, for: .read, handle))
         pairs.0.sendByte()
         pairs.1.sendByte()
-        loop.turn(waitingAtMost: .seconds(10))
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .seconds(10))
+        loop.iterate(waitingAtMost: .zero)
         #expect(calls == 1)
     }
 
-    /// Two descriptors are ready in one turn. The handler called first closes the other, whose
+    /// Two descriptors are ready in one iteration. The handler called first closes the other, whose
     /// number goes at once to a new descriptor that is not ready; dup2(2) makes the reuse certain.
     @Test func anEventForTheFormerOwnerOfADescriptorNumberIsDropped() throws {
         let loop = try makeLoop()
@@ -118,11 +118,11 @@ import Testing
         }
         pairs.0.sendByte()
         pairs.1.sendByte()
-        loop.turn(waitingAtMost: .seconds(10))
+        loop.iterate(waitingAtMost: .seconds(10))
         #expect(called.count == 1)
         #expect(staleCalls == 0)
         quiet.sendByte()
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(staleCalls == 1)
     }
 
@@ -137,14 +137,14 @@ import Testing
             }
         }
         withExtendedLifetime(pairs) {
-            loop.turn(waitingAtMost: .zero)
+            loop.iterate(waitingAtMost: .zero)
             #expect(calls.count == 256)
-            loop.turn(waitingAtMost: .zero)
+            loop.iterate(waitingAtMost: .zero)
             #expect(calls.count == 300)
         }
     }
 
-    @Test func peerIsServedInEveryTurnHoweverManyClientsWait() throws {
+    @Test func peerIsServedInEveryIterationHoweverManyClientsWait() throws {
         let loop = try makeLoop()
         let pairs = try (0..<300).map { _ in try DescriptorPair() }
         var served: [Int] = []
@@ -154,7 +154,7 @@ import Testing
                 served.append(index)
             }
         }
-        withExtendedLifetime(pairs) { loop.turn(waitingAtMost: .zero) }
+        withExtendedLifetime(pairs) { loop.iterate(waitingAtMost: .zero) }
         #expect(served == Array(0..<256) + [299])
     }
 
@@ -167,24 +167,24 @@ import Testing
             _ = try loop.register(pair.near, for: .read, mayWait: true) { _ in }
         }
         for _ in 0..<3 {
-            loop.turn(waitingAtMost: .zero)
+            loop.iterate(waitingAtMost: .zero)
             clock.advance(by: Milliseconds(20))
         }
         #expect(loop.backlog == (300, Milliseconds(40)))
         for pair in pairs { _ = pair.receiveAll() }
-        withExtendedLifetime(pairs) { loop.turn(waitingAtMost: .zero) }
+        withExtendedLifetime(pairs) { loop.iterate(waitingAtMost: .zero) }
         #expect(loop.backlog == (0, .zero))
     }
 
-    @Test func aTurnLastsUntilItsTimeoutWhenNothingHappens() throws {
+    @Test func anIterationLastsUntilItsTimeoutWhenNothingHappens() throws {
         let loop = try makeLoop()
         let start = SystemClock.monotonicNow()
-        loop.turn(waitingAtMost: Milliseconds(20))
+        loop.iterate(waitingAtMost: Milliseconds(20))
         #expect(SystemClock.monotonicNow().milliseconds(since: start) >= Milliseconds(19))
     }
 
     /// This holds for both clocks, so that a slow handler never sees one ahead of the other.
-    @Test func timeStandsStillDuringATurnAndAdvancesBetweenTurns() throws {
+    @Test func timeStandsStillDuringAnIterationAndAdvancesBetweenIterations() throws {
         let clock = ManualClock()
         let loop = try makeLoop(.manual(clock))
         let start = loop.instant
@@ -194,9 +194,9 @@ import Testing
             seen.append(loop.instant)
         }
         loop.schedule(after: .zero) { seen.append(loop.instant) }
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(seen == [start, start])
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(loop.instant == start + Milliseconds(511))
         #expect(loop.now == loop.instant.monotonic)
     }
@@ -206,12 +206,12 @@ import Testing
         let loop = try EventLoop(wakeup: wakeup)
         let thread = try Thread.start(name: "signaller") { wakeup.signal() }
         let start = SystemClock.monotonicNow()
-        loop.turn(waitingAtMost: .seconds(60))
+        loop.iterate(waitingAtMost: .seconds(60))
         thread.join()
         #expect(loop.now < start + .seconds(60))
     }
 
-    @Test func runTurnsUntilTheConditionHolds() throws {
+    @Test func runIteratesUntilTheConditionHolds() throws {
         let loop = try makeLoop()
         var ticks = 0
         func tick() {
@@ -223,18 +223,18 @@ import Testing
         #expect(ticks == 5)
     }
 
-    @Test func anInterruptedWaitIsAnEmptyTurn() throws {
+    @Test func anInterruptedWaitIsAnEmptyIteration() throws {
         let id = Mutex<pthread_t?>(nil)
         let isDone = Atomic(false)
-        let turns = Atomic(0)
+        let iterations = Atomic(0)
         let before = interruptions.load(ordering: .relaxed)
         let thread = try Thread.start(name: "interrupted") {
             let own = acceptInterruptions()
             id.withLock { $0 = own }
             do {
                 let loop = try makeLoop()
-                loop.turn(waitingAtMost: .seconds(60))
-                turns.add(1, ordering: .relaxed)
+                loop.iterate(waitingAtMost: .seconds(60))
+                iterations.add(1, ordering: .relaxed)
             } catch { Issue.record(error) }
             isDone.store(true, ordering: .releasing)
         }
@@ -243,7 +243,7 @@ import Testing
             interrupt(id, until: { isDone.load(ordering: .acquiring) })
         }
         thread.join()
-        #expect(turns.load(ordering: .relaxed) == 1)
+        #expect(iterations.load(ordering: .relaxed) == 1)
         #expect(interruptions.load(ordering: .relaxed) > before)
     }
 
@@ -259,11 +259,11 @@ import Testing
         }
     }
 
-    @Test func aTurnInsideATurnEndsTheProcess() async {
+    @Test func anIterationInsideAnIterationEndsTheProcess() async {
         await #expect(processExitsWith: .failure) {
             let loop = try makeLoop()
-            loop.schedule(after: .zero) { loop.turn(waitingAtMost: .zero) }
-            loop.turn(waitingAtMost: .zero)
+            loop.schedule(after: .zero) { loop.iterate(waitingAtMost: .zero) }
+            loop.iterate(waitingAtMost: .zero)
         }
     }
 }

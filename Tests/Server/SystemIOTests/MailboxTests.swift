@@ -40,7 +40,7 @@ import Testing
         #expect(batch == [1, 2, 3])
     }
 
-    @Test func roomCanBeLeftForOthers() throws {
+    @Test func spaceCanBeLeftForOthers() throws {
         let mailbox = Mailbox<Int>(capacity: 4, wakeup: try Wakeup())
         #expect(!mailbox.offer(contentsOf: [1, 2, 3], leaving: 2))
         #expect(mailbox.offer(contentsOf: [1, 2], leaving: 2))
@@ -147,7 +147,7 @@ import Testing
         #expect(received.withLock { $0 } == Array(repeating: Array(0..<perSender), count: 4))
     }
 
-    /// The same through a loop: two mailboxes share its wakeup, and it drains both each turn.
+    /// The same through a loop: two mailboxes share its wakeup, and it drains both each iteration.
     @Test func aLoopMissesNoMessageOfItsMailboxes() throws {
         let wakeup = try Wakeup()
         let boxes = (0..<2).map { _ in Mailbox<Int>(capacity: 32, wakeup: wakeup) }
@@ -162,7 +162,7 @@ import Testing
         var received: [[Int]] = [[], []]
         var batch: [Int] = []
         while received.contains(where: { $0.count < 5_000 }) {
-            loop.turn(waitingAtMost: .seconds(60))
+            loop.iterate(waitingAtMost: .seconds(60))
             for (index, box) in boxes.enumerated() {
                 box.drain(into: &batch)
                 received[index] += batch

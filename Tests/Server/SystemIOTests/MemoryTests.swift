@@ -21,7 +21,7 @@ import Testing
         #expect(ControlGroups { _ in nil }.memoryBytesMax == .max)
     }
 
-    @Test func aReservationEndsWithItsOwner() {
+    @Test func aGrantEndsWithItsOwner() {
         let budget = MemoryBudget()
         budget.update(spareBytes: 100)
         let first = budget.reserve(60)

@@ -13,7 +13,7 @@ import Testing
         loop.schedule(after: Milliseconds(2)) { fired.append("early, second") }
         loop.schedule(after: .zero) { fired.append("at once") }
         clock.advance(by: Milliseconds(6))
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(fired == ["at once", "early, first", "early, second", "late"])
     }
 
@@ -26,40 +26,40 @@ import Testing
         #expect(try #require(firedAt) >= start + Milliseconds(15))
     }
 
-    @Test func aTimerFiresInTheFirstTurnAtOrAfterItsDeadline() throws {
+    @Test func aTimerFiresInTheFirstIterationAtOrAfterItsDeadline() throws {
         let clock = ManualClock()
         let loop = try makeLoop(.manual(clock))
         var fired = 0
         loop.schedule(after: Milliseconds(15)) { fired += 1 }
         clock.advance(by: Milliseconds(14))
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(fired == 0)
         clock.advance(by: Milliseconds(1))
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(fired == 1)
     }
 
-    /// A wait ends no later than the next timer, and the turn's own limit.
+    /// A wait ends no later than the next timer, and the iteration's own limit.
     @Test func timersBoundTheWait() throws {
         let clock = ManualClock()
         let loop = try makeLoop(.manual(clock))
         var waits: [Int64] = []
-        func turn(_ limit: Milliseconds) {
-            loop.turn(waitingAtMost: limit)
+        func iterate(_ limit: Milliseconds) {
+            loop.iterate(waitingAtMost: limit)
             waits.append(clock.lastWait.rawValue)
         }
-        turn(.seconds(10))
+        iterate(.seconds(10))
         loop.schedule(after: Milliseconds(500)) {}
         let earlier = loop.schedule(after: Milliseconds(100)) {}
-        turn(.seconds(10))
-        turn(Milliseconds(20))
+        iterate(.seconds(10))
+        iterate(Milliseconds(20))
         clock.advance(by: Milliseconds(60))
-        turn(.seconds(10))
+        iterate(.seconds(10))
         loop.cancel(earlier)
-        turn(.seconds(10))
+        iterate(.seconds(10))
         clock.advance(by: Milliseconds(440))
-        turn(.seconds(10))
-        turn(.seconds(10))
+        iterate(.seconds(10))
+        iterate(.seconds(10))
         #expect(waits == [10_000, 101, 20, 41, 441, 0, 10_000])
     }
 
@@ -74,7 +74,7 @@ import Testing
         }
         third = loop.schedule(after: .zero) { fired.append("cancelled in the turn") }
         loop.cancel(first)
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(fired == ["second"])
     }
 
@@ -82,15 +82,15 @@ import Testing
         let loop = try makeLoop()
         var fired: [String] = []
         let first = loop.schedule(after: .zero) { fired.append("first") }
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         loop.schedule(after: .zero) { fired.append("in the same place") }
         loop.cancel(first)
         loop.cancel(first)
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         #expect(fired == ["first", "in the same place"])
     }
 
-    @Test func aTimerScheduledByATimerWaitsForTheNextTurn() throws {
+    @Test func aTimerScheduledByATimerWaitsForTheNextIteration() throws {
         let loop = try makeLoop()
         var fired = 0
         func again() {
@@ -98,9 +98,9 @@ import Testing
             loop.schedule(after: .zero, again)
         }
         loop.schedule(after: .zero, again)
-        loop.turn(waitingAtMost: .seconds(10))
+        loop.iterate(waitingAtMost: .seconds(10))
         #expect(fired == 1)
-        loop.turn(waitingAtMost: .seconds(10))
+        loop.iterate(waitingAtMost: .seconds(10))
         #expect(fired == 2)
     }
 

@@ -44,7 +44,7 @@ import Testing
         let wakeup = try Wakeup()
         let loop = try EventLoop(wakeup: wakeup)
         wakeup.signal()
-        loop.turn(waitingAtMost: .seconds(3_600))
+        loop.iterate(waitingAtMost: .seconds(3_600))
         #expect(writes(of: wakeup) == 0)
     }
 
@@ -54,7 +54,7 @@ import Testing
         let loop = try EventLoop(wakeup: wakeup)
         for _ in 0..<3 {
             #expect(eventfdWrite(wakeup) == 8)
-            loop.turn(waitingAtMost: .seconds(3_600))
+            loop.iterate(waitingAtMost: .seconds(3_600))
         }
         #expect(writes(of: wakeup) == 3)
     }

@@ -11,7 +11,7 @@ struct LastDayTests {
         Instant(monotonic: .zero + .seconds(second), wall: .zero + .seconds(second))
     }
 
-    /// Turns once a second. A leader confirms the node's state up to `silentFrom`.
+    /// Iterates once a second. A leader confirms the node's state up to `silentFrom`.
     private func run(
         _ recorder: inout DayRecorder, _ seconds: ClosedRange<Int64>, leader: UInt16?,
         silentFrom: Int64 = .max

@@ -142,7 +142,7 @@ import Testing
     private var metrics: NodeMetrics {
         NodeMetrics(
             routes: routes, shards: ["00", "system"], build: [MetricLabelPair("version", "1.2.3")],
-            problems: ["mail_failing"])
+            incidents: ["mail_failing"])
     }
 
     @Test func theNodesMetricsAreWellFormedBeforeAndAfterUse() throws {

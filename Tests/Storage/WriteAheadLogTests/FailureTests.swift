@@ -147,7 +147,7 @@ struct FailureTests {
         #expect(try log.prepareSpare() == .ready)
     }
 
-    /// The same bytes go to the same place once there is room.
+    /// The same bytes go to the same place once there is space.
     @Test func syncSucceedsOnceAFullDiskHasSpace() throws {
         var log = try Fixture.newLog()
         log.disk.faults.capacityBytes = 1_500
@@ -192,7 +192,7 @@ struct FailureTests {
     }
 
     /// The process was killed after a batch that no record states to be synced.
-    @Test func aStartNeedsRoomForLittleMoreThanTheLastBatch() throws {
+    @Test func aStartNeedsSpaceForLittleMoreThanTheLastBatch() throws {
         var log = try Fixture.newLog(
             options: WALOptions(segmentBytes: 1 << 20, tailBytesMax: 500, preallocatedBytes: 0))
         for batch in UInt64(0)..<50 {

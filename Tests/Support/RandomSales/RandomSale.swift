@@ -22,7 +22,7 @@ package struct RandomSale {
         package var lostPercent: UInt64 = 5
         /// The percentage of requests that are about other clients' holds and orders.
         package var foreignPercent: UInt64 = 2
-        /// The percentage of turns in which the provider reports on an earlier payment.
+        /// The percentage of actions in which the provider reports on an earlier payment.
         package var lateDecisionPercent: UInt64 = 2
         /// Whether every entry is audited, and the inventory restored from its rows now and then.
         package var isAudited = false
@@ -58,10 +58,10 @@ package struct RandomSale {
         var retry: ShardCommand?
     }
 
-    private struct Turn: Comparable {
+    private struct Action: Comparable {
         var time: Int64
         var client: Int
-        static func < (a: Turn, b: Turn) -> Bool { (a.time, a.client) < (b.time, b.client) }
+        static func < (a: Action, b: Action) -> Bool { (a.time, a.client) < (b.time, b.client) }
     }
 
     private let plan: Plan
@@ -112,15 +112,15 @@ package struct RandomSale {
         files = empty.shards.map { RowTables($0, emptyDigest: empty.position(of: $0).digest) }
         clients = Array(repeating: Client(), count: plan.clientCount)
         open()
-        var turns = BinaryHeap<Turn>()
+        var actions = BinaryHeap<Action>()
         for client in clients.indices {
-            turns.insert(Turn(time: now + Int64(client), client: client))
+            actions.insert(Action(time: now + Int64(client), client: client))
         }
-        while history.operations.count < plan.operationCount, let turn = turns.removeMin() {
-            now = turn.time
+        while history.operations.count < plan.operationCount, let action = actions.removeMin() {
+            now = action.time
             let next = now + Int64(random.next(in: plan.pauseMicroseconds)) * 1_000
-            step(turn.client, next: History.Instant(nanoseconds: next))
-            turns.insert(Turn(time: next, client: turn.client))
+            step(action.client, next: History.Instant(nanoseconds: next))
+            actions.insert(Action(time: next, client: action.client))
         }
     }
 
@@ -172,7 +172,7 @@ package struct RandomSale {
 
     // MARK: clients
 
-    /// - Parameter next: when the client's next turn is.
+    /// - Parameter next: when the client's next action is.
     private mutating func step(_ client: Int, next: History.Instant) {
         if plan.wishOrder != nil, happens(30) { playWishes() }
         if happens(2) {
@@ -339,7 +339,7 @@ package struct RandomSale {
         if plan.keepsDeltas { self.deltas += deltas.filter { $0.shard == Self.shard } }
         if plan.wishOrder != nil { noteOffers() }
         guard plan.isAudited else { return outcome }
-        // Before a hold is decided, wishes get their turn, which only an entry can give them.
+        // Before a hold is decided, wishes are served, which takes an entry.
         let isAfterWishes = plan.wishOrder != nil && !deltas.isEmpty && command.isHold
         if let judged, !isAfterWishes, "\(judged)" != "\(outcome)" {
             violations.append(

@@ -14,21 +14,21 @@ package func makeLoop(_ clock: LoopClock = .system) throws -> EventLoop {
     try EventLoop(wakeup: Wakeup(), clock: clock)
 }
 
-/// Runs `turn` until the condition holds.
-package func turn(
-    _ turn: () throws -> Void, within limit: Milliseconds = waitLimit, until isDone: () -> Bool
+/// Runs `iterate` until the condition holds.
+package func iterate(
+    _ iterate: () throws -> Void, within limit: Milliseconds = waitLimit, until isDone: () -> Bool
 ) throws {
     let deadline = SystemClock.monotonicNow() + limit
     while !isDone() {
         guard SystemClock.monotonicNow() < deadline else { throw NeverHappened() }
-        try turn()
+        try iterate()
     }
 }
 
 extension EventLoop {
-    /// Turns until the condition holds.
-    package func turn(until isDone: () -> Bool) throws {
-        try TestSupport.turn({ turn(waitingAtMost: Milliseconds(50)) }, until: isDone)
+    /// Iterates until the condition holds.
+    package func iterate(until isDone: () -> Bool) throws {
+        try TestSupport.iterate({ iterate(waitingAtMost: Milliseconds(50)) }, until: isDone)
     }
 }
 

@@ -5,7 +5,7 @@ import SystemIO
 import TestSupport
 import Testing
 
-@testable import Followers
+@testable import Daemons
 
 struct LetterTests {
     private let theatre: Theatre
@@ -33,9 +33,9 @@ struct LetterTests {
         return letter
     }
 
-    // MARK: reservations
+    // MARK: pay-later orders
 
-    @Test func aReservationsNewPhoneNumberGetsNoLetterButItsNewAddressDoes() throws {
+    @Test func aPayLaterOrdersNewPhoneNumberGetsNoLetterButItsNewAddressDoes() throws {
         let order = try buy(by: "reservation", person("Ann", address: "typo"))
         try only("Your reservation: Hamlet", to: "typo", "€80 is due", "Stalls, row A, seat 1: €40")
         try theatre.ask("PATCH /orders/\(order)", #""metadata":{"phone":"020 7946 0000"}"#)
@@ -44,12 +44,12 @@ struct LetterTests {
         #expect(try only("Your reservation: Hamlet", "€80 is due").secrets.isEmpty)
     }
 
-    @Test func aReservationThatIsAlreadyPaidGetsOnlyItsTickets() throws {
+    @Test func aPayLaterOrderThatIsAlreadyPaidGetsOnlyItsTickets() throws {
         try theatre.report("succeeded", of: buy(by: "reservation"))
         try only("Your tickets: Hamlet")
     }
 
-    @Test func aReservationThatIsReleasedAndMadeAgainIsAnnouncedAgain() throws {
+    @Test func aPayLaterOrderThatIsReleasedAndMadeAgainIsAnnouncedAgain() throws {
         let hold = try theatre.hold(2, at: hamlet, person("Ann"))
         for _ in 0..<2 {
             let order = try theatre.commit(hold, by: "reservation")
@@ -59,7 +59,7 @@ struct LetterTests {
         }
     }
 
-    @Test func aReservationThatOutlastsItsShowIsCalledEnded() throws {
+    @Test func aPayLaterOrderThatOutlastsItsShowIsCalledEnded() throws {
         _ = try buy(by: "reservation")
         try only("Your reservation: Hamlet")
         let end = #""starts_at":"2026-11-22T10:40:00Z","ends_at":"2026-11-22T10:45:00Z""#
@@ -69,7 +69,7 @@ struct LetterTests {
         try only("Your reservation has ended: Hamlet", "nothing to pay")
     }
 
-    @Test func aCancelledShowsReservationGetsOneLetter() throws {
+    @Test func aCancelledShowsPayLaterOrderGetsOneLetter() throws {
         _ = try buy(by: "reservation")
         try theatre.ask("PATCH /events/\(hamlet)", #""status":"cancelled""#)
         try only("The show is cancelled: Hamlet", "nothing to pay")
@@ -88,7 +88,7 @@ struct LetterTests {
         try only("Your reservation has ended: Hamlet", "€30 is due", "Tosca")
     }
 
-    @Test func aReservationCannotClaimTheDatesOfAnotherSale() throws {
+    @Test func aPayLaterOrderCannotClaimTheDatesOfAnotherSale() throws {
         let other = try theatre.hold(1, at: theatre.shows[1], person("Ann"))
         _ = try theatre.commit(other, by: "reservation")
         try only("Your reservation: Tosca")
@@ -101,7 +101,7 @@ struct LetterTests {
     }
 
     @Test(arguments: ["de", "fr", "es", "it"])
-    func aReservationNamesItsAmountInTheHoldersLanguage(language: String) throws {
+    func aPayLaterOrderNamesItsAmountInTheHoldersLanguage(language: String) throws {
         let holder =
             #""user_id":"u","holder":{"email":"Ann@example.org","language":"\#(language)"}"#
         _ = try buy(by: "reservation", holder)

@@ -3,7 +3,7 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-@testable import Followers
+@testable import Daemons
 
 /// Random sales and corrections at a box office, with its own books of who has what.
 struct RandomEvening {
@@ -58,7 +58,7 @@ struct RandomEvening {
         case 3: try handOver(pick(recent))
         default:
             let order = pick(live)
-            if order.isReservation { try changeReservation(order) } else { try correct(order) }
+            if order.isPayLater { try changePayLaterOrder(order) } else { try correct(order) }
         }
         try noteDebts(areRenewed: isWon)
     }
@@ -99,7 +99,7 @@ struct RandomEvening {
         if random.next(below: 2) == 0 { try handOver(theatre.order(id)) }
     }
 
-    private mutating func changeReservation(_ order: JSONValue) throws {
+    private mutating func changePayLaterOrder(_ order: JSONValue) throws {
         let hold = "PATCH /reservations/\(order.word("hold_id"))"
         switch random.next(below: 6) {
         case 0, 1: try theatre.ask(hold, #""release_seat_ids":["\#(order.seatIDs[0])"]"#)
@@ -114,7 +114,7 @@ struct RandomEvening {
         let id = order.word("order_id")
         let guest = next(after: id)
         let isPossible = sharesUser || guest.name == guests[id]?.name
-        guard order.word("status") == "confirmed" || isPossible && order.isReservation else {
+        guard order.word("status") == "confirmed" || isPossible && order.isPayLater else {
             return
         }
         try theatre.ask("PATCH /orders/\(id)", fields(guest))

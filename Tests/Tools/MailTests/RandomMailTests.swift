@@ -2,7 +2,7 @@ import CommandSupport
 import HTTPProtocol
 import Testing
 
-@testable import Followers
+@testable import Daemons
 
 struct RandomMailTests {
     /// The mail is written after every step, after every fifth, or after all of them.
@@ -101,7 +101,7 @@ private struct Readers {
         }
         let text = latest[[mailbox, "Order number: \(order.word("number"))"]]?.text ?? ""
         let due = "€\(order.money("amount") / 100) is due"
-        #expect(text.contains(order.isReservation ? due : "nothing to pay"), "\(order.seatIDs)")
+        #expect(text.contains(order.isPayLater ? due : "nothing to pay"), "\(order.seatIDs)")
     }
 }
 

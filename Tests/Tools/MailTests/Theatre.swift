@@ -6,7 +6,7 @@ import Primitives
 import TestSupport
 import Testing
 
-@testable import Followers
+@testable import Daemons
 @testable import Fuzzing
 
 /// A node with two shows and a manual clock, and the mail program without its mail server.
@@ -106,7 +106,7 @@ final class Theatre {
             .word("order_id")
     }
 
-    /// A till's report about a reservation.
+    /// A till's report about a pay-later order.
     func report(_ status: String, of id: String) throws {
         let payment = try order(id)["payment"]?.word("payment_id") ?? ""
         try ask("POST /payments/\(payment)", #""status":"\#(status)","reference":"R""#)

@@ -28,18 +28,18 @@ final class AudienceTests {
             streamsMax: 1, connections: 1, now: { [unowned self] in now })
         advance(audience, toSecond: 0)
         advance(audience, toSecond: 1)
-        turn { audience.measure().streams + audience.measure().streamsRefused == 0 }
+        iterate { audience.measure().streams + audience.measure().streamsRefused == 0 }
         return audience
     }
 
     private func advance(_ audience: Audience, toSecond second: Int64) {
         now = .zero + .seconds(second)
         audience.sendDueRequests()
-        turn { audience.isCalling }
+        iterate { audience.isCalling }
     }
 
-    private func turn(while condition: () -> Bool) {
-        for _ in 0..<2_000 where condition() { loop.turn(waitingAtMost: Milliseconds(5)) }
+    private func iterate(while condition: () -> Bool) {
+        for _ in 0..<2_000 where condition() { loop.iterate(waitingAtMost: Milliseconds(5)) }
     }
 
     @Test func aVisitorWithoutAStreamPollsAndAsksAgainLater() {
@@ -48,7 +48,7 @@ final class AudienceTests {
         let maps = 1 + 29_000 / Int(Audience.pollEvery.rawValue)
         #expect(requests == ["seatmap": maps, "stream": 1, "evt_1": 1])
         advance(audience, toSecond: 61)
-        turn { audience.measure().streamsRefused < 2 }
+        iterate { audience.measure().streamsRefused < 2 }
         #expect(requests["stream"] == 2)
     }
 

@@ -33,19 +33,20 @@ private final class Calls {
         caller?.call(destination) { $0.appendRequest("POST", "/here", body: Array("body".utf8)) }
     }
 
-    /// Makes a call and turns the loop until it is answered, skipping pauses between attempts.
+    /// Makes a call and runs the loop until it is answered, skipping pauses between attempts.
     func call(_ destination: Destination = .leader) {
         let before = answers.count
         begin(destination)
-        turn {
+        iterate {
             self.clock.advance(by: Milliseconds(1))
             return self.answers.count > before
         }
     }
 
-    func turn(until isDone: () -> Bool) {
+    func iterate(until isDone: () -> Bool) {
         #expect(throws: Never.self) {
-            try TestSupport.turn({ loop.turn(waitingAtMost: Milliseconds(10)) }, until: isDone)
+            try TestSupport.iterate(
+                { loop.iterate(waitingAtMost: Milliseconds(10)) }, until: isDone)
         }
     }
 
@@ -59,11 +60,11 @@ struct CallerTests {
 
     init() throws { loop = try EventLoop(wakeup: Wakeup(), clock: .manual(clock)) }
 
-    /// Turns the loop while time passes, one millisecond per turn.
+    /// Runs the loop while time passes, one millisecond per iteration.
     private func pass(_ span: Milliseconds) {
         for _ in 0..<span.rawValue {
             clock.advance(by: Milliseconds(1))
-            loop.turn(waitingAtMost: .zero)
+            loop.iterate(waitingAtMost: .zero)
         }
     }
 
@@ -112,18 +113,18 @@ struct CallerTests {
         calls.begin()
         var asked: Int { first.requests.count + second.requests.count }
         // The second redirect in a row is followed at once too.
-        calls.turn { asked == 3 }
+        calls.iterate { asked == 3 }
         for pause in [20, 20, 20] {
             let before = asked
-            for _ in 0..<20 { loop.turn(waitingAtMost: .zero) }
+            for _ in 0..<20 { loop.iterate(waitingAtMost: .zero) }
             pass(Milliseconds(Int64(pause - 1)))
             #expect(asked == before)
             pass(Milliseconds(1))
-            calls.turn { asked == before + 1 }
+            calls.iterate { asked == before + 1 }
         }
         first.answer = { _ in .answer(.created) }
         second.answer = first.answer
-        calls.turn {
+        calls.iterate {
             pass(Milliseconds(1))
             return !calls.answers.isEmpty
         }

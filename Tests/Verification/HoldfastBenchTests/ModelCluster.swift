@@ -7,8 +7,8 @@ import Testing
 
 @testable import holdfast_bench
 
-/// Three nodes that share one inventory and take turns to lead, and their payment provider, all on
-/// the test's loop.
+/// Three nodes that share one inventory and lead one after the other, and their payment provider,
+/// all on the test's loop.
 final class ModelCluster {
     /// The faults that writes run into.
     enum Faults {

@@ -29,8 +29,8 @@ final class PeakTrafficTests {
         return traffic
     }
 
-    private func turn(while condition: () -> Bool) {
-        for _ in 0..<2_000 where condition() { loop.turn(waitingAtMost: Milliseconds(5)) }
+    private func iterate(while condition: () -> Bool) {
+        for _ in 0..<2_000 where condition() { loop.iterate(waitingAtMost: Milliseconds(5)) }
     }
 
     @Test func atThePeakTwoOfFiveBuyersPayAndHalfOfTheReadersGetMaps() {
@@ -41,7 +41,7 @@ final class PeakTrafficTests {
         }
         let traffic = traffic(buyers: 10)
         for _ in 0..<6 { traffic.addReader(dueAt: .zero) }
-        turn { traffic.isCalling }
+        iterate { traffic.isCalling }
         #expect(counts == ["reservations": 10, "commit": 4, "events": 3, "seatmap": 3])
         #expect(traffic.figures.checkouts.good == 4 && traffic.figures.reads.good == 6)
     }
@@ -50,7 +50,7 @@ final class PeakTrafficTests {
         node.answer = { .answer($0.pathText.hasSuffix("/seatmap") ? .ok : .conflict) }
         let traffic = traffic(buyers: 0)
         traffic.addLatecomer(dueAt: .zero)
-        turn { traffic.isCalling }
+        iterate { traffic.isCalling }
         #expect(traffic.figures.soldOut == 1 && traffic.figures.latecomers.good == 1)
         #expect(node.requests.count == 2 && traffic.figures.reads.good == 0)
     }
@@ -63,7 +63,7 @@ final class PeakTrafficTests {
             return holds <= 2 ? held : .silence
         }
         let traffic = traffic(buyers: 10)
-        turn { traffic.figures.checkouts.good == 0 }
+        iterate { traffic.figures.checkouts.good == 0 }
         traffic.abandon()
         #expect(traffic.figures.checkouts.good == 1)
         #expect(traffic.figures.holds.unanswered == 8 && traffic.figures.checkouts.unanswered == 3)
@@ -73,7 +73,7 @@ final class PeakTrafficTests {
     func aHoldThatIsRefusedAtThePeakIsNotRepeated(status: HTTPStatus) {
         node.answer = { _ in .answer(status) }
         let traffic = traffic(buyers: 5)
-        turn { traffic.isCalling }
+        iterate { traffic.isCalling }
         #expect(traffic.isFinished && traffic.figures.holds.refused == 5)
         #expect(node.requests.count == 5)
     }
@@ -83,14 +83,14 @@ final class PeakTrafficTests {
         node.answer = { [held] in $0.pathText.hasSuffix("/commit") ? .answer(status) : held }
         let traffic = traffic(buyers: 2)
         now = .zero + .seconds(3)
-        turn { traffic.isCalling }
+        iterate { traffic.isCalling }
         traffic.repeatDuePayments()
         #expect(!traffic.isCalling && !traffic.isFinished)
 
         node.answer = { _ in .answer(.ok) }
         now = .zero + .seconds(4)
         traffic.repeatDuePayments()
-        turn { traffic.isCalling }
+        iterate { traffic.isCalling }
         #expect(traffic.figures.payments.latency.longest == Nanoseconds(1_000_000_000))
         #expect(traffic.figures.checkouts.latency.longest == Nanoseconds(4_000_000_000))
     }

@@ -34,8 +34,8 @@ final class ServiceFixture {
             loop: self.loop, addresses: [address], connectionsMax: 8, waitingMax: 64)
     }
 
-    func turn(until isDone: () -> Bool) throws {
-        try TestSupport.turn(service.turn, until: isDone)
+    func iterate(until isDone: () -> Bool) throws {
+        try TestSupport.iterate(service.iterate, until: isDone)
     }
 
     /// Nil if the connection broke.
@@ -50,7 +50,7 @@ final class ServiceFixture {
         client.send(request, timeout: waitLimit) { result in
             answer = .some((try? result.get()).flatMap { try? JSONValue(parsing: $0.body) })
         }
-        try turn { answer != nil }
+        try iterate { answer != nil }
         return answer ?? nil
     }
 

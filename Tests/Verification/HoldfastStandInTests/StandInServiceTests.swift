@@ -60,14 +60,14 @@ struct StandInServiceTests {
         let url = try #require(ServerURL("http://\(receiver.address)/stripe"))
         let shop = try ServiceFixture(in: directory, webhookURL: url, loop: loop)
         try shop.pay("pay_1")
-        try shop.turn {
+        try shop.iterate {
             clock.advance(by: Milliseconds(100))
             return receiver.requests.count == 3
         }
         #expect(receiver.requests.allSatisfy { $0.path == "/stripe" })
         #expect(Set(receiver.requests.map { $0.json?["id"]?.text }).count == 1)
         #expect(receiver.requests[0].head.fields.text("stripe-signature")?.hasPrefix("t=") == true)
-        try shop.turn {
+        try shop.iterate {
             let missed = try? shop.call(.get, "/v1/events?delivery_success=false")
             return missed?["data"] == .array([])
         }

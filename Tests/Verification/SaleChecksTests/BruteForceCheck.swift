@@ -8,7 +8,7 @@ struct BruteForceCheck {
         var now: Int64
     }
 
-    private let problem: Problem
+    private let input: SearchInput
     /// The facts about each hold, except those that only save the checker work.
     private let facts: [HoldFacts]
     private var sale: SaleState
@@ -17,36 +17,36 @@ struct BruteForceCheck {
     static func isLinearizable(_ history: History) -> Bool {
         let translation = Translation(history)
         guard translation.registry.contradictions.isEmpty else { return false }
-        var check = BruteForceCheck(translation.problem)
+        var check = BruteForceCheck(translation.input)
         return check.search(from: .min)
     }
 
-    private init(_ problem: Problem) {
-        self.problem = problem
-        facts = problem.holds.map { facts in
+    private init(_ input: SearchInput) {
+        self.input = input
+        facts = input.holds.map { facts in
             var facts = facts
             facts.extendedLapsesFrom = nil
             facts.begunPayments = 0
             return facts
         }
-        sale = SaleState(problem)
+        sale = SaleState(input)
     }
 
     /// - Parameter now: no later event is earlier than this.
     private mutating func search(from now: Int64) -> Bool {
-        let open = problem.steps.indices.filter {
-            problem.steps[$0].isAnswered && !sale.isDone[$0]
+        let open = input.steps.indices.filter {
+            input.steps[$0].isAnswered && !sale.isDone[$0]
         }
-        guard let firstReturn = open.map({ problem.steps[$0].returned }).min() else { return true }
+        guard let firstReturn = open.map({ input.steps[$0].returned }).min() else { return true }
         guard now <= firstReturn,
             visited.insert(Visit(state: sale.difference(), now: now)).inserted
         else { return false }
-        for number in problem.steps.indices where !sale.isDone[number] {
-            let time = max(now, problem.steps[number].call)
+        for number in input.steps.indices where !sale.isDone[number] {
+            let time = max(now, input.steps[number].call)
             if attempt(at: time, { $0.answer(number) }) { return true }
             if attempt(at: time, { $0.act(number, at: time) }) { return true }
         }
-        return problem.holds.indices.contains { hold in
+        return input.holds.indices.contains { hold in
             let state = sale.holds[hold]
             if state.status == .held {
                 let time = max(now, lapseTime(of: state, hold))
@@ -55,7 +55,7 @@ struct BruteForceCheck {
             if state.status == .lapsed, attempt(at: now, { $0.end(hold, as: .expired) }) {
                 return true
             }
-            return (0..<problem.holds[hold].paymentCount).contains { payment in
+            return (0..<input.holds[hold].paymentCount).contains { payment in
                 ProviderReport.allCases.contains { report in
                     attempt(at: now) { $0.hear(report, on: payment, of: hold) }
                 }
@@ -74,7 +74,7 @@ struct BruteForceCheck {
     }
 
     private func lapseTime(of state: HoldState, _ hold: Int) -> Int64 {
-        let known = problem.holds[hold]
+        let known = input.holds[hold]
         let first = known.lapsesFrom ?? state.since + known.bodies[Int(state.body)].ttl
         return state.isExtended ? known.extendedLapsesFrom ?? first : first
     }
@@ -83,7 +83,7 @@ struct BruteForceCheck {
 
     /// Whether the answer is true in the current state.
     private mutating func answer(_ number: Int) -> Bool {
-        let step = problem.steps[number]
+        let step = input.steps[number]
         guard step.isAnswered, showsSeatsAsTheyAre(step) else { return false }
         if let hold = step.hold, let claim = step.claim {
             guard sale.holds[Int(hold)].fulfils(claim) else { return false }
@@ -94,7 +94,7 @@ struct BruteForceCheck {
 
     /// The request takes effect, which also answers it unless it is a commit.
     private mutating func act(_ number: Int, at time: Int64) -> Bool {
-        let step = problem.steps[number]
+        let step = input.steps[number]
         guard let hold = step.hold.map(Int.init), let effect = step.effect,
             var next = sale.holds[hold].after(effect, of: facts[hold], askedAt: step.call)
         else { return false }
@@ -128,7 +128,7 @@ struct BruteForceCheck {
     }
 
     private func canHaveSeats(_ hold: Int, _ next: HoldState) -> Bool {
-        problem.holds[hold].seats(of: next).allSatisfy { seat in
+        input.holds[hold].seats(of: next).allSatisfy { seat in
             sale.owners[Int(seat)] == hold || sale.kind(of: seat).isSubset(of: .forSale)
         }
     }

@@ -13,7 +13,7 @@ private struct Groups: Decodable {
 
 extension HoldfastClient {
     /// The result of each group that the address leads to, and that knows the key. A group's
-    /// failure is thrown after the others have had their turn.
+    /// failure is thrown after the others have been asked.
     /// - Parameter work: gets nil if there is only one group.
     func inEachGroup<Value>(_ work: (Int?) async throws -> Value) async throws -> [Value] {
         let groups = try await groups()

@@ -57,10 +57,10 @@ extension UInt8 {
 extension [UInt8] {
     /// Appends text that needs no escapes.
     fileprivate mutating func appendQuoted(_ text: UnsafeBufferPointer<UInt8>) {
-        appendText(count: text.count + 2) { room in
-            room[0] = ASCII.quote
-            room.put(text, at: 1)
-            room[text.count + 1] = ASCII.quote
+        appendText(count: text.count + 2) { buffer in
+            buffer[0] = ASCII.quote
+            buffer.put(text, at: 1)
+            buffer[text.count + 1] = ASCII.quote
         }
     }
 

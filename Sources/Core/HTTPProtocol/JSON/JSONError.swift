@@ -46,7 +46,7 @@ package struct JSONError: Error, Hashable, Sendable {
         case tooManyMarks
     }
 
-    /// The problem, in words that continue "the field …".
+    /// The error, in words that continue "the field …".
     package var message: String {
         switch reason {
         case .malformed(let malformation):

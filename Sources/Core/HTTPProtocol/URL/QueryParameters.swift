@@ -17,7 +17,7 @@ package struct QueryError: Error, Hashable, Sendable {
         self.reason = reason
     }
 
-    /// The problem, in words that continue "the parameter …".
+    /// The error, in words that continue "the parameter …".
     package var message: String {
         switch reason {
         case .coding(.badEscape): "has a malformed percent escape"

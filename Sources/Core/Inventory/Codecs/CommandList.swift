@@ -2,7 +2,7 @@ package import Primitives
 
 /// A command in the form that the log has.
 package protocol CommandRecord: Sendable {
-    /// The kind that has room for all fields except the added ones.
+    /// The kind that has space for all fields except the added ones.
     var kindInLog: CommandKind { get }
     /// An empty value, used before its fields are read.
     static var blank: Self { get }

@@ -186,13 +186,13 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
         }
         let count = try seatCount()
         value = try withUnsafeTemporaryAllocation(of: SeatIndex.self, capacity: count) {
-            room throws(CommandCodecError) in
-            for place in 0..<count { room[place] = SeatIndex(try varint32()) }
-            return HoldDetails(user: user, key: key, seats: .init(rebasing: room[..<count]))
+            buffer throws(CommandCodecError) in
+            for place in 0..<count { buffer[place] = SeatIndex(try varint32()) }
+            return HoldDetails(user: user, key: key, seats: .init(rebasing: buffer[..<count]))
         }
     }
 
-    /// A seat takes at least a byte, so no more room is reserved than the bytes can fill.
+    /// A seat takes at least a byte, so no more space is reserved than the bytes can fill.
     private mutating func seatCount() throws(CommandCodecError) -> Int {
         let count = Int(try varint32())
         guard count <= input.remaining else {

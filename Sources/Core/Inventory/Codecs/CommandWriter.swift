@@ -92,7 +92,7 @@ struct CommandWriter: CommandVisitor {
     mutating func require(_: Bool) {}
 }
 
-/// Measures how much room a command takes in an entry, and which level can read it.
+/// Measures how much space a command takes in an entry, and which level can read it.
 struct CommandMeasure: CommandVisitor {
     typealias Fault = Never
 

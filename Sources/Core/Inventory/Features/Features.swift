@@ -44,7 +44,7 @@ package struct FeatureCommandTraits {
     package var name: String
     /// The command is needed when a sale is busiest, so it is accepted however many others wait.
     package var isUrgent = false
-    /// Set if whole crowds send this command. It then waits behind the sale, and needs room.
+    /// Set if whole crowds send this command. It then waits behind the sale, and needs space.
     package var user: String?
 }
 

@@ -234,7 +234,7 @@ package struct PaymentView: Hashable, Sendable {
     package var reference: String
     package var settledAt: WallTime?
     package var cause = DeclineCause.declined
-    package var isReservation = false
+    package var isPayLater = false
     package var disputes: [Dispute] = []
     package init(
         id: PaymentID, provider: String, status: PaymentStatus, amount: Int64, createdAt: WallTime,

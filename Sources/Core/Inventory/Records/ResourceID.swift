@@ -85,7 +85,7 @@ extension ResourceID {
     /// The length of `text` in bytes.
     package static var textLength: Int { Kind.prefix.utf8CodeUnitCount + IDParts.digits }
 
-    /// Writes the bytes of `text`. There must be room for them.
+    /// Writes the bytes of `text`. There must be space for them.
     package func writeID(to text: UnsafeMutableBufferPointer<UInt8>) {
         IDParts(group: group, shard: shard, bits: bits).writeID(after: Kind.prefix, to: text)
     }

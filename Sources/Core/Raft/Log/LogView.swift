@@ -1,7 +1,7 @@
 import Primitives
 
 /// The log as Raft sees it: the term of every entry, and the newest entries themselves. It is ahead
-/// of the disk, and `WriteLedger` knows by how much.
+/// of the disk, and `WriteTracker` knows by how much.
 struct LogView: Sendable {
     private var terms: LogTerms
     private(set) var tail: EntryTail

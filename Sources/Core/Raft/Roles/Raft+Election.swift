@@ -61,7 +61,7 @@ extension Raft {
     mutating func becomeCandidate(_ kind: VoteKind, effects: inout RaftEffects) {
         timer = ElectionTimer(configuration, random: &random)
         hardState = HardState(term: term.next, vote: id)
-        ledger.stage(hardState)
+        writeTracker.stage(hardState)
         awaitingSync.removeAll()
         become(.candidate(Tally(), kind))
         askForVotes(kind, term: term, effects: &effects)
@@ -81,7 +81,7 @@ extension Raft {
     private var electoralLast: LogPosition { hasOnlyRestoredEntries ? .zero : log.last }
 
     mutating func countOwnVote(_ effects: inout RaftEffects) {
-        guard ledger.isHardStateSynced else { return }
+        guard writeTracker.isHardStateSynced else { return }
         count(.granted, from: id, effects: &effects)
     }
 
@@ -174,7 +174,7 @@ extension Raft {
         invariant(hardState.vote == nil, "INV-04: \(id) voted for \(hardState), \(candidate)")
         hardState.vote = candidate
         if Mutant.voteNotWritten.isPlanted { return }
-        ledger.stage(hardState)
+        writeTracker.stage(hardState)
     }
 }
 

@@ -88,7 +88,7 @@ extension Raft {
                 "INV-02: \(entries[firstNew].position) replaces a committed entry of \(log.last)")
             log.truncate(from: index)
             memberships.truncate(from: index)
-            ledger.stage(truncateFrom: index)
+            writeTracker.stage(truncateFrom: index)
         }
         appendToLog(firstNew == 0 ? entries : Array(entries[firstNew...]))
     }

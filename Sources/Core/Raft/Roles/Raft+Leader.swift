@@ -72,7 +72,7 @@ extension Raft {
             // A candidate whose own vote is still waiting for the disk has not asked anybody yet.
             // Another term would have to wait for the disk, too, so a node with a slow disk could
             // never win.
-            if case .candidate = state, !ledger.isHardStateSynced { return }
+            if case .candidate = state, !writeTracker.isHardStateSynced { return }
             if timer.tick() { campaign(effects: &effects) }
             return
         }
@@ -99,7 +99,7 @@ extension Raft {
     /// committed together with a newer one, never by counting copies (figure 8). The leader counts
     /// like any other voter, once the entry is on its own disk.
     mutating func advanceCommit(_ effects: inout RaftEffects) {
-        let own = Mutant.ownCopyUnsynced.isPlanted ? log.last.index : ledger.durableIndex
+        let own = Mutant.ownCopyUnsynced.isPlanted ? log.last.index : writeTracker.durableIndex
         let agreed = state.leading.indexReachedByQuorum(voterSets, own: own)
         guard agreed > commitIndex,
             log.term(at: agreed) == term || Mutant.oldTermsCounted.isPlanted

@@ -9,7 +9,7 @@ package struct ForwardHeaders: Hashable, Sendable {
     /// Names and values in turn, each after its length.
     private var bytes: [UInt8] = []
 
-    /// - Parameter capacity: the bytes to make room for.
+    /// - Parameter capacity: the bytes to make space for.
     package init(capacity: Int) { bytes.reserveCapacity(capacity) }
 
     /// Both must be UTF-8, or a peer below protocol 8 closes the connection.

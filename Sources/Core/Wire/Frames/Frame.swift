@@ -39,15 +39,15 @@ package struct Gossip: Hashable, Sendable {
     }
 }
 
-/// How much room a node has in its memory.
+/// How much space a node has in its memory.
 package struct MemoryReport: Hashable, Sendable {
-    package var room: Headroom
+    package var headroom: Headroom
     /// How much more it can take before its memory is scarce.
     package var spareBytes: Int
     /// Whether even the reserve for payments is used up.
     package var isAtLimit: Bool
-    package init(room: Headroom, spareBytes: Int, isAtLimit: Bool = false) {
-        self.room = room
+    package init(headroom: Headroom, spareBytes: Int, isAtLimit: Bool = false) {
+        self.headroom = headroom
         self.isAtLimit = isAtLimit
         self.spareBytes = spareBytes
     }

@@ -32,7 +32,7 @@ package struct FrameEncoder: Sendable {
             list.encode(into: &writer)
             gossip.settings?.encode(into: &writer)
             guard let memory = gossip.memory else { return }
-            writer.u8(memory.room.rawValue)
+            writer.u8(memory.headroom.rawValue)
             writer.u64(UInt64(memory.spareBytes))
             writer.u8(memory.isAtLimit ? 1 : 0)
         }

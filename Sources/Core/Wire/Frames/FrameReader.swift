@@ -159,11 +159,12 @@ extension Gossip {
             guard reader.remaining > 0 else { return gossip }
             next = try reader.u8()
         }
-        guard let room = Headroom(rawValue: next),
+        guard let headroom = Headroom(rawValue: next),
             let spareBytes = Int(exactly: try reader.u64()),
             case let isAtLimit = try reader.u8(), isAtLimit <= 1
         else { return nil }
-        gossip.memory = MemoryReport(room: room, spareBytes: spareBytes, isAtLimit: isAtLimit == 1)
+        gossip.memory = MemoryReport(
+            headroom: headroom, spareBytes: spareBytes, isAtLimit: isAtLimit == 1)
         return gossip
     }
 }

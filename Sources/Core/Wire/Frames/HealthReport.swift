@@ -1,7 +1,7 @@
 package import Primitives
 
 /// Something that needs a person.
-package struct HealthProblem: Hashable, Sendable {
+package struct Incident: Hashable, Sendable {
     /// A text, so that a node can pass on the codes of a newer version.
     package var code: String
     /// Nil if it concerns the whole cluster.
@@ -35,15 +35,15 @@ package struct HealthReport: Hashable, Sendable {
     package var source: Source
     /// How long ago it was made. Unlike a time, this is right even if the nodes' clocks are not.
     package var age: Milliseconds
-    package var problems: [HealthProblem]
+    package var incidents: [Incident]
 
     /// With these limits, a report fits into one frame.
-    package static let problemsMax = 64
+    package static let incidentsMax = 64
     private static let textBytesMax = 1_024
 
-    package init(from source: Source, age: Milliseconds = .zero, _ problems: [HealthProblem]) {
+    package init(from source: Source, age: Milliseconds = .zero, _ incidents: [Incident]) {
         (self.source, self.age) = (source, age)
-        self.problems = Array(problems.prefix(Self.problemsMax))
+        self.incidents = Array(incidents.prefix(Self.incidentsMax))
     }
 
     func encode(into writer: inout ByteWriter) {
@@ -52,9 +52,9 @@ package struct HealthReport: Hashable, Sendable {
         }
         write(source.program, source.organization, source.name)
         writer.u32(UInt32(clamping: age.rawValue))
-        for problem in problems {
-            write(problem.code, problem.organization, problem.detail)
-            writer.i64(problem.since.rawValue)
+        for incident in incidents {
+            write(incident.code, incident.organization, incident.detail)
+            writer.i64(incident.since.rawValue)
         }
     }
 
@@ -65,13 +65,13 @@ package struct HealthReport: Hashable, Sendable {
         }
         let source = try Source(program: text() ?? "", organization: text(), name: text() ?? "")
         var report = HealthReport(from: source, age: Milliseconds(Int64(try reader.u32())), [])
-        while reader.remaining > 0, report.problems.count < problemsMax {
+        while reader.remaining > 0, report.incidents.count < incidentsMax {
             let (code, organization, detail) = try (text(), text(), text())
             guard let code, let detail, let since = WallTime(encoded: try reader.i64()) else {
                 return nil
             }
-            report.problems.append(
-                HealthProblem(code: code, organization: organization, detail: detail, since: since))
+            report.incidents.append(
+                Incident(code: code, organization: organization, detail: detail, since: since))
         }
         return report
     }

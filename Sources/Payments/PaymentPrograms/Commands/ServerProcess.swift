@@ -4,10 +4,10 @@ package import Telemetry
 
 /// A service that a `ServerProcess` runs.
 package protocol StoppableService: AnyObject {
-    /// The log message for a failed turn.
+    /// The log message for a failed iteration.
     static var failureMessage: StaticString { get }
-    /// Runs one turn of its loop. After an error, the process ends at once.
-    func turn() throws
+    /// Runs one iteration of its loop. After an error, the process ends at once.
+    func iterate() throws
     /// Stops accepting connections, and closes the open ones after their answers.
     func stop()
     /// Whether all connections have closed. Use it after `stop`.
@@ -50,7 +50,7 @@ package final class ServerProcess<Service: StoppableService> {
     package func run() -> Int32 {
         while true {
             do {
-                try service.turn()
+                try service.iterate()
             } catch {
                 logger.error(Service.failureMessage, ["reason": .string("\(error)")])
                 return ExitCode.failure

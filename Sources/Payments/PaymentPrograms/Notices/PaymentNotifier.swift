@@ -55,10 +55,10 @@ package final class PaymentNotifier {
     }
 
     /// Adds the header that nodes show in `/health`, after the words "Payments fail:".
-    /// - Parameter problem: the program's own, which is more urgent than a short list of nodes.
-    package func reporting(_ problem: String? = nil, in response: HTTPResponse) -> HTTPResponse {
-        let problem = problem ?? list?.problem.map { "their notices are at risk. \($0)" }
-        guard let problem, let value = HTTPHeaderValue(problem) else { return response }
+    /// - Parameter incident: the program's own, which is more urgent than a short list of nodes.
+    package func reporting(_ incident: String? = nil, in response: HTTPResponse) -> HTTPResponse {
+        let incident = incident ?? list?.incident.map { "their notices are at risk. \($0)" }
+        guard let incident, let value = HTTPHeaderValue(incident) else { return response }
         var response = response
         response.headers.add("Holdfast-Problem", value)
         return response

@@ -3,10 +3,10 @@ package import HTTPProtocol
 import PaymentProtocol
 package import Primitives
 
-/// A provider's records on disk: one line per turn, synced before any answer is sent. A line that a
-/// crash cut short was never acknowledged, so it is dropped. It can only be the last, because no
-/// line is written before the previous one is durable. Any other bad line is damage, and the
-/// provider refuses to start, because its money can no longer be counted.
+/// A provider's records on disk: one line per iteration, synced before any answer is sent. A line
+/// that a crash cut short was never acknowledged, so it is dropped. It can only be the last,
+/// because no line is written before the previous one is durable. Any other bad line is damage, and
+/// the provider refuses to start, because its money can no longer be counted.
 package struct BookFile<Store: Disk, Record: BookRecord> {
     private var disk: Store
     private let file: FileHandle

@@ -22,7 +22,7 @@ package struct ProviderConfiguration: Sendable {
     }
 }
 
-/// The simulated provider as a server. A turn's requests share one sync of the book, and are
+/// The simulated provider as a server. An iteration's requests share one sync of the book, and are
 /// answered after it.
 package final class ProviderService {
     private let loop: EventLoop
@@ -73,15 +73,15 @@ package final class ProviderService {
     /// Whether all connections have closed. Use it after `stop`.
     package var hasNoConnections: Bool { server?.connectionCount == 0 }
 
-    /// Runs one turn: reads requests, makes them durable, then answers. After an error, nothing
-    /// from this turn has been answered, and the process must end.
-    package func turn() throws(ProviderError) {
-        loop.turn(waitingAtMost: timeout)
+    /// Runs one iteration: reads requests, makes them durable, then answers. After an error,
+    /// nothing from this iteration has been answered, and the process must end.
+    package func iterate() throws(ProviderError) {
+        loop.iterate(waitingAtMost: timeout)
         provider.settleDue(at: loop.instant)
         var events = try provider.commit()
-        let turnAnswers = answers
+        let iterationAnswers = answers
         answers.removeAll(keepingCapacity: true)
-        for (place, answer) in turnAnswers { give(answer, at: place) }
+        for (place, answer) in iterationAnswers { give(answer, at: place) }
         // A result that is given as an answer needs no notice, because a node asks until it has it.
         events.removeAll { event in
             guard case .payment(let payment) = event else { return false }
@@ -89,7 +89,7 @@ package final class ProviderService {
             for place in places { give(.payment(payment), at: place) }
             return !places.isEmpty
         }
-        // Sending makes room for more requests, whose answers belong to the next turn.
+        // Sending makes space for more requests, whose answers belong to the next iteration.
         server?.flush()
         for event in events { webhooks.announce(event) }
     }
@@ -222,7 +222,7 @@ extension ProviderService: HTTPService {
         switch error {
         case .malformed(let error):
             ProviderProblem(error.status, error.detail.description).response
-        case .noRoom: ProviderProblem(.serviceUnavailable, "The server is overloaded.").response
+        case .noSpace: ProviderProblem(.serviceUnavailable, "The server is overloaded.").response
         case .tooSlow:
             ProviderProblem(.requestTimeout, "The request took too long to arrive.").response
         }

@@ -42,8 +42,8 @@ package final class HTTPClient {
     /// How often deadlines are checked.
     private static var sweepInterval: Milliseconds { Milliseconds(50) }
 
-    /// Hundreds of connects in one turn would hold up the loop's other work, such as heartbeats.
-    /// And if the server is fast, the first connections can take the waiting requests.
+    /// Hundreds of connects in one iteration would hold up the loop's other work, such as
+    /// heartbeats. And if the server is fast, the first connections can take the waiting requests.
     private static var connectingMax: Int { 64 }
 
     /// A tunnel also has to resolve a name and to make a TLS handshake.
@@ -310,7 +310,7 @@ package final class HTTPClient {
     }
 
     private func flush(_ connection: ClientConnection) {
-        // There is room again, so the server is taking a large request.
+        // There is space again, so the server is taking a large request.
         silenceWatch?.noteLife()
         do {
             _ = try connection.output.flush(to: connection.socket)
@@ -412,8 +412,8 @@ package final class HTTPClient {
         dispatch()
     }
 
-    /// Fails in the next turn, because a completion that sends again must not run before `send` has
-    /// returned.
+    /// Fails in the next iteration, because a completion that sends again must not run before
+    /// `send` has returned.
     private func failLater(_ trip: RoundTrip, _ error: HTTPClientError) {
         loop.schedule(after: .zero) { trip.fail(error) }
     }

@@ -16,14 +16,14 @@ package final class NodeListWatch {
     private var sightings: [Int: NodeList.Sighting] = [:]
 
     /// Says what to do. Nil while the list is long enough.
-    package private(set) var problem: String?
+    package private(set) var incident: String?
 
     private static let interval = Milliseconds.seconds(5)
     private static let timeout = Milliseconds.seconds(3)
 
     /// - Parameters:
     ///   - setting: where the operator changes the list.
-    ///   - warn: gets each new problem, for the program's log.
+    ///   - warn: gets each new incident, for the program's log.
     package init(
         loop: EventLoop, nodes: [ServerURL], group: UInt8? = nil,
         authorization: HTTPHeaderValue? = nil, program: String, setting: String,
@@ -79,8 +79,8 @@ package final class NodeListWatch {
         guard sightings.count == nodes.count else { return }
         list.note(nodes.indices.compactMap { sightings[$0] })
         let found = list.shortage.map(describe)
-        if let found, found != problem { warn(found) }
-        problem = found
+        if let found, found != incident { warn(found) }
+        incident = found
         // A client must outlive its own completion.
         loop.schedule(after: .zero) { [weak self] in self?.clients = [] }
         scheduleSurvey()

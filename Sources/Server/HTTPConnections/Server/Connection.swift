@@ -28,7 +28,7 @@ final class Connection {
     var outputBytes = 0
     /// Whether the server's next `flush` visits it.
     var isDirty = false
-    /// Whether received requests wait for the next turn.
+    /// Whether received requests wait for the next iteration.
     var isPostponed = false
     /// Whether it has been used since the last sweep, and may therefore keep spare buffers.
     var wasUsed = false

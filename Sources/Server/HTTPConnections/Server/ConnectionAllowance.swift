@@ -8,12 +8,12 @@ import Synchronization
 package final class ConnectionAllowance: Sendable {
     private let connections: Places
     /// Slots for live responses. A quarter of the connections is reserved, so that ordinary
-    /// requests find room however many subscribers there are.
+    /// requests find space however many subscribers there are.
     private let live: Places
     /// The servers' connections and the borrowed descriptors together.
     private let descriptors: Places
     /// Whether a server had no connection of its own to close for a new one.
-    private let isRoomWanted = Atomic(false)
+    private let isSpaceWanted = Atomic(false)
 
     /// Descriptors that aren't lent, so that new clients needn't wait for a call to end.
     private static let headroom = 256
@@ -26,9 +26,9 @@ package final class ConnectionAllowance: Sendable {
     }
 
     var isExhausted: Bool { connections.areTaken }
-    var hasRoomForLive: Bool { !live.areTaken }
+    var hasSpaceForLive: Bool { !live.areTaken }
 
-    /// Reserves room for one connection. Returns false if there is none.
+    /// Reserves space for one connection. Returns false if there is none.
     func take() -> Bool {
         guard connections.take() else { return false }
         if descriptors.take() { return true }
@@ -57,10 +57,10 @@ package final class ConnectionAllowance: Sendable {
     }
 
     /// Asks another server to close a connection that it can spare.
-    func askForRoom() { isRoomWanted.store(true, ordering: .relaxed) }
+    func askForSpace() { isSpaceWanted.store(true, ordering: .relaxed) }
 
     /// Whether another server has asked since the last call.
-    func mustMakeRoom() -> Bool { isRoomWanted.exchange(false, ordering: .relaxed) }
+    func mustMakeSpace() -> Bool { isSpaceWanted.exchange(false, ordering: .relaxed) }
 
     /// Reserves a slot for a live response. Returns false if there is none.
     func takeLive() -> Bool { live.take() }

@@ -10,7 +10,7 @@ extension HTTPServer {
             return close(connection)
         }
         if readiness.intersects(.write) { markDirty(connection) }
-        // Unread data is reported again in the next turn, after the postponed connections.
+        // Unread data is reported again in the next iteration, after the postponed connections.
         guard !connection.isPostponed, !mustPause else { return }
         if readiness.intersects(.read) || readiness.intersects(.failed) { readSocket(connection) }
     }
@@ -51,7 +51,7 @@ extension HTTPServer {
         guard connection.inputBytes > 2_048 else { return }
         guard connection.wait == .forRestOfRequest else { return close(connection) }
         respondAndClose(
-            service.errorResponse(to: .noRoom, head: connection.pendingHead), connection)
+            service.errorResponse(to: .noSpace, head: connection.pendingHead), connection)
         connection.pipeline.parser = RequestParser(limits: limits.http)
         update(connection)
     }

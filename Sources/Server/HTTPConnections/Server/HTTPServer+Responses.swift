@@ -4,19 +4,19 @@ import SystemIO
 
 /// Sends responses, and decides what a connection does next.
 extension HTTPServer {
-    /// The limit for one turn. The kernel takes a few milliseconds to copy this much.
-    private static var bytesPerTurnMax: Int { 8 << 20 }
+    /// The limit for one iteration. The kernel takes a few milliseconds to copy this much.
+    private static var bytesPerIterationMax: Int { 8 << 20 }
     /// A system call costs as much time as copying this many bytes.
     private static var bytesPerCall: Int { 8 << 10 }
 
-    /// Sends the responses that were queued since the last call. If they don't fit in one turn, the
-    /// rest follow in later turns, so that the thread's other work comes first.
+    /// Sends the responses that were queued since the last call. If they don't fit in one
+    /// iteration, the rest follow in later iterations, so that the thread's other work comes first.
     package func flush() {
         if !streaming.isEmpty {
             streaming.removeAll { !$0.pipeline.isStreaming }
             for connection in streaming { markDirty(connection) }
         }
-        var bytesLeft = Self.bytesPerTurnMax
+        var bytesLeft = Self.bytesPerIterationMax
         var index = 0
         // A connection that has sent may read more requests, whose responses add to the list.
         while index < dirty.count, bytesLeft > 0 {
@@ -28,7 +28,7 @@ extension HTTPServer {
         }
         guard index < dirty.count else { return dirty.removeAll(keepingCapacity: true) }
         dirty.removeFirst(index)
-        // Keeps the loop from blocking before its next turn.
+        // Keeps the loop from blocking before its next iteration.
         loop.schedule(after: .zero) {}
     }
 
@@ -49,12 +49,12 @@ extension HTTPServer {
             close(connection)
             return sent
         }
-        // Bytes moved now are sent in the next turn, so that other connections go first.
+        // Bytes moved now are sent in the next iteration, so that other connections go first.
         if connection.pipeline.receiveBody() == .failed {
             close(connection)
             return sent
         }
-        // There may be room again for requests that were already received.
+        // There may be space again for requests that were already received.
         readRequests(connection)
         return sent
     }

@@ -3,8 +3,8 @@ import Primitives
 package import SystemIO
 
 /// An HTTP/1.1 server on one event loop. It accepts connections, reads requests, and sends the
-/// service's responses in request order. The owner calls `flush` after each turn of the loop, so
-/// that a turn's responses take one system call per connection.
+/// service's responses in request order. The owner calls `flush` after each iteration of the loop,
+/// so that an iteration's responses take one system call per connection.
 package final class HTTPServer<Service: HTTPService> {
     private enum Acceptance {
         /// → paused, stopped
@@ -38,17 +38,17 @@ package final class HTTPServer<Service: HTTPService> {
     private var lastGeneration: UInt64 = 0
     /// Connections that `flush` visits.
     var dirty: [Connection] = []
-    /// Connections whose received requests wait for the next turn, first come first served.
+    /// Connections whose received requests wait for the next iteration, first come first served.
     private var postponed: [Connection] = []
-    /// When this turn's time for requests ends, and when the turn began.
-    private var timeSlice: (end: MonotonicTime, turn: MonotonicTime)
+    /// When this iteration's time for requests ends, and when the iteration began.
+    private var timeSlice: (end: MonotonicTime, iteration: MonotonicTime)
     /// The bytes of unfinished requests in all connections.
     var inputBytes = 0
     /// The bytes of responses that clients have yet to read. A shared body counts once per client.
     package internal(set) var outputBytes = 0
     /// Connections with responses whose bodies come from other threads.
     var streaming: [Connection] = []
-    /// Its size limits what one connection receives in one turn.
+    /// Its size limits what one connection receives in one iteration.
     var receiveBuffer = [UInt8](repeating: 0, count: 64 * 1_024)
     private(set) var date: HTTPDate
     private var dateSecond: Int64
@@ -59,13 +59,13 @@ package final class HTTPServer<Service: HTTPService> {
 
     /// How long a draining server waits for a client that reads nothing.
     private static var lastReadTimeout: Milliseconds { Milliseconds(500) }
-    /// Limits accepts per turn, so that a flood of connections can't keep requests waiting.
-    private static var acceptsPerTurnMax: Int { 64 }
+    /// Limits accepts per iteration, so that a flood of connections can't keep requests waiting.
+    private static var acceptsPerIterationMax: Int { 64 }
     /// At a limit, a connection is closed if it has waited this long for the client to finish a
     /// request or to read.
     private static var timeoutWhenFull: Milliseconds { .seconds(1) }
-    /// How many connections are closed at once to make room.
-    private static var closedForRoomMax: Int { 32 }
+    /// How many connections are closed at once to make space.
+    private static var closedForSpaceMax: Int { 32 }
 
     /// - Parameters:
     ///   - allowance: lets several servers share `limits.connectionsMax`. If nil, this server has
@@ -84,7 +84,7 @@ package final class HTTPServer<Service: HTTPService> {
         let wall = loop.instant.wall
         date = HTTPDate(wall)
         dateSecond = wall.rawValue / 1_000
-        timeSlice = (loop.timeSliceEnd, turn: loop.now)
+        timeSlice = (loop.timeSliceEnd, iteration: loop.now)
         try listen()
         scheduleSweep()
     }
@@ -178,13 +178,14 @@ package final class HTTPServer<Service: HTTPService> {
     /// How many requests of one connection are read before other connections are served.
     static var requestsAtOnceMax: Int { 8 }
 
-    /// Whether requests have used up this turn's time slice, so the thread's other work is waiting.
+    /// Whether requests have used up this iteration's time slice, so the thread's other work is
+    /// waiting.
     var mustPause: Bool {
-        if timeSlice.turn != loop.now { timeSlice = (loop.timeSliceEnd, turn: loop.now) }
+        if timeSlice.iteration != loop.now { timeSlice = (loop.timeSliceEnd, iteration: loop.now) }
         return loop.isOver(timeSlice.end)
     }
 
-    /// Leaves a connection's received requests for the next turn.
+    /// Leaves a connection's received requests for the next iteration.
     func postpone(_ connection: Connection) {
         guard !connection.isPostponed else { return }
         connection.isPostponed = true
@@ -198,8 +199,8 @@ package final class HTTPServer<Service: HTTPService> {
 
     /// A connection that has more requests after being served goes to the end of the queue.
     private func resumePostponed() {
-        // Starts a new time slice, because new requests may have used up this turn's.
-        timeSlice = (loop.timeSliceEnd, turn: loop.now)
+        // Starts a new time slice, because new requests may have used up this iteration's.
+        timeSlice = (loop.timeSliceEnd, iteration: loop.now)
         let waiting = postponed.count
         var served = 0
         repeat {
@@ -228,17 +229,17 @@ package final class HTTPServer<Service: HTTPService> {
         acceptance = .paused
     }
 
-    /// Called in each turn in which connections wait in the backlog.
+    /// Called in each iteration in which connections wait in the backlog.
     /// - Returns: whether more connections may be waiting.
     private func acceptSome() -> Bool {
-        if allowance.isExhausted { makeRoom() }
+        if allowance.isExhausted { makeSpace() }
         guard !allowance.isExhausted else {
-            allowance.askForRoom()
+            allowance.askForSpace()
             pauseAccepting()
             return false
         }
         do {
-            for _ in 0..<Self.acceptsPerTurnMax {
+            for _ in 0..<Self.acceptsPerIterationMax {
                 guard try acceptOne() else { return false }
             }
             return true
@@ -252,7 +253,7 @@ package final class HTTPServer<Service: HTTPService> {
     /// - Returns: whether another connection may be waiting.
     private func acceptOne() throws(SystemError) -> Bool {
         guard allowance.take() else {
-            // The descriptors are lent out. They come back soon, so no client has to make room.
+            // The descriptors are lent out. They come back soon, so no client has to make space.
             if !allowance.isExhausted { pauseAccepting() }
             return false
         }
@@ -264,9 +265,9 @@ package final class HTTPServer<Service: HTTPService> {
         return true
     }
 
-    /// Closes the longest-idle connections to make room for new ones. If none is idle, closes those
-    /// whose clients are slowest to send a request or to read a response.
-    private func makeRoom() {
+    /// Closes the longest-idle connections to make space for new ones. If none is idle, closes
+    /// those whose clients are slowest to send a request or to read a response.
+    private func makeSpace() {
         var closable = longestWaiting(.forRequest, for: .zero, of: limits.idleTimeout)
         if closable.isEmpty {
             closable =
@@ -305,7 +306,7 @@ package final class HTTPServer<Service: HTTPService> {
         var longest: [(deadline: MonotonicTime, connection: Connection)] = []
         for case .some(let connection) in connections where connection.wait == wait {
             guard let own = connection.deadline, own <= deadline else { continue }
-            if longest.count == Self.closedForRoomMax {
+            if longest.count == Self.closedForSpaceMax {
                 guard let last = longest.last, own < last.deadline else { continue }
                 longest.removeLast()
             }
@@ -381,10 +382,10 @@ package final class HTTPServer<Service: HTTPService> {
         closeSlowReaders()
         if allowance.isExhausted {
             if case .paused = acceptance {
-                makeRoom()
-                if allowance.isExhausted { allowance.askForRoom() }
-            } else if allowance.mustMakeRoom() {
-                makeRoom()
+                makeSpace()
+                if allowance.isExhausted { allowance.askForSpace() }
+            } else if allowance.mustMakeSpace() {
+                makeSpace()
             }
         }
         try? listen()

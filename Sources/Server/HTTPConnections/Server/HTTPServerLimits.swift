@@ -12,7 +12,8 @@ package struct HTTPServerLimits: Hashable, Sendable {
     package var idleTimeout = Milliseconds.seconds(620)
     /// How long a client has to close after its last response.
     package var lingerTimeout = Milliseconds.seconds(5)
-    /// The lifetime of a live response. Its client then reconnects, and finds a node that has room.
+    /// The lifetime of a live response. Its client then reconnects, and finds a node that has
+    /// space.
     package var liveTimeout = Milliseconds.seconds(600)
     /// Requests of one connection that may wait for their responses.
     package var pipelinedMax = 64

@@ -42,7 +42,7 @@ package enum RequestError: Hashable, Sendable {
     /// It took too long to arrive: 408.
     case tooSlow
     /// Too many other requests are still arriving: 503.
-    case noRoom
+    case noSpace
 }
 
 /// Responds to a server's requests. Called on the loop's thread.

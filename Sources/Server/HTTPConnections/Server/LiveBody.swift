@@ -89,10 +89,10 @@ extension Pipeline {
 }
 
 extension HTTPServer {
-    package var hasRoomForLive: Bool { allowance.hasRoomForLive }
+    package var hasSpaceForLive: Bool { allowance.hasSpaceForLive }
 
     /// Reserves a slot for a live body, which `begin` uses. Returns false if all slots are taken.
-    /// The client should then retry later, because ordinary requests need room too.
+    /// The client should then retry later, because ordinary requests need space too.
     package func reserveLive() -> Bool { allowance.takeLive() }
 
     /// Responds to a request with a live body, which `append` writes. No further request is read

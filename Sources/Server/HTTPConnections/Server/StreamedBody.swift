@@ -63,7 +63,7 @@ extension Pipeline {
     }
 
     /// Moves the available part of the first response's body to the output, as far as there is
-    /// room.
+    /// space.
     mutating func receiveBody() -> BodyProgress {
         guard case .streamed(var response)? = responses.first else { return .none }
         var progress = BodyProgress.none

@@ -94,7 +94,7 @@ extension NodeConfiguration {
         try ttl.read("max", 1...86_400, into: &api.holdTTL.maxSeconds)
         try root.read(
             "replay_window_seconds", 60...604_800, into: &core.expiryStep.replayWindowSeconds)
-        // One shard has room for 8 GiB (`EndedHolds`), and live holds may still end.
+        // One shard has space for 8 GiB (`EndedHolds`), and live holds may still end.
         try root.read(
             "ended_holds_bytes_max", 1_048_576...6_442_450_944, into: &core.endedHoldBytesMax)
         try root.read("seats_per_hold_max", 1...100, into: &api.seatsPerRequestMax)

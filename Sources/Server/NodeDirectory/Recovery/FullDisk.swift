@@ -11,8 +11,8 @@ extension DataDirectory {
     /// An estimate for the log's last batch, if its size isn't known.
     private static let logBytes = 262_144
 
-    /// Recovers the node. If there is no room to start, it waits and retries. Each attempt leaves a
-    /// state that the next one can continue from.
+    /// Recovers the node. If there is no space to start, it waits and retries. Each attempt leaves
+    /// a state that the next one can continue from.
     package func recover(
         _ found: DirectoryIdentity, _ logger: Logger
     ) throws(StartError) -> RecoveredNode<PosixDisk> {

@@ -183,7 +183,7 @@ extension DataDirectory {
         _ identity: DirectoryIdentity, _ disk: inout PosixDisk
     ) throws(DiskError) {
         let folders = [(logDirectory, "wal"), (shardDirectory, "shards")]
-        // An operator may have removed them since, to make room.
+        // An operator may have removed them since, to make space.
         for (_, name) in folders { try disk.makeDirectory("\(damagedDirectory)/\(name)") }
         if try disk.list(directory: damagedDirectory).contains(DirectoryLayout.identityName) {
             for (folder, _) in folders { try disk.empty(folder) }

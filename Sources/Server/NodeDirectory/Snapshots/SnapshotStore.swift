@@ -14,7 +14,7 @@ package enum SnapshotError: Error, CustomStringConvertible {
     /// Another version of holdfast made it.
     case otherFormat
     /// Less than `disk_free_bytes_min` would be left.
-    case noRoom(needed: Int, free: Int, keeping: Int)
+    case noSpace(needed: Int, free: Int, keeping: Int)
     /// This node would come too close to its memory limit.
     case noMemory(needed: Int)
 
@@ -28,7 +28,7 @@ package enum SnapshotError: Error, CustomStringConvertible {
         case .disk(let error): "\(error)"
         case .damaged(let reason): "this node's files are damaged: \(reason)"
         case .otherFormat: "another version of holdfast made it in another format"
-        case .noRoom(let needed, let free, let kept):
+        case .noSpace(let needed, let free, let kept):
             "it needs \(needed) bytes, but only \(free) are free, of which \(kept) are reserved"
         case .noMemory(let needed): "it needs \(needed) bytes of memory, which aren't free"
         }
@@ -40,7 +40,7 @@ package enum SnapshotError: Error, CustomStringConvertible {
         case .store(.sqlite(let error)): error.kind == .diskFull
         case .store, .damaged, .otherFormat, .noMemory: false
         case .disk(let error): error.isOutOfSpace
-        case .noRoom: true
+        case .noSpace: true
         }
     }
 }
@@ -203,7 +203,7 @@ package struct SnapshotStore {
     ) throws(SnapshotError) -> SnapshotPiece.Content {
         switch part {
         case .manifest:
-            // Doesn't update `usedAt`, because a member without room keeps asking for this.
+            // Doesn't update `usedAt`, because a member without space keeps asking for this.
             guard let newest = snapshots.last else { return .notReady }
             return .bytes(newest.manifest.text)
         case .file(let shard, let index, let offset):

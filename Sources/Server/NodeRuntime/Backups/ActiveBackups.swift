@@ -29,7 +29,7 @@ struct ActiveBackups {
     var isEmpty: Bool { backups.isEmpty }
 
     /// Whether another backup may begin.
-    var hasRoom: Bool { backups.count < Self.countMax || backups.contains(where: \.isSlow) }
+    var hasSpace: Bool { backups.count < Self.countMax || backups.contains(where: \.isSlow) }
 
     /// Displaces a slow reader if no slot is free.
     mutating func begin(_ id: RequestID, into pipe: BytePipe) {

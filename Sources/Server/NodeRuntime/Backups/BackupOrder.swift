@@ -55,7 +55,7 @@ struct AwaitedBackups {
         news = Mailbox(capacity: Self.awaitedMax, wakeup: wakeup)
     }
 
-    /// Returns nil if the request handler has no room for another backup.
+    /// Returns nil if the request handler has no space for another backup.
     mutating func order(_ id: RequestID, _ query: LogQuery? = nil) -> BackupOrder? {
         guard awaited < Self.awaitedMax, let pipe = pipe() else { return nil }
         awaited += 1

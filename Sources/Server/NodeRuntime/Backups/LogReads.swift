@@ -52,8 +52,8 @@ struct BackupLag {
 }
 
 extension Node {
-    /// Passes the request to the log's thread. Call it after the turn's writes, because until then
-    /// the log on disk may have another leader's entry at an index that has just been applied.
+    /// Passes the request to the log's thread. Call it after the iteration's writes, because until
+    /// then the log on disk may have another leader's entry at an index that has just been applied.
     func readLog(_ query: LogQuery, for order: BackupOrder) {
         // Until a leader has confirmed this node's state, the history may be a backup's.
         guard core.staleness != nil else { return order.refuse(.nothingYet) }

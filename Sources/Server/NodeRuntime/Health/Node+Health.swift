@@ -10,7 +10,7 @@ import Wire
 /// What a node remembers between two checks of its health.
 struct HealthChecks {
     /// Why payments don't work, as of the last call to the payment program.
-    var paymentProblem: String?
+    var paymentIncident: String?
     /// What has happened to the files that the next start needs. Only a restart ends it.
     var fileLoss: FileLoss?
     fileprivate var findings = FindingTimes()
@@ -24,7 +24,7 @@ struct HealthChecks {
 }
 
 extension Node {
-    /// Periodically posts this node's own problems, tells the peers what it has heard since the
+    /// Periodically posts this node's own incidents, tells the peers what it has heard since the
     /// last time, and shows the whole list in the metrics.
     func checkHealth() {
         loop.schedule(after: HealthChecks.interval) { [weak self] in self?.checkHealth() }
@@ -35,7 +35,7 @@ extension Node {
             + findingsOfRefunds() + findingsOfShows()
         let own = HealthReport(
             from: .init(program: "node", name: "\(core.raft.id)"),
-            checks.findings.problems(among: findings, at: now))
+            checks.findings.incidents(among: findings, at: now))
         let organizations = core.inventory.sellingOrganizations
         let board = health.use { board in
             board.organizations = organizations
@@ -46,8 +46,8 @@ extension Node {
             mesh?.sendToAll(.health(report))
         }
         checks.sharedAt = now.monotonic
-        let codes = board.problems(at: now.monotonic).map(\.code)
-        for (code, gauge) in zip(HealthCode.all, metrics.needs.problems) {
+        let codes = board.incidents(at: now.monotonic).map(\.code)
+        for (code, gauge) in zip(HealthCode.all, metrics.needs.incidents) {
             gauge.set(Int64(codes.count { $0 == code }))
         }
     }
@@ -73,7 +73,7 @@ extension Node {
                 Finding(
                     code: Impairment.writesStalled.code, detail: detail, patience: Finding.moment))
         }
-        if let detail = checks.paymentProblem {
+        if let detail = checks.paymentIncident {
             let silences = [WatchedProgram.payments.silence, HealthChecks.formerProgramSilence]
             findings.append(
                 Finding(

@@ -5,31 +5,31 @@ extension Node {
     // MARK: a temporarily full disk
 
     /// The writer retries, and the node keeps running.
-    func noteFullDisk(for file: StoredFile, _ reason: String, isOutOfRoom: Bool) {
-        filesWithoutRoom.insert(file)
+    func noteFullDisk(for file: StoredFile, _ reason: String, isOutOfSpace: Bool) {
+        filesWithoutSpace.insert(file)
         logger.error(
             "the disk rejects writes; retrying",
             ["file": "\(file.text)", "reason": "\(reason)"])
-        // Entries need room in the log, whatever the file system says is free.
-        if file == .log, isOutOfRoom { handle(.freeSpace(bytes: 0)) }
+        // Entries need space in the log, whatever the file system says is free.
+        if file == .log, isOutOfSpace { handle(.freeSpace(bytes: 0)) }
         if !canFlush { refuseFlushes(.storageFull) }
         reportImpairments()
     }
 
-    func noteRoom(for file: StoredFile) {
-        filesWithoutRoom.remove(file)
+    func noteSpace(for file: StoredFile) {
+        filesWithoutSpace.remove(file)
         logger.info("the disk accepts writes again", ["file": "\(file.text)"])
         reportImpairments()
     }
 
     func noteFreeSpace(_ bytes: Int) {
-        guard !filesWithoutRoom.contains(.log) else { return }
+        guard !filesWithoutSpace.contains(.log) else { return }
         handle(.freeSpace(bytes: bytes))
     }
 
     /// Rows are written to the files only after their entries are in the log.
     private var canFlush: Bool {
-        !filesWithoutRoom.contains(.log) && !filesWithoutRoom.contains(.shards)
+        !filesWithoutSpace.contains(.log) && !filesWithoutSpace.contains(.shards)
     }
 
     /// The log can work without its spare file.

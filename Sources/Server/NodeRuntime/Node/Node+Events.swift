@@ -15,7 +15,7 @@ extension Node {
         for event in events where !(isSummedUp && event.isDueRefund) { note(event) }
     }
 
-    /// The limit per turn.
+    /// The limit per iteration.
     private static let refundLinesMax = 8
 
     /// Logs one line per event, and updates the metrics that count events.
@@ -58,8 +58,8 @@ extension Node {
                 ["stalled_ms": .integer(span.rawValue)])
         case .diskSpace(let space, let freeBytes):
             note(space, freeBytes)
-        case .memory(let room, let neededBytes, let use):
-            note(room, neededBytes: neededBytes, use)
+        case .memory(let headroom, let neededBytes, let use):
+            note(headroom, neededBytes: neededBytes, use)
         case .stateDisputed(let index):
             logger.error(
                 "members' data differs and no majority agrees, so there is no leader",

@@ -27,13 +27,13 @@ extension Node {
         core.inventory.reservedBytes
     }
 
-    func note(_ room: Headroom, neededBytes: Int, _ use: MemoryUse) {
+    func note(_ headroom: Headroom, neededBytes: Int, _ use: MemoryUse) {
         let fields: LogFields = [
             "used_bytes": .integer(Int64(use.usedBytes)),
             "needed_bytes": .integer(Int64(neededBytes)),
             "memory_bytes_max": .integer(Int64(use.bytesMax)),
         ]
-        switch room {
+        switch headroom {
         case .ample: logger.info("there is enough memory again", fields)
         case .scarce: logger.warn("memory is low, so the cluster rejects new work", fields)
         case .exhausted: logger.error("memory is full, so the cluster only finishes work", fields)

@@ -76,7 +76,7 @@ extension Node {
             for task in tasks { client.take(task) { [unowned self] in take($0) } }
         case .onHTTPThread(let mailbox):
             guard !mailbox.offer(contentsOf: tasks) else { return }
-            // Every call must be answered, so the tasks wait until there is room.
+            // Every call must be answered, so the tasks wait until there is space.
             loop.schedule(after: NodeCoreConfiguration.tick) { [weak self] in self?.post(tasks) }
         }
     }
@@ -85,14 +85,14 @@ extension Node {
     /// answer, pages keep the last one.
     func learnPaymentForm() {
         // With `own`, a payment program is missed only while a former provider has work left.
-        // Without a program, refunds are a problem of their own, because a person can pay them.
+        // Without a program, refunds are an incident of their own, because a person can pay them.
         if core.takesOwnPayments {
             let work = core.inventory.workOfProvider
             guard work.payments > 0 || work.refunds > 0 && provider != nil else {
-                return notePaymentProblem(nil)
+                return notePaymentIncident(nil)
             }
             guard provider != nil else {
-                return notePaymentProblem(
+                return notePaymentIncident(
                     "Payments are still open at the former provider, and their seats stay locked. "
                         + "Follow \"Change the provider\" in the runbook.")
             }
@@ -100,25 +100,25 @@ extension Node {
         if let provider { post([.askForForm(provider: provider.kind)]) }
     }
 
-    func receive(_ form: PaymentForm?, problem: String?) {
+    func receive(_ form: PaymentForm?, incident: String?) {
         guard !core.takesOwnPayments else {
-            return notePaymentProblem(
-                problem.map { "The former provider's payments and refunds fail: \($0)" }
+            return notePaymentIncident(
+                incident.map { "The former provider's payments and refunds fail: \($0)" }
                     ?? (form == nil ? HealthChecks.formerProgramSilence : nil))
         }
-        let failure = problem.map { "Payments fail: \($0)" }
+        let failure = incident.map { "Payments fail: \($0)" }
         guard let form else {
             metrics.paymentCalls[.unanswered].add()
-            return notePaymentProblem(failure ?? WatchedProgram.payments.silence)
+            return notePaymentIncident(failure ?? WatchedProgram.payments.silence)
         }
         for handler in handlers { handler.learn(form) }
-        notePaymentProblem(failure, askAgainIn: Self.formInterval)
+        notePaymentIncident(failure, askAgainIn: Self.formInterval)
     }
 
-    private func notePaymentProblem(
-        _ problem: String?, askAgainIn delay: Milliseconds = Node.formRetryInterval
+    private func notePaymentIncident(
+        _ incident: String?, askAgainIn delay: Milliseconds = Node.formRetryInterval
     ) {
-        checks.paymentProblem = problem
+        checks.paymentIncident = incident
         loop.schedule(after: delay) { [weak self] in self?.learnPaymentForm() }
     }
 }

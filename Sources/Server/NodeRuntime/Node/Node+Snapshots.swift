@@ -69,7 +69,7 @@ extension Node {
     }
 
     private func backUp(_ order: BackupOrder, askedAt: MonotonicTime) {
-        guard backups.hasRoom else { return order.refuse(.busy) }
+        guard backups.hasSpace else { return order.refuse(.busy) }
         let isConfirmed = core.freshAsOf.map { $0 >= askedAt } ?? false
         // A leader that has just died still counts as the leader for a moment.
         if isRunning, !isConfirmed, core.raft.leader != nil,

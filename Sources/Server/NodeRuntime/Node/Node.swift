@@ -2,7 +2,7 @@
 // the core's inputs, and carries out the core's effects. It makes no decision about seats or
 // consensus, because the simulator doesn't run this code.
 //
-// Each iteration of its loop (`Node.turn`) does the following:
+// Each iteration of its loop (`Node.iterate`) does the following:
 //
 // 1. Wait for sockets and timers, for one tick at most. Their handlers feed the core.
 // 2. Take the other threads' reports, and then their clients' requests.
@@ -93,7 +93,8 @@ final class Node {
     private var arrivals: [NodeRequest] = []
     /// Answers that have yet to be delivered.
     private var replies: [Reply] = []
-    /// Whether the core has had input since its last turn. Sending answers may uncover requests.
+    /// Whether the core has had input since its last iteration. Sending answers may uncover
+    /// requests.
     private var hasNewInput = false
     private var backlogRows = 0
     /// When the money gauges were last set.
@@ -102,7 +103,7 @@ final class Node {
     /// Identifies the keys that the request handlers have.
     var sharedKeysDigest: UInt64 = 0
     /// The files that can't be written for now, because the disk is full.
-    var filesWithoutRoom: Set<StoredFile> = []
+    var filesWithoutSpace: Set<StoredFile> = []
     /// Requests that wait until all rows are in the files.
     var flushes: [RequestID] = []
 
@@ -171,25 +172,25 @@ final class Node {
                 abandonClients()
                 return ending
             }
-            turn()
+            iterate()
         }
     }
 
-    func turn() {
+    func iterate() {
         let mustGoOn =
             isMember && (hasNewInput || Self.hasWorkLeft(&core))
             || !arrivals.isEmpty || requests.count > 0 || !replies.isEmpty
-        loop.turn(waitingAtMost: mustGoOn ? .zero : NodeCoreConfiguration.tick)
+        loop.iterate(waitingAtMost: mustGoOn ? .zero : NodeCoreConfiguration.tick)
         inbox.drain(into: &messages)
         for message in messages { take(message) }
         // After the messages, so that everything a loop sent before it drained has arrived.
         if arrivals.isEmpty { requests.drain(into: &arrivals) }
         work(off: &arrivals) { $0.take($1) }
-        handle(.turn)
+        handle(.iteration)
         carryOut()
         for handler in handlers { handler.flush() }
         mesh?.flush()
-        metrics.steps.observe(nanoseconds: loop.nanosecondsInTurn)
+        metrics.steps.observe(nanoseconds: loop.nanosecondsInIteration)
         switch phase {
         case .listening(let until) where loop.now >= until: phase = .running
         case .draining(let until, let ending): drain(until: until, ending)
@@ -200,7 +201,7 @@ final class Node {
 
     func handle(_ input: Input) {
         guard isMember else { return }
-        if case .turn = input { hasNewInput = false } else { hasNewInput = true }
+        if case .iteration = input { hasNewInput = false } else { hasNewInput = true }
         core.handle(input, at: loop.instant, effects: &effects)
     }
 
@@ -289,10 +290,10 @@ final class Node {
             notePastUnreadable(error)
         case .freeSpace(let bytes):
             noteFreeSpace(bytes)
-        case .diskFull(let file, let reason, let isOutOfRoom):
-            noteFullDisk(for: file, reason, isOutOfRoom: isOutOfRoom)
-        case .diskHasRoom(let file):
-            noteRoom(for: file)
+        case .diskFull(let file, let reason, let isOutOfSpace):
+            noteFullDisk(for: file, reason, isOutOfSpace: isOutOfSpace)
+        case .diskHasSpace(let file):
+            noteSpace(for: file)
         case .flushed(let request):
             flushes.removeAll { $0 == request }
             handle(.flushed(request))
@@ -321,8 +322,8 @@ final class Node {
             callProvider(at: address)
         case .providerAnswered(let call, let result):
             receive(result, of: call)
-        case .paymentForm(let form, let problem):
-            receive(form, problem: problem)
+        case .paymentForm(let form, let incident):
+            receive(form, incident: incident)
         case .answer(let response, let peer):
             answer(response, to: peer)
         case .handlerDrained:
@@ -443,7 +444,7 @@ final class Node {
         }
     }
 
-    /// Whether the core has halted. The reason is reported at the end of this turn.
+    /// Whether the core has halted. The reason is reported at the end of this iteration.
     var hasHalted: Bool { effects.halt != nil }
 
     /// Whether the node still takes part in the cluster.

@@ -114,9 +114,9 @@ package final class PaymentClient {
     /// - Parameters:
     ///   - provider: its name, which is the whole answer if the program lacks this call.
     ///   - completion: called once, with nil if there was no usable answer.
-    /// The completion also gets the problem that the program has with its provider, if any.
+    /// The completion also gets the incident that the program has with its provider, if any.
     package func askForForm(
-        of provider: String, completion: @escaping (PaymentForm?, _ problem: String?) -> Void
+        of provider: String, completion: @escaping (PaymentForm?, _ incident: String?) -> Void
     ) {
         guard let target = RequestTarget("/v1/form") else { return completion(nil, nil) }
         refunds.send(HTTPRequest(.get, target, host: host), timeout: timeout) { answer in

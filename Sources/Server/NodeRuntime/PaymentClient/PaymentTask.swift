@@ -29,7 +29,7 @@ extension PaymentClient {
         case .useAddresses(let addresses): call(at: addresses)
         case .call(let call): perform(call) { report(.providerAnswered($0, $1)) }
         case .askForForm(let provider):
-            askForForm(of: provider) { report(.paymentForm($0, problem: $1)) }
+            askForForm(of: provider) { report(.paymentForm($0, incident: $1)) }
         }
     }
 }

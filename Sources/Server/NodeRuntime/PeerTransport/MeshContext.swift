@@ -16,7 +16,7 @@ final class MeshContext {
     unowned let receiver: any PeerReceiver
     var counters = PeerCounters()
     var random: PRNG
-    /// Its size limits what one connection receives in one turn.
+    /// Its size limits what one connection receives in one iteration.
     var receiveBuffer = [UInt8](repeating: 0, count: FrameHeader.bodyBytesMax)
     private var secureRandom = SecureRandom()
 

@@ -32,7 +32,7 @@ final class OutgoingLink {
     private var lastAddress: SocketAddress?
     private let context: MeshContext
     private var phase = Phase.closed
-    /// Whether the socket may have room. False from a blocked flush until the loop reports
+    /// Whether the socket may have space. False from a blocked flush until the loop reports
     /// `.write`.
     private var isWritable = true
     /// Nil unless the link is open.

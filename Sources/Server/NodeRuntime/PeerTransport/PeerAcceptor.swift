@@ -24,7 +24,7 @@ final class PeerAcceptor {
     }
 
     private static var pauseInterval: Milliseconds { Milliseconds(100) }
-    private static var acceptsPerTurnMax: Int { 16 }
+    private static var acceptsPerIterationMax: Int { 16 }
 
     private let listener: ListeningSocket
     private let context: MeshContext
@@ -74,8 +74,9 @@ final class PeerAcceptor {
 
     private func accept() {
         do {
-            // The rest are accepted in the next turn, after this turn's handshakes have advanced.
-            for _ in 0..<Self.acceptsPerTurnMax {
+            // The rest are accepted in the next iteration, after this iteration's handshakes have
+            // advanced.
+            for _ in 0..<Self.acceptsPerIterationMax {
                 guard case .accepting = acceptance, let socket = try listener.accept() else {
                     return
                 }
@@ -98,7 +99,7 @@ final class PeerAcceptor {
     }
 
     private func beginHandshake(_ socket: PeerSocket) throws(SystemError) {
-        // The oldest makes room, unless it can finish its handshake now. Peers need only a moment
+        // The oldest makes space, unless it can finish its handshake now. Peers need only a moment
         // for theirs, so a flood of connections doesn't keep them out.
         if unauthenticated.count == context.limits.unauthenticatedMax {
             advance(unauthenticated[0])

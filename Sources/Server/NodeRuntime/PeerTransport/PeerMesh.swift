@@ -7,15 +7,15 @@ package import Wire
 /// frame is read. Lost connections are reopened. Every queue is bounded. Frames that don't fit are
 /// dropped, as on any network, and Raft and forwarded requests allow for that.
 ///
-/// Everything happens on the loop's thread. The owner calls `flush` once after each turn, so that
-/// the frames of a turn are sent with one system call per peer.
+/// Everything happens on the loop's thread. The owner calls `flush` once after each iteration, so
+/// that the frames of an iteration are sent with one system call per peer.
 package final class PeerMesh {
     private let context: MeshContext
     private let outgoing: OutgoingLinks
     private let acceptor: PeerAcceptor
 
-    /// Begins to accept and open connections. The receiver is called from the next turn on. Throws
-    /// if the kernel's limit on watches is reached.
+    /// Begins to accept and open connections. The receiver is called from the next iteration on.
+    /// Throws if the kernel's limit on watches is reached.
     /// - Parameters:
     ///   - random: used only for the jitter of waits. Nonces come from the system.
     ///   - receiver: not retained. It must live as long as the mesh.

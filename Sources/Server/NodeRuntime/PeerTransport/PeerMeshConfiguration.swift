@@ -45,8 +45,8 @@ package struct PeerLimits: Hashable, Sendable {
     /// Bytes of appends and short forwards that may wait for one peer. Long forwards have a limit
     /// of their own, `ForwardSender.waitingBytesMax`.
     package var bulkBytesMax = 8 << 20
-    /// Room reserved for small frames, so that heartbeats, votes and responses are still sent when
-    /// there is no room for bulk.
+    /// Space reserved for small frames, so that heartbeats, votes and responses are still sent when
+    /// there is no space for bulk.
     package var urgentBytesMax = 256 << 10
     /// The first wait after a failed connection; it doubles up to `backoffMax`.
     package var backoffMin = Milliseconds(50)

@@ -40,7 +40,7 @@ package enum PeerConnectionError: Error, Hashable, Sendable {
 }
 
 /// The owner of a mesh, which receives its frames and connection events. It is called on the loop's
-/// thread, inside a turn, and may call the mesh from there.
+/// thread, inside an iteration, and may call the mesh from there.
 package protocol PeerReceiver: AnyObject {
     /// Receives a complete frame from an authenticated peer. The peer need not be a member, because
     /// Raft decides whose messages count. `clock` is the peer's wall clock when it encoded the

@@ -34,7 +34,7 @@ final class PeerSocket {
         registration = nil
     }
 
-    /// Sends a receipt or a handshake message. Any working connection has room for these.
+    /// Sends a receipt or a handshake message. Any working connection has space for these.
     func send(_ message: [UInt8]) throws(SystemError) {
         var output = OutputBuffer(byteLimit: 1)
         output.append(message)

@@ -126,7 +126,7 @@ struct SendQueue {
     }
 
     /// Sends until nothing is left (`.everything`), or until the socket is full or the queue has
-    /// had its share of the turn (`.blocked`). Throws when the connection is broken.
+    /// had its share of the iteration (`.blocked`). Throws when the connection is broken.
     mutating func flush(
         to socket: borrowing StreamSocket, at time: WallTime
     ) throws(SystemError) -> Flushed {

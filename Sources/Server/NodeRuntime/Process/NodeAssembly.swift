@@ -39,7 +39,7 @@ struct NodeAssembly {
         let raft: [SocketAddress]
     }
 
-    /// Creates the node, which listens at once and serves from its first turn on.
+    /// Creates the node, which listens at once and serves from its first iteration on.
     func node(from recovered: borrowing RecoveredNode<PosixDisk>) throws(StartError) -> Product {
         let loop: EventLoop
         do { loop = try EventLoop(wakeup: mailboxes.wakeup) } catch { throw .system(error) }
@@ -144,6 +144,6 @@ extension NodeMetrics {
         let routes = Endpoint.allCases.map {
             RouteLabels(method: "\($0.method.name)", route: "\($0.path)")
         }
-        self.init(routes: routes, shards: shards, build: program.labels, problems: HealthCode.all)
+        self.init(routes: routes, shards: shards, build: program.labels, incidents: HealthCode.all)
     }
 }

@@ -60,7 +60,7 @@ package final class NodeProcess {
             var threads = [
                 try LogThread.start(
                     recovered.log,
-                    room: LogRoom(
+                    space: LogSpace(
                         path: directory.path, bytesMax: configuration.logBytesMax,
                         freeBytesMin: configuration.diskFreeBytesMin),
                     inbox: mailboxes.log, outbox: mailboxes.node, metrics: metrics.storage),
@@ -87,13 +87,13 @@ package final class NodeProcess {
     {
         let wanted = configuration.server.connectionsMax
         guard let limit = try? ProcessUsage.raiseDescriptorLimit() else { return wanted }
-        let room = DescriptorBudget(configuration, limit: limit).clientsMax
-        if room < wanted {
+        let capacity = DescriptorBudget(configuration, limit: limit).clientsMax
+        if capacity < wanted {
             logger.warn(
                 "the open file limit allows fewer connections than http_connections_max",
-                ["open_files_max": "\(limit)", "http_connections_max": "\(room)"])
+                ["open_files_max": "\(limit)", "http_connections_max": "\(capacity)"])
         }
-        return room
+        return capacity
     }
 
     private static func list(_ addresses: [SocketAddress]) -> String {

@@ -2,7 +2,7 @@ package import NodeDirectory
 import API
 import SystemIO
 
-/// Predicts the problems of a start with a new configuration, as far as possible while the node
+/// Predicts the errors of a start with a new configuration, as far as possible while the node
 /// still runs with the old one.
 package struct StartCheck {
     /// Reasons why the start would fail.

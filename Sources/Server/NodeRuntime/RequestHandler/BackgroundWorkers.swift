@@ -35,7 +35,7 @@ final class BackgroundWorkers<Result: Sendable> {
             let (number, work) = waiting.removeFirst()
             underWay += 1
             let results = results
-            // The mailbox has room for the results of all running work.
+            // The mailbox has space for the results of all running work.
             let thread = try? Thread.start(name: "holdfast-side", priority: .low) {
                 _ = results.offer((number, work()))
             }

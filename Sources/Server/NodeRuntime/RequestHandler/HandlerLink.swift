@@ -20,8 +20,8 @@ enum HandlerMessage: Sendable {
     case drain
 }
 
-/// The node's proxy for a request handler on another thread. A turn's messages are sent with one
-/// swap.
+/// The node's proxy for a request handler on another thread. An iteration's messages are sent with
+/// one swap.
 final class HandlerLink: HandlerInterface {
     private let inbox: Mailbox<HandlerMessage>
     private var outgoing: [HandlerMessage] = []
@@ -48,8 +48,8 @@ final class HandlerLink: HandlerInterface {
     func announceEnd(in delay: Milliseconds) { outgoing.append(.announceEnd(in: delay)) }
     func drain() { outgoing.append(.drain) }
 
-    /// Messages that don't fit wait for a later turn, so an answer is never dropped. Their number
-    /// is bounded by the requests in progress.
+    /// Messages that don't fit wait for a later iteration, so an answer is never dropped. Their
+    /// number is bounded by the requests in progress.
     func flush() {
         if inbox.offer(contentsOf: outgoing) {
             outgoing.removeAll(keepingCapacity: true)

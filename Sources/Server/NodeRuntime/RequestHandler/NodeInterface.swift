@@ -49,7 +49,7 @@ protocol HandlerInterface: AnyObject {
     /// Stops accepting connections, closes each one after its pending requests, and reports when
     /// done.
     func drain()
-    /// A turn of the node is over.
+    /// An iteration of the node is over.
     func flush()
 }
 

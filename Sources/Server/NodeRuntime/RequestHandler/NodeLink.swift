@@ -20,7 +20,7 @@ enum NodeRequest: Sendable {
     }
 }
 
-/// The node's proxy for a request handler on another thread. The requests from one turn of the
+/// The node's proxy for a request handler on another thread. The requests from one iteration of the
 /// handler's loop are sent with one `post`.
 final class NodeLink: NodeInterface, ForwardingPeers {
     private let mailboxes: NodeMailboxes

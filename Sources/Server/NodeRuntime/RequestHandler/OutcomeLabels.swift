@@ -41,7 +41,7 @@ extension PurchaseOutcome {
         switch answer {
         case .outcome(.order(_, .first)): self = .confirmed
         case .outcome(.order(_, .replayed)): self = .replayed
-        case .paymentAwaits(let order, _) where order.payments.last?.isReservation == true:
+        case .paymentAwaits(let order, _) where order.payments.last?.isPayLater == true:
             self = .reserved
         case .paymentAwaits(_, .seller): self = .paying
         case .paymentUnderWay, .paymentAwaits: self = .pending

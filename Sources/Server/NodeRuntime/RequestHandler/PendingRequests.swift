@@ -10,8 +10,8 @@ enum Origin: Sendable {
     case client(ResponsePlace)
     /// A peer forwarded the request, so it isn't forwarded again.
     case peer(NodeID, forward: UInt64)
-    /// All followers of the event's seats on this handler.
-    case followers(EventID)
+    /// All subscribers of the event's seats on this handler.
+    case subscribers(EventID)
 }
 
 /// A request whose answer is awaited.
@@ -30,9 +30,9 @@ struct PendingRequest {
     /// The pages so far of a multi-page answer.
     var table: [[UInt8]] = []
     /// Reserved for its body and its answer, until it is answered.
-    var memory: [MemoryBudget.Reservation] = []
-    /// Whether it counts as under way in the handler's `turns`.
-    var hasTurn = false
+    var memory: [MemoryBudget.Grant] = []
+    /// Whether it counts as under way in the handler's `scheduler`.
+    var hasSlot = false
     /// Whether a part of its answer was sent.
     var isStreaming = false
     /// Whether its answer has waited for other nodes to learn a change of keys.
@@ -40,8 +40,8 @@ struct PendingRequest {
     var seats: SeatCharge?
 
     func attributed(_ operation: Operation) -> Operation {
-        // An event's followers share one request, which must not depend on the first one's key.
-        if case .followers = origin { operation } else { incoming.attributed(operation) }
+        // An event's subscribers share one request, which must not depend on the first one's key.
+        if case .subscribers = origin { operation } else { incoming.attributed(operation) }
     }
 }
 

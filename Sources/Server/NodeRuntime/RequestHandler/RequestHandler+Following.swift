@@ -58,25 +58,25 @@ extension RequestHandler {
 
     private func add(_ rows: [UInt8], to request: PendingRequest, then next: Operation?) {
         // Twice the size, because the pages are joined at the end.
-        guard let reservation = memory.reserve(2 * rows.count) else {
+        guard let grant = memory.reserve(2 * rows.count) else {
             return respond(to: request, with: .unavailable(.memoryFull))
         }
         var request = request
         request.table.append(rows)
-        request.memory.append(reservation)
+        request.memory.append(grant)
         if let next { ask(next, for: request) } else { finish(request.table, for: request) }
     }
 
-    /// Refuses a new stream for which there is no room, without querying the core. If only the
+    /// Refuses a new stream for which there is no space, without querying the core. If only the
     /// budget is used up, the stream waits, because thousands reconnect at once after a restart.
     /// - Returns: false if the request may go on now.
     func holdsBackStream(_ request: PendingRequest) -> Bool {
         let incoming = request.incoming
         guard incoming.endpoint == .followEvent, case .client = request.origin,
-            let event = incoming.event, let followers
+            let event = incoming.event, let subscribers
         else { return false }
-        let hasChance = followers.mayAdmit(to: event)
-        if hasChance, streams.hasRoomForStream(at: loop.now) { return false }
+        let hasChance = subscribers.mayAdmit(to: event)
+        if hasChance, streams.hasSpaceForStream(at: loop.now) { return false }
         guard hasChance, loop.now < request.startedAt + Self.streamWaitMax else {
             finish(incoming.streamRefusal, incoming, request.origin, since: request.startedAt)
             return true
@@ -92,7 +92,7 @@ extension RequestHandler {
     /// - Returns: false if the reply isn't for a subscription.
     func follows(_ request: PendingRequest, _ reply: Reply) -> Bool {
         guard request.incoming.endpoint == .followEvent, case .seatMap(let view) = reply.answer,
-            let event = request.incoming.event, let followers
+            let event = request.incoming.event, let subscribers
         else { return false }
         if let refusal = renderer.staleness(of: reply, at: loop.now) {
             respond(to: request, with: refusal)
@@ -105,10 +105,10 @@ extension RequestHandler {
         }
         if holdsBackStream(request) { return true }
         switch request.origin {
-        case .followers: followers.tell(view, of: event)
-        case .client(let place) where followers.reserveRoom(for: event, view):
+        case .subscribers: subscribers.tell(view, of: event)
+        case .client(let place) where subscribers.reserveSpace(for: event, view):
             observe(request.incoming.streamResponse, of: .followEvent, since: request.startedAt)
-            followers.add(place, request.incoming, event, view)
+            subscribers.add(place, request.incoming, event, view)
             watchKey(ofStream: place, request.incoming)
         case .client, .peer:
             finish(

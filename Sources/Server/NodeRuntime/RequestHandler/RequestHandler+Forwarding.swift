@@ -29,7 +29,7 @@ extension RequestHandler {
     }
 
     func receiveForward(_ forward: ForwardRequest, from peer: NodeID, at arrival: MonotonicTime) {
-        // This thread's turn may have begun before the request arrived.
+        // This thread's iteration may have begun before the request arrived.
         let start = min(arrival, loop.now)
         let origin = Origin.peer(peer, forward: forward.id)
         guard let (head, body) = forward.parsed() else {

@@ -30,7 +30,7 @@ extension RequestHandler {
                 Self.hallBytes.lowerBound, min(Self.hallBytes.upperBound, memory.spareBytes - bytes)
             )
         }
-        guard let reservation = memory.reserve(bytes) else {
+        guard let grant = memory.reserve(bytes) else {
             let refusal = incoming.problemResponse(Problem(Unavailability.memoryFull))
             finish(refusal, incoming, origin, since: loop.now)
             return true
@@ -46,7 +46,7 @@ extension RequestHandler {
         } then: { [weak self] decoded in
             self?.goOn(
                 with: decoded.decision, decoded.incoming, body, origin, isRepeated: isRepeated,
-                keeping: reservation)
+                keeping: grant)
         }
         return true
     }
@@ -56,10 +56,10 @@ extension RequestHandler {
         var request = request
         // A write has reserved its memory before it took effect.
         if request.memory.isEmpty, awaited[document.key] == nil {
-            guard let reservation = memory.reserve(document.bytesMax) else {
+            guard let grant = memory.reserve(document.bytesMax) else {
                 return respond(to: request, with: .unavailable(.memoryFull))
             }
-            request.memory = [reservation]
+            request.memory = [grant]
         }
         awaited[document.key, default: []].append((request, reply))
         guard awaited[document.key]?.count == 1 else { return }

@@ -38,7 +38,7 @@ extension RequestHandler: HTTPService {
             switch error {
             case .malformed(let error):
                 decoder.problemResponse(error, of: head, random: { random.nextUInt128() })
-            case .noRoom:
+            case .noSpace:
                 decoder.problemResponse(
                     Problem(Unavailability.overloaded), of: head, random: { random.nextUInt128() })
             case .tooSlow:

@@ -43,9 +43,9 @@ package final class RequestHandler {
     @exclusivity(unchecked) var random = SecureRandom()
     @exclusivity(unchecked) var pending: PendingRequests
     @exclusivity(unchecked) var gate = HoldGate()
-    @exclusivity(unchecked) var turns = ReadTurns<LongRead>.forEndpoints
+    @exclusivity(unchecked) var scheduler = ReadScheduler<LongRead>.forEndpoints
     var sharedLists = SharedLists()
-    /// Whether a timer will end the loop's wait, for the reads in `turns`.
+    /// Whether a timer will end the loop's wait, for the reads in `scheduler`.
     var isWakeupScheduled = false
     var keys = HandlerKeys()
     let tokens: TokenVerifier
@@ -64,9 +64,9 @@ package final class RequestHandler {
     /// The number of clients that are receiving a public list.
     var listReaderCount = 0
     let streams: StreamBudget
-    private(set) var followers: Followers?
-    /// This handler's share of the gauge of followers.
-    private var countedFollowers = 0
+    private(set) var subscribers: Subscribers?
+    /// This handler's share of the gauge of subscribers.
+    private var countedSubscribers = 0
     var leaderless: LeaderlessRequests
     /// The leader at the start of the latest term.
     private(set) var leader: NodeID?
@@ -134,13 +134,13 @@ package final class RequestHandler {
     package func serve(_ server: HTTPServer<RequestHandler>) {
         self.server = server
         let bytesMax = decoder.configuration.followedBytesMax
-        followers = Followers(loop, server, bytesMax: bytesMax, budget: streams) {
+        subscribers = Subscribers(loop, server, bytesMax: bytesMax, budget: streams) {
             [weak self] event, incoming in
             guard let self else { return }
             ask(
                 .read(.followedSeats(event), .local),
                 for: PendingRequest(
-                    incoming: incoming, origin: .followers(event), body: [], startedAt: loop.now))
+                    incoming: incoming, origin: .subscribers(event), body: [], startedAt: loop.now))
         }
     }
 
@@ -173,7 +173,7 @@ package final class RequestHandler {
     /// Continues after a body was decoded on another thread.
     func goOn(
         with decision: Decision, _ incoming: Incoming, _ body: [UInt8], _ origin: Origin,
-        isRepeated: Bool, keeping memory: MemoryBudget.Reservation
+        isRepeated: Bool, keeping memory: MemoryBudget.Grant
     ) {
         guard isRepeated || isTaken(decision, incoming, origin) else { return }
         act(on: decision, incoming, body, origin, since: loop.now, keeping: [memory])
@@ -181,7 +181,7 @@ package final class RequestHandler {
 
     private func act(
         on decision: Decision, _ incoming: Incoming, _ body: [UInt8], _ origin: Origin,
-        since start: MonotonicTime, keeping memory: [MemoryBudget.Reservation] = []
+        since start: MonotonicTime, keeping memory: [MemoryBudget.Grant] = []
     ) {
         switch decision {
         case .respond(let response):
@@ -189,7 +189,7 @@ package final class RequestHandler {
         case .metrics:
             let request = PendingRequest(
                 incoming: incoming, origin: origin, body: [], startedAt: start)
-            takeTurn(LongRead(operation: nil, request: request))
+            schedule(LongRead(operation: nil, request: request))
         case .description:
             finish(description.response(to: incoming), incoming, origin, since: start)
         case .page:
@@ -198,15 +198,15 @@ package final class RequestHandler {
             health.use { $0.post(report, isFirstHand: true, at: loop.instant) }
             finish(incoming.reportTaken, incoming, origin, since: start)
         case .health(nil):
-            let problems = health.use { $0 }.problems(at: loop.now)
-            finish(incoming.health(problems), incoming, origin, since: start)
+            let incidents = health.use { $0 }.incidents(at: loop.now)
+            finish(incoming.health(incidents), incoming, origin, since: start)
         case .kill:
             respond(
                 to: PendingRequest(incoming: incoming, origin: origin, body: [], startedAt: start),
                 with: .outcome(.done))
             // `scripts/cluster` starts a node again when it reads this line.
             logger?.warn("killed on request")
-            // In a later turn, because the answer is sent at the end of this one.
+            // In a later iteration, because the answer is sent at the end of this one.
             loop.schedule(after: Milliseconds(1)) { killProcess() }
         case .backup(let query):
             backUp(query, incoming, origin)
@@ -220,17 +220,17 @@ package final class RequestHandler {
             }
             var request = PendingRequest(
                 incoming: incoming, origin: origin, body: body, startedAt: start, memory: memory)
-            if SharedLists.mayShare(incoming) { return shareTurn(operation, for: request) }
+            if SharedLists.mayShare(incoming) { return shareSlot(operation, for: request) }
             guard takesSeats(of: operation, for: &request) else { return }
             ask(request.seats?.limiting(operation) ?? operation, for: request)
         }
     }
 
     func ask(_ operation: Operation, for request: PendingRequest) {
-        if case .read = operation, request.incoming.endpoint.waitsForTurn,
+        if case .read = operation, request.incoming.endpoint.isScheduled,
             !request.incoming.hasUnconfirmedKey
         {
-            return takeTurn(LongRead(operation: operation, request: request))
+            return schedule(LongRead(operation: operation, request: request))
         }
         submit(operation, for: request)
     }
@@ -298,12 +298,12 @@ package final class RequestHandler {
             server?.respond(at: place, with: response)
         case .peer(let peer, let forward):
             peers?.answer(ForwardResponse(response, id: forward), to: peer)
-        case .followers(let event):
+        case .subscribers(let event):
             // Without a leader nothing changes, and usually there is a new one soon.
             if response.status == .serviceUnavailable {
-                followers?.miss(event)
+                subscribers?.miss(event)
             } else {
-                followers?.end(event)
+                subscribers?.end(event)
             }
         }
     }
@@ -336,13 +336,13 @@ extension RequestHandler: HandlerInterface {
         {
             return
         }
-        guard request.hasTurn else { return receive(reply, for: request) }
-        endTurn(of: request) { receiveIfRoom(reply, for: $0) }
+        guard request.hasSlot else { return receive(reply, for: request) }
+        releaseSlot(of: request) { receiveIfSpace(reply, for: $0) }
         answerGroup(of: request, with: reply)
     }
 
-    func receiveIfRoom(_ reply: Reply, for request: PendingRequest) {
-        hasRoomForOutput
+    func receiveIfSpace(_ reply: Reply, for request: PendingRequest) {
+        hasSpaceForOutput
             ? receive(reply, for: request) : respond(to: request, with: .unavailable(.overloaded))
     }
 
@@ -357,7 +357,7 @@ extension RequestHandler: HandlerInterface {
             return respond(to: request, with: reply)
         }
         switch request.origin {
-        case .peer, .followers:
+        case .peer, .subscribers:
             // At most one hop. Nothing was appended, so the forwarder retries.
             respond(to: request, with: .unavailable(.noLeader))
         case .client:
@@ -369,7 +369,7 @@ extension RequestHandler: HandlerInterface {
         }
     }
 
-    /// Acts in a separate turn, because the node is in the middle of one.
+    /// Acts in a separate iteration, because the node is in the middle of one.
     func leads(_ leader: NodeID) {
         self.leader = leader
         guard !leaderless.isEmpty else { return }
@@ -402,7 +402,7 @@ extension RequestHandler: HandlerInterface {
 
     func drain() {
         state = .draining
-        followers?.endAll()
+        subscribers?.endAll()
         server?.drain()
         loop.schedule(after: Self.lastForwardTimeout) { [weak self] in
             self?.giveUp { _, _ in true }
@@ -417,7 +417,7 @@ extension RequestHandler: HandlerInterface {
     /// Whether another thread is decoding a body or rendering a document.
     package var waitsForOtherThreads: Bool { !bodies.isIdle || !documents.isIdle }
 
-    /// Sends the answers of a turn.
+    /// Sends the answers of an iteration.
     package func flush() {
         beginWaitingReads()
         bodies.finish()
@@ -428,11 +428,11 @@ extension RequestHandler: HandlerInterface {
             metrics.httpConnections.add(Int64(server.connectionCount - countedConnections))
             countedConnections = server.connectionCount
         }
-        if let count = followers?.count, count != countedFollowers {
-            metrics.followers.add(Int64(count - countedFollowers))
-            countedFollowers = count
+        if let count = subscribers?.count, count != countedSubscribers {
+            metrics.subscribers.add(Int64(count - countedSubscribers))
+            countedSubscribers = count
         }
-        if case .draining = state, turns.waitingCount == 0, hasNoPendingAnswers {
+        if case .draining = state, scheduler.waitingCount == 0, hasNoPendingAnswers {
             state = .drained
             node.handlerDrained()
         }

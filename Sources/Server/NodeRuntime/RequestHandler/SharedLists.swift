@@ -2,8 +2,8 @@ import API
 import HTTPProtocol
 import NodeCore
 
-/// Lets equal requests for a list of events share one turn and one query of the core, so that a
-/// crowd needs no more turns than one reader. A request joins only a read that is still waiting, so
+/// Lets equal requests for a list of events share one slot and one query of the core, so that a
+/// crowd needs no more slots than one reader. A request joins only a read that is still waiting, so
 /// its answer is as fresh as one of its own.
 struct SharedLists {
     /// The requests that have joined a read.

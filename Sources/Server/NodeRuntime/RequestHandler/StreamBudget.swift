@@ -42,7 +42,7 @@ final class StreamBudget: Sendable {
         use(at: now) { $0.hotUntil[event] != nil }
     }
 
-    func hasRoomForStream(at now: MonotonicTime) -> Bool {
+    func hasSpaceForStream(at now: MonotonicTime) -> Bool {
         use(at: now) { $0.bytes > burstBytes / 2 }
     }
 

@@ -171,16 +171,16 @@ private struct SnapshotWorker {
     }
 
     /// A copy must not take space that the sale needs.
-    private func requireRoom(for bytes: Int) throws(SnapshotError) {
+    private func requireSpace(for bytes: Int) throws(SnapshotError) {
         // If the free space is unknown, a full disk will show up as a write error.
         guard let free = try? FileSystem.freeBytes(at: directory),
             free - bytes < freeBytesMin
         else { return }
-        throw .noRoom(needed: bytes, free: free, keeping: freeBytesMin)
+        throw .noSpace(needed: bytes, free: free, keeping: freeBytesMin)
     }
 
     private func requireMemory(_ bytes: Int) throws(SnapshotError) {
-        guard memory.hasRoom(for: bytes) else { throw .noMemory(needed: bytes) }
+        guard memory.hasSpace(for: bytes) else { throw .noMemory(needed: bytes) }
     }
 
     private var rest: Milliseconds {
@@ -230,7 +230,7 @@ private struct SnapshotWorker {
         let inbox = inbox
         var pace = pace
         do throws(SnapshotError) {
-            try requireRoom(for: copies.reduce(0) { $0 + $1.bytes })
+            try requireSpace(for: copies.reduce(0) { $0 + $1.bytes })
             try requireMemory(copies.map(\.checkingBytes).max() ?? 0)
             let made = try store.make(
                 at: position, copies, now: { SystemClock.monotonicNow() }
@@ -297,7 +297,7 @@ private struct SnapshotWorker {
             case .bytes(let bytes) = piece.content
         {
             guard let manifest = SnapshotManifest(bytes) else { throw .otherFormat }
-            try requireRoom(for: manifest.bytes)
+            try requireSpace(for: manifest.bytes)
         }
         let progress: SnapshotDownload<PosixDisk>.Progress
         do { progress = try download.take(piece) } catch { throw .disk(error) }

@@ -15,17 +15,17 @@ struct FullDiskWatch {
         self.metrics = metrics
     }
 
-    /// - Parameter isOutOfRoom: whether the cause is certainly a lack of space.
-    mutating func writeFailed(because reason: String, isOutOfRoom: Bool = false) {
+    /// - Parameter isOutOfSpace: whether the cause is certainly a lack of space.
+    mutating func writeFailed(because reason: String, isOutOfSpace: Bool = false) {
         metrics.diskRefusals[file].add()
         guard !isTold else { return }
         isTold = true
-        _ = outbox.offer(.diskFull(for: file, reason: reason, isOutOfRoom: isOutOfRoom))
+        _ = outbox.offer(.diskFull(for: file, reason: reason, isOutOfSpace: isOutOfSpace))
     }
 
     mutating func writeSucceeded() {
         guard isTold else { return }
         isTold = false
-        _ = outbox.offer(.diskHasRoom(for: file))
+        _ = outbox.offer(.diskHasSpace(for: file))
     }
 }

@@ -63,12 +63,12 @@ final class HTTPLoop {
     static func start(_ number: Int, _ loop: HandOver<HTTPLoop>) throws(SystemError) -> Thread {
         try Thread.start(name: "holdfast-http\(number)") {
             guard let loop = loop.take() else { return }
-            while loop.turn() == .open {}
+            while loop.iterate() == .open {}
         }
     }
 
-    private func turn() -> Mailbox<HandlerMessage>.State {
-        loop.turn(waitingAtMost: node.isEmpty ? Self.waitMax : .zero)
+    private func iterate() -> Mailbox<HandlerMessage>.State {
+        loop.iterate(waitingAtMost: node.isEmpty ? Self.waitMax : .zero)
         // First, so that the node works while this thread writes.
         node.post(for: handler)
         payments?.inbox.drain(into: &paymentTasks)

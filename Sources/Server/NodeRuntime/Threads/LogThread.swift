@@ -31,7 +31,7 @@ enum LogTask: Sendable {
 }
 
 /// How much disk space the log may use.
-struct LogRoom: Sendable {
+struct LogSpace: Sendable {
     /// The node's directory.
     let path: String
     /// Above this size, the log drops what it doesn't need.
@@ -47,7 +47,7 @@ struct LogRoom: Sendable {
 
 struct LogThread {
     private var log: WriteAheadLog<PosixDisk>
-    private let room: LogRoom
+    private let space: LogSpace
     private let inbox: Mailbox<LogTask>
     private let outbox: Mailbox<NodeMessage>
     private let metrics: StorageMetrics
@@ -74,14 +74,14 @@ struct LogThread {
     private static let syncIntervalMax = Milliseconds(1)
 
     static func start(
-        _ log: consuming WriteAheadLog<PosixDisk>, room: LogRoom, inbox: Mailbox<LogTask>,
+        _ log: consuming WriteAheadLog<PosixDisk>, space: LogSpace, inbox: Mailbox<LogTask>,
         outbox: Mailbox<NodeMessage>, metrics: StorageMetrics
     ) throws(SystemError) -> Thread {
         let handedOver = HandOver(log)
         return try Thread.start(name: "holdfast-log") {
             guard let log = handedOver.take() else { return }
             var thread = LogThread(
-                log: log, room: room, inbox: inbox, outbox: outbox, metrics: metrics,
+                log: log, space: space, inbox: inbox, outbox: outbox, metrics: metrics,
                 fullDisk: FullDiskWatch(.log, outbox, metrics),
                 fullDiskForSpare: FullDiskWatch(.nextLogFile, outbox, metrics))
             do throws(WALError) {
@@ -125,7 +125,7 @@ struct LogThread {
     private mutating func checkFiles() {
         filesCheckedAt = SystemClock.monotonicNow()
         var loss: FileLoss? = fileLoss == nil ? nil : .repaired
-        if !FileSystem.exists("\(room.path)/\(NodeConfiguration.identityFileName)") {
+        if !FileSystem.exists("\(space.path)/\(NodeConfiguration.identityFileName)") {
             loss = .identity
         } else if log.lacksFiles() {
             loss = (try? log.rewriteMissingFiles()) == nil ? .log : .repaired
@@ -165,7 +165,7 @@ struct LogThread {
                 return report
             } catch {
                 guard case .refused(let cause) = error, !inbox.isClosed else { throw error }
-                fullDisk.writeFailed(because: "\(cause)", isOutOfRoom: cause.isOutOfSpace)
+                fullDisk.writeFailed(because: "\(cause)", isOutOfSpace: cause.isOutOfSpace)
             }
             SystemClock.sleep(until: SystemClock.monotonicNow() + Self.fullDiskPause)
         }
@@ -247,7 +247,7 @@ struct LogThread {
 
     private mutating func carryOut(_ cut: LogCut) throws(WALError) {
         dispensable = cut.mayGo
-        let (base, bytesMax) = (log.base, room.bytesMax)
+        let (base, bytesMax) = (log.base, space.bytesMax)
         try attemptBackgroundWrite { (log) throws(WALError) in
             try log.cut(shouldGo: cut.shouldGo, mayGo: cut.mayGo, bytesMax: bytesMax)
         }
@@ -259,7 +259,7 @@ struct LogThread {
     private mutating func useIdleTime() throws(WALError) -> Milliseconds? {
         try attemptBackgroundWrite { (log) throws(WALError) in try log.appendIdleMark() }
         // Preallocation must not fill the disk.
-        guard room.has(log.spareBytesMissing) else {
+        guard space.has(log.spareBytesMissing) else {
             log.dropSpare()
             return nil
         }

@@ -29,7 +29,7 @@ struct NodeMailboxes {
 
     /// Raft's windows and the write-behind limit keep far fewer messages under way.
     private static let capacity = 1 << 20
-    /// A sender that finds no room retries.
+    /// A sender that finds no space retries.
     private static let snapshotTasksMax = 256
 
     init(requestsMax: Int, loopCount: Int, health: SharedHealth = SharedHealth())

@@ -19,8 +19,8 @@ enum NodeMessage: Sendable {
     case logUnreadable(WALError)
     case filesLost(FileLoss)
     /// Writes to this file are waiting, and are being retried.
-    case diskFull(for: StoredFile, reason: String, isOutOfRoom: Bool)
-    case diskHasRoom(for: StoredFile)
+    case diskFull(for: StoredFile, reason: String, isOutOfSpace: Bool)
+    case diskHasSpace(for: StoredFile)
     /// On the file system of the data directory.
     case freeSpace(bytes: Int)
     /// Rows that write-behind has stored.
@@ -42,7 +42,7 @@ enum NodeMessage: Sendable {
     case providerFound(Result<[SocketAddress], AddressError>)
     case providerAnswered(ProviderCallID, ProviderResult)
     /// The form is nil if the payment program gave no usable answer.
-    case paymentForm(PaymentForm?, problem: String?)
+    case paymentForm(PaymentForm?, incident: String?)
     /// An HTTP loop's answer to a request that the peer forwarded.
     case answer(ForwardResponse, to: NodeID)
     /// An HTTP loop has finished draining, and owes no more answers.

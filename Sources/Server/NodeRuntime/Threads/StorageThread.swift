@@ -108,12 +108,12 @@ struct StorageThread {
             if unwritten.isEmpty { fullDisk.writeSucceeded() }
         } catch {
             unsettled.append(shard)
-            try awaitRoom(after: error)
+            try awaitSpace(after: error)
         }
     }
 
     /// A failed transaction has changed nothing, so transient errors are waited out.
-    private mutating func awaitRoom(after error: StoreError) throws(StoreError) {
+    private mutating func awaitSpace(after error: StoreError) throws(StoreError) {
         guard case .sqlite(let cause) = error, cause.kind.isTransient else { throw error }
         writeError = error
         fullDisk.writeFailed(because: "\(error)")
@@ -167,7 +167,7 @@ struct StorageThread {
     }
 
     /// Rows wait if the disk is full. The log has all of them, and the node accepts no more entries
-    /// than it has room for.
+    /// than it has space for.
     private mutating func writeDeltas() throws(StoreError) {
         guard !unwritten.isEmpty else { return }
         let before = unwrittenRows
@@ -184,7 +184,7 @@ struct StorageThread {
                 }
             }
         } catch {
-            try awaitRoom(after: error)
+            try awaitSpace(after: error)
         }
         // If the node's mailbox is full, the node is about to end, and this isn't needed.
         _ = mailboxes.node.offer(.stored(rows: before - unwrittenRows))

@@ -158,7 +158,7 @@ struct NewCluster {
     var serviceSuffix: String { isLocal || group == 0 ? "" : "@\(group)" }
 
     /// The files of the programs that follow the cluster.
-    var followerFiles: [File] { backupFiles + (webhooks?.files(for: self) ?? []) }
+    var daemonFiles: [File] { backupFiles + (webhooks?.files(for: self) ?? []) }
 
     /// The files for `/etc` on the machine that keeps the backup.
     private var backupFiles: [File] {

@@ -16,9 +16,10 @@ struct NewGroups {
 
     init(_ arguments: ParsedArguments) throws(CommandFailure) {
         let running = try Self.runningGroups(arguments)
-        let room = Self.groupsMax - running.count
-        guard let count = Int(arguments.value("--groups") ?? "1"), count >= 1, count <= room else {
-            throw .misused("--groups must be 1…\(room)")
+        let capacity = Self.groupsMax - running.count
+        guard let count = Int(arguments.value("--groups") ?? "1"), count >= 1, count <= capacity
+        else {
+            throw .misused("--groups must be 1…\(capacity)")
         }
         var whole = try NewCluster(arguments, groups: count, model: running.first)
         guard whole.shop == nil || running.count + count == 1 else {
@@ -82,10 +83,10 @@ struct NewGroups {
         let site = (first.site?.files(for: first) ?? []).map {
             File(path: "edge/\($0.path)", text: $0.text)
         }
-        if count == 1 { return first.files + first.followerFiles + site }
+        if count == 1 { return first.files + first.daemonFiles + site }
         let addresses = running.map(\.addresses) + groups.map { $0.nodes.map(\.address) }
         let ofGroups = groups.flatMap { cluster in
-            (cluster.files + cluster.followerFiles).map {
+            (cluster.files + cluster.daemonFiles).map {
                 File(path: "group-\(cluster.group)/\($0.path)", text: $0.text)
             }
         }

@@ -3,7 +3,7 @@ extension NewShop {
 
     /// Everything for the shop's machine. `holdfast-install` copies the folder `etc` to `/etc`.
     func files(for cluster: NewCluster) -> [File] {
-        let ofAllMachines = (cluster.files + cluster.followerFiles).map {
+        let ofAllMachines = (cluster.files + cluster.daemonFiles).map {
             File(path: "etc" + $0.path.drop { $0 != "/" }, text: $0.text)
         }
         return ofAllMachines + mailFiles(for: cluster) + site.files(for: cluster)

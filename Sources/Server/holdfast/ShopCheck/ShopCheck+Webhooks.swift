@@ -22,10 +22,10 @@ extension ShopCheck {
         try callReceiver(receiver, secretFile: try value(of: "--secret-file"))
         // In a quiet cluster, a program that reaches no node also has the latest cursor.
         let urls = zip(arguments, arguments.dropFirst()).filter { $0.0 == "--url" }.map(\.1)
-        let follower = try ClusterClient(keyFile: try value(of: "--key-file"))
+        let daemon = try ClusterClient(keyFile: try value(of: "--key-file"))
         guard
             urls.contains(where: {
-                (try? get("\($0)/changes?limit=1", as: follower))?.status == 200
+                (try? get("\($0)/changes?limit=1", as: daemon))?.status == 200
             })
         else {
             throw CommandFailure(

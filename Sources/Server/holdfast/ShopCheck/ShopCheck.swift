@@ -17,7 +17,7 @@ struct ShopCheck {
     let seller: ClusterClient
     let stranger: ClusterClient
 
-    /// Longer than an election, and than the pause between two calls of a follower.
+    /// Longer than an election, and than the pause between two calls of a daemon.
     private static let patience = Milliseconds.seconds(12)
 
     init(directory: String) throws(CommandFailure) {

@@ -68,7 +68,7 @@ package final class ShardStore {
         _ deltas: [ShardDelta], _ betweenRows: @escaping () -> Void
     ) throws(StoreError) {
         guard let first = deltas.first, let last = deltas.last else { return }
-        try makeRoom(for: deltas)
+        try makeSpace(for: deltas)
         let transaction = WriteTransaction(
             statements: statements, shard: shard, indexes: first.appliedIndex...last.appliedIndex,
             betweenRows: betweenRows)
@@ -86,7 +86,7 @@ package final class ShardStore {
     }
 
     /// Converts the file if it lacks a table for some of the rows.
-    private func makeRoom(for deltas: [ShardDelta]) throws(StoreError) {
+    private func makeSpace(for deltas: [ShardDelta]) throws(StoreError) {
         let needed = formats.number(for: deltas, from: format)
         guard needed > format else { return }
         try formats.convert(connection, of: shard, from: format, to: needed)

@@ -74,7 +74,7 @@ extension WriteAheadLog {
         options.segmentBytes - spare.bytes(of: options.segmentBytes)
     }
 
-    /// Removes the spare segment, to make room. A file that can't be removed is overwritten later.
+    /// Removes the spare segment, to make space. A file that can't be removed is overwritten later.
     package mutating func dropSpare() {
         guard let file = spare.file else { return }
         spare = .none

@@ -87,11 +87,11 @@ extension WriteAheadLog {
     /// committed.
     private mutating func restored(committed: LogIndex) throws(WALError) -> RestoredLog {
         var start = metadata.last.index.next
-        var room = options.tailBytesMax
+        var space = options.tailBytesMax
         scan: for segment in segments.reversed() {
             for place in segment.entries.reversed() {
-                room -= Int(place.dataBytes)
-                guard room >= 0 || start > committed.next else { break scan }
+                space -= Int(place.dataBytes)
+                guard space >= 0 || start > committed.next else { break scan }
                 start = start.previous
             }
         }

@@ -11,8 +11,8 @@ extension WriteAheadLog {
     ) throws(WALError) -> [Entry] {
         try requireRunning()
         guard index > metadata.base.index else { throw .compacted(metadata.base) }
-        // The newest entries are in memory only, until the disk has room for them.
-        guard !waitsForRoom else { return [] }
+        // The newest entries are in memory only, until the disk has space for them.
+        guard !waitsForSpace else { return [] }
         var entries: [Entry] = []
         var next = index
         var budget = bytesMax

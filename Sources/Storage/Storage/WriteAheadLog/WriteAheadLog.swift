@@ -113,7 +113,7 @@ package struct WriteAheadLog<D: Disk> {
     /// newest record already does. Call this when idle. Without the mark, damage to the newest
     /// batch would look like a torn tail.
     package mutating func appendIdleMark() throws(WALError) {
-        guard pending.isEmpty, !waitsForRoom, !isMarked || buffer.count > 0 else { return }
+        guard pending.isEmpty, !waitsForSpace, !isMarked || buffer.count > 0 else { return }
         try stoppingOnFailure { (log) throws(WALError) in
             if !log.isMarked { try log.encode(.mark, bodyBytes: 0) { _ in } }
             try log.flush()
@@ -141,8 +141,8 @@ package struct WriteAheadLog<D: Disk> {
         }
     }
 
-    /// Whether records other than a mark wait because the disk has no room for them.
-    var waitsForRoom: Bool { buffer.count > 0 && !isMarked }
+    /// Whether records other than a mark wait because the disk has no space for them.
+    var waitsForSpace: Bool { buffer.count > 0 && !isMarked }
 
     func requireRunning() throws(WALError) {
         if let failure { throw .stopped(failure) }
@@ -218,7 +218,7 @@ package struct WriteAheadLog<D: Disk> {
                 offset: segments[current].end - bytes, dataBytes: entry.data.count))
     }
 
-    /// Buffers one record. Begins a new segment first if this one has no room for it.
+    /// Buffers one record. Begins a new segment first if this one has no space for it.
     private mutating func encode(
         _ kind: RecordKind, bodyBytes: Int, body: (inout ByteWriter) -> Void
     ) throws(WALError) {

@@ -15,10 +15,10 @@ struct ClusterBooks {
         var settledRefunds: [String: (reference: String, amount: Int64)] = [:]
     }
 
-    /// A reservation, or another payment that a seller has yet to report.
+    /// The payment of a pay-later order, or another one that a seller has yet to report.
     struct OpenPayment {
         var seats: [String]
-        var isReservation: Bool
+        var isPayLater: Bool
         var beganAt: String
     }
 
@@ -50,7 +50,7 @@ struct ClusterBooks {
             else { return }
             open = OpenPayment(
                 seats: order.seatIDs,
-                isReservation: last["reservation"] != nil, beganAt: last["created_at"]?.text ?? "")
+                isPayLater: last["reservation"] != nil, beganAt: last["created_at"]?.text ?? "")
         }
     }
 
@@ -58,7 +58,7 @@ struct ClusterBooks {
     struct Sale {
         private var orders: [String: Order] = [:]
         private var owners: [String: String] = [:]
-        /// The orders that began as reservations, and those that have failed.
+        /// The orders that began as pay-later orders, and those that have failed.
         private var reserved: [JSONValue]
         private var failed: [String: JSONValue] = [:]
         /// For each order, the orders that its seats were exchanged for.
@@ -87,7 +87,7 @@ struct ClusterBooks {
             failed[order]?.seatIDs ?? []
         }
 
-        /// The order that has repeated a lost reservation, even if it has ended since.
+        /// The order that has repeated a lost pay-later order, even if it has ended since.
         func repetition(of lost: ShopRecords.Order) -> String? {
             reserved.first { order in
                 let seats = order.seatIDs

@@ -45,10 +45,10 @@ extension Comparison {
         for line in repair.lines { add(order.id, doubt + line, nil, order) }
     }
 
-    // MARK: reservations
+    // MARK: pay-later orders
 
-    /// Repeats what has happened to a reservation, or to another payment that a seller has open.
-    /// The order keeps its link and its ticket codes.
+    /// Repeats what has happened to a pay-later order, or to another payment that a seller has
+    /// open. The order keeps its link and its ticket codes.
     mutating func repeatSettlement(
         of order: ShopRecords.Order, at known: ClusterBooks.Order
     ) throws(CommandFailure) {
@@ -58,7 +58,7 @@ extension Comparison {
         let isSellers = agreed["payment"]?["provider"]?.text ?? "external" == "external"
         // No seat can be added while the sale is paused. So such an order counts as lost instead.
         guard !order.hasFailed, isSellers, Set(seats).isSubset(of: open.seats),
-            open.isReservation || seats.count == open.seats.count
+            open.isPayLater || seats.count == open.seats.count
         else {
             unsettled.insert(order.id)
             return add(order.id, try release(order.id), nil, order)
@@ -73,7 +73,7 @@ extension Comparison {
             change += agreed.members(
                 ["holder", "reference", "metadata"], differingFrom: known.document)
         }
-        if open.isReservation, !change.isEmpty {
+        if open.isPayLater, !change.isEmpty {
             let run = command("order change", [order.id, JSONValue.line(change)])
             add(order.id, try doubt(about: order.id) + "change the reservation" + run, nil, order)
         }

@@ -108,8 +108,8 @@ struct Comparison {
         let id = charge?.id ?? order.id
         let hasMoney = order.exchange != nil || charge.map { $0.amount > $0.refunded } ?? true
         guard sale?[order.id] == nil, hasMoney else { return }
-        // The cluster has had this reservation, and it has ended there.
-        if order.isReservation, books.payment(order.paymentID) != nil,
+        // The cluster has had this pay-later order, and it has ended there.
+        if order.isPayLater, books.payment(order.paymentID) != nil,
             Set(order.seats).isSubset(of: sale?.lastSeats(of: order.id) ?? [])
         {
             return
@@ -154,7 +154,7 @@ struct Comparison {
     private mutating func judge(
         _ order: ShopRecords.Order, _ id: String, in sale: ClusterBooks.Sale?
     ) throws(CommandFailure) -> Verdict {
-        if order.isReservation, let new = sale?.repetition(of: order), !unsettled.contains(new) {
+        if order.isPayLater, let new = sale?.repetition(of: order), !unsettled.contains(new) {
             return .honoured(new)
         }
         let former = try formerOrder(of: order)
@@ -174,7 +174,7 @@ struct Comparison {
         if let verdict = try claim(on: order) { return verdict }
         let waits = exchange == nil && former.map { uncancelled.contains($0.id) } ?? false
         var terms = waits ? ", after the cancellation of \(former?.id ?? "")" : ""
-        if order.isReservation { terms = ", as a reservation" }
+        if order.isPayLater { terms = ", as a reservation" }
         if let exchange {
             let seats = "\(exchange.seats.joined(separator: " ")) of \(exchange.order)"
             guard Set(exchange.seats).isSubset(of: former?.seats ?? []) else {
@@ -184,7 +184,7 @@ struct Comparison {
         }
         guard sale != nil else { return .open(advice: "honour once the event exists\(terms)") }
         guard keeper != nil else {
-            return .open(advice: "honour\(order.isReservation ? "" : " or refund")\(terms)")
+            return .open(advice: "honour\(order.isPayLater ? "" : " or refund")\(terms)")
         }
         if let verdict = try keep(order) { return verdict }
         let advice = "honour: the seats are kept\(terms)"
@@ -196,7 +196,7 @@ struct Comparison {
             hasBooked = true
             return .honoured(new)
         } catch {
-            guard error.problem != nil else { throw error }
+            guard error.problemCode != nil else { throw error }
             return .open(advice: "\(advice). They can't be booked now: \(error.reason)")
         }
     }
@@ -220,7 +220,7 @@ struct Comparison {
             try keeper?.keep(order)
             return nil
         } catch {
-            switch error.problem {
+            switch error.problemCode {
             case "event_archived": return .open(advice: "unclear: the event is archived")
             case "seats_unavailable": break
             default: throw error
@@ -240,16 +240,16 @@ struct Comparison {
         if let former = owners.first(where: { unsettled.contains($0.id) }) {
             return .waiting(for: former.id)
         }
-        // No change reports that a seller's payment has failed, nor did one for a reservation
+        // No change reports that a seller's payment has failed, nor did one for a pay-later order
         // before level 12. But its seats were sold again, so it has ended.
         let ended = owners.first { $0.open.map { $0.beganAt < order.changedAt } ?? false }
         if let ended { return .open(advice: try release(ended.id)) }
-        let taken = order.isReservation ? "tell the guest" : "refund"
+        let taken = order.isPayLater ? "tell the guest" : "refund"
         // Money that a seller took may be this order's, regardless of who has the seats now.
-        let buyers = owners.filter { $0.open == nil && !order.isReservation }
+        let buyers = owners.filter { $0.open == nil && !order.isPayLater }
         guard let owner = buyers.first(where: { $0.isExternal || $0.user == order.user }) else {
             // Any other payment ends soon, and may fail.
-            return owners.allSatisfy { $0.open?.isReservation == false }
+            return owners.allSatisfy { $0.open?.isPayLater == false }
                 ? nil : .open(advice: "\(taken): somebody else has the seats")
         }
         let isExchanged = owner.origin != nil && owner.origin == order.exchange?.order

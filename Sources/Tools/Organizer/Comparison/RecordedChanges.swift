@@ -31,7 +31,7 @@ extension ShopRecords {
         var user: String { document["user_id"]?.text ?? "" }
         var isConfirmed: Bool { document["status"]?.text == "confirmed" }
         var hasFailed: Bool { document["status"]?.text == "failed" }
-        var isReservation: Bool { document.isReservation }
+        var isPayLater: Bool { document.isPayLater }
         /// Whether it has replaced seats, and their money has paid for all of it.
         var isPaidByExchange: Bool {
             exchange?.isReissue == true

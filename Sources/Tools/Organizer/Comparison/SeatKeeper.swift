@@ -32,7 +32,7 @@ struct SeatKeeper {
         do throws(CommandFailure) {
             _ = try client.sendWrite(.post, blocks, body)
         } catch {
-            guard error.problem == "seats_unavailable", try endOffers(of: order) else {
+            guard error.problemCode == "seats_unavailable", try endOffers(of: order) else {
                 throw error
             }
             _ = try client.sendWrite(.post, blocks, body)
@@ -85,7 +85,7 @@ struct SeatKeeper {
         let id = hold?["hold_id"]?.text ?? ""
         let body = jsonBody { object in
             object.field("idempotency_key", id)
-            guard !order.isReservation else {
+            guard !order.isPayLater else {
                 return object.object("paying") { $0.field("reservation", true) }
             }
             object.object("paid") { paid in

@@ -165,10 +165,10 @@ struct ShopRecords {
             .merging(eventChanges.mapValues { _ in [] }) { orders, _ in orders }
     }
 
-    /// Whether the order is a reservation that still has its seats. The repair after an earlier
+    /// Whether this is a pay-later order that still has its seats. The repair after an earlier
     /// restore may have replaced it.
     func isReserved(_ order: Order) -> Bool {
-        order.isReservation && order.seats.allSatisfy { takers[[order.event, $0]] == order.id }
+        order.isPayLater && order.seats.allSatisfy { takers[[order.event, $0]] == order.id }
     }
 
     /// What the buyer has got back through lost disputes.

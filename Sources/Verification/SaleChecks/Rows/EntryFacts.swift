@@ -30,9 +30,9 @@ struct EntryFacts {
     var bySellers: Set<HoldID> = []
     /// New holds that sellers ask for, even with a buyer's ticket.
     var atTills: Set<HoldID> = []
-    /// Holds that sellers change, at a level where that includes reservations.
+    /// Holds that sellers change, at a level where that includes pay-later orders.
     var changedAtTills: Set<HoldID> = []
-    /// Whether the feed reports reservations, and a lost dispute can still be won.
+    /// Whether the feed reports pay-later orders, and a lost dispute can still be won.
     var hasTillRules = false
     /// Whether an exchange keeps the sequence in which payments are refunded.
     var keepsRefundOrder = false

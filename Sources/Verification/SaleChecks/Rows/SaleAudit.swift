@@ -95,7 +95,7 @@ package struct SaleAudit {
             return true
         }
         return order.event.content.status == .cancelled
-            && order.payments.contains { $0.id == payment.id && $0.isReservation }
+            && order.payments.contains { $0.id == payment.id && $0.isPayLater }
     }
 
     /// Reports background work that is due at this time, but isn't done.

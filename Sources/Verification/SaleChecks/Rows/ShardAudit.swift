@@ -37,7 +37,7 @@ package struct ShardAudit {
     private(set) var features = FeatureAudits()
     private var terms = TermsAudit()
     private var feed = FeedAudit()
-    private var reservations = ReservationAudit()
+    private var payLaterOrders = PayLaterAudit()
     private var violations: [Violation] = []
 
     package init(_ shard: ShardID) { self.shard = shard }
@@ -79,7 +79,7 @@ package struct ShardAudit {
             expect(seats.isEmpty, .termsOfSale, "nobody has released \(seats)")
         }
         terms.note(changes)
-        violations += reservations.take(delta, orders, words)
+        violations += payLaterOrders.take(delta, orders, words)
         for change in changes.seats { step(change, at: delta.clock, words) }
         for number in changes.forgottenHolds {
             let row = changes.holds.last { $0.number == number } ?? holds[number]
@@ -146,17 +146,17 @@ package struct ShardAudit {
         let isKept =
             (before.state, after.state) == (.booked, .booked)
             && terms.isKept(change.seat, byHold: after.holdNumber)
-        // A seat joins a reservation as it would join any other hold.
+        // A seat joins a pay-later order as it would join any other hold.
         let joins =
             after.state == .paymentPending && before.holdNumber == 0
-            && reservations.unlocked.contains(after.holdNumber)
+            && payLaterOrders.unlocked.contains(after.holdNumber)
         expect(
             isKept || before.state.mayBecome(joins ? .held : after.state, isAllotted: isAllotted),
             .oneClaimASeat, "\(change)")
         if before.holdNumber != 0, after.holdNumber != 0, !isKept {
             expect(before.holdNumber == after.holdNumber, .oneClaimASeat, "\(change)")
         }
-        if before.state == .paymentPending, !reservations.unlocked.contains(before.holdNumber) {
+        if before.state == .paymentPending, !payLaterOrders.unlocked.contains(before.holdNumber) {
             expect(
                 hasPaymentReport(words, onHold: before.holdNumber, at: clock), .lockHolds,
                 "\(change) without the provider's word")

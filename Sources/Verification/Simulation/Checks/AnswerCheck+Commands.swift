@@ -255,8 +255,8 @@ extension NewPayment {
                 reference: reference, amount: amount, currency: currency)
             booking.expectedAmount = expectedAmount
             return .bookPaid(booking)
-        case .paying(let seconds, let isReservation):
-            if isReservation { command.isReservation = true }
+        case .paying(let seconds, let isPayLater):
+            if isPayLater { command.isPayLater = true }
             command.provider = PaymentRow.external
             command.deadline = .seconds(Int64(seconds ?? 0))
             command.deadlineRule = seconds == nil ? .report : .free

@@ -12,17 +12,17 @@ extension NodeCluster {
             notifyDriver(.timer(number))
         case .tick(let slot, let boot):
             guard isUp(slot, boot, event) else { return }
-            schedule(event, after: timings.turnNanoseconds)
+            schedule(event, after: timings.iterationNanoseconds)
             machines[slot].noteCommitted(safety.commitIndex, at: instant(slot).monotonic)
-            handle(.turn, slot)
-        case .turn(let slot, let boot):
+            handle(.iteration, slot)
+        case .iteration(let slot, let boot):
             guard isUp(slot, boot, event) else { return }
-            machines[slot].hasTurnScheduled = false
-            // Skips turns that would do nothing, which is most of them.
-            guard machines[slot].process?.needsTurn(at: instant(slot).monotonic) == true else {
+            machines[slot].hasIterationScheduled = false
+            // Skips iterations that would do nothing, which is most of them.
+            guard machines[slot].process?.needsIteration(at: instant(slot).monotonic) == true else {
                 return
             }
-            handle(.turn, slot)
+            handle(.iteration, slot)
         case .delivery(let envelope):
             let slot = slot(envelope.to)
             let isMeant = UInt64(envelope.toIncarnation) == machines[slot].incarnation.rawValue
@@ -86,7 +86,7 @@ extension NodeCluster {
         case .told(_, _, let answers): feed(.past(answers, failed: []), slot)
         case .cut(_, _, let cut): cutLog(slot, cut)
         case .snapshot(_, _, let source): takeSnapshot(slot, from: source)
-        case .tick, .turn, .delivery, .requested, .called, .calledLate, .answered, .timer:
+        case .tick, .iteration, .delivery, .requested, .called, .calledLate, .answered, .timer:
             invariantFailure("\(event) is no thread's work")
         }
     }
@@ -106,16 +106,16 @@ extension NodeCluster {
         return false
     }
 
-    /// Handles an input, and schedules the turn that follows a batch of inputs.
+    /// Handles an input, and schedules the iteration that follows a batch of inputs.
     mutating func feed(_ input: Input, _ slot: Int) {
         handle(input, slot)
-        scheduleTurn(slot, after: draw(timings.batchMicroseconds))
+        scheduleIteration(slot, after: draw(timings.batchMicroseconds))
     }
 
-    private mutating func scheduleTurn(_ slot: Int, after nanoseconds: UInt64) {
-        guard !machines[slot].hasTurnScheduled, machines[slot].isUp else { return }
-        machines[slot].hasTurnScheduled = true
-        schedule(.turn(slot: slot, boot: machines[slot].boot), after: nanoseconds)
+    private mutating func scheduleIteration(_ slot: Int, after nanoseconds: UInt64) {
+        guard !machines[slot].hasIterationScheduled, machines[slot].isUp else { return }
+        machines[slot].hasIterationScheduled = true
+        schedule(.iteration(slot: slot, boot: machines[slot].boot), after: nanoseconds)
     }
 
     /// Passes an input to a node, if it is up.
@@ -135,7 +135,7 @@ extension NodeCluster {
         let halt = effects.halt
         effects.removeAll()
         if let halt { end(slot, halt) }
-        if process.hasWorkLeft { scheduleTurn(slot, after: 10_000) }
+        if process.hasWorkLeft { scheduleIteration(slot, after: 10_000) }
     }
 
     private mutating func noteReplies(of machine: NodeMachine) {

@@ -49,7 +49,7 @@ extension NodeCluster {
         trace.noteStart(machine.id, process, at: time)
         schedule(
             .tick(slot: slot, boot: machine.boot),
-            after: crashRandom.next(below: timings.turnNanoseconds))
+            after: crashRandom.next(below: timings.iterationNanoseconds))
         scheduleCheckpoint(slot)
         if hasWipedNodes { introduce(slot) }
     }

@@ -23,7 +23,7 @@ package struct NodeLog {
     private let options: WALOptions
     /// Nil while the process is down.
     private var log: WriteAheadLog<SharedDisk>?
-    /// How many writes of `pending` the log took but found no room for, and its size before them.
+    /// How many writes of `pending` the log took but found no space for, and its size before them.
     private(set) var refused: (count: Int, bytesBefore: Int)?
     /// The length of the log's prefix that a later batch states to be synced. Damage there is
     /// detected.

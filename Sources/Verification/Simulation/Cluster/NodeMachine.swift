@@ -25,7 +25,7 @@ package final class NodeMachine {
         var process: NodeProcess?
         var boot = 0
         var isPaused = false
-        var hasTurnScheduled = false
+        var hasIterationScheduled = false
         var clock: NodeClock
     }
 
@@ -94,9 +94,9 @@ package final class NodeMachine {
         get { hot.isPaused }
         set { hot.isPaused = newValue }
     }
-    var hasTurnScheduled: Bool {
-        get { hot.hasTurnScheduled }
-        set { hot.hasTurnScheduled = newValue }
+    var hasIterationScheduled: Bool {
+        get { hot.hasIterationScheduled }
+        set { hot.hasIterationScheduled = newValue }
     }
 
     package internal(set) var clock: NodeClock {
@@ -150,7 +150,7 @@ package final class NodeMachine {
         process = nil
         missed = []
         isPaused = false
-        hasTurnScheduled = false
+        hasIterationScheduled = false
         writesTaken = nil
         awaitsIdleTime = false
         snapshot = nil

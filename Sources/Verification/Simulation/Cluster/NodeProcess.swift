@@ -31,8 +31,8 @@ final class NodeProcess {
         observed = Self.handle(input, at: now, &state, &effects, observed)
     }
 
-    /// Whether a turn would do anything but tick.
-    func needsTurn(at now: MonotonicTime) -> Bool { Self.needsTurn(&state, at: now) }
+    /// Whether an iteration would do anything but tick.
+    func needsIteration(at now: MonotonicTime) -> Bool { Self.needsIteration(&state, at: now) }
 
     // Swift copies a class's whole property before reading from it, unless it is passed `inout`.
 
@@ -52,8 +52,8 @@ final class NodeProcess {
             hasWorkLeft: present.applied < present.commit && core.hasWorkLeft)
     }
 
-    private static func needsTurn(_ core: inout NodeCore, at now: MonotonicTime) -> Bool {
-        core.needsTurn(at: now)
+    private static func needsIteration(_ core: inout NodeCore, at now: MonotonicTime) -> Bool {
+        core.needsIteration(at: now)
     }
 
     /// The summary after the previous step. The checks update it.

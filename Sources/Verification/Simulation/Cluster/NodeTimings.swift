@@ -3,10 +3,10 @@ package import Primitives
 /// How long things take in a simulated cluster, and how often they go wrong. Durations are drawn
 /// uniformly from their ranges, in microseconds.
 package struct NodeTimings: Hashable, Sendable {
-    /// How long a host waits for input before it takes a turn anyway. A real host waits less, but
-    /// idle turns are the largest cost of a simulation.
-    package var turnNanoseconds: UInt64 = 30_000_000
-    /// The delay between an input and the next turn. More inputs may arrive meanwhile.
+    /// How long a host waits for input before it runs an iteration anyway. A real host waits less,
+    /// but idle iterations are the largest cost of a simulation.
+    package var iterationNanoseconds: UInt64 = 30_000_000
+    /// The delay between an input and the next iteration. More inputs may arrive meanwhile.
     package var batchMicroseconds = 0...0
     package var linkMicroseconds = 100...400
     package var logSyncMicroseconds = 200...1_000

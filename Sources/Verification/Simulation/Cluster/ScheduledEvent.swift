@@ -7,8 +7,8 @@ import Raft
 enum ScheduledEvent: Sendable {
     /// A tick of the host's loop, which schedules the next tick.
     case tick(slot: Int, boot: Int)
-    /// A turn of the host's loop, triggered by new input or by unfinished work.
-    case turn(slot: Int, boot: Int)
+    /// An iteration of the host's loop, triggered by new input or by unfinished work.
+    case iteration(slot: Int, boot: Int)
     case delivery(NodeEnvelope)
     indirect case requested(slot: Int, boot: Int, ClientRequest)
     /// The log's thread has finished its writes.
@@ -38,7 +38,7 @@ enum ScheduledEvent: Sendable {
     /// Whether the event makes the node check its clock.
     var isTick: Bool {
         switch self {
-        case .tick, .turn: true
+        case .tick, .iteration: true
         case .delivery, .requested, .synced, .logIdle, .stored, .checkpoint, .fetched, .cut,
             .snapshot, .called, .calledLate, .answered, .timer, .asked, .told:
             false
@@ -69,8 +69,8 @@ struct EventQueue {
         static func == (a: Entry, b: Entry) -> Bool { a.sequence == b.sequence }
     }
 
-    /// Events scheduled for the current moment (mostly turns), oldest first. They follow everything
-    /// scheduled for this moment earlier, so they don't need the heap.
+    /// Events scheduled for the current moment (mostly iterations), oldest first. They follow
+    /// everything scheduled for this moment earlier, so they don't need the heap.
     private var immediate: [(at: UInt64, event: ScheduledEvent)] = []
     private var firstImmediate = 0
     private var heap = BinaryHeap<Entry>()

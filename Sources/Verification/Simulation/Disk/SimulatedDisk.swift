@@ -85,8 +85,8 @@ package struct SimulatedDisk: Disk, Sendable {
         let (path, size) = (opened(file).path, opened(file).content.count)
         try faults.step("write", path)
         let growth = max(0, offset + bytes.count - size)
-        let room = growth > 0 ? faults.room(for: growth, used: usedBytes) : 0
-        let taken = room < growth ? max(0, size + room - offset) : bytes.count
+        let space = growth > 0 ? faults.space(for: growth, used: usedBytes) : 0
+        let taken = space < growth ? max(0, size + space - offset) : bytes.count
         files[file.slot]?.overwrite(bytes[..<min(taken, bytes.count)], at: offset)
         guard taken >= bytes.count else {
             throw DiskError(operation: "write", path: path, errno: Errno.noSpace)

@@ -67,7 +67,7 @@ package struct SimulatedFaults: Sendable {
     }
 
     /// How many of `growth` bytes fit on the disk.
-    func room(for growth: Int, used: Int) -> Int {
+    func space(for growth: Int, used: Int) -> Int {
         guard let capacityBytes else { return growth }
         return max(0, min(growth, capacityBytes - used))
     }

@@ -54,7 +54,7 @@ struct Books {
     struct Payment {
         let currency: String
         let amount: Int64
-        /// The key that has taken a reservation's money.
+        /// The key that has taken a pay-later order's money.
         let till: String?
     }
 
@@ -216,7 +216,7 @@ struct Books {
             report.expectedAmount ?? payment.amount == payment.amount, .chargedAsShown,
             "\(order.user) has paid \(report), which is booked as \(payment.amount)")
         expect(
-            !hasTillRules || !payment.isReservation || order.event.content.status != .cancelled,
+            !hasTillRules || !payment.isPayLater || order.event.content.status != .cancelled,
             .termsOfSale, "\(order.user) has paid \(report) for a cancelled show")
     }
 
@@ -262,7 +262,7 @@ struct Books {
             order.event.currency == former.event.currency, .oneCurrency,
             "\(id) is paid for with \(former.event.currency)")
         expect(
-            !order.payments.contains(where: \.isReservation), .termsOfSale,
+            !order.payments.contains(where: \.isPayLater), .termsOfSale,
             "\(id) is an exchange, and was reserved")
     }
 
@@ -284,7 +284,7 @@ struct Books {
         for payment in new {
             payments[payment.id] = Payment(
                 currency: order.event.currency, amount: payment.amount,
-                till: payment.isReservation ? till : nil)
+                till: payment.isPayLater ? till : nil)
             chains[accounts[order.id]?.chain ?? order.id]?.payments.append(payment.id)
         }
         return new.reduce(0) { $0 + $1.amount }

@@ -116,8 +116,8 @@ extension Agency {
     /// The card terminal only takes euros.
     mutating func checkout(of hold: HoldView) -> WriteOperation {
         let forms: [PurchaseForm] = [
-            .paying(seconds: 1, isReservation: true), .paying(seconds: 9_000, isReservation: true),
-            .paying(seconds: 9_000, isReservation: true), .paying(seconds: nil),
+            .paying(seconds: 1, isPayLater: true), .paying(seconds: 9_000, isPayLater: true),
+            .paying(seconds: 9_000, isPayLater: true), .paying(seconds: nil),
             .paid(method: "card", reference: "a", amount: hold.amount, currency: "EUR"),
         ]
         return .purchase(

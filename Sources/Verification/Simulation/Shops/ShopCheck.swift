@@ -9,7 +9,7 @@ struct ShopCheck {
     private(set) var violations: [Violation] = []
     /// When each revocation was acknowledged.
     private var revoked: [KeyID: UInt64] = [:]
-    /// The keys that have asked to pay for each hold, or to take the money of its reservation.
+    /// The keys that have asked to pay for each hold, or to take the money of its pay-later order.
     private var sellers: [HoldID: Set<String>] = [:]
     private var purchases: [PaymentID: Purchase] = [:]
     private var holdsOfOrders: [OrderID: HoldID] = [:]
@@ -24,7 +24,7 @@ struct ShopCheck {
         let hold: HoldID
         /// The keys that may have its money.
         var tills: Set<String>
-        var isReservation = false
+        var isPayLater = false
         var mayBeCash = false
     }
 
@@ -58,7 +58,7 @@ struct ShopCheck {
             if case .order(let order, _)? = outcome { orders.append(order.id) }
         case (.by(let requester, .settlePayment(let report)), _) where report.isPaid:
             if report.method == "cash" { purchases[report.payment]?.mayBeCash = true }
-            guard let purchase = purchases[report.payment], purchase.isReservation else { break }
+            guard let purchase = purchases[report.payment], purchase.isPayLater else { break }
             purchases[report.payment]?.tills.insert(requester.owner)
             sellers[purchase.hold]?.insert(requester.owner)
         case (.by(_, .hold(let hold)), let outcome):
@@ -79,7 +79,7 @@ struct ShopCheck {
         var purchase = Purchase(hold: payment.hold, tills: [seller])
         switch payment.form {
         case .paid(let method, _, _, _): purchase.mayBeCash = method == "cash"
-        case .paying(_, let isReservation): purchase.isReservation = isReservation
+        case .paying(_, let isPayLater): purchase.isPayLater = isPayLater
         case .token: break
         }
         purchases[PaymentID(beside: payment.hold, bits: payment.paymentBits)] = purchase
@@ -115,13 +115,13 @@ struct ShopCheck {
         case (.cancelOrder(let order, _, _, _), _): return maySell(order)
         case (.correctOrder(let correction), _): return maySell(correction.order)
         case (.giveOrder, .order(let order, _)?):
-            return order.payments.contains(where: \.isReservation) || maySell(order.id)
+            return order.payments.contains(where: \.isPayLater) || maySell(order.id)
         case (.payOutRefund(let refund, _, _), _):
             let purchase = inventory.refund(refund).flatMap { purchases[$0.payment] }
             return purchase.map { $0.mayBeCash || $0.tills.contains(key.owner) } ?? true
         case (.settlePayment(let report), _) where !report.isPaid && key.issuedKey != nil:
             return purchases[report.payment].map {
-                $0.isReservation || $0.tills.contains(key.owner)
+                $0.isPayLater || $0.tills.contains(key.owner)
             } ?? true
         case (_, .hold(let hold, _)?) where key.issuedKey != nil:
             let setsPrices = !write.prices.isEmpty || write.namesSellersType(of: hold)

@@ -117,7 +117,7 @@ enum NodeTraceEvent {
         case .durable(let report): events.append(.durable(report.upTo))
         case .linkOpened: break
         case .gossip, .connected, .disconnected, .request, .fetched, .provider, .writeBehindBacklog,
-            .freeSpace, .impaired, .flushed, .checkpointed, .logCut, .snapshotArrived, .turn,
+            .freeSpace, .impaired, .flushed, .checkpointed, .logCut, .snapshotArrived, .iteration,
             .memory, .shelved, .past, .pastDamaged:
             break
         }
@@ -144,7 +144,7 @@ extension Input {
         case .provider: 6
         case .writeBehindBacklog: 7
         case .flushed: 8
-        case .turn: 9
+        case .iteration: 9
         case .connected, .linkOpened: 10
         case .checkpointed: 11
         case .logCut: 12

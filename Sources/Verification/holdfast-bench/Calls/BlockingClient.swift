@@ -28,7 +28,7 @@ final class BlockingClient {
         let deadline = SystemClock.monotonicNow() + limit
         caller.call(destination, write)
         while true {
-            loop.turn(waitingAtMost: Milliseconds(100))
+            loop.iterate(waitingAtMost: Milliseconds(100))
             if let answer { return answer }
             if loop.now >= deadline {
                 caller.abandon()

@@ -16,7 +16,7 @@ final class FollowRun {
 
     private let loop: EventLoop
     private let streams: EventStreams
-    /// By follower: when data last arrived, or when the connection was lost. Nil before the first
+    /// By subscriber: when data last arrived, or when the connection was lost. Nil before the first
     /// data.
     private var heardAt: [MonotonicTime?]
     private var figures: Figures
@@ -25,12 +25,13 @@ final class FollowRun {
     init(loop: EventLoop, event: String, connections: Int, seconds: Int) {
         figures = Figures(seconds: seconds, connectionsWanted: connections)
         self.loop = loop
-        streams = EventStreams(loop: loop, event: event, followers: connections)
+        streams = EventStreams(loop: loop, event: event, subscribers: connections)
         heardAt = Array(repeating: nil, count: connections)
-        streams.handler = { [unowned self] follower, bytes in noteUpdates(follower, bytes.count) }
-        streams.lossHandler = { [unowned self] follower in
+        streams.handler = { [unowned self] subscriber, bytes in noteUpdates(subscriber, bytes.count)
+        }
+        streams.lossHandler = { [unowned self] subscriber in
             figures.lost += 1
-            heardAt[follower] = loop.now
+            heardAt[subscriber] = loop.now
         }
     }
 
@@ -40,7 +41,9 @@ final class FollowRun {
         while opened < heardAt.count {
             // Connects in groups, because a server's backlog is limited.
             let group = opened..<min(heardAt.count, opened + 500)
-            for follower in group { try streams.open(follower, at: nodes[follower % nodes.count]) }
+            for subscriber in group {
+                try streams.open(subscriber, at: nodes[subscriber % nodes.count])
+            }
             opened = group.upperBound
             loop.run(until: loop.now + .seconds(10)) { heardAt[group].contains(nil) }
         }
@@ -51,13 +54,13 @@ final class FollowRun {
         return figures
     }
 
-    private func noteUpdates(_ follower: Int, _ count: Int) {
+    private func noteUpdates(_ subscriber: Int, _ count: Int) {
         if isMeasuring {
             figures.bytes += count
-            if let before = heardAt[follower] {
+            if let before = heardAt[subscriber] {
                 figures.pauses.record(Nanoseconds(from: before, to: loop.now))
             }
         }
-        heardAt[follower] = loop.now
+        heardAt[subscriber] = loop.now
     }
 }

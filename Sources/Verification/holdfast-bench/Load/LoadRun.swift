@@ -62,7 +62,7 @@ final class LoadRun {
         }
         begin()
         while isBusy, !drainIsLate {
-            loop.turn(waitingAtMost: Milliseconds(schedule == nil ? 100 : 1))
+            loop.iterate(waitingAtMost: Milliseconds(schedule == nil ? 100 : 1))
             sendDueRequests(at: SystemClock.monotonicNow())
             driver.progress.tick {
                 "\(grouped($0.perSecond(figures.good))) \(workload.goal) a second"
@@ -94,7 +94,9 @@ final class LoadRun {
                     $0.appendRequest("GET", "/healthz")
                 }
             }
-            while group.contains(where: \.isCalling) { loop.turn(waitingAtMost: Milliseconds(10)) }
+            while group.contains(where: \.isCalling) {
+                loop.iterate(waitingAtMost: Milliseconds(10))
+            }
             idleCallers += group
             driver.progress.tick { _ in "\(grouped(idleCallers.count)) idle connections" }
         }

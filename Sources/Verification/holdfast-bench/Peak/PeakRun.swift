@@ -24,7 +24,7 @@ struct PeakRun {
             let end = start + .seconds(Int64(second))
             var now = start
             while now < end {
-                turn()
+                iterate()
                 now = min(SystemClock.monotonicNow(), end)
                 while let dueAt = buyers.next(at: now) { traffic.addBuyer(dueAt: dueAt) }
                 while let dueAt = readers.next(at: now) { traffic.addReader(dueAt: dueAt) }
@@ -42,7 +42,7 @@ struct PeakRun {
 
         // A request that is still unanswered after this has missed the limit.
         traffic.isLate = true
-        while !traffic.isFinished, loop.now <= endedAt + PeakReport.latencyMax { turn() }
+        while !traffic.isFinished, loop.now <= endedAt + PeakReport.latencyMax { iterate() }
         traffic.abandon()
         return PeakReport(
             mix: mix, figures: traffic.figures, span: Nanoseconds(from: startedAt, to: endedAt),
@@ -61,14 +61,14 @@ struct PeakRun {
         for _ in 0..<mix.holdsPerSecond { traffic.addBuyer(dueAt: loop.now) }
         loop.run(until: deadline) { traffic.isCalling }
         let startedAt = SystemClock.monotonicNow()
-        while !traffic.isFinished, loop.now < deadline { turn() }
+        while !traffic.isFinished, loop.now < deadline { iterate() }
         let span = Nanoseconds(from: startedAt, to: SystemClock.monotonicNow())
         traffic.abandon()
         return PeakReport(mix: mix, figures: traffic.figures, span: span, isAtOnce: true)
     }
 
-    private func turn() {
-        loop.turn(waitingAtMost: Milliseconds(1))
+    private func iterate() {
+        loop.iterate(waitingAtMost: Milliseconds(1))
         traffic.repeatDuePayments()
     }
 

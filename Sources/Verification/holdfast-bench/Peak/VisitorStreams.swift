@@ -35,7 +35,7 @@ final class VisitorStreams {
     init(loop: EventLoop, nodes: [SocketAddress], event: String, connections: Int) {
         (self.loop, self.nodes) = (loop, nodes)
         recentByNode = nodes.map { _ in (0, 0) }
-        streams = EventStreams(loop: loop, event: event, followers: connections)
+        streams = EventStreams(loop: loop, event: event, subscribers: connections)
         uses = Array(repeating: .free, count: connections)
         free = nodes.indices.map { Array(stride(from: $0, to: connections, by: nodes.count)) }
         bytesByNode = nodes.map { _ in 0 }

@@ -70,7 +70,7 @@ final class SaleRun {
         }
         for buyer in buyers { buyer.enter() }
         while phase == .selling || buyers.contains(where: \.isInSession), loop.now < deadline {
-            loop.turn(waitingAtMost: Milliseconds(100))
+            loop.iterate(waitingAtMost: Milliseconds(100))
             progress.tick { line(&$0) }
             progressFile?.show(perMille: figures.seatsBooked * 1_000 / options.stadium.seatCount)
             if phase == .selling { reconcileWithSeatMap() }

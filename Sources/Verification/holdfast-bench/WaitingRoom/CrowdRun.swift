@@ -143,7 +143,7 @@ final class CrowdRun {
     private func awaitSoldOutNotices(_ line: WaitingLine) -> Int {
         let deadline = SystemClock.monotonicNow() + options.lookInterval + .seconds(20)
         while line.waitingCount > 0, loop.now < deadline {
-            loop.turn(waitingAtMost: Milliseconds(10))
+            loop.iterate(waitingAtMost: Milliseconds(10))
             driver.progress.tick { _ in
                 "\(grouped(line.waitingCount)) have yet to hear that all is sold"
             }

@@ -77,14 +77,14 @@ final class WaitingLine: VisitorSource {
             round.swapAt(last, random.next(in: 0...last))
         }
         scans = Array(repeating: QueueScan(), count: options.listeners)
-        streams = EventStreams(loop: loop, event: eventID, followers: options.listeners)
+        streams = EventStreams(loop: loop, event: eventID, subscribers: options.listeners)
         streams.handler = { [unowned self] in hear($0, $1) }
         streams.lossHandler = { [unowned self] in reconnect($0) }
     }
 
     /// Opens the streams and starts polling.
     func begin() {
-        for follower in listenerNumbers.indices { listen(follower) }
+        for subscriber in listenerNumbers.indices { listen(subscriber) }
         roundBeganAt = SystemClock.monotonicNow()
         tick()
     }
@@ -147,26 +147,26 @@ final class WaitingLine: VisitorSource {
 
     // MARK: following the stream
 
-    private func listen(_ follower: Int) {
-        guard isWaiting(listenerNumbers[follower]) else { return }
-        scans[follower] = QueueScan()
+    private func listen(_ subscriber: Int) {
+        guard isWaiting(listenerNumbers[subscriber]) else { return }
+        scans[subscriber] = QueueScan()
         do throws(SystemError) {
             try streams.open(
-                follower, at: edges.addresses[follower % edges.addresses.count])
+                subscriber, at: edges.addresses[subscriber % edges.addresses.count])
         } catch {
-            reconnect(follower)
+            reconnect(subscriber)
         }
     }
 
-    private func reconnect(_ follower: Int) {
+    private func reconnect(_ subscriber: Int) {
         figures.reconnects += 1
-        loop.schedule(after: Self.reconnectInterval) { [weak self] in self?.listen(follower) }
+        loop.schedule(after: Self.reconnectInterval) { [weak self] in self?.listen(subscriber) }
     }
 
-    private func hear(_ follower: Int, _ bytes: Span<UInt8>) {
-        guard let news = scans[follower].read(bytes) else { return }
-        tell(listenerNumbers[follower], news)
-        if !isWaiting(listenerNumbers[follower]) { streams.close(follower) }
+    private func hear(_ subscriber: Int, _ bytes: Span<UInt8>) {
+        guard let news = scans[subscriber].read(bytes) else { return }
+        tell(listenerNumbers[subscriber], news)
+        if !isWaiting(listenerNumbers[subscriber]) { streams.close(subscriber) }
     }
 
     // MARK: updates

@@ -156,7 +156,7 @@ extension ClusterTests {
                 ) { waited = try? $0.get() }
                 try book("S-A-1")
                 _ = try eventually("the answer that waited") {
-                    cluster.client.turn()
+                    cluster.client.iterate()
                     return waited
                 }
                 #expect(waited?["data"]?[0]?["type"]?.text == "order.confirmed")

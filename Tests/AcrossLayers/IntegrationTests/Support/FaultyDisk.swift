@@ -9,7 +9,7 @@ struct FaultyDisk {
         static let writes = Refusal(rawValue: 1)
         static let ofShardsOnly = Refusal(rawValue: 4)
         static let ofLogOnly = Refusal(rawValue: 8)
-        static let forWantOfRoom = Refusal(rawValue: 16)
+        static let forWantOfSpace = Refusal(rawValue: 16)
     }
 
     static let compiler = Program.installed("clang") ?? Program.installed("cc")

@@ -5,7 +5,7 @@ import Testing
 enum KeptTill {
     static let level = 11
 
-    /// A type for sellers only, a moved show, two reservations, and a refund that is paid out.
+    /// A type for sellers only, a moved show, two pay-later orders, and a refund that is paid out.
     /// - Parameter key: distinguishes it from other sales in the cluster.
     static func play(in cluster: TestCluster, key: String) throws -> [KeptRelease.Exchange] {
         let types =

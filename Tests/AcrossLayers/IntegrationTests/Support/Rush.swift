@@ -37,7 +37,7 @@ final class Rush {
     func run(untilAcknowledged count: Int) throws {
         _ = try eventually("\(count) holds are acknowledged") {
             while underWay < Self.buyers { try startNext() }
-            sale.cluster.client.turn()
+            sale.cluster.client.iterate()
             return held.count >= count ? true : nil
         }
     }
@@ -45,7 +45,7 @@ final class Rush {
     /// Waits until no request is in flight.
     func awaitSilence() throws {
         _ = try eventually("every request has ended") {
-            sale.cluster.client.turn()
+            sale.cluster.client.iterate()
             return underWay == 0 ? true : nil
         }
     }

@@ -72,7 +72,7 @@ struct Answer {
     var text: String { String(decoding: body, as: UTF8.self) }
 }
 
-/// A client of nodes on this machine, on a loop that turns while a test waits.
+/// A client of nodes on this machine, on a loop that runs while a test waits.
 final class TestClient {
     private let loop: EventLoop
     private var clients: [UInt16: HTTPClient] = [:]
@@ -84,16 +84,16 @@ final class TestClient {
         _ call: Call, to port: UInt16, timeout: Milliseconds = .seconds(20)
     ) throws -> Answer {
         // Notices pooled connections that a dead node has closed, before one is chosen.
-        loop.turn(waitingAtMost: .zero)
+        loop.iterate(waitingAtMost: .zero)
         var result: Result<Answer, HTTPClientError>?
         try start(call, to: port, timeout: timeout) { result = $0 }
         while true {
             if let result { return try result.get() }
-            turn()
+            iterate()
         }
     }
 
-    /// Sends a request. The completion is called during a later turn.
+    /// Sends a request. The completion is called during a later iteration.
     func start(
         _ call: Call, to port: UInt16, timeout: Milliseconds = .seconds(20),
         _ completion: @escaping (Result<Answer, HTTPClientError>) -> Void
@@ -110,7 +110,7 @@ final class TestClient {
         }
     }
 
-    func turn() { loop.turn(waitingAtMost: Milliseconds(5)) }
+    func iterate() { loop.iterate(waitingAtMost: Milliseconds(5)) }
 
     private func client(of port: UInt16) -> HTTPClient {
         if let client = clients[port] { return client }

@@ -71,7 +71,7 @@ extension ClusterTests {
                 #expect(third["number"]?.integer == 3 && third["ahead"]?.integer == 0)
                 let early = try door.hold("S-A-1", "cem", tickets[2])
                 #expect(early.status == 403 && early.code == "admission_required", "\(early.text)")
-                // A buyer who completes an order makes room for the next.
+                // A buyer who completes an order makes way for the next.
                 _ = try door.buy("S-A-1", "ann", tickets[0])
                 let follower = cluster.followers(of: next)[0]
                 try door.awaitState("admitted", of: tickets[2], at: follower)

@@ -15,20 +15,20 @@ import Wire
                 liveEventSeconds: 1, eventSeconds: 1, changeSeconds: 1, endedHoldSeconds: 1),
             lacksTimes: false, digests: SharedSetting.allCases.map { _ in 0 }), count: 3)
 
-    /// The problems after so many more seconds.
+    /// The incidents after so many more seconds.
     private mutating func details(after seconds: Int, silent: Int? = nil) -> [String] {
-        var problems: [HealthProblem] = []
+        var incidents: [Incident] = []
         for _ in 0..<seconds {
             now = now + .seconds(1)
             for place in 0..<3 where place + 1 != silent { heardAt[place] = now }
             let members = (0..<3).map {
                 MemberNews(id: NodeID(UInt16($0 + 1)), heardAt: heardAt[$0], settings: settings[$0])
             }
-            problems = times.problems(
+            incidents = times.incidents(
                 among: Finding.ofMembers(members, leader: NodeID(2), at: now),
                 at: Instant(monotonic: now, wall: .zero))
         }
-        return problems.map { "\($0.code): \($0.detail)" }
+        return incidents.map { "\($0.code): \($0.detail)" }
     }
 
     private mutating func change(_ setting: SharedSetting, on node: Int) throws {

@@ -35,7 +35,7 @@ extension NodeEvent {
         case .logRecovered: .ofNode("disk recovers", "")
         case .commitStalled: .ofNode("commits nothing", "")
         case .diskSpace(let space, _): .ofNode("disk space", "\(space)")
-        case .memory(let room, _, _): .ofNode("memory", "\(room)")
+        case .memory(let headroom, _, _): .ofNode("memory", "\(headroom)")
         case .logClockAhead(let lead): .ofNode("log's clock ahead", lead.seconds)
         case .stateDisputed(let index): .ofNode("state disputed", "at \(index.word)")
         case .clockStepped(let step): .ofNode("clock stepped", step.seconds)

@@ -4,7 +4,7 @@ import Testing
 
 /// Seats that are chosen for the buyer.
 @Suite struct PickTests {
-    /// Rows of six seats, an aisle in `C`, wheelchair places in `D`, and standing room.
+    /// Rows of six seats, an aisle in `C`, wheelchair places in `D`, and standing places.
     private static let sections = [
         LayoutSection(
             id: "S", name: "Stalls", color: nil,
@@ -55,7 +55,7 @@ import Testing
         #expect(pick(SeatPick(quantity: 3)) == "S-B-1 S-B-2 S-B-3")
     }
 
-    @Test mutating func pickWithoutASectionAvoidsStandingRoom() {
+    @Test mutating func pickWithoutASectionAvoidsStandingPlaces() {
         #expect(pick(SeatPick(quantity: 2, priceMax: 900)) == "S-A-3 S-A-4")
         #expect(pick(SeatPick(quantity: 20, isTogether: false)) == "refused too few, 16 free")
         #expect(pick(SeatPick(quantity: 1, sections: [1])) == "PIT-1")

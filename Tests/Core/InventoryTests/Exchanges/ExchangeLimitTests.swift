@@ -21,7 +21,7 @@ import Testing
         return world.hold(event, seats: seats, exchange: exchange)
     }
 
-    @Test mutating func seatsGivenUpInAnExchangeMakeRoomUnderTheLimit() throws {
+    @Test mutating func seatsGivenUpInAnExchangeDoNotCountTowardTheLimit() throws {
         #expect(world.hold(event, [2]).tag == Self.refused)
         let hold = try #require(exchange([0, 1], for: [2]).hold)
         #expect(world.amend(hold.id, adding: [3]).tag == "hold held")

@@ -32,7 +32,7 @@ extension CommandSamples {
             CommandForms("772d743", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
                 .only(["sellers' types": { ($0.sellersTypes, $0.publicTypes) = (["a"], ["b"]) }]),
             CommandForms("772d743", "beginCheckout", checkout, { .beginPayment($0) })
-                .only(["reservation": { $0.isReservation = true }]),
+                .only(["reservation": { $0.isPayLater = true }]),
             CommandForms("unreleased", "beginCheckout", checkout, { .beginPayment($0) })
                 .only([
                     "expected amount": { $0.expectedAmount = -500 },

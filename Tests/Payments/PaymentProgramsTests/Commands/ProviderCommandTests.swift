@@ -167,7 +167,7 @@ private final class RunningCommand {
     /// Waits for the line with this message.
     func line(_ message: String) throws -> JSONValue {
         var found: JSONValue?
-        try turn({ usleep(1_000) }) {
+        try iterate({ usleep(1_000) }) {
             found = state.log.lines.first { $0["message"]?.text == message }
             return found != nil
         }
@@ -207,7 +207,7 @@ private final class CommandClient {
         let head = "POST \(path) HTTP/1.1\r\nHost: x\r\nContent-Length: \(body.utf8.count)\r\n\r\n"
         output.append(Array("\(head)\(body)".utf8))
         var received: [UInt8] = []
-        try turn({ usleep(1_000) }, within: limit) {
+        try iterate({ usleep(1_000) }, within: limit) {
             _ = try? output.flush(to: socket)
             if case .bytes(let count)? = try? socket.receiveBytes(into: &buffer) {
                 received += buffer[..<count]

@@ -37,7 +37,7 @@ struct PaymentNotifierTests {
     @Test func aWebhookGoesToOneNodeOnce() throws {
         let sender = try sender()
         sender.announce(event())
-        try loop.turn { sender.outstanding == 0 }
+        try loop.iterate { sender.outstanding == 0 }
         #expect(nodes.map(\.requests.count) == [1, 0, 0])
         #expect(nodes[0].requests[0].path == "/payments/webhooks/simulated")
         #expect(nodes[0].requests[0].head.fields.text("content-type") == "application/json")
@@ -50,7 +50,7 @@ struct PaymentNotifierTests {
         // The clock is stopped, so a pause would never end.
         let sender = try sender()
         sender.announce(event())
-        try loop.turn { sender.outstanding == 0 }
+        try loop.iterate { sender.outstanding == 0 }
         #expect(nodes.map(\.requests.count) == [1, 1, 1])
     }
 
@@ -58,7 +58,7 @@ struct PaymentNotifierTests {
         nodes[0].answer = { _ in .json(.temporaryRedirect, "") }
         let sender = try sender()
         sender.announce(event())
-        try loop.turn { sender.outstanding == 0 }
+        try loop.iterate { sender.outstanding == 0 }
         #expect(nodes.map(\.requests.count) == [1, 1, 0])
     }
 
@@ -68,7 +68,7 @@ struct PaymentNotifierTests {
         let sender = try sender()
         for number in 1...5 {
             sender.announce(event(number))
-            try loop.turn { sender.outstanding == 0 }
+            try loop.iterate { sender.outstanding == 0 }
         }
         #expect(nodes.map(\.requests.count) == [1, 5, 0])
     }
@@ -83,7 +83,7 @@ struct PaymentNotifierTests {
         let start = loop.now
         for _ in 0..<2_000 where !isDone() {
             clock.advance(by: Milliseconds(10))
-            loop.turn(waitingAtMost: .zero)
+            loop.iterate(waitingAtMost: .zero)
         }
         try #require(isDone())
         return loop.now.milliseconds(since: start)
@@ -92,7 +92,7 @@ struct PaymentNotifierTests {
     @Test func aSilentNodeDelaysWebhooksByLessThanTwoSecondsAndOnlyOnce() throws {
         let sender = try sender()
         sender.announce(event())
-        try loop.turn { sender.outstanding == 0 }
+        try loop.iterate { sender.outstanding == 0 }
         silence(nodes[0])
         // One goes on the kept connection, and the others on new ones.
         for number in 2...4 { sender.announce(event(number)) }
@@ -107,7 +107,7 @@ struct PaymentNotifierTests {
             }
         }
         sender.announce(event(5))
-        try loop.turn { sender.outstanding == 0 }
+        try loop.iterate { sender.outstanding == 0 }
         #expect(nodes.map(\.requests.count) == [4, 5, 1])
     }
 
@@ -117,7 +117,7 @@ struct PaymentNotifierTests {
         sender.announce(event())
         try passTime { nodes[0].probeCount == 10 }
         nodes[0].release(.json(.ok, ""))
-        try loop.turn { sender.outstanding == 0 }
+        try loop.iterate { sender.outstanding == 0 }
         #expect(nodes.map(\.requests.count) == [1, 0, 0])
     }
 
@@ -128,7 +128,7 @@ struct PaymentNotifierTests {
         let end = loop.now + .seconds(8)
         try passTime { loop.now >= end }
         nodes[2].release(.json(.ok, ""))
-        try loop.turn { sender.outstanding == 0 }
+        try loop.iterate { sender.outstanding == 0 }
         #expect(nodes.map(\.requests.count) == [1, 1, 1])
     }
 
@@ -142,7 +142,7 @@ struct PaymentNotifierTests {
         }
         let sender = try sender()
         sender.announce(event())
-        try loop.turn {
+        try loop.iterate {
             clock.advance(by: Milliseconds(1))
             return sender.outstanding == 0
         }
@@ -157,7 +157,7 @@ struct PaymentNotifierTests {
         limits.roundsMax = 4
         let sender = try sender(limits)
         sender.announce(event())
-        try loop.turn {
+        try loop.iterate {
             clock.advance(by: Milliseconds(1))
             return sender.outstanding == 0
         }
@@ -168,7 +168,7 @@ struct PaymentNotifierTests {
     @Test func eventsHaveUniqueIDs() throws {
         let sender = try sender()
         for number in 1...3 { sender.announce(event(number)) }
-        try loop.turn { sender.outstanding == 0 }
+        try loop.iterate { sender.outstanding == 0 }
         let ids = nodes[0].requests.compactMap { $0.json?["id"]?.text }
         #expect(Set(ids) == ["evt_x_1", "evt_x_2", "evt_x_3"])
     }
@@ -190,10 +190,10 @@ struct PaymentNotifierTests {
         let sender = try sender(limits)
         var ends: [PaymentNotifier.End] = []
         sender.announce(event()) { ends.append($0) }
-        try loop.turn { ends.count == 1 }
+        try loop.iterate { ends.count == 1 }
         for node in nodes { node.answer = { _ in .json(.serviceUnavailable, "") } }
         sender.announce(event()) { ends.append($0) }
-        try loop.turn { ends.count == 2 }
+        try loop.iterate { ends.count == 2 }
         #expect(ends == [.taken, .dropped])
     }
 

@@ -151,7 +151,7 @@ struct BookFileTests {
         #expect(disk.medium.disk.operations == before)
     }
 
-    @Test func aTurnIsOneWriteAndOneSync() throws {
+    @Test func anIterationIsOneWriteAndOneSync() throws {
         let disk = try disk()
         var provider = try DiskProvider(disk)
         let before = disk.medium.disk.operations

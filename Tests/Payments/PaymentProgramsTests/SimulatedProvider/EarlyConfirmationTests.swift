@@ -20,7 +20,7 @@ struct EarlyConfirmationTests {
         var replies: [Reply] = []
         for count in 1...2 {
             try provider.send(.post, "/v1/payments", body, headers: headers) { replies.append($0) }
-            try provider.turn { replies.count == count }
+            try provider.iterate { replies.count == count }
         }
         #expect(replies[0]["status"]?.text == status)
         #expect(try provider.charges().count == charges)

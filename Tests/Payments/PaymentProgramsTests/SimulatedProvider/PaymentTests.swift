@@ -78,12 +78,12 @@ struct PaymentTests {
         let id = try provider.createID("pay_1", token: "tok_slow_40")
         var reply: Reply?
         try provider.send(.post, "/v1/payments/\(id)/confirm") { reply = $0 }
-        try provider.turn { (try? provider.fetch("pay_1"))?["status"]?.text == "processing" }
+        try provider.iterate { (try? provider.fetch("pay_1"))?["status"]?.text == "processing" }
         provider.clock.advance(by: Milliseconds(39))
         #expect(try provider.fetch("pay_1")["status"]?.text == "processing")
         #expect(reply == nil)
         provider.clock.advance(by: Milliseconds(1))
-        try provider.turn { reply != nil }
+        try provider.iterate { reply != nil }
         #expect(reply?["status"]?.text == "succeeded")
         #expect(try provider.charges().count == 1)
     }
@@ -94,9 +94,9 @@ struct PaymentTests {
         for _ in 0..<3 {
             try provider.send(.post, "/v1/payments/\(id)/confirm") { replies.append($0) }
         }
-        try provider.turn { (try? provider.fetch("pay_1"))?["status"]?.text == "processing" }
+        try provider.iterate { (try? provider.fetch("pay_1"))?["status"]?.text == "processing" }
         provider.clock.advance(by: Milliseconds(60))
-        try provider.turn { replies.count == 3 }
+        try provider.iterate { replies.count == 3 }
         #expect(replies.allSatisfy { $0["status"]?.text == "succeeded" })
         #expect(try provider.charges().count == 1)
     }
@@ -105,9 +105,9 @@ struct PaymentTests {
         let id = try provider.createID("pay_1", token: "tok_timeout")
         var waiting: Reply?
         try provider.send(.post, "/v1/payments/\(id)/confirm") { waiting = $0 }
-        try provider.turn { (try? provider.fetch("pay_1"))?["status"]?.text == "processing" }
+        try provider.iterate { (try? provider.fetch("pay_1"))?["status"]?.text == "processing" }
         #expect(try provider.cancel(id)["status"]?.text == "cancelled")
-        try provider.turn { waiting != nil }
+        try provider.iterate { waiting != nil }
         #expect(waiting?["status"]?.text == "cancelled")
         #expect(try provider.charges().isEmpty)
     }

@@ -33,8 +33,8 @@ final class ProviderFixture {
             limits: HTTPLimits(bodyBytesMax: 64 << 20))
     }
 
-    func turn(until isDone: () -> Bool) throws {
-        try TestSupport.turn(service.turn, until: isDone)
+    func iterate(until isDone: () -> Bool) throws {
+        try TestSupport.iterate(service.iterate, until: isDone)
     }
 
     /// Sends a request and doesn't wait for its reply.
@@ -62,7 +62,7 @@ final class ProviderFixture {
     func call(_ method: HTTPMethod, _ path: String, _ body: String = "") throws -> Reply {
         var reply: Reply?
         try send(method, path, body) { reply = $0 }
-        try turn { reply != nil }
+        try iterate { reply != nil }
         guard let reply else { throw NeverHappened() }
         return reply
     }

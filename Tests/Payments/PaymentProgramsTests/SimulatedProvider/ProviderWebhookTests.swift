@@ -22,8 +22,8 @@ struct ProviderWebhookTests {
 
     /// Runs both loops until the node has received `count` events.
     private func hear(_ count: Int) throws {
-        try provider.turn {
-            nodeLoop.turn(waitingAtMost: .zero)
+        try provider.iterate {
+            nodeLoop.iterate(waitingAtMost: .zero)
             return node.requests.count >= count
         }
     }
@@ -35,12 +35,12 @@ struct ProviderWebhookTests {
         let reference = try provider.createID(id, token: "tok_slow_2501")
         var reply: Reply?
         try provider.send(.post, "/v1/payments/\(reference)/confirm") { reply = $0 }
-        try provider.turn { (try? provider.fetch(id))?["status"]?.text == "processing" }
+        try provider.iterate { (try? provider.fetch(id))?["status"]?.text == "processing" }
         provider.clock.advance(by: Milliseconds(2_500))
         _ = try provider.fetch(id)
         provider.clock.advance(by: Milliseconds(1))
         #expect(try provider.fetch(id).status == 200)
-        try provider.turn { reply != nil }
+        try provider.iterate { reply != nil }
         #expect(reply?["status"]?.text == "processing", "a node waits for only three seconds")
     }
 

@@ -109,13 +109,13 @@ struct ResourceTests {
         var received: [UInt8] = []
         var buffer = [UInt8](repeating: 0, count: 65_536)
         var answers = 0
-        var turnsWithAnswersDue = 0
-        try turn {
+        var iterationsWithAnswersDue = 0
+        try iterate {
             let areAnswersDue = provider.service.areAnswersDue
-            try provider.service.turn()
-            // Safe to skip: `turnsWithAnswersDue` is checked below.
+            try provider.service.iterate()
+            // Safe to skip: `iterationsWithAnswersDue` is checked below.
             guard areAnswersDue else { return }
-            turnsWithAnswersDue += 1
+            iterationsWithAnswersDue += 1
             #expect(provider.clock.lastWait == .zero)
         } until: {
             _ = try? output.flush(to: socket)
@@ -128,6 +128,6 @@ struct ResourceTests {
             return answers == count
         }
         #expect(answers == count)
-        #expect(turnsWithAnswersDue > 0)
+        #expect(iterationsWithAnswersDue > 0)
     }
 }

@@ -36,7 +36,7 @@ struct RestartTests {
         var first: ProviderFixture? = try ProviderFixture(in: directory)
         let id = try #require(try first?.createID("pay_1", token: "tok_slow_150"))
         try first?.send(.post, "/v1/payments/\(id)/confirm")
-        try first?.turn { (try? first?.fetch("pay_1"))?["status"]?.text == "processing" }
+        try first?.iterate { (try? first?.fetch("pay_1"))?["status"]?.text == "processing" }
         first = nil
         let second = try ProviderFixture(in: directory)
         second.clock.advance(by: Milliseconds(150))
@@ -69,9 +69,9 @@ struct RestartTests {
         let id = try #require(try first?.createID("pay_1", token: "tok_timeout"))
         var reply: Reply?
         try first?.send(.post, "/v1/payments/\(id)/confirm") { reply = $0 }
-        try first?.turn { (try? first?.fetch("pay_1"))?["status"]?.text == "processing" }
+        try first?.iterate { (try? first?.fetch("pay_1"))?["status"]?.text == "processing" }
         first?.service.stop()
-        try first?.turn { first?.service.hasNoConnections == true && reply != nil }
+        try first?.iterate { first?.service.hasNoConnections == true && reply != nil }
         #expect(reply?["status"]?.text == "processing")
         first = nil
         let second = try ProviderFixture(in: directory)

@@ -19,7 +19,7 @@ struct WaitingConfirmsTests {
         #expect(waiting.take("pi_2") == [place(2)])
     }
 
-    @Test func theLimitCoversAllPaymentsAndTakingMakesRoom() {
+    @Test func theLimitCoversAllPaymentsAndTakingMakesSpace() {
         var waiting = PendingConfirms(countMax: 2)
         waiting.add(place(1), for: "pi_1")
         #expect(!waiting.isFull)

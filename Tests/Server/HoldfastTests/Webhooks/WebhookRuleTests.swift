@@ -3,7 +3,7 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-@testable import Followers
+@testable import Daemons
 
 /// Signatures, ids, verdicts and the cursor's line.
 struct WebhookRuleTests {

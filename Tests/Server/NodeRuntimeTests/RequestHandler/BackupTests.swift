@@ -25,7 +25,7 @@ import Testing
         let stage = try stage(threads)
         let client = try WireClient(stage)
         try client.send(["GET /cluster/backup", "GET /healthz"], key: "boss")
-        stage.turn { stage.node.backups.count == 1 }
+        stage.iterate { stage.node.backups.count == 1 }
         let order = stage.node.backups[0]
         let body = #"{"a":"\#(String(repeating: "b", count: 60_000))"}"#
         order.begin(BackupView(bytes: body.utf8.count, index: LogIndex(7), staleness: nil))
@@ -48,7 +48,7 @@ import Testing
         let stage = try stage(threads)
         let client = try WireClient(stage)
         try client.send(["GET /cluster/backup"], key: "boss")
-        stage.turn { stage.node.backups.count == 1 }
+        stage.iterate { stage.node.backups.count == 1 }
         stage.node.backups[0].refuse(.busy)
         #expect(client.await(1).map(\.status) == [503])
         #expect(client.responses[0].body?["code"]?.text == "overloaded")

@@ -38,7 +38,7 @@ private func hold(for user: String) -> String {
             let client = try WireClient(stage)
             let asked = stage.node.submitted.count
             try client.send([release])
-            stage.turn {
+            stage.iterate {
                 client.receive()
                 return stage.node.submitted.count > asked || !client.responses.isEmpty
             }
@@ -60,7 +60,7 @@ private func hold(for user: String) -> String {
             try client.send([hold(for: user)])
             if isTaken {
                 let asked = stage.node.submitted.count
-                stage.turn { stage.node.submitted.count > asked }
+                stage.iterate { stage.node.submitted.count > asked }
             } else {
                 #expect(client.await(1).map(\.status) == [429])
             }
@@ -78,7 +78,7 @@ private func hold(for user: String) -> String {
             try client.send([padded])
             return client
         }
-        stage.turn {
+        stage.iterate {
             for client in clients { client.receive() }
             return stage.node.submitted.count + clients.flatMap(\.responses).count == 2
         }
@@ -90,10 +90,10 @@ private func hold(for user: String) -> String {
         let stage = try HandlerStage(.onTheNodesThread, limit("holds", by: "user", 1))
         let client = try WireClient(stage)
         try client.send([hold(for: "a")])
-        stage.turn { stage.node.submitted.count == 1 }
+        stage.iterate { stage.node.submitted.count == 1 }
         stage.answer(0, .unavailable(.noLeader))
         stage.handlers[0].leads(NodeID(2))
-        stage.turn { stage.node.submitted.count == 2 }
+        stage.iterate { stage.node.submitted.count == 2 }
         stage.answer(1, .outcome(.released))
         #expect(client.await(1).map(\.status) == [204])
     }

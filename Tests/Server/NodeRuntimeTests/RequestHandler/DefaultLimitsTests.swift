@@ -41,7 +41,7 @@ private final class OpenSale {
     private func passes(_ request: String, as role: String?, status: UInt16) throws -> Bool {
         let (asked, answered) = (stage.node.submitted.count, client.responses.count)
         try client.send([request], key: role.map(Self.key))
-        stage.turn {
+        stage.iterate {
             client.receive()
             return stage.node.submitted.count > asked || client.responses.count > answered
         }

@@ -27,16 +27,16 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
             try client.send([hold])
             return client
         }
-        stage.turn { stage.node.submitted.count == 8 }
+        stage.iterate { stage.node.submitted.count == 8 }
         for handler in stage.handlers { handler.drain() }
-        stage.turn {
+        stage.iterate {
             for client in idle { client.receive() }
             return idle.allSatisfy(\.hasEnded)
         }
         #expect(asking.allSatisfy { !$0.hasEnded && $0.responses.isEmpty })
         #expect(stage.node.drained < stage.handlers.count)
         for number in 0..<8 { stage.answer(number, .outcome(.released)) }
-        stage.turn { stage.node.drained == stage.handlers.count }
+        stage.iterate { stage.node.drained == stage.handlers.count }
         for client in asking {
             #expect(client.await(1).map(\.status) == [204])
             #expect(client.responses[0].closes)
@@ -48,13 +48,13 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
     func drainingAnswersUnreadRequests(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let clients = try (0..<8).map { _ in try WireClient(stage) }
-        stage.turn { stage.metrics.httpConnections.value == 8 }
+        stage.iterate { stage.metrics.httpConnections.value == 8 }
         for client in clients { try client.send([hold]) }
         for handler in stage.handlers { handler.drain() }
-        stage.turn { stage.node.submitted.count == 8 }
+        stage.iterate { stage.node.submitted.count == 8 }
         #expect(stage.node.drained < stage.handlers.count)
         for number in 0..<8 { stage.answer(number, .outcome(.released)) }
-        stage.turn { stage.node.drained == stage.handlers.count }
+        stage.iterate { stage.node.drained == stage.handlers.count }
     }
 
     /// The leader may have executed the request, so the client gets its outcome or "unknown".
@@ -63,14 +63,14 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         let stage = try HandlerStage(threads, ["leader_routing": #""forward""#])
         let client = try WireClient(stage)
         try client.send([hold])
-        stage.turn { stage.node.submitted.count == 1 }
+        stage.iterate { stage.node.submitted.count == 1 }
         stage.answer(0, .notLeader(LeaderHint(leader: NodeID(1), term: Term(3))))
-        stage.turn { stage.node.forwarded.count == 1 }
+        stage.iterate { stage.node.forwarded.count == 1 }
         for handler in stage.handlers { handler.drain() }
-        for _ in 0..<20 { stage.turn() }
+        for _ in 0..<20 { stage.iterate() }
         #expect(stage.node.drained < stage.handlers.count)
         #expect(client.await(1).map(\.status) == [504])
-        stage.turn { stage.node.drained == stage.handlers.count }
+        stage.iterate { stage.node.drained == stage.handlers.count }
     }
 
     /// The node's last answers are still in the mailboxes when it exits.
@@ -81,7 +81,7 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
             try client.send([hold])
             return client
         }
-        stage.turn { stage.node.submitted.count == 8 }
+        stage.iterate { stage.node.submitted.count == 8 }
         for number in 0..<8 { stage.answer(number, .outcome(.released)) }
         for handler in stage.handlers { handler.flush() }
         stage.end()
@@ -100,7 +100,7 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         for handler in stage.handlers { handler.announceEnd(in: .seconds(3_600)) }
         let client = try WireClient(stage)
         try client.send([hold])
-        stage.turn { stage.node.submitted.count == 1 }
+        stage.iterate { stage.node.submitted.count == 1 }
         stage.answer(0, .outcome(.released))
         // Once this answer arrives, the loop has received the announcement too.
         #expect(client.await(1).map(\.status) == [204])
@@ -114,7 +114,7 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
     func responsesCloseConnectionsOnceTheNoticeRunsOut(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         for handler in stage.handlers { handler.announceEnd(in: .zero) }
-        stage.turn {
+        stage.iterate {
             let client = try? WireClient(stage)
             try? client?.send(["GET /healthz"])
             return client?.await(1).first?.closes ?? false
@@ -124,7 +124,7 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
 
 @Suite struct FullMailboxTests {
     /// The answer arrives even though the mailbox is never emptied. Ending a hold has reserved
-    /// room.
+    /// space.
     @Test func aFullMailboxIsReportedAtOnce() throws {
         let stage = try HandlerStage(.onTwoLoops, ["queue_depth_max": "16"])
         func clients(_ count: Int, _ request: String) throws -> [WireClient] {
@@ -140,9 +140,9 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         #expect(refused.allSatisfy { $0.body?["code"]?.text == "overloaded" })
         let releasing = try clients(5, hold)
         #expect(try awaitAnswers(releasing, count: 1).map(\.status) == [503])
-        stage.turn { stage.node.submitted.count == 20 }
+        stage.iterate { stage.node.submitted.count == 20 }
         for number in 0..<20 { stage.answer(number, .outcome(.released)) }
-        stage.turn {
+        stage.iterate {
             for client in buyers + releasing { client.receive() }
             return (buyers + releasing).allSatisfy { $0.responses.count == 1 }
         }
@@ -160,7 +160,7 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         return clients.flatMap(\.responses)
     }
 
-    /// An answer is never dropped. If it finds no room, it is sent later, in order.
+    /// An answer is never dropped. If it finds no space, it is sent later, in order.
     @Test func aFullMailboxDelaysTheNodesAnswers() throws {
         let inbox = Mailbox<HandlerMessage>(capacity: 2, wakeup: try Wakeup())
         let link = HandlerLink(inbox)

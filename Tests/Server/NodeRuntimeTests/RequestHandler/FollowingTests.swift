@@ -53,7 +53,7 @@ extension HandlerStage {
             return client
         }
         var told = node.submitted.count
-        turn {
+        iterate {
             tellSeats(from: told, count: seats)
             told = node.submitted.count
             for client in clients { client.receive() }
@@ -63,7 +63,7 @@ extension HandlerStage {
     }
 }
 
-/// Subscribers who only watch must leave room for buyers.
+/// Subscribers who only watch must leave space for buyers.
 @Suite struct FollowingTests {
     @Test(arguments: HTTPThreads.allCases)
     func subscribersLeaveConnectionsForOtherClients(_ threads: HTTPThreads) throws {
@@ -78,7 +78,7 @@ extension HandlerStage {
         for _ in 0..<3 {
             let other = try WireClient(stage)
             try other.send(["GET /healthz"])
-            stage.turn {
+            stage.iterate {
                 other.receive()
                 return !other.responses.isEmpty
             }
@@ -109,10 +109,10 @@ extension HandlerStage {
         for _ in 0..<10 {
             let told = stage.node.submitted.count
             clock.advance(by: Milliseconds(100))
-            stage.turn()
+            stage.iterate()
             stage.tellSeats(from: told, count: 30_000)
         }
-        #expect(first[0].status == 200 && stage.metrics.followers.value == 2)
+        #expect(first[0].status == 200 && stage.metrics.subscribers.value == 2)
     }
 
     @Test func aHotEventsStreamsEndAndNewOnesAreRefusedWithoutTheCore() throws {
@@ -124,10 +124,10 @@ extension HandlerStage {
         for revision in 1...30 as ClosedRange<UInt32> {
             let told = stage.node.submitted.count
             clock.advance(by: Milliseconds(150))
-            stage.turn()
+            stage.iterate()
             stage.tellSeats(from: told, count: 500, revision: revision)
         }
-        try #require(stage.metrics.followers.value == 0)
+        try #require(stage.metrics.subscribers.value == 0)
         let asked = stage.node.submitted.count
         #expect(try stage.follow(1) { _ in event(1) }[0].await(1).first?.retryAfter == "10")
         #expect(stage.node.submitted.count == asked)
@@ -138,7 +138,7 @@ extension HandlerStage {
     @Test(arguments: HTTPThreads.allCases)
     func subscribersMayFollowManyEvents(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
-        // One at a time, because a slow machine would refuse reads that wait long for their turn.
+        // One at a time, because a slow machine would refuse reads that wait long for a slot.
         let clients = try (0..<600).flatMap { number in try stage.follow(1) { _ in event(number) } }
         #expect(clients.allSatisfy { $0.status == 200 })
     }
@@ -149,11 +149,11 @@ extension HandlerStage {
         let stage = try HandlerStage(threads)
         let client = try WireClient(stage)
         try client.send(["GET /events/\(event(1).text)/stream"])
-        stage.turn { stage.node.submitted.count == 1 }
+        stage.iterate { stage.node.submitted.count == 1 }
         for handler in stage.handlers { handler.drain() }
-        stage.turn()
+        stage.iterate()
         stage.tellSeats()
-        for _ in 0..<400 where stage.node.drained < stage.handlers.count { stage.turn() }
+        for _ in 0..<400 where stage.node.drained < stage.handlers.count { stage.iterate() }
         #expect(stage.node.drained == stage.handlers.count)
         client.receive()
         #expect(client.responses.map(\.status) == [503])
@@ -165,10 +165,10 @@ extension HandlerStage {
     let stage = try HandlerStage(.onTheNodesThread)
     let client = try WireClient(stage)
     try client.send((1...5).map { "GET /events/\(event($0).text)/seatmap" })
-    for _ in 0..<20 { stage.turn() }
+    for _ in 0..<20 { stage.iterate() }
     #expect(stage.node.submitted.count == 1)
     for number in 0..<5 {
-        stage.turn { stage.node.submitted.count == number + 1 }
+        stage.iterate { stage.node.submitted.count == number + 1 }
         stage.tellSeats(from: number)
     }
     #expect(client.await(5).map(\.status) == [200, 200, 200, 200, 200])

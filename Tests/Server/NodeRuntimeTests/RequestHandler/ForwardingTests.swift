@@ -19,9 +19,9 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         let stage = try HandlerStage(threads, ["leader_routing": #""forward""#])
         let client = try WireClient(stage)
         try client.send(["DELETE \(path)?x=1"])
-        stage.turn { stage.node.submitted.count == 1 }
+        stage.iterate { stage.node.submitted.count == 1 }
         stage.answer(0, .notLeader(leader))
-        stage.turn { stage.node.forwarded.count == 1 }
+        stage.iterate { stage.node.forwarded.count == 1 }
         return (stage, client)
     }
 
@@ -56,7 +56,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
     func aRequestThatWasNotForwardedIsResubmitted(_ threads: HTTPThreads) throws {
         let (stage, client) = try forwarded(threads)
         handler(of: stage).notForwarded(RequestID(stage.node.forwarded[0].request.id))
-        stage.turn { stage.node.submitted.count == 2 }
+        stage.iterate { stage.node.submitted.count == 2 }
         stage.answer(1, .outcome(.released))
         #expect(client.await(1).map(\.status) == [204])
     }
@@ -65,7 +65,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
     func losingTheLeaderMakesTheOutcomeUnknown(_ threads: HTTPThreads) throws {
         let (stage, client) = try forwarded(threads)
         handler(of: stage).lost(NodeID(3))
-        for _ in 0..<5 { stage.turn() }
+        for _ in 0..<5 { stage.iterate() }
         client.receive()
         #expect(client.responses.isEmpty)
         handler(of: stage).lost(NodeID(1))
@@ -84,7 +84,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
     @Test func forwardedRequestsAreSpreadOverTheHTTPThreads() throws {
         let stage = try HandlerStage(.onTwoLoops)
         for id in 0..<64 as Range<UInt64> { forward(id, to: stage) }
-        stage.turn { stage.node.submitted.count == 64 }
+        stage.iterate { stage.node.submitted.count == 64 }
         let handlers = stage.node.submitted.map(\.id.handler)
         #expect((0...2).map { number in handlers.count { $0 == number } } == [0, 32, 32])
     }
@@ -104,11 +104,11 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         let stage = try HandlerStage(threads)
         forward(1, to: stage)
         for handler in stage.handlers { handler.drain() }
-        stage.turn {
+        stage.iterate {
             stage.node.submitted.count == 1 && stage.node.drained == stage.handlers.count - 1
         }
         stage.answer(0, .outcome(.released))
-        stage.turn { stage.node.drained == stage.handlers.count }
+        stage.iterate { stage.node.drained == stage.handlers.count }
         #expect(stage.node.answered.map(\.response.status) == [204])
     }
 
@@ -117,10 +117,10 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         let stage = try HandlerStage(threads, ["leader_routing": #""forward""#])
         forward(5, to: stage)
         forward(6, to: stage)
-        stage.turn { stage.node.submitted.count == 2 }
+        stage.iterate { stage.node.submitted.count == 2 }
         stage.answer(1, .outcome(.released))
         stage.answer(0, .notLeader(leader))
-        stage.turn { stage.node.answered.count == 2 }
+        stage.iterate { stage.node.answered.count == 2 }
         #expect(stage.node.answered.map(\.response.id) == [6, 5])
         #expect(stage.node.answered.map(\.response.status) == [204, 503])
         #expect(stage.node.answered.map(\.peer) == [NodeID(3), NodeID(3)])
@@ -141,9 +141,9 @@ private func redirection(
         .onTheNodesThread, settings.merging(["api_keys": shopKeys]) { $1 })
     let client = try WireClient(stage)
     try client.send(["DELETE \(path)?x=1"], key: key)
-    stage.turn { stage.node.submitted.count == 1 }
+    stage.iterate { stage.node.submitted.count == 1 }
     stage.answer(0, .notLeader(leader))
-    stage.turn {
+    stage.iterate {
         client.receive(); return stage.node.forwarded.count + client.responses.count > 0
     }
     #expect(client.responses.map(\.status) == (stage.node.forwarded.isEmpty ? [307] : []))

@@ -94,9 +94,9 @@ final class HandlerStage {
         loopThreads = []
     }
 
-    /// Runs one turn of the node, which receives what its clients and loops have sent.
-    func turn() {
-        loop.turn(waitingAtMost: Milliseconds(1))
+    /// Runs one iteration of the node, which receives what its clients and loops have sent.
+    func iterate() {
+        loop.iterate(waitingAtMost: Milliseconds(1))
         mailboxes.node.drain(into: &messages)
         mailboxes.requests.drain(into: &arrivals)
         for case .answer(let response, let peer) in messages { node.answer(response, to: peer) }
@@ -111,10 +111,10 @@ final class HandlerStage {
         for handler in handlers { handler.flush() }
     }
 
-    /// Turns the node until `isDone`. Records an issue if that takes more than a minute.
-    func turn(sourceLocation: SourceLocation = #_sourceLocation, until isDone: () -> Bool) {
+    /// Runs the node until `isDone`. Records an issue if that takes more than a minute.
+    func iterate(sourceLocation: SourceLocation = #_sourceLocation, until isDone: () -> Bool) {
         #expect(throws: Never.self, sourceLocation: sourceLocation) {
-            try TestSupport.turn(turn, until: isDone)
+            try TestSupport.iterate(iterate, until: isDone)
         }
     }
 

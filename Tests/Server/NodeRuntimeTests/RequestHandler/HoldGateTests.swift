@@ -83,7 +83,7 @@ private final class Rush {
     func submit(_ request: String) throws {
         clients.append(try WireClient(stage))
         try clients.last?.send([request])
-        stage.turn { stage.node.submitted.count == clients.count }
+        stage.iterate { stage.node.submitted.count == clients.count }
     }
 
     /// The first two requests must be holds.

@@ -19,10 +19,10 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         let stage = try HandlerStage(threads)
         let client = try WireClient(stage)
         try client.send([hold])
-        stage.turn { stage.node.submitted.count == 1 }
+        stage.iterate { stage.node.submitted.count == 1 }
         stage.answer(0, .unavailable(.noLeader))
         for handler in stage.handlers { handler.leads(NodeID(2)) }
-        stage.turn { stage.node.submitted.count == 2 }
+        stage.iterate { stage.node.submitted.count == 2 }
         stage.answer(1, .outcome(.released))
         #expect(client.await(1).map(\.status) == [204])
     }
@@ -33,13 +33,13 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         let stage = try HandlerStage(threads, ["leader_routing": #""forward""#])
         let client = try WireClient(stage)
         try client.send([hold])
-        stage.turn { stage.node.submitted.count == 1 }
+        stage.iterate { stage.node.submitted.count == 1 }
         for leader in [NodeID(1), NodeID(2)] {
             for handler in stage.handlers { handler.leads(leader) }
             stage.answer(
                 stage.node.submitted.count - 1,
                 .notLeader(LeaderHint(leader: leader, term: Term(3))))
-            stage.turn { stage.node.forwarded.last?.leader == leader }
+            stage.iterate { stage.node.forwarded.last?.leader == leader }
             let id = stage.node.forwarded[stage.node.forwarded.count - 1].request.id
             let answer =
                 leader == NodeID(1)
@@ -48,7 +48,7 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
                 : ForwardResponse(id: id, status: 204, headers: [:], body: [])
             let asked = stage.node.submitted.count
             stage.handlers[RequestID(id).handler].receiveForwardResponse(answer)
-            if leader == NodeID(1) { stage.turn { stage.node.submitted.count > asked } }
+            if leader == NodeID(1) { stage.iterate { stage.node.submitted.count > asked } }
         }
         #expect(client.await(1).map(\.status) == [204])
     }

@@ -23,9 +23,9 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         let read = "GET /reservations/hold_001g0000000000000000000000006"
         try client.send([String](repeating: read, count: 8))
         let answer = Answer.outcome(.refused(.notFound(.hold)))
-        stage.turn { stage.node.submitted.count == 8 }
+        stage.iterate { stage.node.submitted.count == 8 }
         for number in [3, 7, 1, 2, 5] { stage.answer(number, answer) }
-        stage.turn()
+        stage.iterate()
         client.receive()
         #expect(client.responses.isEmpty)
         for number in [6, 4, 0] { stage.answer(number, answer) }
@@ -42,7 +42,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
             try client.send([hold], id: "c\(number)-")
             return client
         }
-        stage.turn { stage.node.submitted.count == 40 }
+        stage.iterate { stage.node.submitted.count == 40 }
         #expect(Set(stage.node.submitted.map(\.id)).count == 40)
         // With two loops, both have some of forty connections.
         let handlers = Set(stage.node.submitted.map(\.id.handler))
@@ -70,9 +70,9 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         }
         #expect(try provider() == "none")
         for handler in stage.handlers { handler.learn(PaymentForm(ofProvider: "stripe")) }
-        stage.turn()
+        stage.iterate()
         var shown = try provider()
-        // A loop receives the update in a turn of its own.
+        // A loop receives the update in an iteration of its own.
         for _ in 0..<1_000 where shown == "none" { shown = try provider() }
         #expect(shown == "stripe")
     }
@@ -83,7 +83,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         let client = try WireClient(stage)
         let body = #"{"client_reservation_id":"k","user_id":"u","seat_ids":["S-A-1","S-A-3"]}"#
         try client.send(["POST /events/\(event)/reservations\n\(body)"])
-        stage.turn { stage.node.submitted.count == 1 }
+        stage.iterate { stage.node.submitted.count == 1 }
         guard case .write(.hold(let new)) = stage.node.submitted[0].operation else {
             Issue.record("\(stage.node.submitted)")
             return
@@ -145,7 +145,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         let stage = try HandlerStage(threads)
         let client = try WireClient(stage)
         try client.send([hold])
-        stage.turn { stage.node.submitted.count == 1 }
+        stage.iterate { stage.node.submitted.count == 1 }
         stage.answer(0, .notLeader(leader))
         let answer = client.await(1)[0]
         #expect(answer.status == 307)
@@ -159,7 +159,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         let stage = try HandlerStage(threads, ["http_connections_max": "16"])
         var clients = try (0..<20).map { _ in
             let client = try WireClient(stage)
-            // Idle connections would be closed to make room.
+            // Idle connections would be closed to make space.
             try client.send(["GET /healthz"], beginning: "GET")
             return client
         }
@@ -167,16 +167,16 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
             for client in clients { client.receive() }
             return clients.map { $0.responses.count == 1 }
         }
-        stage.turn { answered().count { $0 } == 16 }
-        for _ in 0..<20 { stage.turn() }
+        stage.iterate { answered().count { $0 } == 16 }
+        for _ in 0..<20 { stage.iterate() }
         #expect(answered().count { $0 } == 16)
         #expect(stage.metrics.httpConnections.value == 16)
         // Freed slots are reused, whichever loop has them.
         let served = answered()
         clients = zip(clients, served).filter { !$0.1 }.map(\.0)
         #expect(clients.count == 4)
-        stage.turn { answered().allSatisfy { $0 } }
+        stage.iterate { answered().allSatisfy { $0 } }
         clients = []
-        stage.turn { stage.metrics.httpConnections.value == 0 }
+        stage.iterate { stage.metrics.httpConnections.value == 0 }
     }
 }

@@ -23,7 +23,7 @@ import Testing
     @Test func snapshotsAndChangesTogetherStayWithinTheStreamBudget() {
         var sent = 0
         for time in 0..<1_000 {
-            for _ in 0..<10 where budget.hasRoomForStream(at: at(time)) {
+            for _ in 0..<10 where budget.hasSpaceForStream(at: at(time)) {
                 budget.spend(60_000, at: at(time))
                 sent += 60_000
             }

@@ -22,13 +22,13 @@ import Testing
         stage.memory.update(spareBytes: 30 << 20)
         let (first, second) = (try WireClient(stage), try WireClient(stage))
         try first.send([Self.hall], key: "boss", headers: "Idempotency-Key: a\r\n")
-        stage.turn { stage.node.submitted.count == 1 }
+        stage.iterate { stage.node.submitted.count == 1 }
         try #require(stage.node.submitted.count == 1)
         try second.send([Self.hall], key: "boss", headers: "Idempotency-Key: b\r\n")
         #expect(second.await(1).first?.body?["code"]?.text == "memory_full")
         stage.answer(0, .unavailable(.overloaded))
         first.await(1)
-        stage.turn { stage.memory.spareBytes == 30 << 20 }
+        stage.iterate { stage.memory.spareBytes == 30 << 20 }
     }
 
     @Test func buffersAndCachesLeaveMostOfASmallMemoryToTheSale() throws {

@@ -64,12 +64,12 @@ final class WireClient {
         }
     }
 
-    /// Turns the node until the given total of responses has arrived.
+    /// Runs the node until the given total of responses has arrived.
     @discardableResult
     func await(
         _ count: Int, sourceLocation: SourceLocation = #_sourceLocation
     ) -> [Response] {
-        stage.turn(sourceLocation: sourceLocation) {
+        stage.iterate(sourceLocation: sourceLocation) {
             receive()
             return responses.count >= count || hasEnded
         }

@@ -16,10 +16,10 @@ import Testing
     private func twoBackups(_ pipes: [BytePipe]) -> ActiveBackups {
         var backups = ActiveBackups()
         for number in 0..<2 {
-            #expect(backups.hasRoom)
+            #expect(backups.hasSpace)
             backups.begin(RequestID(UInt64(number)), into: pipes[number])
         }
-        #expect(!backups.hasRoom)
+        #expect(!backups.hasSpace)
         return backups
     }
 
@@ -36,14 +36,14 @@ import Testing
         let pipes = try pipes()
         var backups = twoBackups(pipes)
         pass(pipes, &backups, taken: [8, 1])
-        #expect(!backups.hasRoom)
+        #expect(!backups.hasSpace)
         pass(pipes, &backups, taken: [8, 1])
-        #expect(backups.hasRoom)
+        #expect(backups.hasSpace)
         backups.begin(RequestID(2), into: pipes[2])
-        #expect(!backups.hasRoom)
+        #expect(!backups.hasSpace)
         #expect(pipes[0].send(piece) && !pipes[1].send(piece))
         #expect(backups.end(RequestID(1)) && !backups.end(RequestID(0)))
-        #expect(backups.hasRoom && !backups.isEmpty)
+        #expect(backups.hasSpace && !backups.isEmpty)
     }
 
     /// A client cannot read until its snapshot is made, and must wait if that is paced slowly.
@@ -51,6 +51,6 @@ import Testing
         let pipes = try pipes()
         var backups = twoBackups(pipes)
         for _ in 0..<4 { backups.watch() }
-        #expect(!backups.hasRoom)
+        #expect(!backups.hasSpace)
     }
 }

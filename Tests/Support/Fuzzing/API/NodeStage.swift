@@ -18,8 +18,8 @@ package struct StagedAnswer: Sendable {
     package var body: [UInt8] = []
     /// The size, including the head.
     package var bytes = 0
-    /// Processor time of the node's thread in all turns, and in the longest. A turn blocks all
-    /// other requests.
+    /// Processor time of the node's thread in all iterations, and in the longest. An iteration
+    /// blocks all other requests.
     package var nanoseconds: UInt64 = 0
     package var longestNanoseconds: UInt64 = 0
     /// Processor time of the process's other threads meanwhile.
@@ -120,22 +120,22 @@ package final class NodeStage {
         return "t=\(now.rawValue / 1_000)" + codes.map { ",v1=" + Hex.encode($0) }.joined()
     }
 
-    package func turn() {
-        loop.turn(waitingAtMost: .zero)
-        node.turn(with: handler)
+    package func iterate() {
+        loop.iterate(waitingAtMost: .zero)
+        node.iterate(with: handler)
     }
 
     /// Jumps ahead in time, as for a paused process, and lets the node do what is due.
     func pass(_ span: Milliseconds) {
         clock.advance(by: span)
-        var turns = span > .zero ? 20 : 1
-        while turns > 0 || !node.isSettled {
-            turns -= 1
-            invariant(turns > -1_000, "the node has no end of work after \(span.rawValue) ms")
-            if turns > 0 || node.isSettled || !node.state.core.isLeading {
+        var iterations = span > .zero ? 20 : 1
+        while iterations > 0 || !node.isSettled {
+            iterations -= 1
+            invariant(iterations > -1_000, "the node has no end of work after \(span.rawValue) ms")
+            if iterations > 0 || node.isSettled || !node.state.core.isLeading {
                 clock.advance(by: Milliseconds(100))
             }
-            turn()
+            iterate()
         }
     }
 
@@ -151,7 +151,7 @@ package final class NodeStage {
         var output = OutputBuffer(byteLimit: .max)
         output.append(request)
         var received: [UInt8] = []
-        var (answer, quietTurns) = (StagedAnswer(), 0)
+        var (answer, quietIterations) = (StagedAnswer(), 0)
         let others = Self.otherThreadsNanoseconds()
         let deadline = clock.now.monotonic + .seconds(60)
         exchange: while clock.now.monotonic < deadline {
@@ -160,7 +160,7 @@ package final class NodeStage {
                 output = OutputBuffer(byteLimit: .max)
             }
             let start = ProcessUsage.threadCPUNanoseconds()
-            turn()
+            iterate()
             let span = ProcessUsage.threadCPUNanoseconds() - start
             answer.nanoseconds += span
             answer.longestNanoseconds = max(answer.longestNanoseconds, span)
@@ -175,11 +175,11 @@ package final class NodeStage {
                 usleep(100)
                 continue
             }
-            quietTurns = before == (output.count, received.count) ? quietTurns + 1 : 0
+            quietIterations = before == (output.count, received.count) ? quietIterations + 1 : 0
             // A stream has no end.
-            if quietTurns > 20, !received.isEmpty { break }
-            if quietTurns > 10, node.isSettled { clock.advance(by: Milliseconds(50)) }
-            if quietTurns > 1_000 { clock.advance(by: Milliseconds(10)) }
+            if quietIterations > 20, !received.isEmpty { break }
+            if quietIterations > 10, node.isSettled { clock.advance(by: Milliseconds(50)) }
+            if quietIterations > 1_000 { clock.advance(by: Milliseconds(10)) }
         }
         answer.otherNanoseconds = Self.otherThreadsNanoseconds() - others
         answer.read(received, answering: request.starts(with: "HEAD".utf8) ? .head : .get)

@@ -9,7 +9,7 @@ import SystemIO
 import Wire
 
 /// The core of a single-node cluster, on the thread of its request handler. Its writes are on disk
-/// by the next turn, and its payment provider answers at once.
+/// by the next iteration, and its payment provider answers at once.
 final class SoleNode: NodeInterface {
     /// Everything that a copy of the node needs to continue from here.
     struct State: Sendable {
@@ -19,7 +19,7 @@ final class SoleNode: NodeInterface {
         var deltas: [ShardDelta] = []
         /// Only what shelving has written.
         fileprivate var shelves: [RowTables]
-        /// The results of a turn's effects, which the next turn takes.
+        /// The results of an iteration's effects, which the next iteration takes.
         fileprivate var inputs: [Input] = []
 
         /// As after a restore: the log begins with this inventory.
@@ -55,12 +55,12 @@ final class SoleNode: NodeInterface {
         state.inputs.isEmpty && state.core.isLeading && state.core.raft.hasCommittedInTerm
     }
 
-    /// Does the work of `Node.turn`. Call it after the loop's turn.
-    func turn(with handler: RequestHandler) {
+    /// Does the work of `Node.iterate`. Call it after the loop's iteration.
+    func iterate(with handler: RequestHandler) {
         let arrived = state.inputs
         state.inputs = []
         for input in arrived { handle(input) }
-        handle(.turn)
+        handle(.iteration)
         if !arrived.isEmpty || !replies.isEmpty { handler.learn(state.core.inventory.keyring) }
         let answered = replies
         replies = []

@@ -64,7 +64,7 @@ struct FuzzedNode {
     /// Jumps ahead in time, as for a paused process, and lets the node do what is due.
     mutating func pass(_ span: Milliseconds) throws(BrokenProperty) {
         milliseconds += span.rawValue
-        for _ in 0..<40 { try turn() }
+        for _ in 0..<40 { try iterate() }
         try run { $0.core.isLeading && $0.core.raft.hasCommittedInTerm }
     }
 
@@ -73,14 +73,14 @@ struct FuzzedNode {
     ) throws(BrokenProperty) {
         for _ in 0..<1_000 {
             if condition(self) { return }
-            try turn()
+            try iterate()
         }
         throw BrokenProperty("what is waited for comes within 10 seconds")
     }
 
-    private mutating func turn() throws(BrokenProperty) {
+    private mutating func iterate() throws(BrokenProperty) {
         milliseconds += 10
-        try handle(.turn)
+        try handle(.iteration)
     }
 
     private mutating func handle(_ input: Input) throws(BrokenProperty) {

@@ -119,8 +119,8 @@ private struct Service {
             if case .refused = outcome {} else { hasWritten = true }
         }
         for _ in 0..<2 {
-            let turn = renderer.respond(to: incoming, with: reply, at: node.now.monotonic)
-            switch turn {
+            let rendering = renderer.respond(to: incoming, with: reply, at: node.now.monotonic)
+            switch rendering {
             case .respond(let response): return try check(response, incoming.head)
             case .wait: try node.pass(.seconds(1))
             }

@@ -80,7 +80,7 @@ enum FrameProperties {
             encoder.encode(gossip, sentAt: sentAt, into: &again)
             try require(again == bytes, "gossip has one encoding")
         case .health(let report):
-            try require(report.problems.count <= HealthReport.problemsMax, "a report is bounded")
+            try require(report.incidents.count <= HealthReport.incidentsMax, "a report is bounded")
         case .snapshotRequest(let part):
             encoder.encode(part, sentAt: sentAt, into: &again)
             try require(again == bytes, "a request for a snapshot has one encoding")

@@ -132,20 +132,20 @@ struct CrowdTests {
             eventID: "evt_1")
         line.begin()
         var visitors: [Visitor] = []
-        func turn(until isDone: () -> Bool) {
+        func iterate(until isDone: () -> Bool) {
             let deadline = SystemClock.monotonicNow() + .seconds(20)
             while !isDone(), SystemClock.monotonicNow() < deadline {
-                loop.turn(waitingAtMost: Milliseconds(5))
+                loop.iterate(waitingAtMost: Milliseconds(5))
                 while let visitor = line.next() { visitors.append(visitor) }
             }
         }
-        turn { visitors.count == 3 && line.figures.looks > 12 }
+        iterate { visitors.count == 3 && line.figures.looks > 12 }
         #expect(Set(visitors.map(\.ticket)) == Set([3, 2, 7].map(ticket)))
         #expect(line.waitingCount == 3 && line.users.count == 3)
         line.leave(visitors[0], with: nil)
         #expect(line.next() == visitors[0], "he tries again")
         answer = queue("sold_out", serving: 3)
-        turn { line.waitingCount == 0 }
+        iterate { line.waitingCount == 0 }
         #expect(line.waitingCount == 0 && visitors.count == 3)
         #expect(line.findings.isEmpty)
     }

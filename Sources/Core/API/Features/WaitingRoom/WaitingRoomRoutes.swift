@@ -75,8 +75,10 @@ extension RouteGroup {
             }
         },
         news: { before, now in
-            let turn = now.features.queue.map(Turn.init)
-            guard before == nil || before?.features.queue.map(Turn.init) != turn else { return nil }
+            let position = now.features.queue.map(QueuePosition.init)
+            guard before == nil || before?.features.queue.map(QueuePosition.init) != position else {
+                return nil
+            }
             guard let queue = now.features.queue else { return [] }
             let data = [UInt8].json(.queueNews, queue)
             return Array("event: queue\ndata: ".utf8) + data + [0x0A, 0x0A]
@@ -85,7 +87,7 @@ extension RouteGroup {
 
 /// The parts of a waiting room whose changes are sent to waiting buyers. The number of people is
 /// left out, because it changes constantly.
-private struct Turn: Equatable {
+private struct QueuePosition: Equatable {
     let state: String
     let serving: UInt32
     let isDrawn: Bool

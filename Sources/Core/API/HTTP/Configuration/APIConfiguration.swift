@@ -24,7 +24,7 @@ package struct APIConfiguration: Equatable, Sendable {
     package var tokenSecrets: [TokenSecret] = []
     /// Whether `holdfast mail` runs, so that the pages may promise mail.
     package var sendsMail = false
-    /// The programs whose silence is a problem.
+    /// The programs whose silence is an incident.
     package var watched: [WatchedProgram] = []
     /// Whether buyers need no key.
     package var openSales = false

@@ -120,7 +120,7 @@ extension Route {
             codes += [.noLeader, .notReady, .overloaded, .storageFull, .outcomeUnknown]
         }
         if isRead && traits.contains(.long) || method != .get { codes.append(.memoryFull) }
-        if waitsForTurn, !isRead { codes.append(.overloaded) }
+        if isScheduled, !isRead { codes.append(.overloaded) }
         codes += refusals.filter { !codes.contains($0) }
         var problems = codes.map { (status: $0.status, code: $0) }
         if request != nil { problems.append((.unprocessableContent, .invalidField)) }

@@ -110,7 +110,7 @@ extension [UInt8] {
         appendJSONString(utf8)
     }
 
-    /// Makes room for the name and the value at once, because that costs more than writing them.
+    /// Makes space for the name and the value at once, because that costs more than writing them.
     @inline(__always) fileprivate mutating func appendField(
         _ name: StaticString, countMax: Int, _ putValue: (inout TextCursor) -> Void
     ) {

@@ -90,14 +90,14 @@ extension [UInt8] {
         let start = count
         var isPlain = true
         append(addingCapacity: labels.reduce(0) { $0 + $1.utf8.count + 3 }) { span in
-            span.withUnsafeMutableBufferPointer { room, written in
+            span.withUnsafeMutableBufferPointer { buffer, written in
                 for var label in labels where isPlain {
                     label.withUTF8 { text in
                         isPlain = !text.needsJSONEscapes
-                        room[written] = UInt8(ascii: "\"")
-                        room.put(text, at: written + 1)
-                        room[written + text.count + 1] = UInt8(ascii: "\"")
-                        room[written + text.count + 2] = UInt8(ascii: ",")
+                        buffer[written] = UInt8(ascii: "\"")
+                        buffer.put(text, at: written + 1)
+                        buffer[written + text.count + 1] = UInt8(ascii: "\"")
+                        buffer[written + text.count + 2] = UInt8(ascii: ",")
                         written += text.count + 3
                     }
                 }
@@ -117,7 +117,7 @@ extension [UInt8] {
     fileprivate mutating func appendQuoted(_ numbers: ClosedRange<UInt32>) {
         let lengthMax = String(numbers.upperBound).utf8.count + 3
         append(addingCapacity: numbers.count * lengthMax) { span in
-            span.withUnsafeMutableBufferPointer { room, written in
+            span.withUnsafeMutableBufferPointer { buffer, written in
                 var digitCount = 1
                 var tooLong: UInt64 = 10
                 for number in numbers {
@@ -125,14 +125,14 @@ extension [UInt8] {
                         digitCount += 1
                         tooLong *= 10
                     }
-                    room[written] = UInt8(ascii: "\"")
+                    buffer[written] = UInt8(ascii: "\"")
                     var rest = number
                     for place in stride(from: written + digitCount, to: written, by: -1) {
-                        room[place] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10)
+                        buffer[place] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10)
                         rest /= 10
                     }
-                    room[written + digitCount + 1] = UInt8(ascii: "\"")
-                    room[written + digitCount + 2] = UInt8(ascii: ",")
+                    buffer[written + digitCount + 1] = UInt8(ascii: "\"")
+                    buffer[written + digitCount + 2] = UInt8(ascii: ",")
                     written += digitCount + 3
                 }
                 written -= 1

@@ -4,7 +4,7 @@ import Primitives
 
 // `next_cursor`: the position of a page's last element. Clients only send it back.
 
-/// Writes and reads such positions. The number identifies the list, and leaves room for other
+/// Writes and reads such positions. The number identifies the list, and allows for other
 /// encodings.
 struct CursorForm {
     let number: UInt8

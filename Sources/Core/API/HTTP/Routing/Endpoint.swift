@@ -39,8 +39,8 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     package var method: HTTPMethod { route.method }
     /// Whether an answer may have megabytes. A connection gets only one of these at a time.
     package var mayHaveLargeResponse: Bool { route.traits.contains(.long) }
-    /// Whether its requests take turns with each other and with the sale.
-    package var waitsForTurn: Bool { route.waitsForTurn }
+    /// Whether its requests share the thread with each other and with the sale.
+    package var isScheduled: Bool { route.isScheduled }
     /// How many of those requests a thread works on at once, if they are cheap.
     package var readsAtOnceMax: Int { route.isList ? 8 : 64 }
     /// Whether even a short request, or its answer, may name a million seats.

@@ -171,7 +171,7 @@ package final class RequestDecoder: Sendable {
         let text = authorization.bearerToken ?? []
         let found: Credential
         if route.endpoint == .listProblems {
-            // A key only adds details. It mustn't need a leader, whose absence may be the problem.
+            // A key only adds details. It mustn't need a leader, whose absence may be the cause.
             guard let key = configuration.key(text: text) else {
                 return (try? keys()?.credential(of: text)) ?? Credential()
             }

@@ -100,7 +100,7 @@ extension Route {
     var isRead: Bool { traits.contains(.read) }
 
     /// Whether the call may keep a thread busy for milliseconds, without changing anything.
-    var waitsForTurn: Bool {
+    var isScheduled: Bool {
         traits.contains(.long) && method == .get
             && (isRead || limit != nil || access == .monitoring)
     }

@@ -80,7 +80,7 @@ struct VenueBody {
             }
             for (position, row) in section.rows.enumerated() where row.id.isEmpty {
                 throw Problem(
-                    LayoutFault(field: "sections[\(index)].rows[\(position)].id", problem: .text))
+                    LayoutFault(field: "sections[\(index)].rows[\(position)].id", kind: .text))
             }
         }
     }
@@ -302,7 +302,7 @@ extension LayoutRow {
 
 extension Problem {
     fileprivate init(_ fault: LayoutFault) {
-        switch fault.problem {
+        switch fault.kind {
         case .text:
             self = .invalid(
                 fault.field, "must be 1 to \(Layout.textBytesMax) bytes of printable UTF-8")

@@ -59,7 +59,7 @@ package enum BackupRefusal: Error, Hashable, Sendable {
     case unavailable
     /// It has not received the cluster's data yet.
     case nothingYet
-    /// There is no room for the copy.
+    /// There is no space for the copy.
     case storageFull
     /// There is no memory to check or complete the copy.
     case memoryFull

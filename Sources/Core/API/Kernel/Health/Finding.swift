@@ -16,7 +16,7 @@ package struct Finding: Sendable {
 
     /// - Parameters:
     ///   - subject: needed if the detail may change while the finding lasts.
-    ///   - patience: how long it may last before it is a problem.
+    ///   - patience: how long it may last before it is an incident.
     ///   - since: when it began, if the log says so.
     package init(
         code: String, organization: String? = nil, detail: String, subject: String? = nil,
@@ -35,7 +35,7 @@ package struct FindingTimes: Sendable {
 
     /// - Parameter findings: all that the node has now.
     /// - Returns: those that have outlasted their patience.
-    package mutating func problems(among findings: [Finding], at now: Instant) -> [HealthProblem] {
+    package mutating func incidents(among findings: [Finding], at now: Instant) -> [Incident] {
         let before = foundAt
         foundAt = [:]
         return findings.compactMap { finding in
@@ -43,7 +43,7 @@ package struct FindingTimes: Sendable {
             let start = before[key] ?? now
             foundAt[key] = start
             guard now.monotonic >= start.monotonic + finding.patience else { return nil }
-            return HealthProblem(
+            return Incident(
                 code: finding.code, organization: finding.organization, detail: finding.detail,
                 since: finding.since ?? start.wall)
         }

@@ -1,7 +1,7 @@
 package import Primitives
 package import Wire
 
-/// The latest report of each node and program, from which the one list of problems follows. It is
+/// The latest report of each node and program, from which the one list of incidents follows. It is
 /// kept in memory only, because every source repeats its report within seconds.
 package struct HealthBoard: Sendable {
     private struct Posting {
@@ -44,11 +44,11 @@ package struct HealthBoard: Sendable {
         if let place = postings.firstIndex(where: { $0.report.source == report.source }) {
             guard report.age <= postings[place].age(at: now.monotonic) else { return }
             let former = postings.remove(at: place)
-            // A program doesn't say since when it has had its problem.
-            if WatchedProgram(rawValue: report.source.program) != nil, !report.problems.isEmpty,
-                former.isCurrent(at: now.monotonic), let known = former.report.problems.first
+            // A program doesn't say since when it has had its incident.
+            if WatchedProgram(rawValue: report.source.program) != nil, !report.incidents.isEmpty,
+                former.isCurrent(at: now.monotonic), let known = former.report.incidents.first
             {
-                report.problems[0].since = min(report.problems[0].since, known.since)
+                report.incidents[0].since = min(report.incidents[0].since, known.since)
             }
         }
         let copies = postings.indices.filter {
@@ -68,20 +68,20 @@ package struct HealthBoard: Sendable {
         -> [HealthReport]
     {
         postings.filter { $0.isFirstHand && $0.postedAt >= time }.map {
-            HealthReport(from: $0.report.source, age: $0.age(at: now), $0.report.problems)
+            HealthReport(from: $0.report.source, age: $0.age(at: now), $0.report.incidents)
         }
     }
 
-    /// The oldest first. A problem that several nodes have found is listed once.
-    package func problems(at now: MonotonicTime) -> [HealthProblem] {
-        let reported = postings.filter { $0.isCurrent(at: now) }.flatMap(\.report.problems)
+    /// The oldest first. An incident that several nodes have found is listed once.
+    package func incidents(at now: MonotonicTime) -> [Incident] {
+        let reported = postings.filter { $0.isCurrent(at: now) }.flatMap(\.report.incidents)
         var listed: Set<[String?]> = []
         return (reported + watched.flatMap { silences(of: $0, at: now) })
             .sorted { ($0.since, $0.detail) < ($1.since, $1.detail) }
             .filter { listed.insert([$0.code, $0.organization, $0.detail]).inserted }
     }
 
-    private func silences(of program: WatchedProgram, at now: MonotonicTime) -> [HealthProblem] {
+    private func silences(of program: WatchedProgram, at now: MonotonicTime) -> [Incident] {
         guard program != .payments, now > start.monotonic + Self.silenceMax else { return [] }
         let witness = program == .backup ? Self.matchedBackup.program : program.rawValue
         let heard = Dictionary(
@@ -90,7 +90,7 @@ package struct HealthBoard: Sendable {
         return (organizations.isEmpty ? [nil] : organizations).compactMap { organization in
             let serving = heard[nil, default: []] + heard[organization, default: []]
             guard !serving.contains(where: { $0.isCurrent(at: now) }) else { return nil }
-            return HealthProblem(
+            return Incident(
                 code: program.code.rawValue,
                 organization: heard[organization] == nil ? nil : organization,
                 detail: program.silence, since: serving.map(\.madeAt).max() ?? start.wall)

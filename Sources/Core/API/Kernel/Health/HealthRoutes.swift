@@ -18,22 +18,22 @@ extension RouteGroup {
                 let body = try request.body(ReportBody())
                 return .health(try body.report(by: request.incoming, at: request.now))
             },
-        ], documents: [.health, .healthProblem, .healthReport])
+        ], documents: [.health, .healthIncident, .healthReport])
 }
 
 private struct ReportBody: RequestBody {
     var program = WatchedProgram.mail
     var name = ""
-    var problem: String?
+    var incident: String?
 
-    private static let problemBytesMax = 600
+    private static let incidentBytesMax = 600
 
     mutating func visitFields(_ fields: inout BodyReader) {
         let programs = [WatchedProgram.backup, .mail, .webhooks, .offsite].map { ($0.rawValue, $0) }
         let rule = "must be backup, mail, webhooks or offsite"
         fields.required("program", &program, .choice(programs, rule))
         fields.required("name", &name, .id)
-        fields.nullable("problem", &problem, .word)
+        fields.nullable("problem", &incident, .word)
     }
 
     func report(by incoming: Incoming, at now: WallTime) throws(Problem) -> HealthReport {
@@ -43,8 +43,8 @@ private struct ReportBody: RequestBody {
             throw Problem(.forbidden, "The API key's role doesn't permit this program's report.")
         }
         let detail = String(
-            decoding: (problem ?? "").utf8.prefix(Self.problemBytesMax), as: UTF8.self)
-        let found = HealthProblem(
+            decoding: (incident ?? "").utf8.prefix(Self.incidentBytesMax), as: UTF8.self)
+        let found = Incident(
             code: program.code.rawValue, organization: organization, detail: detail, since: now)
         return HealthReport(
             from: .init(program: program.rawValue, organization: organization, name: name),
@@ -53,19 +53,19 @@ private struct ReportBody: RequestBody {
 }
 
 extension NamedSchema {
-    fileprivate static let health = ResponseBody<(problems: [HealthProblem], areShown: Bool)>(
+    fileprivate static let health = ResponseBody<(incidents: [Incident], areShown: Bool)>(
         "Health"
     ) { health, fields in
-        let status = health?.problems.isEmpty == true ? "ok" : "failing"
+        let status = health?.incidents.isEmpty == true ? "ok" : "failing"
         fields.always("status", status, as: .oneOf(["ok", "failing"]))
-        fields.when(health?.areShown) { $0.list("problems", health?.problems, .healthProblem) }
+        fields.when(health?.areShown) { $0.list("problems", health?.incidents, .healthIncident) }
     }
 
-    fileprivate static let healthProblem = ResponseBody<HealthProblem>("HealthProblem") {
-        problem, fields in
-        fields.always("code", problem?.code, as: .oneOf(HealthCode.all))
-        fields.always("since", problem?.since)
-        fields.always("detail", problem?.detail)
+    fileprivate static let healthIncident = ResponseBody<Incident>("HealthProblem") {
+        incident, fields in
+        fields.always("code", incident?.code, as: .oneOf(HealthCode.all))
+        fields.always("since", incident?.since)
+        fields.always("detail", incident?.detail)
     }
 
     fileprivate static let healthReport = NamedSchema(
@@ -77,9 +77,9 @@ extension Incoming {
     package var reportTaken: HTTPResponse { response(.noContent) { _ in } }
 
     /// The answer to `GET /health`.
-    package func health(_ all: [HealthProblem]) -> HTTPResponse {
-        let problems = all.filter { organization == nil || $0.organization == organization }
+    package func health(_ all: [Incident]) -> HTTPResponse {
+        let incidents = all.filter { organization == nil || $0.organization == organization }
         let areShown = isByOrganizer || role?.permits(.monitoring) == true
-        return report(.health, (problems, areShown), problems.isEmpty ? .ok : .serviceUnavailable)
+        return report(.health, (incidents, areShown), incidents.isEmpty ? .ok : .serviceUnavailable)
     }
 }

@@ -41,7 +41,7 @@ extension Finding {
     private static let silenceMin = Milliseconds.seconds(2)
 
     /// Silent members, and settings that differ. All nodes use the same words, so that the list of
-    /// problems has each once.
+    /// incidents has each once.
     package static func ofMembers(_ members: [MemberNews], leader: NodeID?, at now: MonotonicTime)
         -> [Finding]
     {

@@ -76,7 +76,7 @@ extension BodyWriter {
         always("provider", payment.provider)
         always("status", payment.status.word, as: .oneOf(PaymentStatus.all.map(\.word)))
         maybe("method", payment.method.nilIfEmpty)
-        ifTrue("reservation", payment.isReservation)
+        ifTrue("reservation", payment.isPayLater)
         maybe("reference", showsReference ? payment.reference.nilIfEmpty : nil)
     }
 

@@ -83,19 +83,19 @@ private struct PaidBody: RequestBody {
 /// `"paying": {"seconds"?, "reservation"?}`
 private struct PayingBody: RequestBody {
     var seconds: UInt32?
-    var isReservation: Bool?
+    var isPayLater: Bool?
 
     private static let week: UInt32 = 604_800
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.nullable("seconds", &seconds, IntegerKind(1...PurchaseForm.reservationSecondsMax))
-        fields.added { $0.nullable("reservation", &isReservation, .flag) }
+        fields.nullable("seconds", &seconds, IntegerKind(1...PurchaseForm.payLaterSecondsMax))
+        fields.added { $0.nullable("reservation", &isPayLater, .flag) }
     }
 
     func form() throws(Problem) -> PurchaseForm {
-        if isReservation == true {
+        if isPayLater == true {
             return .paying(
-                seconds: seconds ?? PurchaseForm.reservationSecondsMax, isReservation: true)
+                seconds: seconds ?? PurchaseForm.payLaterSecondsMax, isPayLater: true)
         }
         guard seconds ?? 0 <= Self.week else {
             throw .invalid(

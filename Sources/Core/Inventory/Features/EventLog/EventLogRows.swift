@@ -94,7 +94,7 @@ package struct EventLogChanges: Sendable {
 
 /// One event's newest entries, oldest first.
 struct EventLog: Sendable {
-    /// Room for about 20,000 cancellations. The oldest entries make room for new ones.
+    /// Space for about 20,000 cancellations. The oldest entries make space for new ones.
     static let bytesMax = 4 << 20
 
     private(set) var rows: ArraySlice<EventLogRow> = []

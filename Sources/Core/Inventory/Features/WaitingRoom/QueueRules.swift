@@ -224,7 +224,7 @@ extension WaitingRooms {
         return .done
     }
 
-    /// A buyer who has their order makes room for the next one, unless the order needed no turn.
+    /// A buyer who has their order makes way for the next one, unless the order needed no turn.
     mutating func endAdmission(
         byHold slot: HoldSlot, ofEvent index: EventIndex, _ kernel: some WaitingRoomKernel
     ) {

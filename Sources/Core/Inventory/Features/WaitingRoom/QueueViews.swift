@@ -161,7 +161,7 @@ extension QueueView {
     fileprivate func wait(behind ahead: UInt32, untilSale: Int64?) -> ClosedRange<Int64>? {
         guard state == .open, !isSoldOut, let untilSale else { return nil }
         let fastest = Int64(ahead) / Int64(ratePerSecond)
-        // The rounds of sessions that must end before there is room for this user.
+        // The rounds of sessions that must end before this user can be admitted.
         let rounds = activeMax == 0 ? 0 : (Int64(active) + Int64(ahead)) / Int64(activeMax)
         let slowest = rounds * Int64(sessionSeconds)
         return untilSale + fastest...untilSale + max(fastest, slowest)

@@ -65,7 +65,7 @@ package struct WishRow: Hashable, Sendable {
         case offered
         case withdrawn
         case expired
-        /// When its turn came, its user already had too many seats.
+        /// When it was next, its user already had too many seats.
         case overLimit = "over_limit"
 
         package static var blank: Self { .waiting }

@@ -8,7 +8,7 @@ struct Vacancies: Sendable {
         var freeCount: UInt32 = 0
         /// For standing places: no place before this one is free.
         var first: UInt32
-        /// Whether the row's `SeatRoom` must be recomputed.
+        /// Whether the row's `SeatCapacity` must be recomputed.
         var isChanged = true
     }
 
@@ -25,7 +25,7 @@ struct Vacancies: Sendable {
     private var rows: [Row]
     /// A binary tree in an array, with the rows as its leaves. Each inner node is the union of its
     /// children.
-    private var rooms: [SeatRoom]
+    private var capacities: [SeatCapacity]
     private let leafCount: Int
     private var changedRows: [Int]
     /// The last result of `nearest`, valid until a seat changes. It is cached because a request is
@@ -45,7 +45,7 @@ struct Vacancies: Sendable {
         var leafCount = 1
         while leafCount < rows.count { leafCount *= 2 }
         self.leafCount = leafCount
-        rooms = Array(repeating: SeatRoom(), count: 2 * leafCount)
+        capacities = Array(repeating: SeatCapacity(), count: 2 * leafCount)
         for row in layout.accessibleRows {
             for seat in layout.seats(ofRow: row) where layout.isAccessible(seat, inRow: row) {
                 accessible[seat >> 6] |= 1 << UInt64(seat & 63)
@@ -117,16 +117,16 @@ struct Vacancies: Sendable {
     /// Finds `count` adjacent seats in the first of these rows that has them, as close to the row's
     /// middle as possible. Prefers seats that don't leave a single free seat beside them.
     mutating func neighbours(_ count: Int, in ranges: [Range<Int>]) -> [SeatIndex]? {
-        measureRooms()
+        measureCapacities()
         for leavesSingles in [false, true] {
-            let room = SeatRoom(for: count, leavesSingles: leavesSingles)
+            let capacity = SeatCapacity(for: count, leavesSingles: leavesSingles)
             for range in ranges {
                 var rest = range
-                while let row = firstRow(in: rest, with: room) {
+                while let row = firstRow(in: rest, with: capacity) {
                     if let seats = seats(count, inRow: row, leavesSingles: leavesSingles) {
                         return seats
                     }
-                    // `SeatRoom` is not exact for large counts, so try the next row.
+                    // `SeatCapacity` is not exact for large counts, so try the next row.
                     rest = row + 1..<range.upperBound
                 }
             }
@@ -139,40 +139,40 @@ struct Vacancies: Sendable {
 
     /// The most adjacent seats that can be chosen in the row, up to `runMax`.
     mutating func longestRun(inRow row: Int) -> Int {
-        if !changedRows.isEmpty { measureRooms() }
-        return UInt32(truncatingIfNeeded: rooms[leafCount + row].rawValue).nonzeroBitCount
+        if !changedRows.isEmpty { measureCapacities() }
+        return UInt32(truncatingIfNeeded: capacities[leafCount + row].rawValue).nonzeroBitCount
     }
 
-    private mutating func measureRooms() {
+    private mutating func measureCapacities() {
         for row in changedRows {
             rows[row].isChanged = false
-            var room = SeatRoom()
+            var capacity = SeatCapacity()
             if layout.isStanding(row) {
-                room = SeatRoom(ofPlaces: Int(rows[row].freeCount))
+                capacity = SeatCapacity(ofPlaces: Int(rows[row].freeCount))
             } else {
-                forEachRun(inRow: row) { room.formUnion(SeatRoom(ofRun: $0.count)) }
+                forEachRun(inRow: row) { capacity.formUnion(SeatCapacity(ofRun: $0.count)) }
             }
             var node = leafCount + row
-            while node > 0, rooms[node] != room {
-                rooms[node] = room
-                room = rooms[node | 1].union(rooms[node & ~1])
+            while node > 0, capacities[node] != capacity {
+                capacities[node] = capacity
+                capacity = capacities[node | 1].union(capacities[node & ~1])
                 node /= 2
             }
         }
         changedRows.removeAll(keepingCapacity: true)
     }
 
-    private func firstRow(in range: Range<Int>, with room: SeatRoom) -> Int? {
+    private func firstRow(in range: Range<Int>, with capacity: SeatCapacity) -> Int? {
         guard !range.isEmpty else { return nil }
         var node = leafCount + range.lowerBound
-        while !rooms[node].contains(room) {
+        while !capacities[node].contains(capacity) {
             while node & 1 == 1 { node /= 2 }
             if node == 0 { return nil }
             node += 1
         }
         while node < leafCount {
             node *= 2
-            if !rooms[node].contains(room) { node += 1 }
+            if !capacities[node].contains(capacity) { node += 1 }
         }
         return node - leafCount < range.upperBound ? node - leafCount : nil
     }
@@ -329,28 +329,28 @@ struct Vacancies: Sendable {
 
 /// The numbers of adjacent seats that fit in a row. There is a bit for each number up to 32, and
 /// the last bit also stands for larger numbers.
-private struct SeatRoom: OptionSet {
+private struct SeatCapacity: OptionSet {
     let rawValue: UInt64
     private static let countMax = Vacancies.runMax
 
     init(rawValue: UInt64) { self.rawValue = rawValue }
 
-    /// The room that `count` adjacent seats need. Unless `leavesSingles` is set, they must fit
+    /// The capacity that `count` adjacent seats need. Unless `leavesSingles` is set, they must fit
     /// without leaving a single free seat beside them.
     init(for count: Int, leavesSingles: Bool) {
         let bit = min(count, Self.countMax) - 1
         rawValue = 1 << UInt64(leavesSingles ? bit : bit + Self.countMax)
     }
 
-    /// The room in a run of `count` adjacent free seats. Taking `count - 1` of them would leave a
-    /// single seat.
+    /// The capacity in a run of `count` adjacent free seats. Taking `count - 1` of them would leave
+    /// a single seat.
     init(ofRun count: Int) {
         let any = Self.upTo(count)
         let single: UInt64 = 2...Self.countMax ~= count ? 1 << UInt64(count - 2) : 0
         rawValue = any | (any & ~single) << UInt64(Self.countMax)
     }
 
-    /// The room in `count` free standing places.
+    /// The capacity in `count` free standing places.
     init(ofPlaces count: Int) {
         rawValue = Self.upTo(count) | Self.upTo(count) << UInt64(Self.countMax)
     }

@@ -80,7 +80,7 @@ extension EventShard {
             findClaims(ofEvent: index)
         }
         noteSchedule(ofEvent: index)
-        moveReservations(ofEvent: index, from: before, at: now)
+        movePayLaterOrders(ofEvent: index, from: before, at: now)
         if events[index].isCancelled { noteCancellation(ofEvent: index) }
         let hasMoved = level.reportsFormerStarts && row.content.startsAt != before.content.startsAt
         noteChange(

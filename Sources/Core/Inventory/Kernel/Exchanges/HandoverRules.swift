@@ -23,7 +23,7 @@ extension EventShard {
             else {
                 return .answer(.order(view(ofOrder: index), .replayed))
             }
-            if level.managesReservations, reservation(ofOrder: index) != nil {
+            if level.managesPayLaterOrders, laterPayment(ofOrder: index) != nil {
                 return .perform(index)
             }
             // The annotations are sent to the provider, and must be the same in every attempt.

@@ -4,7 +4,7 @@ import Primitives
 /// `sections[3].rows[2].seats[1]`.
 package struct LayoutFault: Error, Hashable, Sendable {
     /// The kind of error.
-    package enum Problem: Hashable, Sendable {
+    package enum Kind: Hashable, Sendable {
         /// Not 1…`Layout.textBytesMax` bytes of printable UTF-8.
         case text
         case tooMany(max: Int)
@@ -23,10 +23,10 @@ package struct LayoutFault: Error, Hashable, Sendable {
     }
     /// The path of the part at fault.
     package var field: String
-    package var problem: Problem
-    package init(field: String, problem: Problem) {
+    package var kind: Kind
+    package init(field: String, kind: Kind) {
         self.field = field
-        self.problem = problem
+        self.kind = kind
     }
 }
 
@@ -46,9 +46,9 @@ extension Layout {
 
     /// Checks a client's sections. Sizes are checked first, so that the check itself is bounded.
     package static func validate(_ sections: [LayoutSection]) throws(LayoutFault) {
-        guard !sections.isEmpty else { throw LayoutFault(field: "sections", problem: .empty) }
+        guard !sections.isEmpty else { throw LayoutFault(field: "sections", kind: .empty) }
         guard sections.count <= sectionCountMax else {
-            throw LayoutFault(field: "sections", problem: .tooMany(max: sectionCountMax))
+            throw LayoutFault(field: "sections", kind: .tooMany(max: sectionCountMax))
         }
         var counts = Counts()
         for (index, section) in sections.enumerated() {
@@ -58,15 +58,15 @@ extension Layout {
             if let color = section.color { try check(color, "\(field).color") }
             counts.rows += section.rows.count
             guard !section.rows.isEmpty else {
-                throw LayoutFault(field: "\(field).rows", problem: .empty)
+                throw LayoutFault(field: "\(field).rows", kind: .empty)
             }
             guard counts.rows <= rowCountMax else {
-                throw LayoutFault(field: "\(field).rows", problem: .tooMany(max: rowCountMax))
+                throw LayoutFault(field: "\(field).rows", kind: .tooMany(max: rowCountMax))
             }
             for (position, row) in section.rows.enumerated() {
                 // Standing places are named only by their section.
                 if row.isStanding, section.rows.count > 1 || section.id.isEmpty {
-                    throw LayoutFault(field: "\(field).rows[\(position)].id", problem: .text)
+                    throw LayoutFault(field: "\(field).rows[\(position)].id", kind: .text)
                 }
                 try check(row, "\(field).rows[\(position)]", &counts)
             }
@@ -87,15 +87,15 @@ extension Layout {
         if !row.isStanding { try check(row.id, "\(field).id") }
         switch row.seats {
         case .range(let first, let last):
-            guard first <= last else { throw LayoutFault(field: "\(field).seats", problem: .range) }
+            guard first <= last else { throw LayoutFault(field: "\(field).seats", kind: .range) }
         case .labels(let labels):
             guard !labels.isEmpty else {
-                throw LayoutFault(field: "\(field).seats", problem: .empty)
+                throw LayoutFault(field: "\(field).seats", kind: .empty)
             }
             counts.labels += labels.count
             guard counts.labels <= labelCountMax else {
                 throw LayoutFault(
-                    field: "\(field).seats", problem: .tooManyLabels(max: labelCountMax))
+                    field: "\(field).seats", kind: .tooManyLabels(max: labelCountMax))
             }
             for (index, label) in labels.enumerated() {
                 try check(label, "\(field).seats[\(index)]")
@@ -103,7 +103,7 @@ extension Layout {
         }
         counts.seats += row.seats.count
         guard counts.seats <= seatCountMax else {
-            throw LayoutFault(field: "\(field).seats", problem: .tooMany(max: seatCountMax))
+            throw LayoutFault(field: "\(field).seats", kind: .tooMany(max: seatCountMax))
         }
     }
 
@@ -114,7 +114,7 @@ extension Layout {
             $0.value >= 0x20 && !(0x7F...0x9F ~= $0.value)
         }
         guard isPrintable, 1...textBytesMax ~= text.utf8.count else {
-            throw LayoutFault(field: field(), problem: .text)
+            throw LayoutFault(field: field(), kind: .text)
         }
     }
 
@@ -123,7 +123,7 @@ extension Layout {
         var seen: Set<[UInt8]> = []
         for (index, section) in sections.enumerated()
         where !seen.insert(Array(section.id.utf8)).inserted {
-            throw LayoutFault(field: "sections[\(index)].id", problem: .repeatedSection)
+            throw LayoutFault(field: "sections[\(index)].id", kind: .repeatedSection)
         }
     }
 }

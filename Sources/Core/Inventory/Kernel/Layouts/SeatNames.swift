@@ -78,11 +78,11 @@ extension Layout {
 
     private func checkLength(_ count: Int, of seat: UInt32) throws(LayoutFault) {
         guard count > Self.textBytesMax else { return }
-        throw LayoutFault(field: field(of: SeatIndex(seat)), problem: .longSeat)
+        throw LayoutFault(field: field(of: SeatIndex(seat)), kind: .longSeat)
     }
 
     private func repeated(_ seat: UInt32) -> LayoutFault {
         let seat = SeatIndex(seat)
-        return LayoutFault(field: field(of: seat), problem: .repeatedSeat(name: seatName(seat)))
+        return LayoutFault(field: field(of: seat), kind: .repeatedSeat(name: seatName(seat)))
     }
 }

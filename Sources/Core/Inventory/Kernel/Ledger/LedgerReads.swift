@@ -51,10 +51,12 @@ package struct LedgerPage: Sendable {
 
     /// - Parameter found: everything from `next` up to the horizon.
     fileprivate mutating func add(_ found: [LedgerEntry], upTo horizon: WallTime) {
-        let room = limit - entries.count
-        entries += found.prefix(room)
-        isComplete = found.count > room || horizon >= end
-        next = found.count > room ? found[room].position : isComplete ? nil : .init(at: horizon)
+        let capacity = limit - entries.count
+        entries += found.prefix(capacity)
+        isComplete = found.count > capacity || horizon >= end
+        next =
+            found.count > capacity
+            ? found[capacity].position : isComplete ? nil : .init(at: horizon)
     }
 }
 

@@ -41,7 +41,7 @@ extension Inventory {
     }
 
     /// The key that began the payment. Nil if a buyer did, if it wasn't recorded, or for a
-    /// reservation, which belongs to all tills.
+    /// pay-later order, which belongs to all tills.
     package func seller(of id: PaymentID) -> String? {
         read(id.shard) { shard in
             let row = shard.paymentIndex(id).map { shard.payments[$0].row }
@@ -49,9 +49,9 @@ extension Inventory {
         }
     }
 
-    /// Whether the order waits for a reservation's money.
+    /// Whether the order is still to be paid later.
     package func isReserved(_ id: OrderID) -> Bool {
-        read(id.shard) { $0.reservation(ofOrder: $0.orderIndex(id)) } != nil
+        read(id.shard) { $0.laterPayment(ofOrder: $0.orderIndex(id)) } != nil
     }
 
     /// Whether a seller with this key may pay the refund out. Nil if there is no such refund.

@@ -48,7 +48,7 @@ extension EventShard {
         /// Only used if seats are added.
         var noteOfFeatures: AmendmentRecord?
         /// Set if the hold's order and payment have to follow.
-        var reservation: PaymentIndex?
+        var laterPayment: PaymentIndex?
     }
 
     func decideHoldChange(_ command: AmendHold, at now: WallTime) -> Decision<AmendPlan> {
@@ -69,10 +69,10 @@ extension EventShard {
                 ? .answer(.hold(view(ofHold: place, at: now), .replayed))
                 : .refuse(.idempotencyKeyReused)
         }
-        let reservation =
-            command.isBySeller && level.managesReservations
-            ? reservation(ofOrder: row.orderIndex) : nil
-        if reservation == nil, let refusal = refusal(toChange: place, at: now) {
+        let laterPayment =
+            command.isBySeller && level.managesPayLaterOrders
+            ? laterPayment(ofOrder: row.orderIndex) : nil
+        if laterPayment == nil, let refusal = refusal(toChange: place, at: now) {
             return .refuse(refusal)
         }
         if record != nil, row.amendmentCount >= AmendHold.recordsMax(level) {
@@ -118,7 +118,7 @@ extension EventShard {
             plan.addedSeatsLeft = left.filter { !row.firstSeats.contains($0) }
         }
         let altersOrder = plan.seats != row.seats || plan.fares != nil || plan.annotations != nil
-        if altersOrder { plan.reservation = reservation }
+        if altersOrder { plan.laterPayment = laterPayment }
         return !altersOrder && plan.extensions == row.extensions && record == nil
             ? .answer(.hold(view(ofHold: place, at: now), .first)) : .perform(plan)
     }
@@ -163,7 +163,7 @@ extension EventShard {
         let added = plan.seats.filter { !holds[slot].row.seats.contains($0) }
         free(holds[slot].row.seats.filter { !plan.seats.contains($0) }, ofHold: slot, event: index)
         let kept = holdTerms.keptSeats(of: holds[slot].row)
-        let state: SeatState = plan.reservation == nil ? .held : .paymentPending
+        let state: SeatState = plan.laterPayment == nil ? .held : .paymentPending
         for seat in added where !kept.contains(seat) {
             freeLapsed(seat, ofEvent: index, at: now)
             setSeat(seat, ofEvent: index, to: state, claim: slot)
@@ -186,7 +186,7 @@ extension EventShard {
             if let record = plan.record { row.amendments.append(record) }
             if !added.isEmpty { row.setNoteOfFeatures(plan.noteOfFeatures) }
         }
-        if let payment = plan.reservation { followHold(ofReservation: payment, at: now) }
+        if let payment = plan.laterPayment { followHold(ofLaterPayment: payment, at: now) }
         var place = slot
         if plan.seats.isEmpty {
             place = endHold(slot, as: .released, at: now)

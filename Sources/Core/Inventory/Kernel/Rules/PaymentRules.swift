@@ -140,7 +140,7 @@ extension EventShard {
             advanceRevisions()
             return .order(view(ofOrder: order), .first)
         }
-        if command.isReservation == true { reserve(index, at: now) }
+        if command.isPayLater == true { reserve(index, at: now) }
         updateHold(plan.slot) { row in
             row.status = .paymentPending
             row.orderNumber = order.number

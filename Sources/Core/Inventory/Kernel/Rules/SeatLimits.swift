@@ -22,7 +22,8 @@ extension EventShard {
     }
 
     /// How many more seats the user has when a hold with `count` seats is paid for. Seats that they
-    /// give back in exchange make no room for other holds, because this one may never be paid for.
+    /// give back in exchange don't raise the limit for other holds, because this one may never be
+    /// paid for.
     func addedSeats(by hold: HoldRow, having count: Int) -> Int {
         guard level.countsExchanges, !holdTerms.isEmpty, hold.status != .booked,
             let terms = holdTerms[hold.number], terms.exchangedOrder > 0

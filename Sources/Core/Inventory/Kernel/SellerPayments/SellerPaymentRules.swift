@@ -92,7 +92,7 @@ extension EventShard {
             return payment.reservedUntil != nil && !isRepeated(command, of: payment)
                 ? .refuse(.holdCommitted(orders[order].row.id)) : replay
         }
-        if let refusal = refusal(toPayReservation: index) { return .refuse(refusal) }
+        if let refusal = refusal(toCollect: index) { return .refuse(refusal) }
         let settlement: SettlementPlan
         switch plan {
         case .book: settlement = .book(index)

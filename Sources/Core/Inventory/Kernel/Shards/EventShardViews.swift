@@ -200,7 +200,7 @@ extension EventShard {
             createdAt: row.createdAt, isSurplus: isSurplus(payment: index),
             method: row.method, reference: row.reference, settledAt: row.settledAt)
         view.cause = row.cause
-        view.isReservation = row.reservedUntil != nil
+        view.isPayLater = row.reservedUntil != nil
         view.disputes = row.disputes
         return view
     }

@@ -33,8 +33,8 @@ struct EndedHolds: Sendable {
     /// - Returns: its position, which never changes.
     mutating func append(_ hold: HoldRow) -> HoldSlot {
         if newest.count >= Self.pieceBytes {
-            let hasRoom = full.offer(newest.bytes)
-            invariant(hasRoom, "INV-48: more ended holds than places")
+            let hasSpace = full.offer(newest.bytes)
+            invariant(hasSpace, "INV-48: more ended holds than places")
             newest = ByteWriter()
         }
         let offset = newest.count

@@ -97,7 +97,7 @@ package enum HoldOptionFault: Hashable, Sendable {
     case tooManyAllotments
     /// The order to exchange isn't confirmed, or its event is cancelled or archived.
     case orderNotExchangeable
-    /// An exchange was to be paid as a reservation.
+    /// An exchange was to be paid later.
     case exchangeReserved
     /// The order to exchange was paid in another currency.
     case otherCurrency

@@ -16,8 +16,8 @@ package struct BeginPayment: Hashable, Sendable {
     /// The time from the payment's start until `deadlineRule` applies.
     package var deadline: Milliseconds
     package var deadlineRule: DeadlineRule
-    /// True or nil. A reservation also ends with its show.
-    package var isReservation: Bool?
+    /// True or nil. A pay-later order also ends with its show.
+    package var isPayLater: Bool?
     /// The price that the buyer was shown. If the hold has another one, no payment starts.
     package var expectedAmount: Int64?
     @Rare package var annotations: Annotations?
@@ -40,7 +40,7 @@ package struct BeginPayment: Hashable, Sendable {
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added(1, "reservation", &isReservation, since: .eleventh)
+        try visitor.added(1, "reservation", &isPayLater, since: .eleventh)
         try visitor.added(
             2, "expected_amount", &expectedAmount, since: .twelfth, before: .ignoredWithWarning)
         try visitor.added(3, "inherited", &inherited, since: .twelfth)

@@ -23,9 +23,9 @@ package enum FeedKind: UInt8, CaseIterable, Sendable {
     case queueChanged = 15
     case wishOffered = 16
     case ticketsRequested = 17
-    /// A reservation was made or changed.
+    /// A pay-later order was made or changed.
     case orderReserved = 18
-    /// A reservation has ended unpaid.
+    /// A pay-later order has ended unpaid.
     case orderReleased = 19
 
     /// The meaning of a row's `subjectNumber`.

@@ -196,7 +196,7 @@ package struct PaymentRow: Hashable, Sendable {
     package var storedMovements: [Movement]?
     /// `Movement.entry` of the money that it took.
     package var paidEntry: Int64 = 0
-    /// Set for a reservation: its deadline, unless the show ends before.
+    /// Set for a pay-later order: its deadline, unless the show ends before.
     package var reservedUntil: WallTime?
     package init(
         number: UInt64, id: PaymentID, orderNumber: UInt64, key: String, token: String,

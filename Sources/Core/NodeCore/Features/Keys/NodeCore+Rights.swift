@@ -32,7 +32,7 @@ extension NodeCore {
     ) -> Bool {
         switch subject {
         case .order(let id):
-            // A reservation belongs to all tills until it is paid.
+            // A pay-later order belongs to all tills until it is paid.
             guard case .giveOrder = operation else { return true }
             return !(isOurs(id) && inventory.isReserved(id))
         case .refund: return true

@@ -38,7 +38,7 @@ struct HealthState: Sendable {
 extension NodeCore {
     mutating func watchLog(_ effects: inout Effects) {
         let delay = health.log.delay(at: now.monotonic)
-        let isStalled = delay >= configuration.logStallMax && roomOfMajority != .exhausted
+        let isStalled = delay >= configuration.logStallMax && headroomOfMajority != .exhausted
         if isStalled != health.isLogStalled {
             effects.events.append(isStalled ? .logStalled(delay) : .logRecovered)
         }
@@ -50,7 +50,7 @@ extension NodeCore {
         let stall = health.commits.stall(of: raft, now: now.monotonic)
         guard stall >= configuration.commitStallMax else { return }
         effects.events.append(.commitStalled(stall))
-        guard roomOfMajority == .exhausted else { return raft.stepDown(effects: &raftEffects) }
+        guard headroomOfMajority == .exhausted else { return raft.stepDown(effects: &raftEffects) }
         health.commits = CommitWatch()
         proposals.abandonProposed(at: now.monotonic)
     }

@@ -69,7 +69,7 @@ extension NodeCore {
     private func suffers(_ impairment: Impairment) -> Bool {
         switch impairment {
         case .storageFull:
-            return (isLeading ? space.ofCluster : roomOfMajority) != .ample
+            return (isLeading ? space.ofCluster : headroomOfMajority) != .ample
         case .memoryFull: return isMemoryFull
         case .logClockAhead: return clocks.logLead > LogClock.leadMax
         case .writesStalled:

@@ -3,13 +3,13 @@ import Primitives
 import Raft
 import Wire
 
-/// How much room is left in the members' memories.
+/// How much space is left in the members' memories.
 struct MemoryState: Sendable {
     /// Nil until the host has measured it.
     fileprivate(set) var own: MemoryReport?
     /// The fullest member's, as of the last tick.
-    fileprivate(set) var ofCluster = MemoryReport(room: .ample, spareBytes: .max)
-    /// Whether there is room to remember more ended holds, as of the last tick.
+    fileprivate(set) var ofCluster = MemoryReport(headroom: .ample, spareBytes: .max)
+    /// Whether there is space to remember more ended holds, as of the last tick.
     fileprivate var canRememberHolds = true
     /// Bytes for the events and venues that this leader has accepted lately. The members' reports
     /// may not include them yet.
@@ -18,8 +18,8 @@ struct MemoryState: Sendable {
     /// To recover, a node needs a sixteenth of its limit more. Otherwise, its state would change
     /// with every buffer that is freed.
     fileprivate mutating func note(_ use: MemoryUse, neededBytes: Int) {
-        let (before, margin) = (own?.room ?? .ample, use.bytesMax / 16)
-        let room: Headroom =
+        let (before, margin) = (own?.headroom ?? .ample, use.bytesMax / 16)
+        let headroom: Headroom =
             if neededBytes >= use.exhaustedBytes - (before == .exhausted ? margin : 0) {
                 .exhausted
             } else if neededBytes >= use.scarceBytes - (before == .ample ? 0 : margin) {
@@ -28,7 +28,7 @@ struct MemoryState: Sendable {
                 .ample
             }
         own = MemoryReport(
-            room: room, spareBytes: max(0, use.scarceBytes - neededBytes),
+            headroom: headroom, spareBytes: max(0, use.scarceBytes - neededBytes),
             isAtLimit: use.usedBytes >= use.bytesMax - margin)
     }
 }
@@ -47,28 +47,30 @@ extension NodeCore {
     private static let bytesPerImportedByte = 16
 
     /// Whether any member is short of memory.
-    package var isMemoryFull: Bool { memory.ofCluster.room != .ample }
+    package var isMemoryFull: Bool { memory.ofCluster.headroom != .ample }
 
     mutating func noteMemory(_ use: MemoryUse, _ effects: inout Effects) {
-        let before = memory.own?.room ?? .ample
+        let before = memory.own?.headroom ?? .ample
         let neededBytes = use.usedBytes + inventory.reservedBytes
         memory.note(use, neededBytes: neededBytes)
-        guard let room = memory.own?.room, room != before else { return }
+        guard let headroom = memory.own?.headroom, headroom != before else { return }
         watchMemory()
-        effects.events.append(.memory(room, neededBytes: neededBytes, use))
+        effects.events.append(.memory(headroom, neededBytes: neededBytes, use))
     }
 
     mutating func watchMemory() {
         // All current holds may end without an order, and are then remembered for a while.
         let live = inventory.activeHolds * Self.endedHoldBytesTypical
         memory.canRememberHolds = inventory.endedHoldBytes + live < configuration.endedHoldBytesMax
-        var fullest = memory.own ?? MemoryReport(room: .ample, spareBytes: .max)
+        var fullest = memory.own ?? MemoryReport(headroom: .ample, spareBytes: .max)
         for member in raft.membership.members {
             guard let report = members.reports.memory(of: member.id),
                 let age = clocks.peers.silence(of: member.id, at: now.monotonic),
                 age <= Self.reportAgeMax
             else { continue }
-            if report.room.rawValue > fullest.room.rawValue { fullest.room = report.room }
+            if report.headroom.rawValue > fullest.headroom.rawValue {
+                fullest.headroom = report.headroom
+            }
             fullest.spareBytes = min(fullest.spareBytes, report.spareBytes)
             if report.isAtLimit { fullest.isAtLimit = true }
         }
@@ -77,12 +79,12 @@ extension NodeCore {
         if now.monotonic >= memory.promised.until { memory.promised.bytes = 0 }
     }
 
-    /// Why the cluster has no room for a client's command. Nil if it has, and then the room is
+    /// Why the cluster has no space for a client's command. Nil if it has, and then the space is
     /// promised to the command.
     /// - Parameter importedBytes: the size of the parts that come before the command.
     mutating func shortage(for command: Command, importedBytes: Int = 0) -> Unavailability? {
         if space.ofCluster != .ample || isMemoryFull,
-            let shortage = shortage(of: command.roomNeed(in: inventory))
+            let shortage = shortage(of: command.spaceNeed(in: inventory))
         {
             return shortage
         }
@@ -104,11 +106,11 @@ extension NodeCore {
         return nil
     }
 
-    private func shortage(of need: RoomNeed) -> Unavailability? {
+    private func shortage(of need: SpaceNeed) -> Unavailability? {
         if space.ofCluster == .exhausted || space.ofCluster == .scarce && need == .ample {
             return .storageFull
         }
-        let isExhausted = memory.ofCluster.room == .exhausted
+        let isExhausted = memory.ofCluster.headroom == .exhausted
         return switch need {
         case .ample: isMemoryFull ? .memoryFull : nil
         case .little: isExhausted ? .memoryFull : nil

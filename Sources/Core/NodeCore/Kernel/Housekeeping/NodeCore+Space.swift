@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Raft
 
-/// How much room is left on the disks.
+/// How much space is left on the disks.
 struct SpaceState: Sendable {
     private let freeBytesMin: Int
     /// The space on this node's disk.
@@ -34,7 +34,7 @@ struct SpaceState: Sendable {
     }
 }
 
-// When a disk fills up, new business is refused while there is still room to finish the rest. The
+// When a disk fills up, new business is refused while there is still space to finish the rest. The
 // node itself keeps running.
 extension NodeCore {
     /// How many times its usual limit a follower may keep in memory while it can't apply entries.
@@ -47,13 +47,13 @@ extension NodeCore {
         let before = space.own
         space.note(freeBytes: bytes)
         guard space.own != before else { return }
-        space.ofCluster = roomOfCluster
+        space.ofCluster = headroomOfCluster
         effects.events.append(.diskSpace(space.own, freeBytes: bytes))
     }
 
     /// Whether a message needs more space than there is. The message then counts as lost. Every
     /// peer must tolerate lost messages, and sends them again.
-    @inline(__always) func lacksRoom(for message: Message) -> Bool {
+    @inline(__always) func lacksSpace(for message: Message) -> Bool {
         switch message {
         case .appendRequest(let request):
             (space.own == .exhausted || hasEntryBacklog)
@@ -74,7 +74,7 @@ extension NodeCore {
     /// If a leader's own disk fills up, it hands over to a member with more space.
     mutating func watchSpace(_ effects: inout Effects) {
         guard isLeading else { return }
-        space.ofCluster = roomOfCluster
+        space.ofCluster = headroomOfCluster
         if space.ofCluster == .exhausted {
             // It is unknown when an entry could be written for these requests.
             for waiter in proposals.withdraw() {
@@ -92,11 +92,11 @@ extension NodeCore {
     }
 
     /// A majority must be able to store each entry, and so must the leader.
-    @inline(__always) private var roomOfCluster: Headroom {
-        space.own == .exhausted ? .exhausted : roomOfMajority
+    @inline(__always) private var headroomOfCluster: Headroom {
+        space.own == .exhausted ? .exhausted : headroomOfMajority
     }
 
-    @inline(__always) var roomOfMajority: Headroom {
+    @inline(__always) var headroomOfMajority: Headroom {
         let (own, id) = (space.own, raft.id)
         let (voterSets, reports) = (raft.voterSets, members.reports)
         // A node that waits to join knows no members.

@@ -34,7 +34,7 @@ package struct WriteBehindSchedule: Sendable {
     }
 
     private struct Pace {
-        /// The time from one shard's turn to the next shard's.
+        /// The time between the writes of two shards.
         var interval: Milliseconds
         var rowsEarly: Int
     }
@@ -43,7 +43,7 @@ package struct WriteBehindSchedule: Sendable {
     package var rowsBeingWritten = 0
     private var flushes: [RequestID] = []
     private var snapshot = Snapshot.none
-    /// The position of a shard whose rows don't wait for its turn.
+    /// The position of a shard whose rows are taken ahead of the others'.
     private var hurried: Int?
     private var staged = Ring<Batch>()
     private var rowsStaged = 0
@@ -80,7 +80,7 @@ package struct WriteBehindSchedule: Sendable {
     /// Takes the shard's rows next, even if no entry has been applied since they were last taken.
     mutating func hurry(shardAt place: Int) { hurried = place }
 
-    /// Makes the next turn take all rows there are.
+    /// Makes the next iteration take all rows there are.
     package mutating func scheduleImmediately() { takenAt = .zero }
 
     /// Takes the rows that are due.
@@ -92,7 +92,7 @@ package struct WriteBehindSchedule: Sendable {
         }
         guard let due = due(appliedIndex, now) else { return }
         waiting = nil
-        // Otherwise the other shards would never get their turn.
+        // Otherwise the other shards would never be written.
         if hurried.take() == nil { takenAt = now }
         var batch = Batch(
             appliedIndex: appliedIndex, deltas: [], rows: 0, flushes: flushes, snapshot: snapshot)

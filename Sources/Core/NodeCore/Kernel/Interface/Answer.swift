@@ -36,7 +36,7 @@ package enum Answer: Sendable {
     indirect case orders(OrderPage)
     indirect case eventOrders(EventOrderPage)
     indirect case changes(FeedPage)
-    /// The read would take longer than a turn may. Continue it with this operation.
+    /// The read would take longer than an iteration may. Continue it with this operation.
     indirect case unfinished(ReadOperation)
     /// Some of the requested changes are no longer kept.
     case changesForgotten

@@ -2,7 +2,7 @@ import Primitives
 
 /// Something that doesn't work although the node answers. Probes, the status and the log report it.
 package enum Impairment: CaseIterable, Sendable {
-    // Problems of the cluster, as far as this node knows.
+    // Impairments of the cluster, as far as this node knows.
 
     /// Too many members are short of disk space, so new business is refused.
     case storageFull
@@ -17,7 +17,7 @@ package enum Impairment: CaseIterable, Sendable {
     /// The log has stamps from the future, so sales open and close too early.
     case logClockAhead
 
-    // Problems of this node.
+    // Impairments of this node.
 
     /// Its disk is short of space, or rejects writes.
     case diskFull

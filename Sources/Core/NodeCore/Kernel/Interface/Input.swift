@@ -42,10 +42,10 @@ package enum Input: Sendable {
     /// A snapshot of the cluster's state at this entry is on this node's disk, complete and
     /// verified.
     case snapshotArrived(LogPosition)
-    /// Time passes, and the output collected since the last turn is sent. The host gives a turn
-    /// after each batch of other inputs, and at least once per tick. `NodeCore.needsTurn` says
-    /// which of the turns after batches it may skip.
-    case turn
+    /// Time passes, and the output collected since the last iteration is sent. The host runs an
+    /// iteration after each batch of other inputs, and at least once per tick.
+    /// `NodeCore.needsIteration` says which of the iterations after batches it may skip.
+    case iteration
 }
 
 /// Everything that the host must do after a call into the core. The caller empties it between

@@ -166,10 +166,10 @@ package enum PurchaseForm: Hashable, Sendable {
     case paid(method: String, reference: String, amount: Int64, currency: String)
     /// The seller is collecting the money now. If nil, the seats are kept until the seller reports
     /// the result.
-    case paying(seconds: UInt32?, isReservation: Bool = false)
+    case paying(seconds: UInt32?, isPayLater: Bool = false)
 
     /// Ten years.
-    package static let reservationSecondsMax: UInt32 = 315_360_000
+    package static let payLaterSecondsMax: UInt32 = 315_360_000
 }
 
 /// A request to pay for a hold and book its seats. The random bits are for the payment's and the

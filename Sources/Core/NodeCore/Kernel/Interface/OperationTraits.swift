@@ -98,8 +98,8 @@ extension ReadOperation {
     }
 }
 
-/// How much room on the disks and in memory a client's command needs.
-enum RoomNeed {
+/// How much space on the disks and in memory a client's command needs.
+enum SpaceNeed {
     /// The command begins something, so it is the first to be refused.
     case ample
     /// The command changes something, and could be repeated until the memory is full.
@@ -116,7 +116,7 @@ extension Command {
 
     /// The need belongs to the command, because an operation's commands depend on the state. For
     /// example, a webhook either ends a payment or is kept as a new row.
-    func roomNeed(in inventory: borrowing Inventory) -> RoomNeed {
+    func spaceNeed(in inventory: borrowing Inventory) -> SpaceNeed {
         switch self {
         case .system(.importVenuePart), .system(.publishVenue), .system(.feature(.drawingPart)),
             .system(.feature(.keys(.issue))), .shard(_, .createEvent), .shard(_, .hold):
@@ -145,7 +145,7 @@ extension Command {
             .shard(_, .archiveEvent), .shard(_, .purgeEvent), .shard(_, .moveStep),
             .shard(_, .erasePersonalData):
             return .reserved
-        case .signed: return unsigned.roomNeed(in: inventory)
+        case .signed: return unsigned.spaceNeed(in: inventory)
         }
     }
 }

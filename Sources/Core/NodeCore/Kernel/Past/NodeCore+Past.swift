@@ -39,19 +39,19 @@ struct PastRounds: Sendable {
     /// What the next entry needs. Nothing is applied meanwhile.
     var entryQueries: [PastQuery] = []
     fileprivate var isReading = false
-    /// Whether the end of this turn has something to do.
+    /// Whether the end of this iteration has something to do.
     fileprivate var isDue = false
     /// The entry and the oldest work that the last round was for.
     fileprivate var served: (entry: LogIndex?, work: Int?)
     fileprivate var usedAt = MonotonicTime.zero
     /// Queries that have just failed, and when they may be repeated.
     fileprivate var failed: (queries: Set<PastQuery>, until: MonotonicTime) = ([], .zero)
-    /// The shard whose turn it is to shelve, the steps that it has taken, and the applied index at
+    /// The next shard to shelve, the steps that it has taken, and the applied index at
     /// the last tick.
     fileprivate var shelving = (shard: 0, steps: 0, index: LogIndex.zero)
 
     var count: Int { waiting.count }
-    var needsTurn: Bool { isDue && !isReading }
+    var needsIteration: Bool { isDue && !isReading }
 }
 
 extension NodeCore {

@@ -20,8 +20,8 @@ extension NodeCore {
         {
             return .refuse(.saleClosed(.paused))
         }
-        // The old seats would have to stay as they are for as long as the reservation lasts.
-        if case .paying(_, isReservation: true) = payment.form, isOurs(payment.hold),
+        // The old seats would have to stay as they are for as long as the pay-later order lasts.
+        if case .paying(_, isPayLater: true) = payment.form, isOurs(payment.hold),
             let terms = inventory.hold(payment.hold)?.terms,
             terms.exchange != nil || terms.move != nil
         {
@@ -68,8 +68,8 @@ extension NodeCore {
             booking.annotations = command.annotations
             booking.expectedAmount = command.expectedAmount
             return .bookPaid(booking)
-        case .paying(let seconds, let isReservation):
-            if isReservation { command.isReservation = true }
+        case .paying(let seconds, let isPayLater):
+            if isPayLater { command.isPayLater = true }
             command.provider = PaymentRow.external
             command.deadline =
                 seconds.map { .seconds(Int64($0)) } ?? configuration.sellerPaymentTimeout

@@ -62,7 +62,7 @@ package struct PaymentDriver: Sendable {
     private var alarms = BinaryHeap<Alarm>()
     /// Goes through the payments that the last leader has left open.
     private var resumption = ShardWalk()
-    /// Payments resumed per turn.
+    /// Payments resumed per iteration.
     private static let resumedMax = 256
     private var lastCall = ProviderCallID(0)
     private var lastAlarm: UInt64 = 0
@@ -83,7 +83,7 @@ package struct PaymentDriver: Sendable {
     }
 
     /// A new leader continues where the last one stopped, with the same keys. It resumes some
-    /// payments per turn, because there may be tens of thousands.
+    /// payments per iteration, because there may be tens of thousands.
     mutating func resume(_ inventory: Inventory, at now: MonotonicTime) {
         guard !resumption.isOver else { return }
         for _ in 0..<Self.resumedMax {

@@ -125,7 +125,7 @@ struct RefundRounds: Sendable {
         return isNews ? .unreachable(.refund(refund), reason: reason) : .goesOn
     }
 
-    /// A refusal says nothing about other refunds, so their turns continue as before.
+    /// A refusal says nothing about other refunds, so their rounds continue as before.
     private mutating func refuse(_ refund: RefundID, _ reason: String) -> PaymentDriver.Verdict {
         let isKnown = refused.contains(refund)
         answered(refund)

@@ -92,17 +92,17 @@ extension NewHold {
     /// The user, the key, and the seats that the names stand for.
     func details(in layout: Layout) -> Result<HoldDetails, UnknownSeats> {
         let names = $seats
-        return withUnsafeTemporaryAllocation(of: SeatIndex.self, capacity: names.count) { room in
+        return withUnsafeTemporaryAllocation(of: SeatIndex.self, capacity: names.count) { buffer in
             var unknown: [Int] = []
             for place in 0..<names.count {
                 let seat = names.withText(at: place) { name in
                     layout.index(ofSeat: name)
                         ?? layout.seat(lookingLike: String(decoding: name, as: UTF8.self))
                 }
-                if let seat { room[place] = seat } else { unknown.append(place) }
+                if let seat { buffer[place] = seat } else { unknown.append(place) }
             }
             guard unknown.isEmpty else { return .failure(.init(positions: unknown)) }
-            let seats = UnsafeBufferPointer(rebasing: room[..<names.count])
+            let seats = UnsafeBufferPointer(rebasing: buffer[..<names.count])
             return .success(HoldDetails(user: $user, key: $key, seats: seats))
         }
     }

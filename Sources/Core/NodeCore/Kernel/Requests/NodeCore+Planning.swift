@@ -230,7 +230,7 @@ extension NodeCore {
                 hold: amendment.hold, extendSeconds: amendment.extendSeconds,
                 releaseSeats: dropped, addSeats: added, seatsMax: amendment.seatsMax,
                 key: amendment.key)
-            let needsSeller = !added.isEmpty || members.featureLevel.managesReservations
+            let needsSeller = !added.isEmpty || members.featureLevel.managesPayLaterOrders
             command.isBySeller = needsSeller && isExempt(seller: amendment.isBySeller)
             do throws(Unresolved) {
                 try resolveDetails(of: amendment, in: layout, for: &command)

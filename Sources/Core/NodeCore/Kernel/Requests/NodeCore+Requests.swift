@@ -228,7 +228,7 @@ extension NodeCore {
                 members.noteProposal()
             } catch {
                 // Raft's limit is reached, or this leader is handing over. The commands wait for a
-                // later turn. If leadership is lost instead, `followRole` answers all of them.
+                // later iteration. If leadership is lost instead, `followRole` answers all of them.
                 return
             }
         }

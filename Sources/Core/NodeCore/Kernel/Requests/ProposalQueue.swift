@@ -125,7 +125,7 @@ package struct ProposalQueue: Sendable {
     private static let backgroundBesideSaleMax = 32
 
     /// Once the previous imports are applied, moves the next ones to the next entry: one, or
-    /// several small ones if they take no more room.
+    /// several small ones if they take no more space.
     package mutating func takeNextImports() {
         guard importUnderWay == nil else { return }
         var bytesLeft = Self.importBytesMax

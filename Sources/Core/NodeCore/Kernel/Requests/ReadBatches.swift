@@ -15,7 +15,7 @@ package enum ConfirmedWork: Sendable {
     case providerCall(ProviderCallID)
 }
 
-/// Linearizable reads. All reads of one turn share a read index. They wait until the index is
+/// Linearizable reads. All reads of one iteration share a read index. They wait until the index is
 /// known, and then until it is applied. This also shows how fresh this node's state is.
 package struct ReadBatches: Sendable {
     private struct Batch {

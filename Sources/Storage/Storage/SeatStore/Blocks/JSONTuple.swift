@@ -7,7 +7,7 @@ import Primitives
 /// Writes the values in order into one buffer that is large enough for all of them, because a sale
 /// writes thousands of these a second.
 struct JSONTupleWriter {
-    private let room: UnsafeMutableBufferPointer<UInt8>
+    private let buffer: UnsafeMutableBufferPointer<UInt8>
     private var size = 0
     /// Nulls that are written once another value follows.
     private var nullCount = 0
@@ -21,8 +21,8 @@ struct JSONTupleWriter {
     static func writeTuple(
         sizeMax: Int, _ values: (inout JSONTupleWriter) -> Void
     ) -> [UInt8] {
-        [UInt8](unsafeUninitializedCapacity: sizeMax + 2) { room, size in
-            var writer = JSONTupleWriter(room: room)
+        [UInt8](unsafeUninitializedCapacity: sizeMax + 2) { buffer, size in
+            var writer = JSONTupleWriter(buffer: buffer)
             values(&writer)
             if writer.size == 0 { writer.put(UInt8(ascii: "[")) }
             writer.put(UInt8(ascii: "]"))
@@ -30,13 +30,13 @@ struct JSONTupleWriter {
         }
     }
 
-    private init(room: UnsafeMutableBufferPointer<UInt8>) { self.room = room }
+    private init(buffer: UnsafeMutableBufferPointer<UInt8>) { self.buffer = buffer }
 
     mutating func add<Kind>(_ id: ResourceID<Kind>) {
         let length = ResourceID<Kind>.textLength
         start(sizeMax: length + 2)
         put(UInt8(ascii: "\""))
-        id.writeID(to: room.extracting(size..<size + length))
+        id.writeID(to: buffer.extracting(size..<size + length))
         size += length
         put(UInt8(ascii: "\""))
     }
@@ -48,7 +48,7 @@ struct JSONTupleWriter {
             var escaped: [UInt8] = []
             escaped.appendJSONString(text)
             start(sizeMax: escaped.count)
-            escaped.withUnsafeBufferPointer { room.put($0, at: size) }
+            escaped.withUnsafeBufferPointer { buffer.put($0, at: size) }
             size += escaped.count
         }
     }
@@ -61,7 +61,7 @@ struct JSONTupleWriter {
     private mutating func add(word: UnsafeBufferPointer<UInt8>) {
         start(sizeMax: word.count + 2)
         put(UInt8(ascii: "\""))
-        room.put(word, at: size)
+        buffer.put(word, at: size)
         size += word.count
         put(UInt8(ascii: "\""))
     }
@@ -88,18 +88,18 @@ struct JSONTupleWriter {
     private mutating func start(sizeMax: Int) {
         let nulls: StaticString = "null,"
         invariant(
-            size + 2 + nullCount * nulls.utf8CodeUnitCount + sizeMax <= room.count,
-            "a value of \(sizeMax) bytes does not fit behind \(size) of \(room.count)")
+            size + 2 + nullCount * nulls.utf8CodeUnitCount + sizeMax <= buffer.count,
+            "a value of \(sizeMax) bytes does not fit behind \(size) of \(buffer.count)")
         put(size == 0 ? UInt8(ascii: "[") : UInt8(ascii: ","))
         while nullCount > 0 {
-            room.put(nulls, at: size)
+            buffer.put(nulls, at: size)
             size += nulls.utf8CodeUnitCount
             nullCount -= 1
         }
     }
 
     private mutating func put(_ byte: UInt8) {
-        room[size] = byte
+        buffer[size] = byte
         size &+= 1
     }
 
@@ -109,7 +109,7 @@ struct JSONTupleWriter {
             size &+= 1
             rest /= 10
         } while rest > 0
-        room.put(decimal: number, before: size)
+        buffer.put(decimal: number, before: size)
     }
 }
 

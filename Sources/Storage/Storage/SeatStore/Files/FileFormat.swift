@@ -71,7 +71,7 @@ package struct FileFormat: Sendable {
         }
     }
 
-    /// The first format, from `found` on, that has room for the rows.
+    /// The first format, from `found` on, that has space for the rows.
     func number(for deltas: [ShardDelta], from found: Int) -> Int {
         let last = steps.indices.last { place in
             place >= found - Self.released && deltas.contains { steps[place].isNeeded($0.changes) }

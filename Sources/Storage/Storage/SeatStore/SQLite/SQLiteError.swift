@@ -66,7 +66,7 @@ extension SQLiteError.Kind {
         }
     }
 
-    /// SQLITE_IOERR_SHMSIZE, a macro that Swift can't read: no room for the `-shm` file.
+    /// SQLITE_IOERR_SHMSIZE, a macro that Swift can't read: no space for the `-shm` file.
     private static let sharedMemoryTooSmall = SQLITE_IOERR | 19 << 8
     /// Calls that may be repeated after a full disk: SQLITE_CANTOPEN, SQLITE_IOERR_WRITE, _TRUNCATE
     /// and _SHMOPEN. No sync is among them.

@@ -110,17 +110,17 @@ final class Statement {
     func bindText(size: Int, _ write: (UnsafeMutableBufferPointer<UInt8>) -> Void) {
         let end = textBytes + size
         guard size > 0, end <= strings.count else {
-            return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: max(size, 1)) { room in
-                let room = room.extracting(..<size)
-                write(room)
-                bind(room, for: Self.copied)
+            return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: max(size, 1)) { buffer in
+                let buffer = buffer.extracting(..<size)
+                write(buffer)
+                bind(buffer, for: Self.copied)
             }
         }
-        let room = UnsafeMutableRawBufferPointer(rebasing: strings[textBytes..<end])
+        let buffer = UnsafeMutableRawBufferPointer(rebasing: strings[textBytes..<end])
             .bindMemory(to: UInt8.self)
         textBytes = end
-        write(room)
-        bind(room, for: nil)
+        write(buffer)
+        bind(buffer, for: nil)
     }
 
     private func bind(

@@ -8,16 +8,16 @@ struct Lifetimes {
     private var endedBy: [Int64]
     private var onSeat: [[Int32]]
 
-    init(_ problem: Problem) {
-        lookahead = Lookahead(problem)
-        made = Array(repeating: Step.never, count: problem.holds.count)
+    init(_ input: SearchInput) {
+        lookahead = Lookahead(input)
+        made = Array(repeating: Step.never, count: input.holds.count)
         createdBy = made
         endedBy = made
-        onSeat = Array(repeating: [], count: problem.seats.count)
-        for (hold, facts) in problem.holds.enumerated() {
+        onSeat = Array(repeating: [], count: input.seats.count)
+        for (hold, facts) in input.holds.enumerated() {
             for seat in facts.allSeats { onSeat[Int(seat)].append(Int32(hold)) }
         }
-        for step in problem.steps {
+        for step in input.steps {
             guard let hold = step.hold.map(Int.init) else { continue }
             if case .accept = step.effect { made[hold] = min(made[hold], step.call) }
             guard let claim = step.claim, claim != .absent else { continue }

@@ -1,9 +1,10 @@
 import Primitives
 
-/// Translates a history into a problem. Each answer becomes a claim, each write a possible effect.
+/// Translates a history into the search's input. Each answer becomes a claim, each write a possible
+/// effect.
 struct Translation {
     private(set) var registry: Registry
-    private(set) var problem = Problem()
+    private(set) var input = SearchInput()
     /// Counts operations without a claim or an effect: refusals for reasons that aren't checked,
     /// and requests about holds that appear in no answer.
     private(set) var idleCount = 0
@@ -17,25 +18,25 @@ struct Translation {
             if operation.action.isLocalRead {
                 localReadCount += 1
             } else if let step = step(operation, index), step.isOfInterest {
-                problem.steps.append(step)
+                input.steps.append(step)
             } else {
                 idleCount += 1
             }
         }
-        problem.steps.sort { ($0.call, $0.operation) < ($1.call, $1.operation) }
-        problem.seats = registry.seats.indices.map { Int32($0) }
-        problem.holds = registry.keys.indices.map(facts)
+        input.steps.sort { ($0.call, $0.operation) < ($1.call, $1.operation) }
+        input.seats = registry.seats.indices.map { Int32($0) }
+        input.holds = registry.keys.indices.map(facts)
         noteBegunPayments()
     }
 
     private mutating func noteBegunPayments() {
         var payers: [Registry.KeyName: (hold: Int, operation: Int)] = [:]
-        for step in problem.steps {
+        for step in input.steps {
             guard let hold = step.hold.map(Int.init),
                 case .payment(let claim, let payment, _)? = step.claim,
                 claim == .declined || claim == .underWay
             else { continue }
-            problem.holds[hold].begunPayments |= 1 << UInt64(payment)
+            input.holds[hold].begunPayments |= 1 << UInt64(payment)
             // A user's commit key identifies one payment per event, regardless of the hold.
             var name = registry.keys[hold].name
             name.key = registry.keys[hold].purchaseKeys[Int(payment)]

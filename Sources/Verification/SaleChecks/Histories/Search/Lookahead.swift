@@ -26,13 +26,13 @@ struct Lookahead {
         var returnedFirst: Int64
     }
 
-    init(_ problem: Problem) {
-        var isUnanswered = Array(repeating: true, count: problem.holds.count)
-        var firstPayment = Array(repeating: Int64.max, count: problem.holds.count)
+    init(_ input: SearchInput) {
+        var isUnanswered = Array(repeating: true, count: input.holds.count)
+        var firstPayment = Array(repeating: Int64.max, count: input.holds.count)
         var earliestEndingCall = firstPayment
-        var lastReturn = Array(repeating: Int64.min, count: problem.holds.count)
-        var isMapped = Array(repeating: false, count: problem.seats.count)
-        for step in problem.steps {
+        var lastReturn = Array(repeating: Int64.min, count: input.holds.count)
+        var isMapped = Array(repeating: false, count: input.seats.count)
+        for step in input.steps {
             if step.hold == nil {
                 for observed in step.observedSeats { isMapped[Int(observed.seat)] = true }
             }
@@ -50,34 +50,34 @@ struct Lookahead {
                 earliestEndingCall[hold] = min(earliestEndingCall[hold], step.call)
             }
         }
-        for (hold, facts) in problem.holds.enumerated()
+        for (hold, facts) in input.holds.enumerated()
         where facts.bodies.count != 1 || facts.lapsesFrom != nil { isUnanswered[hold] = false }
         self.isUnanswered = isUnanswered
         self.firstPayment = firstPayment
         self.earliestEndingCall = earliestEndingCall
         self.lastReturn = lastReturn
         self.isMapped = isMapped
-        (duplicates, firstDuplicate) = Lookahead.duplicates(problem, isUnanswered)
-        findings = Lookahead.findings(problem)
-        var payers: [[Int32]] = Array(repeating: [], count: problem.seats.count)
-        for (hold, facts) in problem.holds.enumerated() where firstPayment[hold] != .max {
+        (duplicates, firstDuplicate) = Lookahead.duplicates(input, isUnanswered)
+        findings = Lookahead.findings(input)
+        var payers: [[Int32]] = Array(repeating: [], count: input.seats.count)
+        for (hold, facts) in input.holds.enumerated() where firstPayment[hold] != .max {
             for seat in facts.allSeats { payers[Int(seat)].append(Int32(hold)) }
         }
         self.payers = payers
     }
 
     private static func duplicates(
-        _ problem: Problem, _ isUnanswered: [Bool]
+        _ input: SearchInput, _ isUnanswered: [Bool]
     ) -> ([Int32: [Int32]], [Int32]) {
         var firsts: [Body: Int32] = [:]
         var duplicates: [Int32: [Int32]] = [:]
-        var firstDuplicate = Array(repeating: Int32(-1), count: problem.holds.count)
-        for step in problem.steps {
+        var firstDuplicate = Array(repeating: Int32(-1), count: input.holds.count)
+        for step in input.steps {
             guard let hold = step.hold, isUnanswered[Int(hold)], firstDuplicate[Int(hold)] < 0
             else {
                 continue
             }
-            var body = problem.holds[Int(hold)].bodies[0]
+            var body = input.holds[Int(hold)].bodies[0]
             body.seats = body.seats.filter { $0 != Body.elsewhere }.sorted()
             let first = firsts[body, default: hold]
             firsts[body] = first
@@ -87,17 +87,17 @@ struct Lookahead {
         return (duplicates, firstDuplicate)
     }
 
-    private static func findings(_ problem: Problem) -> [[Finding]] {
-        var makers = Array(repeating: 0, count: problem.holds.count)
-        for step in problem.steps {
+    private static func findings(_ input: SearchInput) -> [[Finding]] {
+        var makers = Array(repeating: 0, count: input.holds.count)
+        for step in input.steps {
             if let hold = step.hold, case .accept = step.effect { makers[Int(hold)] += 1 }
         }
-        var findings: [[Finding]] = Array(repeating: [], count: problem.seats.count)
-        for step in problem.steps where step.isAnswered {
+        var findings: [[Finding]] = Array(repeating: [], count: input.seats.count)
+        for step in input.steps where step.isAnswered {
             var seats = step.observedSeats.filter { $0.kinds.isSubset(of: .forSale) }.map(\.seat)
             // Only this operation can have created the hold, so the seats were free.
             if let hold = step.hold, case .accept = step.effect, makers[Int(hold)] == 1 {
-                seats += problem.seats(of: step)
+                seats += input.seats(of: step)
             }
             for seat in seats {
                 findings[Int(seat)].append(

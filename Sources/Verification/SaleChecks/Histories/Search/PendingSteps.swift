@@ -9,38 +9,38 @@ struct PendingSteps {
     /// The subset of `effects` that would create a hold, by seat.
     private(set) var takers: [[Int32]]
 
-    init(_ problem: Problem) {
-        ofHold = Array(repeating: [], count: problem.holds.count)
+    init(_ input: SearchInput) {
+        ofHold = Array(repeating: [], count: input.holds.count)
         effects = ofHold
-        ofSeat = Array(repeating: [], count: problem.seats.count)
+        ofSeat = Array(repeating: [], count: input.seats.count)
         takers = ofSeat
     }
 
     /// Adds a called step whose answer isn't true yet.
-    mutating func add(_ number: Int, _ problem: Problem) {
-        let step = problem.steps[number]
+    mutating func add(_ number: Int, _ input: SearchInput) {
+        let step = input.steps[number]
         all.append(Int32(number))
         if let hold = step.hold { ofHold[Int(hold)].append(Int32(number)) }
-        for seat in problem.seats(of: step) { ofSeat[Int(seat)].append(Int32(number)) }
+        for seat in input.seats(of: step) { ofSeat[Int(seat)].append(Int32(number)) }
     }
 
     /// Adds a called step that may take effect.
-    mutating func openEffect(_ number: Int, _ problem: Problem) {
-        let step = problem.steps[number]
+    mutating func openEffect(_ number: Int, _ input: SearchInput) {
+        let step = input.steps[number]
         guard let hold = step.hold, let effect = step.effect, !step.takesEffectAtAnswer else {
             return
         }
         effects[Int(hold)].append(Int32(number))
         if case .accept = effect {
-            for seat in problem.seats(of: step) { takers[Int(seat)].append(Int32(number)) }
+            for seat in input.seats(of: step) { takers[Int(seat)].append(Int32(number)) }
         }
     }
 
     /// Removes a step when it returns. It is explained, and has no further effect.
-    mutating func close(_ number: Int, _ problem: Problem) {
-        let step = problem.steps[number]
+    mutating func close(_ number: Int, _ input: SearchInput) {
+        let step = input.steps[number]
         all.remove(Int32(number))
-        for seat in problem.seats(of: step) { ofSeat[Int(seat)].remove(Int32(number)) }
+        for seat in input.seats(of: step) { ofSeat[Int(seat)].remove(Int32(number)) }
         guard let hold = step.hold else { return }
         ofHold[Int(hold)].remove(Int32(number))
         effects[Int(hold)].remove(Int32(number))
@@ -53,7 +53,7 @@ extension [Int32] {
     }
 }
 
-extension Problem {
+extension SearchInput {
     /// The seats that a step requests, and those that its answer mentions.
     func seats(of step: Step) -> [Int32] {
         if let hold = step.hold, case .accept(let body) = step.effect {

@@ -21,12 +21,12 @@ struct SaleState {
 
     static let nobody: Int32 = -1
 
-    init(_ problem: Problem) {
-        facts = problem.holds
-        holds = Array(repeating: HoldState(), count: problem.holds.count)
-        owners = Array(repeating: SaleState.nobody, count: problem.seats.count)
-        freeSince = Array(repeating: .min, count: problem.seats.count)
-        isDone = Array(repeating: false, count: problem.steps.count)
+    init(_ input: SearchInput) {
+        facts = input.holds
+        holds = Array(repeating: HoldState(), count: input.holds.count)
+        owners = Array(repeating: SaleState.nobody, count: input.seats.count)
+        freeSince = Array(repeating: .min, count: input.seats.count)
+        isDone = Array(repeating: false, count: input.steps.count)
     }
 
     func kind(of seat: Int32) -> SeatKinds {

@@ -4,7 +4,7 @@ extension Search {
     /// Everything that can happen.
     func allEvents() -> [Event] {
         var events = pending.all.filter { !sale.isDone[Int($0)] }.map { Event.answer($0) }
-        for hold in problem.holds.indices {
+        for hold in input.holds.indices {
             events += silentEvents(of: Int32(hold))
         }
         return events
@@ -35,7 +35,7 @@ extension Search {
 
     private func words(on hold: Int32, _ state: HoldState) -> [Event] {
         guard !state.payments.isEmpty else { return [] }
-        return (0..<problem.holds[Int(hold)].paymentCount).flatMap { payment in
+        return (0..<input.holds[Int(hold)].paymentCount).flatMap { payment in
             ProviderReport.allCases.map { .provider($0, payment: payment, hold) }
         }
     }
@@ -56,7 +56,7 @@ extension Search {
         }
         var effects: [Effect] = []
         return pending.effects[Int(hold)].compactMap { number in
-            guard let effect = problem.steps[Int(number)].effect, !effects.contains(effect) else {
+            guard let effect = input.steps[Int(number)].effect, !effects.contains(effect) else {
                 return nil
             }
             effects.append(effect)

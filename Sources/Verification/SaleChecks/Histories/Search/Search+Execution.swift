@@ -23,9 +23,9 @@ extension Search {
         finishAllTrue(hold, seats)
         let before = sale.holds[Int(hold)]
         if before.status.isLive {
-            let kept = next.status.isLive ? problem.holds[Int(hold)].seats(of: next) : []
+            let kept = next.status.isLive ? input.holds[Int(hold)].seats(of: next) : []
             let time = earliestTime(of: event, before)
-            for seat in problem.holds[Int(hold)].seats(of: before) where !kept.contains(seat) {
+            for seat in input.holds[Int(hold)].seats(of: before) where !kept.contains(seat) {
                 sale.setFreeSince(time, of: seat)
             }
         }
@@ -37,14 +37,14 @@ extension Search {
 
     /// The hold's seats, and those of lapsed holds whose expiry the change records.
     func seatsTouched(_ hold: Int32, _ next: HoldState) -> [Int32] {
-        var seats = problem.holds[Int(hold)].seats(of: sale.holds[Int(hold)])
-        for seat in problem.holds[Int(hold)].seats(of: next) where !seats.contains(seat) {
+        var seats = input.holds[Int(hold)].seats(of: sale.holds[Int(hold)])
+        for seat in input.holds[Int(hold)].seats(of: next) where !seats.contains(seat) {
             seats.append(seat)
         }
         for seat in seats {
             let owner = sale.owners[Int(seat)]
             guard owner != SaleState.nobody, owner != hold else { continue }
-            let others = problem.holds[Int(owner)].seats(of: sale.holds[Int(owner)])
+            let others = input.holds[Int(owner)].seats(of: sale.holds[Int(owner)])
             for other in others where !seats.contains(other) { seats.append(other) }
         }
         return seats
@@ -59,8 +59,8 @@ extension Search {
 
     private func earliestTime(of event: Event, _ before: HoldState) -> Int64 {
         switch event {
-        case .answer(let step), .effect(let step): problem.steps[Int(step)].call
-        case .lapse(let hold): problem.holds[Int(hold)].lapseTime(of: before)
+        case .answer(let step), .effect(let step): input.steps[Int(step)].call
+        case .lapse(let hold): input.holds[Int(hold)].lapseTime(of: before)
         case .write: .min
         case .provider(_, _, let hold): lookahead.firstPayment[Int(hold)]
         }
@@ -79,7 +79,7 @@ extension Search {
 
     /// Before this time the hold, which has just taken its seats, keeps them all.
     private func earliestEnd(of hold: Int32) -> Int64 {
-        lookahead.earliestEnd(of: hold, sale.holds[Int(hold)], problem.holds[Int(hold)])
+        lookahead.earliestEnd(of: hold, sale.holds[Int(hold)], input.holds[Int(hold)])
     }
 
     /// Unexplained answers that find one of the hold's seats free, but return before the hold can
@@ -87,9 +87,9 @@ extension Search {
     func spoiledAnswers(by hold: Int32) -> [Int32] {
         guard sale.holds[Int(hold)].status.isLive else { return [] }
         let end = earliestEnd(of: hold)
-        return problem.holds[Int(hold)].seats(of: sale.holds[Int(hold)]).flatMap { seat in
+        return input.holds[Int(hold)].seats(of: sale.holds[Int(hold)]).flatMap { seat in
             pending.ofSeat[Int(seat)].filter { number in
-                let step = problem.steps[Int(number)]
+                let step = input.steps[Int(number)]
                 return step.returned < end && step.hold != hold && !sale.isDone[Int(number)]
                     && needsFree(step, seat)
             }
@@ -100,7 +100,7 @@ extension Search {
     private func conflictsWithLaterRead(_ hold: Int32) -> Bool {
         guard sale.holds[Int(hold)].status.isLive else { return false }
         let end = earliestEnd(of: hold)
-        return problem.holds[Int(hold)].seats(of: sale.holds[Int(hold)]).contains { seat in
+        return input.holds[Int(hold)].seats(of: sale.holds[Int(hold)]).contains { seat in
             lookahead.nextFreeReturn(of: seat, calledAfter: now) < end
         }
     }

@@ -38,10 +38,10 @@ extension Search {
     /// Adds everything that can take a seat that is for sale.
     private func addTakers(of seat: Int32, _ candidates: inout CandidateEvents) {
         for number in pending.ofSeat[Int(seat)] where !sale.isDone[Int(number)] {
-            if case .accept = problem.steps[Int(number)].effect { candidates.add(step: number) }
+            if case .accept = input.steps[Int(number)].effect { candidates.add(step: number) }
         }
         for number in pending.takers[Int(seat)] {
-            guard let hold = problem.steps[Int(number)].hold else { continue }
+            guard let hold = input.steps[Int(number)].hold else { continue }
             guard isResolved(hold: hold) || isWorthJoining(subproblems.ofHold[Int(hold)]) else {
                 continue
             }
@@ -120,19 +120,19 @@ extension Search {
     }
 
     private func satisfies(hold: Int32, _ number: Int32) -> Bool {
-        let step = problem.steps[Int(number)]
+        let step = input.steps[Int(number)]
         let state = sale.holds[Int(hold)]
         guard let claim = step.claim else { return false }
         if state.fulfils(claim) { return true }
         guard let effect = step.effect,
-            let next = state.after(effect, of: problem.holds[Int(hold)], askedAt: step.call)
+            let next = state.after(effect, of: input.holds[Int(hold)], askedAt: step.call)
         else { return false }
         // The provider decides the outcome of a payment that can begin now.
         return !step.takesEffectAtAnswer || next.fulfils(claim)
     }
 
     private func satisfies(seat: Int32, _ number: Int32) -> Bool {
-        let step = problem.steps[Int(number)]
+        let step = input.steps[Int(number)]
         if case .accept = step.effect { return kinds(of: seat).isSubset(of: .forSale) }
         let kinds = kinds(of: seat)
         return step.observedSeats.contains { observed in

@@ -10,7 +10,7 @@ extension Search {
     func isResolved(hold: Int32) -> Bool { subproblems.isResolved(subproblems.ofHold[Int(hold)]) }
 
     func truth(of number: Int) -> Truth {
-        let step = problem.steps[number]
+        let step = input.steps[number]
         var truth = Truth.yes
         for observed in step.observedSeats {
             let kinds = kinds(of: observed.seat)
@@ -43,17 +43,17 @@ extension Search {
         guard let hold else { return obstacle(to: event) }
         guard isResolved(hold: hold) else { return .depends(on: subproblems.ofHold[Int(hold)]) }
         let state = sale.holds[Int(hold)]
-        let facts = problem.holds[Int(hold)]
+        let facts = input.holds[Int(hold)]
         switch event {
         case .answer(let number):
-            let step = problem.steps[Int(number)]
+            let step = input.steps[Int(number)]
             guard step.takesEffectAtAnswer, let effect = step.effect, let claim = step.claim,
                 let next = state.after(effect, of: facts, askedAt: step.call),
                 next.fulfils(claim)
             else { return obstacle(to: event) }
             return possibility(of: next, for: hold, effect, calledAt: step.call)
         case .effect(let number):
-            let step = problem.steps[Int(number)]
+            let step = input.steps[Int(number)]
             guard let effect = step.effect,
                 let next = state.after(effect, of: facts, askedAt: step.call)
             else { return .impossible }
@@ -83,7 +83,7 @@ extension Search {
     /// The obstacle to an answer that its own effect can't remove.
     private func obstacle(to event: Event) -> Possibility {
         guard case .answer(let number) = event else { return .impossible }
-        let step = problem.steps[Int(number)]
+        let step = input.steps[Int(number)]
         if let hold = step.hold, let claim = step.claim,
             !sale.holds[Int(hold)].fulfils(claim)
         {
@@ -104,8 +104,8 @@ extension Search {
         guard case .accept = effect else { return .changes(next) }
         var next = next
         // The deadline depends on the creation time only if no answer showed it.
-        if problem.holds[Int(hold)].lapsesFrom == nil {
-            next.since = problem.holds[Int(hold)].seats(of: next)
+        if input.holds[Int(hold)].lapsesFrom == nil {
+            next.since = input.holds[Int(hold)].seats(of: next)
                 .reduce(call) { max($0, sale.freeSince[Int($1)]) }
         }
         return taking(next, for: hold)
@@ -113,7 +113,7 @@ extension Search {
 
     /// Whether all of the hold's seats are for sale, or already belong to it.
     private func taking(_ next: HoldState, for hold: Int32) -> Possibility {
-        let seats = problem.holds[Int(hold)].seats(of: next)
+        let seats = input.holds[Int(hold)].seats(of: next)
         for seat in seats where sale.owners[Int(seat)] != hold {
             if kinds(of: seat).isDisjoint(with: .forSale) { return .blocked(.seat(seat)) }
         }
@@ -125,7 +125,7 @@ extension Search {
 
     func hold(of event: Event) -> Int32? {
         switch event {
-        case .answer(let step), .effect(let step): problem.steps[Int(step)].hold
+        case .answer(let step), .effect(let step): input.steps[Int(step)].hold
         case .lapse(let hold), .write(let hold), .provider(_, _, let hold): hold
         }
     }

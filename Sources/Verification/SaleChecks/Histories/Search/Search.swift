@@ -10,7 +10,7 @@
 /// `directed` tries only events that help, and drops alternatives when there are too many. Its
 /// explanations are valid, because each alternative was executed by the rules, but getting stuck
 /// proves nothing. `exhaustive` tries every event at every return and drops none, so if it gets
-/// stuck, there is no linearization. It is meant for small problems.
+/// stuck, there is no linearization. It is meant for small inputs.
 final class Search {
     enum Mode {
         case directed
@@ -32,7 +32,7 @@ final class Search {
         case most
     }
 
-    let problem: Problem
+    let input: SearchInput
     let mode: Mode
     let lookahead: Lookahead
     var sale: SaleState
@@ -58,46 +58,46 @@ final class Search {
     /// After this many steps at one return, the directed search settles for what it has found.
     static let stepsAtReturnMax = 200_000
 
-    init(_ problem: Problem, _ mode: Mode, alternativesMax: Int, stepsMax: Int) {
-        self.problem = problem
+    init(_ input: SearchInput, _ mode: Mode, alternativesMax: Int, stepsMax: Int) {
+        self.input = input
         self.mode = mode
         self.alternativesMax = alternativesMax
         self.stepsMax = stepsMax
-        lookahead = Lookahead(problem)
-        sale = SaleState(problem)
-        subproblems = Subproblems(problem)
-        pending = PendingSteps(problem)
+        lookahead = Lookahead(input)
+        sale = SaleState(input)
+        subproblems = Subproblems(input)
+        pending = PendingSteps(input)
     }
 
     func run() -> Result {
-        let returns = problem.steps.indices.filter { problem.steps[$0].isAnswered }
-            .sorted { problem.steps[$0].returned < problem.steps[$1].returned }
+        let returns = input.steps.indices.filter { input.steps[$0].isAnswered }
+            .sorted { input.steps[$0].returned < input.steps[$1].returned }
         var called = 0
         for step in returns {
             // Calls at the very time of a return are concurrent with it.
-            while called < problem.steps.count,
-                problem.steps[called].call <= problem.steps[step].returned
+            while called < input.steps.count,
+                input.steps[called].call <= input.steps[step].returned
             {
                 call(called)
                 called += 1
             }
-            now = problem.steps[step].returned
+            now = input.steps[step].returned
             guard explain(step) else {
                 return isOutOfSteps ? .outOfSteps : .stuck(at: step)
             }
-            pending.close(step, problem)
+            pending.close(step, input)
         }
         return .consistent
     }
 
     private func call(_ step: Int) {
-        pending.openEffect(step, problem)
-        guard problem.steps[step].isAnswered else { return }
+        pending.openEffect(step, input)
+        guard input.steps[step].isAnswered else { return }
         if truth(of: step) == .yes {
             sale.finish(step)
             sale.keep()
         } else {
-            pending.add(step, problem)
+            pending.add(step, input)
         }
     }
 
@@ -179,26 +179,26 @@ final class Search {
     /// ended, the repeats rank after all others. Otherwise, an outcome is likelier the fewer lost
     /// requests it needs and the more answers it explains.
     private func keepLikeliestOutcomes() {
-        var turns: [Difference: Int] = [:]
+        var visits: [Difference: Int] = [:]
         let ranked = outcomes.enumerated().map { offset, outcome in
             var present = outcome
             present.freeSince = []
             present.holds.removeAll {
                 lookahead.isUnanswered[Int($0.hold)] && !$0.state.status.isLive
             }
-            let turn = turns[present, default: 0]
-            turns[present] = turn + 1
+            let visit = visits[present, default: 0]
+            visits[present] = visit + 1
             let unansweredCount = outcome.holds.count {
                 lookahead.isUnanswered[Int($0.hold)] && $0.state.status != .absent
             }
-            return (turn, unansweredCount - outcome.done.count, offset)
+            return (visit, unansweredCount - outcome.done.count, offset)
         }.sorted { $0 < $1 }
         outcomes = ranked.prefix(alternativesMax).map { outcomes[$0.2] }
     }
 
     private func addSubproblem(_ alternatives: [Difference]) {
         let holds = Set(alternatives.flatMap { $0.holds.map(\.hold) }).sorted()
-        let seats = Set(holds.flatMap { problem.holds[Int($0)].allSeats })
+        let seats = Set(holds.flatMap { input.holds[Int($0)].allSeats })
             .union(alternatives.flatMap { $0.freeSince.map(\.seat) }).sorted()
         var kinds = seats.map { _ in SeatKinds() }
         for alternative in alternatives {

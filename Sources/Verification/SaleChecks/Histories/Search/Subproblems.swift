@@ -23,11 +23,11 @@ struct Subproblems {
     private(set) var joined: [Int32] = []
     private var lastID = Subproblems.none
 
-    init(_ problem: Problem) {
-        ofHold = Array(repeating: Subproblems.none, count: problem.holds.count)
-        ofSeat = Array(repeating: Subproblems.none, count: problem.seats.count)
-        ofStep = Array(repeating: Subproblems.none, count: problem.steps.count)
-        kinds = Array(repeating: .free, count: problem.seats.count)
+    init(_ input: SearchInput) {
+        ofHold = Array(repeating: Subproblems.none, count: input.holds.count)
+        ofSeat = Array(repeating: Subproblems.none, count: input.seats.count)
+        ofStep = Array(repeating: Subproblems.none, count: input.steps.count)
+        kinds = Array(repeating: .free, count: input.seats.count)
     }
 
     /// Whether the sale's state is accurate for this subproblem's members.

@@ -6,13 +6,13 @@ struct ComponentCheck {
         case undecided(String)
     }
 
-    private let problem: Problem
+    private let input: SearchInput
     /// The step budget for the whole judgement.
     private let stepsMax: Int
     private(set) var stepsTaken = 0
 
-    init(_ problem: Problem, stepsMax: Int) {
-        self.problem = problem
+    init(_ input: SearchInput, stepsMax: Int) {
+        self.input = input
         self.stepsMax = stepsMax
     }
 
@@ -20,7 +20,7 @@ struct ComponentCheck {
     /// without one. That part refutes the whole only if an exhaustive search can't explain it
     /// either.
     mutating func outcome() -> Outcome {
-        switch run(problem, .directed) {
+        switch run(input, .directed) {
         case .consistent: return .linearizable
         case .stuck(let step):
             if isExplainedByMoreAlternatives() { return .linearizable }
@@ -41,7 +41,7 @@ struct ComponentCheck {
     private mutating func isExplainedByMoreAlternatives() -> Bool {
         for factor in [4, 16] {
             let result = run(
-                problem, .directed, alternativesMax: factor * Search.alternativesUsual,
+                input, .directed, alternativesMax: factor * Search.alternativesUsual,
                 stepsMax: (stepsMax - stepsTaken) / 4)
             if case .consistent = result { return true }
         }
@@ -49,50 +49,50 @@ struct ComponentCheck {
     }
 
     private mutating func run(
-        _ problem: Problem, _ mode: Search.Mode,
+        _ input: SearchInput, _ mode: Search.Mode,
         alternativesMax: Int = Search.alternativesUsual, stepsMax: Int = .max
     ) -> Search.Result {
         guard !isOutOfSteps else { return .outOfSteps }
         let search = Search(
-            problem, mode, alternativesMax: alternativesMax,
+            input, mode, alternativesMax: alternativesMax,
             stepsMax: min(stepsMax, self.stepsMax - stepsTaken))
         // Setting up a search has a cost too.
-        defer { stepsTaken += search.stepsTaken + problem.steps.count / 4 }
+        defer { stepsTaken += search.stepsTaken + input.steps.count / 4 }
         return search.run()
     }
 
-    private mutating func isStuck(_ problem: Problem) -> Bool {
-        if case .stuck = run(problem, .directed) { true } else { false }
+    private mutating func isStuck(_ input: SearchInput) -> Bool {
+        if case .stuck = run(input, .directed) { true } else { false }
     }
 
     private var doubt: String {
-        "\(problem.steps.count) operations on \(problem.seats.count) seats took more than "
+        "\(input.steps.count) operations on \(input.seats.count) seats took more than "
             + "\(stepsMax) steps"
     }
 
     private mutating func judgeByTryingEverything() -> Outcome {
-        switch run(problem, .exhaustive) {
+        switch run(input, .exhaustive) {
         case .consistent: .linearizable
         case .outOfSteps: .undecided(doubt)
         case .stuck(let step):
             .contradictory(
-                Contradiction(problem.steps.map(\.operation), unexplained: problem.steps[step]))
+                Contradiction(input.steps.map(\.operation), unexplained: input.steps[step]))
         }
     }
 
     /// Parts in which the contradiction at that step may show, the smallest first.
-    private func parts(around number: Int) -> [Problem] {
-        let step = problem.steps[number]
-        let past = problem.until(step.returned)
-        var seats = Set(problem.seats(of: step))
-        if let hold = step.hold { seats.formUnion(problem.holds[Int(hold)].allSeats) }
+    private func parts(around number: Int) -> [SearchInput] {
+        let step = input.steps[number]
+        let past = input.until(step.returned)
+        var seats = Set(input.seats(of: step))
+        if let hold = step.hold { seats.formUnion(input.holds[Int(hold)].allSeats) }
         let single = seats.sorted().map { Set([$0]) }
         return (single + [seats]).map { past.restricted(toSeats: $0) }
-            + (single + [seats]).map { problem.restricted(toSeats: $0) } + [past, problem]
+            + (single + [seats]).map { input.restricted(toSeats: $0) } + [past, input]
     }
 
     /// Minimizes the part's contradiction. Returns nil if the part has none.
-    private mutating func contradiction(in part: Problem) -> Contradiction? {
+    private mutating func contradiction(in part: SearchInput) -> Contradiction? {
         guard isStuck(part) else { return nil }
         let lifetimes = Lifetimes(part)
         let holds = minimised(part.holds.indices.map { Int32($0) }) { check, kept in

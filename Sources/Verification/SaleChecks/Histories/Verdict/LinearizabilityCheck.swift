@@ -15,7 +15,7 @@ package enum LinearizabilityCheck {
         var contradictions = translation.registry.contradictions
         var doubts: [String] = []
         if contradictions.isEmpty {
-            let components = translation.problem.components
+            let components = translation.input.components
             counts.components = components.count
             for component in components {
                 let excesses = component.holds.compactMap {

@@ -1,0 +1,88 @@
+import Primitives
+
+/// Shares a thread between large reads and all other work. The caller supplies the time.
+///
+/// Each kind of read has a lane, so cheap reads never wait behind expensive ones. A lane starts
+/// only as many reads at once as have recently fitted into one time slice. After an expensive read,
+/// the thread is left to others for as long as the read took.
+struct ReadScheduler<Read> {
+    private struct Lane {
+        var waiting = Ring<(read: Read, since: MonotonicTime)>(capacity: 1 << 16)
+        var underWay = 0
+        var underWayMax = 1
+        /// The longest of the recent steps.
+        var nanoseconds: UInt64 = 0
+        var restsUntil = MonotonicTime.zero
+
+        func hasSpace(at now: MonotonicTime) -> Bool {
+            let fitting = Int(ReadScheduler.sliceNanoseconds / max(1, nanoseconds))
+            return underWay < max(1, min(fitting, underWayMax)) && now >= restsUntil
+        }
+    }
+
+    private static var sliceNanoseconds: UInt64 { 1_000_000 }
+    /// A longer step means that the process was paused.
+    private static var stepNanosecondsMax: UInt64 { 100_000_000 }
+    /// A read that has waited this long is refused.
+    static var waitMax: Milliseconds { .seconds(2) }
+
+    private var lanes: [Lane]
+    /// The lanes rest one after the other, so together they get half of the thread at most.
+    private var restsUntil = MonotonicTime.zero
+    private(set) var waitingCount = 0
+
+    /// - Parameter limits: for each lane, how many of its reads may be under way if they are cheap.
+    init(limits: [Int]) { lanes = limits.map { Lane(underWayMax: $0) } }
+
+    /// Whether a new read may begin. If so, it counts as under way.
+    mutating func begin(in lane: Int, at now: MonotonicTime) -> Bool {
+        guard lanes[lane].waiting.isEmpty, lanes[lane].hasSpace(at: now) else { return false }
+        lanes[lane].underWay += 1
+        return true
+    }
+
+    /// - Returns: false if too many are waiting.
+    mutating func wait(_ read: Read, in lane: Int, at now: MonotonicTime) -> Bool {
+        guard lanes[lane].waiting.offer((read, now)) else { return false }
+        waitingCount += 1
+        return true
+    }
+
+    /// Records that a step of a read has kept the thread busy.
+    mutating func spend(from start: MonotonicTime, to end: MonotonicTime, in lane: Int) {
+        let span = min(end.nanoseconds - start.nanoseconds, Self.stepNanosecondsMax)
+        lanes[lane].nanoseconds = max(span, lanes[lane].nanoseconds / 8 * 7)
+        rest(from: start, to: end, in: lane)
+    }
+
+    /// Records work for a lane that says nothing about the cost of its next read.
+    mutating func rest(from start: MonotonicTime, to end: MonotonicTime, in lane: Int) {
+        let span = min(end.nanoseconds - start.nanoseconds, Self.stepNanosecondsMax)
+        guard span >= Self.sliceNanoseconds else { return }
+        restsUntil = MonotonicTime(nanoseconds: max(restsUntil, end).nanoseconds + span)
+        lanes[lane].restsUntil = restsUntil
+    }
+
+    mutating func end(in lane: Int) { lanes[lane].underWay -= 1 }
+
+    /// Takes the reads that may begin now, which then count as under way, and those that have
+    /// waited for too long.
+    mutating func next(at now: MonotonicTime) -> (begun: [Read], refused: [Read]) {
+        var (begun, refused) = ([Read](), [Read]())
+        for lane in lanes.indices {
+            while let first = lanes[lane].waiting.first {
+                if now >= first.since + Self.waitMax {
+                    refused.append(first.read)
+                } else if lanes[lane].hasSpace(at: now) {
+                    lanes[lane].underWay += 1
+                    begun.append(first.read)
+                } else {
+                    break
+                }
+                _ = lanes[lane].waiting.popFirst()
+            }
+        }
+        waitingCount -= begun.count + refused.count
+        return (begun, refused)
+    }
+}

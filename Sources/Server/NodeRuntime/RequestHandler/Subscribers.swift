@@ -1,0 +1,231 @@
+import API
+import HTTPConnections
+import Inventory
+import Primitives
+import SystemIO
+
+/// The clients on one loop that follow the seats of events. Changes are batched, encoded once per
+/// event, and sent to a few clients per iteration, so that other work doesn't wait. With many
+/// subscribers, or little `StreamBudget`, a round takes longer, and the next one carries more
+/// changes.
+final class Subscribers {
+    private final class Audience {
+        let event: EventID
+        /// The first subscriber's request, which is used to query the core.
+        let incoming: Incoming
+        /// The memory reserved for this audience.
+        let bytes: Int
+        var stream: EventStream
+        /// The first piece for newcomers. It has all seats, so they share it.
+        var beginning: LivePiece?
+        var places: [ResponsePlace] = []
+        var round = Round.over
+        /// Subscribers that joined during a round, and already have its changes.
+        var newcomers: [ResponsePlace] = []
+        var toldAt: MonotonicTime
+        /// When the core last knew the seats.
+        var knownAt: MonotonicTime
+
+        init(_ event: EventID, _ incoming: Incoming, _ view: SeatMapView, at now: MonotonicTime) {
+            self.event = event
+            self.incoming = incoming
+            bytes = Subscribers.bytes(for: view)
+            stream = EventStream(view)
+            toldAt = now
+            knownAt = now
+        }
+
+        var isEmpty: Bool { places.isEmpty && newcomers.isEmpty }
+
+        func beginning(for incoming: Incoming) -> LivePiece {
+            if incoming.isReconnect { return LivePiece(stream.beginning(for: incoming)) }
+            let piece = beginning ?? LivePiece(stream.beginning(for: incoming))
+            beginning = piece
+            return piece
+        }
+    }
+
+    private enum Round {
+        /// → asking
+        case over
+        /// Waiting for the core's seats. → telling, over
+        case asking
+        /// `count` subscribers have received the piece. → over
+        case telling(LivePiece, count: Int)
+    }
+
+    private let loop: EventLoop
+    private let server: HTTPServer<RequestHandler>
+    private let budget: StreamBudget
+    private let ask: (EventID, Incoming) -> Void
+    private var audiences: [EventID: Audience] = [:]
+    /// The audiences in the order in which the core is queried, and the next one's index. An
+    /// audience that has ended is removed when it is next.
+    private var order: [Audience] = []
+    private var next = 0
+    private var bytes = 0
+
+    /// The number of clients.
+    private(set) var count = 0
+
+    /// How long changes are batched.
+    private static let interval = Milliseconds(150)
+    /// An idle connection gets a keep-alive after this time.
+    private static let silenceMax = Milliseconds.seconds(15)
+    /// After this long without contact, another node may know more than this one.
+    private static let stalenessLimit = Milliseconds.seconds(10)
+    /// A round that lacks budget looks again after the first time, and ends after the second.
+    private static let budgetInterval = Milliseconds(20)
+    private static let budgetWaitMax = Milliseconds.seconds(1)
+    private static let notifiedAtOnceMax = 256
+    /// The core is queried for this many events at a time, or a sixteenth of all if that is more.
+    private static let queriedAtOnceMax = 256
+    private let bytesMax: Int
+
+    /// - Parameter ask: queries the core for the event's seats, and leads to `tell` or `end`.
+    init(
+        _ loop: EventLoop, _ server: HTTPServer<RequestHandler>, bytesMax: Int,
+        budget: StreamBudget, ask: @escaping (EventID, Incoming) -> Void
+    ) {
+        self.loop = loop
+        self.server = server
+        self.bytesMax = bytesMax
+        self.budget = budget
+        self.ask = ask
+    }
+
+    /// The seats' states, twice as text for newcomers and once as a map, and the last changes.
+    private static func bytes(for view: SeatMapView) -> Int { 4_096 + 6 * view.states.count }
+
+    /// Whether a new client has a chance, so that it is worth querying the core.
+    func mayAdmit(to event: EventID) -> Bool {
+        server.hasSpaceForLive && !budget.isHot(event, at: loop.now)
+    }
+
+    /// Reserves space for one more client and its event. If it succeeds, you must call `add`.
+    func reserveSpace(for event: EventID, _ view: SeatMapView) -> Bool {
+        (audiences[event] != nil || bytes + Self.bytes(for: view) <= bytesMax)
+            && mayAdmit(to: event) && server.reserveLive()
+    }
+
+    /// Sends the seat map to a new subscriber, for which space is reserved.
+    func add(_ place: ResponsePlace, _ incoming: Incoming, _ event: EventID, _ view: SeatMapView) {
+        guard server.begin(at: place, with: incoming.streamResponse) else { return }
+        let audience =
+            audiences[event] ?? begin(Audience(event, incoming, view, at: loop.now))
+        let piece = audience.beginning(for: incoming)
+        budget.spend(piece.byteCount, at: loop.now)
+        guard send(piece, to: place) else { return }
+        count += 1
+        if case .telling = audience.round {
+            audience.newcomers.append(place)
+        } else {
+            audience.places.append(place)
+        }
+    }
+
+    private func begin(_ audience: Audience) -> Audience {
+        if order.isEmpty { scheduleRound() }
+        order.append(audience)
+        audiences[audience.event] = audience
+        bytes += audience.bytes
+        return audience
+    }
+
+    /// Publishes the event's current seats.
+    func tell(_ view: SeatMapView, of event: EventID) {
+        guard let audience = audiences[event] else { return }
+        audience.knownAt = loop.now
+        let isSilent = audience.toldAt + Self.silenceMax <= loop.now
+        let news = audience.stream.advance(to: view)
+        if news != nil { audience.beginning = nil }
+        guard let piece = news ?? (isSilent ? EventStream.comment : nil) else {
+            audience.round = .over
+            return
+        }
+        audience.toldAt = loop.now
+        budget.demand(piece.count, times: audience.places.count, for: event, at: loop.now)
+        audience.round = .telling(LivePiece(piece), count: 0)
+        goOn(audience)
+    }
+
+    /// Records that the core doesn't know the event's current seats.
+    func miss(_ event: EventID) {
+        guard let audience = audiences[event] else { return }
+        audience.round = .over
+        if audience.knownAt + Self.stalenessLimit <= loop.now { end(event) }
+    }
+
+    /// Ends the event's streams, so that its subscribers reconnect here or elsewhere.
+    func end(_ event: EventID) {
+        guard let audience = remove(event) else { return }
+        audience.round = .over
+        for place in audience.places + audience.newcomers { server.end(at: place) }
+    }
+
+    private func remove(_ event: EventID) -> Audience? {
+        guard let audience = audiences.removeValue(forKey: event) else { return nil }
+        bytes -= audience.bytes
+        count -= audience.places.count + audience.newcomers.count
+        return audience
+    }
+
+    func endAll() {
+        for event in audiences.keys { end(event) }
+    }
+
+    private func goOn(_ audience: Audience) {
+        guard case .telling(let piece, let told) = audience.round else { return }
+        let due = min(Self.notifiedAtOnceMax, audience.places.count - told)
+        guard
+            let granted = budget.grant(
+                piece.byteCount, times: due, for: audience.event, at: loop.now),
+            granted == due || loop.now < audience.toldAt + Self.budgetWaitMax
+        else { return self.end(audience.event) }
+        let end = told + granted
+        var kept = told
+        for place in audience.places[told..<end] where send(piece, to: place) {
+            audience.places[kept] = place
+            kept += 1
+        }
+        audience.places.removeSubrange(kept..<end)
+        count -= end - kept
+        if kept < audience.places.count {
+            audience.round = .telling(piece, count: kept)
+            let delay = granted < due ? Self.budgetInterval : .zero
+            loop.schedule(after: delay) { [weak self] in self?.goOn(audience) }
+        } else {
+            audience.places += audience.newcomers
+            audience.newcomers = []
+            audience.round = .over
+        }
+    }
+
+    private func send(_ piece: LivePiece, to place: ResponsePlace) -> Bool {
+        server.append(piece, at: place, bytesMax: EventStream.bytesBehindMax)
+    }
+
+    private func scheduleRound() {
+        loop.schedule(after: Self.interval) { [weak self] in self?.beginRound() }
+    }
+
+    /// Queries the core for the seats of the audiences that are next.
+    private func beginRound() {
+        let due = max(Self.queriedAtOnceMax, order.count / 16)
+        for _ in 0..<min(due, order.count) {
+            if next >= order.count { next = 0 }
+            let audience = order[next]
+            guard audiences[audience.event] === audience, !audience.isEmpty else {
+                if audiences[audience.event] === audience { _ = remove(audience.event) }
+                order.swapAt(next, order.count - 1)
+                order.removeLast()
+                continue
+            }
+            next += 1
+            guard case .over = audience.round else { continue }
+            audience.round = .asking
+            ask(audience.event, audience.incoming)
+        }
+        if !order.isEmpty { scheduleRound() }
+    }
+}

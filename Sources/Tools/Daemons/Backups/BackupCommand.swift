@@ -1,0 +1,115 @@
+import API
+package import CommandSupport
+import Glibc
+import HTTPProtocol
+import NodeDirectory
+import Primitives
+import Synchronization
+import SystemIO
+
+/// `holdfast backup URL --follow DIR` and `holdfast backup URL --to FILE`.
+package enum BackupCommand {
+    private static let help = """
+        USAGE: holdfast backup URL,URL,… --follow DIR [--keep-days DAYS] [OPTIONS]
+               holdfast backup URL --to FILE [--replace] [OPTIONS]
+
+        With --follow, the command runs until you stop it, and keeps DIR within a second of the
+        cluster: a snapshot for each day, and every change since. Name every node, so that it goes
+        on when one fails. You can kill it at any time. It continues where it was.
+
+        With --to, it saves one file, which has everything sold before you ran the command. Prefer a
+        node that isn't the leader. A node without a leader sends all that its log has, and the
+        command reports how far that goes.
+
+        OPTIONS
+          --follow DIR       the backup folder, which is created if necessary
+          --keep-days DAYS   how far back DIR can be restored, 30 by default. Older files go
+          --to FILE          the backup file. It appears once the backup is complete, checked and
+                             on disk. Until then its name ends in .part. You can delete a .part
+                             file that a killed command has left behind
+          --replace          replace FILE if it exists, once the new backup is complete
+          --key-file FILE    file with an operator's or administrator's key
+          --rate BYTES       download snapshots at no more than this many bytes per second. The node
+                             also has its own limit, `snapshot_bytes_per_second_max`
+
+        `holdfast restore` makes a new cluster from DIR or FILE, and `holdfast verify` checks them.
+        Both have all of the cluster's data, such as holds, orders, user ids and allotment codes, so
+        keep them as safe as an administrator's key.
+
+        """
+
+    /// A node closes the connection of a client that reads more slowly.
+    private static let bytesPerSecondMin = 65_536
+
+    private static let isStopped = Atomic(false)
+
+    package static var command: Subcommand {
+        Subcommand(
+            "backup", "back up a running cluster, continuously or to one file", help: help,
+            CommandSyntax(
+                words: ["URL"], options: ["--follow", "--keep-days"],
+                repeatable: ["--to", "--key-file", "--rate"], flags: ["--replace"])
+        ) { arguments in
+            let rate = try arguments.integer("--rate", in: bytesPerSecondMin...(.max))
+            if let folder = arguments.value("--follow") {
+                try follow(into: folder.withoutTrailingSlashes, arguments, rate)
+            } else {
+                try save(arguments, rate)
+            }
+            return ExitCode.success
+        }
+    }
+
+    private static func url(_ text: String) throws(CommandFailure) -> String {
+        guard HTTPURL(text.withoutTrailingSlashes) != nil else {
+            throw .misused("\(text) is not a node's URL such as http://host:port")
+        }
+        return text.withoutTrailingSlashes
+    }
+
+    static func nodes(in arguments: ParsedArguments) throws -> [String] {
+        try arguments.words[0].split(separator: ",", omittingEmptySubsequences: false)
+            .map { try url($0.filter { !$0.isWhitespace }) }
+    }
+
+    static func keepDays(in arguments: ParsedArguments) throws -> Int {
+        try arguments.integer("--keep-days", in: 0...36_500) ?? 30
+    }
+
+    private static func follow(
+        into folder: String, _ arguments: ParsedArguments, _ rate: Int?
+    ) throws {
+        guard !arguments.hasAny(["--to"]), !arguments.has("--replace") else {
+            throw CommandFailure.misused("--follow can't be combined with --to or --replace")
+        }
+        let (urls, days) = (try nodes(in: arguments), try keepDays(in: arguments))
+        try Tunnel.requireLibrary(for: urls)
+        for stop in [SIGTERM, SIGINT] {
+            signal(stop) { _ in BackupCommand.isStopped.store(true, ordering: .relaxed) }
+        }
+        let health = HealthReporter(.backup, folder, to: urls, keyFile: arguments.keyFile)
+        try health.accompany {
+            var daemon = try BackupDaemon(
+                urls, into: folder, keyFile: arguments.keyFile, keepDays: days, bytesPerSecond: rate
+            )
+            try daemon.run(telling: health) { isStopped.load(ordering: .relaxed) }
+        }
+    }
+
+    private static func save(_ arguments: ParsedArguments, _ rate: Int?) throws {
+        let url = try url(arguments.words[0])
+        guard let file = arguments.value("--to") else {
+            throw CommandFailure.misused("--to FILE is missing, or else --follow DIR")
+        }
+        guard !arguments.hasAny(["--keep-days"]) else {
+            throw CommandFailure.misused("--keep-days needs --follow")
+        }
+        let download = try BackupDownload(
+            from: url, to: file, mayReplace: arguments.has("--replace"), bytesPerSecond: rate)
+        let manifest = try download.run(ClusterClient(keyFile: arguments.keyFile))
+        if let committed = download.committed {
+            writeToStandardError("holdfast backup: \(manifest.caveat(committed: committed))\n")
+        }
+        writeToStandardOutput("\(file): \(manifest.summary), \(download.received) bytes\n")
+    }
+}

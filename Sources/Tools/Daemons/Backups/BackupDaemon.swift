@@ -1,0 +1,203 @@
+import CommandSupport
+import Inventory
+import NodeDirectory
+import Primitives
+import Raft
+import SystemIO
+
+/// Copies the log into a folder as it grows, and adds a snapshot each day.
+struct BackupDaemon: ~Copyable {
+    private typealias Download = Result<SnapshotManifest, CommandFailure>
+
+    private var folder: FolderWriter
+    private let nodes: LogNodes
+    private let keyFile: String?
+    private let bytesPerSecond: Int?
+    private var retention: Retention
+    private var survey = FolderSurvey()
+    /// The thread that downloads a snapshot, so that the log is copied meanwhile.
+    private var download: (url: String, file: String, thread: Thread, result: Mailbox<Download>)?
+    private var downloadCount = 0
+    private var downloadBeganAt = MonotonicTime.zero
+    private var mayDownloadAt = MonotonicTime.zero
+    private var failedDownloads = 0
+    private var snapshotIncident: String?
+    /// When this run last added a snapshot. The log's clock may differ from this machine's.
+    private var snapshotAt = WallTime.zero
+    private var tidiesAt = MonotonicTime.zero
+    /// The answers since the last new entry that said that the next entry is gone.
+    private var goneCount = 0
+
+    private static let pause = Milliseconds(100)
+    /// The pause after a page of `backlogBytes`, which means that more is waiting.
+    private static let backlogPause = Milliseconds(5)
+    private static let backlogBytes = 128 * 1_024
+
+    init(
+        _ urls: [String], into path: String, keyFile: String?, keepDays: Int, bytesPerSecond: Int?
+    ) throws {
+        let nodes = try LogNodes(urls, keyFile: keyFile)
+        folder = try FolderWriter(path)
+        self.nodes = nodes
+        self.keyFile = keyFile
+        self.bytesPerSecond = bytesPerSecond
+        retention = Retention(days: keepDays)
+    }
+
+    /// Runs until it is stopped, or an error needs an operator's attention.
+    mutating func run(telling health: HealthReporter, until isStopped: () -> Bool) throws {
+        try folder.findEnd()
+        if let next = folder.next { report("continuing \(folder.path) at entry \(next.rawValue)") }
+        // Only closed files are carried off site.
+        defer { try? folder.closeFile() }
+        while !isStopped() {
+            try repair()
+            if folder.isFileDue { try folder.closeFile() }
+            try finishDownload()
+            let bytes = try copyPage()
+            if bytes != nil {
+                try tidy()
+                health.note(nodes.incident ?? snapshotIncident)
+            }
+            let pause = bytes ?? 0 >= Self.backlogBytes ? Self.backlogPause : Self.pause
+            SystemClock.sleep(until: SystemClock.monotonicNow() + pause)
+        }
+    }
+
+    /// If somebody has removed or damaged a file, a new snapshot repairs that.
+    private mutating func repair() throws {
+        let loss = folder.missingFile.map { "\($0) has disappeared" }
+        guard let flaw = try loss ?? survey.flaw(in: folder.path, upTo: folder.saved) else {
+            return
+        }
+        report(flaw, as: .error)
+        download = nil
+        try folder.beginAgain()
+    }
+
+    /// Where the folder stands, with the evidence that a node needs to believe it.
+    private var position: String {
+        guard let last = folder.next?.previous, let source = folder.source else { return "saved=0" }
+        let history = "history=\(source.history.rawValue)"
+        guard let tail = folder.tail else { return "\(history)&after=\(max(last.rawValue, 1) - 1)" }
+        let saved = survey.hasPassed ? folder.saved : .zero
+        let proof = "&entries=\(tail.count)&checksum=\(LogFile.checksum(of: tail))"
+        return
+            "\(history)&after=\(last.rawValue)&saved=\(saved.rawValue)\(tail.isEmpty ? "" : proof)"
+    }
+
+    /// - Returns: the size of the entries that were added. Nil if the node has failed.
+    private mutating func copyPage() throws -> Int? {
+        guard let (page, url) = try nodes.page(position, of: folder.source) else { return nil }
+        if let next = folder.next, folder.tail == nil {
+            let entry = page.entries.first { $0.index.next == next }
+            let isBehind = entry == nil && page.first < next
+            guard isBehind || folder.adopt(tail: entry) else { throw LogNodes.divergence(of: url) }
+            return 0
+        }
+        if let next = folder.next, page.first != next {
+            // Another node may still have the entry, so each one is asked first.
+            goneCount += 1
+            guard goneCount >= nodes.count else { return 0 }
+            report(
+                "the nodes no longer have entry \(next.rawValue), so the folder has a gap",
+                as: .warning)
+            goneCount = 0
+            try folder.skipAhead()
+            return 0
+        }
+        try folder.append(page)
+        if !page.entries.isEmpty { goneCount = 0 }
+        try beginDownload(from: url)
+        return page.entries.reduce(0) { $0 + $1.bytes }
+    }
+
+    // MARK: snapshots
+
+    private var snapshotReason: String? {
+        if folder.needsSnapshot { return "the log needs one to begin with" }
+        guard let newest = folder.newestSnapshot?.moment, folder.saved > newest.index else {
+            return nil
+        }
+        // A time in the future is from a wrong clock, and must not put off the next snapshot.
+        let ages = [newest.time, snapshotAt].map { abs((SystemClock.wallNow() - $0).rawValue) }
+        return ages.allSatisfy { $0 >= Retention.day.rawValue } ? "the last one is a day old" : nil
+    }
+
+    /// - Parameter url: a node that has just shown that it has the folder's log.
+    private mutating func beginDownload(from url: String) throws {
+        // A node may be silent for long while it copies its files, but it then still sends its log.
+        if let download, nodes.isLost(download.url) { self.download = nil }
+        guard download == nil, SystemClock.monotonicNow() >= mayDownloadAt,
+            let reason = snapshotReason, !nodes.shouldPassOver(url)
+        else { return }
+        report("taking a snapshot from \(url): \(reason)")
+        let result = Mailbox<Download>(capacity: 1, wakeup: try Wakeup())
+        downloadCount += 1
+        downloadBeganAt = SystemClock.monotonicNow()
+        let (file, keyFile, rate) = (folder.snapshotDraft(downloadCount), keyFile, bytesPerSecond)
+        let cluster = folder.source?.cluster
+        // A second attempt is patient, in case it is the copying that makes a node silent.
+        let spares = failedDownloads == 0 ? nodes.answering : []
+        let thread = try Thread.start(name: "holdfast-snap") {
+            do throws(CommandFailure) {
+                let download = try BackupDownload(
+                    from: url, to: file, mayReplace: true, bytesPerSecond: rate)
+                let client = try ClusterClient(keyFile: keyFile)
+                client.nodes = spares
+                let manifest = try download.run(client)
+                // Without a leader, a node also sends entries that may never be committed.
+                guard download.committed == nil, manifest.cluster == cluster else {
+                    throw CommandFailure.ofNode(
+                        "no leader of the folder's cluster has confirmed it")
+                }
+                _ = result.offer(.success(manifest))
+            } catch {
+                _ = result.offer(.failure(error))
+            }
+        }
+        download = (url, file, thread, result)
+    }
+
+    private mutating func finishDownload() throws {
+        var results: [Download] = []
+        download?.result.drain(into: &results)
+        guard let result = results.first, let source = folder.source, let done = download.take()
+        else { return }
+        done.thread.join()
+        switch result {
+        case .success(let manifest):
+            try folder.addSnapshot(done.file, manifest, from: source)
+            report("saved a snapshot of \(manifest.summary)")
+            (snapshotIncident, failedDownloads) = (nil, 0)
+            (snapshotAt, tidiesAt) = (SystemClock.wallNow(), .zero)
+        case .failure(let failure):
+            // Each attempt makes a node copy all its files, so long attempts are repeated rarely.
+            let now = SystemClock.monotonicNow()
+            let effort = min(now.milliseconds(since: downloadBeganAt).rawValue / 250, 256)
+            let hasSpare = failure.isOfNode && failedDownloads == 0 && nodes.count > 1
+            let seconds = hasSpare ? 0 : max(Int64(1) << min(failedDownloads, 5), effort)
+            report("the snapshot failed: \(failure.reason); retrying in \(seconds) s", as: .error)
+            mayDownloadAt = now + .seconds(seconds)
+            failedDownloads += 1
+            guard failedDownloads > 3 else { return }
+            snapshotIncident =
+                "The backup can't take its daily snapshot. Free up disk space on its machine and "
+                + "on the nodes, or see `journalctl -u holdfast-backup`: \(failure.reason)"
+        }
+    }
+
+    /// Removes old files, but only while the newest snapshot is known to be good.
+    private mutating func tidy() throws {
+        let start = SystemClock.monotonicNow()
+        guard start >= tidiesAt, survey.hasPassed, !survey.isRunning else { return }
+        let own = SystemClock.wallNow()
+        let now = Instant(monotonic: start, wall: min(own, nodes.clock ?? own))
+        var retention = retention
+        try folder.removeFiles { retention.horizon(snapshots: $0, at: now) }
+        self.retention = retention
+        // A month has tens of thousands of files, and the log waits while they are listed.
+        tidiesAt =
+            start + .seconds(10 + SystemClock.monotonicNow().milliseconds(since: start).rawValue)
+    }
+}

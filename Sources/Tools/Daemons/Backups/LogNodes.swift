@@ -1,0 +1,124 @@
+import CommandSupport
+import HTTPProtocol
+import NodeDirectory
+import Primitives
+import SystemIO
+import Wire
+
+/// Asks a cluster's nodes for their log, one after the other. Every node has the committed entries,
+/// so it doesn't matter which one leads, and a node that is behind or cut off costs only one
+/// attempt.
+final class LogNodes {
+    private struct Node {
+        let url: String
+        let client: ClusterClient
+        var restsUntil = MonotonicTime.zero
+        /// Why the last request failed. Nil if it didn't.
+        var failure: String?
+        var answeredAt = MonotonicTime.zero
+        var isForeign = false
+    }
+
+    private var nodes: [Node] = []
+    /// How long a node may be silent. It grows on a slow network.
+    private var patience = patienceMin
+
+    /// The time on the node that answered last. Released nodes don't tell.
+    private(set) var clock: WallTime?
+
+    private static let patienceMin = Milliseconds(300)
+    private static let patienceMax = Milliseconds.seconds(10)
+    private static let pageBytesMax = 1 << 20
+
+    init(_ urls: [String], keyFile: String?) throws(CommandFailure) {
+        for url in urls {
+            nodes.append(Node(url: url, client: try ClusterClient(keyFile: keyFile)))
+        }
+    }
+
+    var count: Int { nodes.count }
+
+    /// The nodes whose last request has succeeded.
+    var answering: [String] { nodes.filter { $0.failure == nil }.map(\.url) }
+
+    /// Set if one of the addresses leads to another log, which is then not backed up.
+    var incident: String? { nodes.filter(\.isForeign).compactMap(\.failure).min() }
+
+    static func divergence(of url: String) -> CommandFailure {
+        var failure = CommandFailure(
+            "\(url) has another log than the folder, because it belongs to another cluster or "
+                + "group, was restored, or had its disk rolled back. Keep the folder, because it "
+                + "may have sales that the node lacks, and use an empty one for this node")
+        failure.problemCode = "revision_mismatch"
+        return failure
+    }
+
+    /// Whether the node has been failing for a long time.
+    func isLost(_ url: String) -> Bool {
+        let now = SystemClock.monotonicNow()
+        return nodes.contains {
+            $0.url == url && $0.failure != nil && now > $0.answeredAt + Self.patienceMax
+        }
+    }
+
+    /// Whether a snapshot should rather come from another node, because this one has no leader to
+    /// confirm it.
+    func shouldPassOver(_ url: String) -> Bool {
+        count > 1 && nodes.contains { $0.url == url && $0.client.isUnready(url) }
+    }
+
+    /// Asks the next node. Throws only if asking again can't help.
+    /// - Parameter source: the log that the page must belong to, if that is known yet.
+    /// - Returns: nil if the node has failed.
+    func page(
+        _ query: String, of source: LogSource?
+    ) throws(CommandFailure) -> (page: LogFile, url: String)? {
+        let start = SystemClock.monotonicNow()
+        var node = nodes.remove(at: nodes.firstIndex { $0.restsUntil <= start } ?? 0)
+        defer { nodes.append(node) }
+        node.client.nodes = answering
+        var elapsed: Int64 { SystemClock.monotonicNow().milliseconds(since: start).rawValue }
+        do throws(CommandFailure) {
+            let page = try fetch(query, from: node)
+            guard page.source == source ?? page.source else { throw Self.divergence(of: node.url) }
+            node.isForeign = false
+            if node.failure.take() != nil { report("\(node.url) answers again") }
+            patience = min(max(Self.patienceMin, Milliseconds(2 * elapsed)), Self.patienceMax)
+            node.answeredAt = start
+            return (page, node.url)
+        } catch {
+            node.isForeign = error.problemCode == "revision_mismatch"
+            if error.isAboutKey || node.isForeign && nodes.allSatisfy(\.isForeign) { throw error }
+            if node.failure == nil { report(error.reason, as: .warning) }
+            node.failure = error.reason
+            guard nodes.contains(where: { $0.failure == nil }) else {
+                patience = min(patience + patience, Self.patienceMax)
+                for other in nodes.indices { nodes[other].restsUntil = .zero }
+                return nil
+            }
+            // A silent node must not take more than a tenth of the time.
+            node.restsUntil = start + Milliseconds(max(500, min(10 * elapsed, 30_000)))
+            return nil
+        }
+    }
+
+    private func fetch(_ query: String, from node: Node) throws(CommandFailure) -> LogFile {
+        var bytes: [UInt8] = []
+        do throws(CommandFailure) {
+            try node.client.stream("\(node.url)/cluster/log?\(query)", silence: patience) {
+                bytes += $1
+                self.clock = $0.fields.text("holdfast-clock-ms").flatMap { Int64($0) }
+                    .flatMap { WallTime(encoded: $0) }
+                return bytes.count <= Self.pageBytesMax ? .more : .enough
+            }
+        } catch  where error.problemCode == "not_found" {
+            throw CommandFailure("\(node.url) runs a version that can't be followed; upgrade it")
+        } catch  where error.problemCode == "revision_mismatch" {
+            throw Self.divergence(of: node.url)
+        }
+        guard let page = LogFile(bytes), page.ending == .complete else {
+            throw CommandFailure("\(node.url) didn't answer with a page of its log")
+        }
+        return page
+    }
+}

@@ -1,0 +1,126 @@
+import API
+import CommandSupport
+import HTTPConnections
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// Reads `GET /changes` from whichever node answers, and goes on where its cursor says.
+final class ChangeReader {
+    /// Tests replace this, to record pauses and to skip them.
+    var shorten = { (pause: Milliseconds) in pause }
+
+    private let client: ClusterClient
+    private let keyFile: String
+    /// The first node is the one in use.
+    var nodes: [String] { client.nodes }
+    /// Nil for the group that answers by default.
+    let group: UInt8?
+
+    static let answerBytesMax = 64 << 20
+    /// The default `limit` of `GET /changes`.
+    static let pageChangesMax = 100
+
+    init(_ arguments: ParsedArguments) throws {
+        keyFile = try arguments.needed("--key-file")
+        var nodes = arguments.values("--url").map(\.withoutTrailingSlashes)
+        if nodes.isEmpty { nodes = [arguments.url] }
+        if let node = nodes.first(where: { HTTPURL($0) == nil }) {
+            throw UsageError("--url: \(node) is not a node's URL such as http://host:port")
+        }
+        client = try ClusterClient(keyFile: keyFile, of: "a seller")
+        client.nodes = nodes
+        group = try arguments.integer("--group")
+    }
+
+    /// Each group needs a daemon of its own, and nothing else would show that one is missing.
+    func reportOtherGroups() {
+        guard group == nil, client.groups(at: nodes[0]).numbers.count > 1 else { return }
+        report("following group 0 only. Run a copy for each other group, with --group N")
+    }
+
+    func reporter(for program: WatchedProgram, _ identity: String) -> HealthReporter {
+        HealthReporter(program, identity, to: nodes, group: group, keyFile: keyFile)
+    }
+
+    /// - Parameter waits: whether an empty page may wait for the next change.
+    /// - Returns: nil if the cluster can't continue from the cursor.
+    func page(after file: CursorFile, waits: Bool = true) throws(CommandFailure) -> ChangePage? {
+        let query =
+            switch file.cursor {
+            case .oldest, .first: ""
+            case .latest: "?after=latest"
+            case .after(let cursor):
+                "?after=\(percentEncoded(cursor))&wait_seconds=\(waits ? 5 : 0)"
+            }
+        let page = try page(query)
+        if case .first(let id) = file.cursor, page?.changes.first?.id != id { return nil }
+        return page
+    }
+
+    /// The cursor for the moment that was restored. Nil if the cluster wasn't restored since the
+    /// file's cursor, or has forgotten the changes after that moment.
+    func restoredMoment(before file: CursorFile) throws(CommandFailure) -> String? {
+        let after = if case .after(let cursor) = file.cursor { cursor } else { "latest" }
+        return try page("?after=\(percentEncoded(after))&rewind=restore")?.next
+    }
+
+    private func page(_ query: String) throws(CommandFailure) -> ChangePage? {
+        let choice = group.map { "\(query.isEmpty ? "?" : "&")group=\($0)" } ?? ""
+        return try read("/changes\(query)\(choice)", "a list of changes", unless: ["changes_gone"])
+        {
+            ChangePage($0)
+        }
+    }
+
+    /// The thing as it is now. Nil if the cluster no longer has it.
+    func document(_ path: String) throws(CommandFailure) -> JSONValue? {
+        try read(
+            "\(path)\(path.contains("?") ? "&" : "?")consistency=linearizable", "a document",
+            unless: ["not_found", "event_archived"]
+        ) { $0?["code"] == nil ? $0 : nil }
+    }
+
+    /// Tries until a node answers.
+    /// - Returns: nil if it answers with one of these codes.
+    func read<Value>(
+        _ path: String, _ wanted: String, unless problemCodes: [String],
+        _ parse: (JSONValue?) -> Value?
+    ) throws(CommandFailure) -> Value? {
+        var failures = 0
+        while true {
+            let call = ClusterClient.Call(
+                method: .get, url: nodes[0] + path, bodyBytesMax: Self.answerBytesMax,
+                returned: problemCodes.contains("not_found") ? [404, 410] : [410])
+            var reason = "\(nodes[0]) didn't answer with \(wanted)"
+            do throws(CommandFailure) {
+                let document = try client.answer(to: call).document
+                if problemCodes.contains(document?["code"]?.text ?? "") { return nil }
+                if let value = parse(document) {
+                    if failures > 0 { report("reading changes from \(nodes[0])") }
+                    return value
+                }
+            } catch {
+                if error.isAboutKey { throw error }
+                reason = error.reason
+            }
+            client.switchToNextNode()
+            // It pauses only after each node has been asked.
+            let (rounds, tried) = (failures + 1).quotientAndRemainder(dividingBy: nodes.count)
+            let span = tried > 0 ? .zero : WebhookReply.pause(after: rounds - 1)
+            let time = tried > 0 ? "" : " in \(span.rawValue / 1_000) s"
+            report("\(reason); trying \(nodes[0])\(time)", as: .warning)
+            pause(span)
+            failures += 1
+        }
+    }
+
+    /// Reads count against the key's quota, so let changes accumulate unless there is a backlog.
+    func rest(after page: ChangePage) {
+        if page.changes.count < Self.pageChangesMax { pause(Milliseconds(250)) }
+    }
+
+    private func pause(_ span: Milliseconds) {
+        SystemClock.sleep(until: SystemClock.monotonicNow() + shorten(span))
+    }
+}

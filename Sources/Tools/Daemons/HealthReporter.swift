@@ -1,0 +1,111 @@
+import API
+import CommandSupport
+import HTTPConnections
+import HTTPProtocol
+import Primitives
+import Synchronization
+import SystemIO
+
+/// Tells the nodes how a daemon is, for `GET /health`. It has a thread of its own, because a
+/// daemon may wait for minutes, and silence counts as an incident.
+final class HealthReporter: Sendable {
+    private enum State: Equatable {
+        case well
+        case failing(String)
+    }
+
+    private let program: WatchedProgram
+    private let name: String
+    private let nodes: [String]
+    private let group: UInt8?
+    private let keyFile: String?
+    /// Nil until the daemon has done some of its work, and after its end.
+    private let latest = Mutex<(state: State, at: MonotonicTime)?>(nil)
+
+    private static let interval = Milliseconds.seconds(10)
+    /// A daemon that hasn't been well for this long is stuck.
+    private static let iterationMax = Milliseconds.seconds(150)
+
+    /// - Parameter identity: tells this copy of the program from others, also after a restart.
+    init(
+        _ program: WatchedProgram, _ identity: String, to nodes: [String], group: UInt8? = nil,
+        keyFile: String?
+    ) {
+        self.program = program
+        name = Hex.encode(SHA256.first128(Array(identity.utf8)))
+        (self.nodes, self.group, self.keyFile) = (nodes, group, keyFile)
+    }
+
+    /// Call this in each iteration of the work.
+    /// - Parameter incident: says what to do. Nil if all is well.
+    func note(_ incident: String?) {
+        latest.withLock {
+            $0 = (incident.map { .failing($0) } ?? .well, SystemClock.monotonicNow())
+        }
+    }
+
+    /// Reports while `work` runs, and also the error that ends it.
+    func accompany(_ work: () throws -> Void) throws {
+        // The thread inherits the mask, so that the daemon alone decides when it may be stopped.
+        StopSignal.block()
+        _ = try Thread.start(name: "holdfast-health") { [self] in keepReporting() }
+        StopSignal.unblock()
+        do {
+            try work()
+        } catch {
+            latest.withLock { $0 = nil }
+            if let client = makeClient() {
+                send(.failing("`holdfast \(program.rawValue)` has stopped: \(error)"), with: client)
+            }
+            throw error
+        }
+    }
+
+    private func makeClient() -> ClusterClient? {
+        let client = try? ClusterClient(keyFile: keyFile)
+        client?.nodes = nodes
+        return client
+    }
+
+    private func keepReporting() {
+        guard let client = makeClient() else { return }
+        let option = program == .backup ? "its URLs" : "`--url`"
+        let list = client.watchNodeList(
+            of: "holdfast \(program.rawValue)",
+            in: "\(option) in /etc/holdfast-\(program.rawValue)/settings", group: group
+        ) { report($0, as: .warning) }
+        var sent: (state: State?, at: MonotonicTime) = (nil, .zero)
+        while true {
+            client.wait(Milliseconds(500))
+            let now = SystemClock.monotonicNow()
+            guard case (var state, let notedAt)? = latest.withLock({ $0 }) else { continue }
+            if state == .well, let incident = list?.incident { state = .failing(incident) }
+            if state == .well, now > notedAt + Self.iterationMax {
+                state = .failing("`holdfast \(program.rawValue)` makes no progress. See its log.")
+            }
+            guard state != sent.state || now >= sent.at + Self.interval else { continue }
+            send(state, with: client)
+            sent = (state, now)
+        }
+    }
+
+    /// One node is enough if it is in touch with the others, because it tells them. Older ones
+    /// answer 404.
+    private func send(_ state: State, with client: ClusterClient) {
+        let body = jsonBody {
+            $0.field("program", program.rawValue)
+            $0.field("name", name)
+            if case .failing(let incident) = state { $0.field("problem", incident) }
+        }
+        let query = group.map { "?group=\($0)" } ?? ""
+        for _ in nodes {
+            let node = client.nodes[0]
+            let call = ClusterClient.Call(
+                method: .post, url: "\(node)/health/reports\(query)", body: body,
+                repetition: .always)
+            let isTaken = (try? client.send(call, with: .key))?.status == 204
+            if isTaken, nodes.count == 1 || !client.isUnready(node, query: query) { return }
+            client.switchToNextNode()
+        }
+    }
+}

@@ -1,0 +1,48 @@
+import CommandSupport
+import HTTPProtocol
+import Inventory
+
+// These letters have no link. It would show the codes once the order is paid, and by then the order
+// may have another address.
+extension LetterWriter {
+    /// A subscription gets one letter for all its dates, because it is paid at once.
+    func payLaterLetter(_ order: Booking) throws(TooEarly) -> Letter? {
+        let isNew = notice.at == order.document.reservedAt
+        // A corrected address has had no letter that this one could change.
+        let isFirst = isNew || facts.knownStarts[order.id] == nil
+        guard order.isReserved, var letter = Letter(isFirst ? \.reserved : \.changed, to: order)
+        else { return nil }
+        if isNew, facts.awaitsDates { throw TooEarly(awaited: "the other dates") }
+        add([order] + facts.otherDates, to: &letter)
+        return letter
+    }
+
+    func release(_ order: Booking) -> Letter? {
+        let isByShow = order.show.isCancelled
+        // It may have been paid after all, or reserved again.
+        guard order.document.time("confirmed_at") == nil, !order.isReserved,
+            var letter = Letter(isByShow ? \.showCancelled : \.released, to: order)
+        else { return nil }
+        letter.add(letter.words.notReserved, seats: order.document.seatIDs, of: order.show)
+        letter.add(order, link: nil)
+        // A cancelled show's pay-later order has a notice from the show, and one from the order.
+        let payment = order.document["payment"]?["payment_id"]?.text ?? ""
+        letter.statements = [.init(topic: payment, state: letter.recipient.text)]
+        if !facts.otherDates.isEmpty { add(facts.otherDates, to: &letter) }
+        return letter
+    }
+
+    private func add(_ dates: [Booking], to letter: inout Letter) {
+        let dates = dates.sorted { ($0.show.start, $0.id) < ($1.show.start, $1.id) }
+        let due = dates.reduce(0) { $0 + $1.document.money("amount") }
+        let words = letter.words
+        letter.paragraphs.append(
+            words.toPay(words.notation.text(of: due, in: dates[0].show.currency)))
+        for date in dates { letter.add(date, link: nil) }
+        // A new phone number or a note is no news.
+        let state = dates.map { date in
+            ["holder", "seats", "payment"].map { "\(date.document[$0] ?? .null)" }.joined()
+        }.joined()
+        letter.statements += dates.map { .init(topic: $0.id, state: state) }
+    }
+}

@@ -1,0 +1,202 @@
+import CommandSupport
+import HTTPProtocol
+import Inventory
+import Primitives
+
+/// Decides who gets a notice's letter, and what it says, from these values alone. The notice says
+/// what has happened, but tickets and money are described as they are now, so a late letter is
+/// still true.
+struct LetterWriter {
+    /// The letter can only be written later.
+    struct TooEarly: Error {
+        let awaited: String
+    }
+
+    let notice: Notice
+    let facts: Facts
+    let told: Told
+    let shopURL: String
+
+    /// Nil if there is no address, or nothing to say any more.
+    func letter() throws(TooEarly) -> Letter? {
+        guard let order = facts[notice.subject] else { return offer() }
+        let isPurchase = notice.kind == .tickets && order.document["exchange"] == nil
+        guard order.hasHistory || isPurchase || [.copy, .newDate].contains(notice.kind) else {
+            throw TooEarly(awaited: "the upgrade of the nodes")
+        }
+        return switch notice.kind {
+        case .offer: nil
+        case .tickets: try isPurchase ? ifNews(tickets(order)) : exchange(order)
+        case .copy: tickets(order)
+        case .newTickets: try change(order)
+        case .cancellation: try cancellation(order)
+        case .replacement: try replacement(order)
+        case .newDate: newDate(order)
+        case .payLater: try ifNews(payLaterLetter(order))
+        case .release, .lostPayLater: ifNews(release(order))
+        case .refund, .debt, .settlement: try refund(order)
+        case .payer: refund(toPayer: order)
+        }
+    }
+
+    private func offer() -> Letter? {
+        guard let (wish, show) = facts.wish, wish["state"]?.text == "offered",
+            let end = facts.offerEnd,
+            var letter = Letter(\.page.offered, to: Holder(wish), about: show)
+        else { return nil }
+        let words = letter.words
+        letter.paragraphs = [words.payBy(words.notation.deadline(end)), words.ask]
+        let seats = wish.seatIDs.map { words.name(ofSeat: $0, at: show) }
+        letter.sections = [letter.section(about: show, seats)]
+        letter.sections[0].link = (words.pay, "\(shopURL)/#event/\(show.id)/wish/\(notice.subject)")
+        return letter
+    }
+
+    private func tickets(_ order: Booking) -> Letter? {
+        guard order.isValid, var letter = Letter(\.tickets, to: order) else { return nil }
+        addWithCalendar(order, to: &letter)
+        // If an address is corrected while the tickets wait, two notices lead to the same letter.
+        if notice.kind != .copy {
+            letter.statements = [.init(topic: order.id, state: letter.recipient.text + letter.text)]
+        }
+        return letter
+    }
+
+    private func newDate(_ order: Booking) -> Letter? {
+        guard order.isValid || order.isReserved, var letter = Letter(\.newDate, to: order)
+        else { return nil }
+        let (words, show, known) = (letter.words, order.show, facts.knownStarts[order.id])
+        let new = words.notation.text(of: show.localStart)
+        let news: String
+        if let known, !known.local.readsLike(show.localStart) {
+            news = words.moved(words.notation.text(of: known.local), new)
+        } else if let known, known.start.time != show.start {
+            // The hall's zone was corrected. Only the calendar entry is wrong, because it has UTC.
+            guard order.isValid else { return nil }
+            (letter.heading, news) = (words.tickets, words.notMoved(new))
+        } else if known?.start.isAnnounced == true || notice.number == show.start.rawValue {
+            // An earlier letter has covered this move, or the show has moved back.
+            return nil
+        } else {
+            news = words.movedTo(new)
+        }
+        letter.paragraphs = ["\(news) \(order.isValid ? words.staysValid : words.staysReserved)"]
+        addWithCalendar(order, to: &letter)
+        return letter
+    }
+
+    /// If both orders have one address, this is the only letter about the exchange.
+    private func exchange(_ order: Booking) throws(TooEarly) -> Letter? {
+        guard var letter = Letter(order.isValid ? \.newTickets : \.changed, to: order) else {
+            return nil
+        }
+        guard let former = facts[order.formerID], former.holder.has(letter.recipient) else {
+            if order.isValid { letter.paragraphs = [letter.words.issued] }
+            if order.isValid, facts[order.formerID]?.holder.isSame(as: order.holder) != false {
+                letter.paragraphs[0] += " \(letter.words.replaceEarlier)"
+            }
+            try addDifference(of: order, to: &letter)
+            addWithCalendar(order, to: &letter)
+            return letter.paragraphs.isEmpty ? nil : letter
+        }
+        letter.add(letter.words.replaced, seats: order.exchangedSeats, of: former.show)
+        if former.show.id != order.show.id {
+            let start = facts.knownStarts[former.id]?.local ?? former.show.localStart
+            let date = letter.words.notation.text(of: start)
+            letter.paragraphs[0] += "\n\(former.show.title), \(date)"
+        }
+        try addDifference(of: order, to: &letter)
+        addWithCalendar(order, to: &letter)
+        if former.isValid {
+            letter.paragraphs.append(letter.words.validBelow)
+            letter.add(former, link: link(to: former))
+        } else if former.show.id != order.show.id {
+            leave(former, in: &letter)
+        }
+        return letter
+    }
+
+    /// The other side of an exchange.
+    private func replacement(_ order: Booking) throws(TooEarly) -> Letter? {
+        let next = facts[notice.otherOrder ?? order.nextID]
+        if let next, next.holder.has(order.holder.address) {
+            // Until those are sent, their address may still change.
+            guard facts.unsent.contains(where: { $0.kind == .tickets && $0.subject == next.id })
+            else { return nil }
+            throw TooEarly(awaited: "the new tickets")
+        }
+        let isPassedOn =
+            next.map { $0.holder.address != nil || !order.holder.isSame(as: $0.holder) } ?? false
+        guard var letter = Letter(isPassedOn ? \.passedOn : \.changed, to: order) else {
+            return nil
+        }
+        let sentence = isPassedOn ? letter.words.givenAway : letter.words.replaced
+        letter.add(sentence, seats: next?.exchangedSeats ?? [], of: order.show)
+        return try finish(letter, about: order)
+    }
+
+    /// Some seats were cancelled, or the order has a new address.
+    private func change(_ order: Booking) throws(TooEarly) -> Letter? {
+        let removal = order.removals.first { $0.time("at") == notice.at }
+        let refunds = order.refunds(forSeatsAt: notice.at)
+        guard removal != nil || !refunds.isEmpty else { return ifNews(tickets(order)) }
+        // Version 6a18edf also saved this notice, with an amount, beside that of an exchange.
+        guard notice.number == 0 || refunds.isEmpty || hasNews(refunds),
+            var letter = Letter(\.changed, to: order)
+        else { return nil }
+        if let removal { letter.add(letter.words.notValid, seats: removal.seatIDs, of: order.show) }
+        return try finish(letter, about: order)
+    }
+
+    private func cancellation(_ order: Booking) throws(TooEarly) -> Letter? {
+        // A cancelled show refunds its orders, so an order without a refund has ended before it.
+        let isRefunded =
+            !order.hasNoRefund(forSeatsAt: notice.at)
+            || order.document.money("refunded") >= order.document.money("amount")
+        let isByShow = order.show.isCancelled && isRefunded
+        guard var letter = Letter(isByShow ? \.showCancelled : \.orderCancelled, to: order) else {
+            return nil
+        }
+        letter.add(letter.words.notValid, seats: order.lastSeats, of: order.show)
+        return try finish(letter, about: order)
+    }
+
+    // MARK: parts
+
+    func ifNews(_ letter: Letter?) -> Letter? {
+        letter?.statements.first.map { told.isNews($0, in: notice) } == true ? letter : nil
+    }
+
+    func link(to order: Booking) -> String { "\(shopURL)/#order/\(order.id)" }
+
+    /// Ends a letter about lost seats with their money and the remaining tickets.
+    private func finish(_ letter: Letter, about order: Booking) throws(TooEarly) -> Letter {
+        var letter = letter
+        if notice.kind != .replacement, order.hasNoRefund(forSeatsAt: notice.at) {
+            letter.paragraphs.append(letter.words.money.nothing)
+        }
+        try add(order.refunds(forSeatsAt: notice.at), of: order, to: &letter)
+        addWithCalendar(order, to: &letter)
+        if order.isValid {
+            letter.paragraphs.append(letter.words.validBelow)
+        } else {
+            leave(order, in: &letter)
+        }
+        return letter
+    }
+
+    private func addWithCalendar(_ order: Booking, to letter: inout Letter) {
+        letter.add(order, link: link(to: order))
+        guard order.isValid else { return }
+        letter.calendar.append(CalendarEntry(show: order.show, isCancelled: false))
+    }
+
+    /// An address has one calendar entry for a show, however many orders it has.
+    private func leave(_ order: Booking, in letter: inout Letter) {
+        if facts.withOtherTickets.contains(order.id) {
+            letter.paragraphs.append(letter.words.othersStay)
+        } else {
+            letter.calendar.append(CalendarEntry(show: order.show, isCancelled: true))
+        }
+    }
+}

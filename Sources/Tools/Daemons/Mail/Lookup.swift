@@ -1,0 +1,152 @@
+import CommandSupport
+import HTTPConnections
+import HTTPProtocol
+import Inventory
+import Primitives
+
+/// Reads the facts for letters from the cluster.
+final class Lookup {
+    /// The document at a path. Nil if the cluster has forgotten it.
+    private let read: (String) throws -> JSONValue?
+    private let sender: Correspondent
+    private let languages: Languages
+    /// By their ids. A stadium's document has megabytes.
+    private var venues: [String: Show.Venue] = [:]
+    /// By their events' ids.
+    private var shops: [String: JSONValue] = [:]
+    private var shows: [String: Show] = [:]
+
+    private static let linkedOrdersMax = 200
+
+    init(
+        _ sender: Correspondent, _ languages: Languages,
+        read: @escaping (String) throws -> JSONValue?
+    ) {
+        (self.read, self.sender, self.languages) = (read, sender, languages)
+    }
+
+    /// Venues and shops are read once in an iteration.
+    func beginIteration() { (venues, shops) = ([:], [:]) }
+
+    /// - Parameter unsent: the notices about an order that are still to be sent.
+    func facts(for notice: Notice, starts: [String: KnownStart], unsent: (String) -> [Notice])
+        throws -> Facts
+    {
+        var facts = Facts()
+        shows = [:]
+        if notice.kind == .offer {
+            guard let show = try show(notice.event),
+                let wish = try read("/events/\(show.id)/wishes/\(notice.subject)")
+            else { return facts }
+            facts.wish = (wish, show)
+            facts.offerEnd = wish.time("expires_at").map { LocalTime($0, in: show.zone) }
+            return facts
+        }
+        var left = [notice.subject, notice.otherOrder][...]
+        while let next = left.popFirst() {
+            guard let id = next, facts[id] == nil else { continue }
+            guard facts.orders.count < Self.linkedOrdersMax,
+                let order = try booking(read("/orders/\(id)?expand=history"))
+            else {
+                facts.isComplete = false
+                continue
+            }
+            facts.orders[id] = order
+            if let address = order.holder.address,
+                let start = starts[KnownStart.key(of: order, for: address)]
+            {
+                facts.knownStarts[id] = (start, LocalTime(start.time, in: start.zone))
+            }
+            facts.unsent += unsent(id)
+            left += [order.formerID, order.nextID] + order.removals.map { $0["moved_to"]?.text }
+        }
+        guard let order = facts[notice.subject] else { return facts }
+        if notice.kind == .payer {
+            let hold = try read("/reservations/\(order.document["hold_id"]?.text ?? "")")
+            facts.isHandedOver = hold.map { Holder($0).user != order.holder.user } ?? false
+        }
+        if [.payLater, .release, .lostPayLater].contains(notice.kind) {
+            try addOtherDates(of: order, to: &facts)
+        }
+        let ended = notice.kind == .tickets ? facts[order.formerID] : order
+        if notice.isAboutLostSeats, let ended, !ended.isValid, !ended.show.isCancelled,
+            try !orders(at: ended.show.id, "confirmed", of: ended.holder).isEmpty
+        {
+            facts.withOtherTickets = [ended.id]
+        }
+        return facts
+    }
+
+    /// A notice about a whole show, for each order that it concerns, in batches.
+    func address(_ notice: Notice, _ take: ([Notice]) throws -> Void) throws {
+        for status in notice.audience {
+            try readOrders(of: notice.event, query: "status=\(status)") {
+                try take($0.compactMap(notice.addressed))
+            }
+        }
+    }
+
+    private func show(_ id: String) throws -> Show? {
+        if let show = shows[id] { return show }
+        guard let event = try read("/events/\(id)"), let place = event["venue_id"]?.text,
+            let start = event.time("starts_at")
+        else { return nil }
+        if venues[place] == nil {
+            venues[place] = try read("/venues/\(place)").map(Show.Venue.init)
+        }
+        if shops[id] == nil { shops[id] = try read("/shop?event_id=\(id)") }
+        let zone = event["time_zone"]?.text
+        shows[id] = venues[place].flatMap {
+            Show(
+                event, LocalTime(start, in: zone), $0,
+                Seller(shops[id] ?? .null, sender, $0, languages))
+        }
+        shows[id]?.localEnd = event.time("ends_at").map { LocalTime($0, in: zone) }
+        return shows[id]
+    }
+
+    private func booking(_ document: JSONValue?) throws -> Booking? {
+        guard let document, let event = document["event_id"]?.text else { return nil }
+        return try show(event).map { Booking(document, $0) }
+    }
+
+    private func addOtherDates(of order: Booking, to facts: inout Facts) throws {
+        var isLater = false
+        for id in order.subscription {
+            if id.text == order.document["hold_id"]?.text {
+                isLater = true
+            } else if let hold = try read("/reservations/\(id.text)") {
+                if isLater, hold["status"]?.text == "held" { facts.awaitsDates = true }
+                guard let event = hold["event_id"]?.text else { continue }
+                let pending = try orders(at: event, "pending", of: order.holder)
+                guard let date = try booking(pending.first { $0["hold_id"]?.text == id.text }),
+                    date.isReserved, date.subscription == order.subscription,
+                    date.show.currency.code == order.show.currency.code
+                else { continue }
+                facts.otherDates.append(date)
+            }
+        }
+    }
+
+    /// The orders with the holder's address.
+    private func orders(at event: String, _ status: String, of holder: Holder) throws -> [JSONValue]
+    {
+        guard let address = holder.address else { return [] }
+        var found: [JSONValue] = []
+        try readOrders(of: event, query: "status=\(status)&q=\(percentEncoded(address.text))") {
+            found += $0.filter { Holder($0).has(address) }
+        }
+        return found
+    }
+
+    private func readOrders(of event: String, query: String, _ take: ([JSONValue]) throws -> Void)
+        throws
+    {
+        let orders = "/events/\(event)/orders?\(query)"
+        var path: String? = orders
+        while let next = path, let page = try read(next) {
+            try take(page.list("data"))
+            path = page["next_cursor"]?.text.map { "\(orders)&cursor=\(percentEncoded($0))" }
+        }
+    }
+}

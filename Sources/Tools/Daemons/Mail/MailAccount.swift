@@ -1,0 +1,99 @@
+import Primitives
+
+/// Decides when the mail server may get the next message. If the account fails, all messages share
+/// one pause, because providers lock an account after many failed logins.
+struct MailAccount {
+    private struct Outage {
+        var failure: MailFailure
+        let since: MonotonicTime
+        var pause: Milliseconds
+        var retryAt: MonotonicTime
+    }
+
+    private let perMinuteMax: Int?
+    /// When the last `perMinuteMax` attempts began.
+    private var attempts = Ring<MonotonicTime>()
+    private var outage: Outage?
+    /// Until the server has taken a message, nothing shows that a refusal is the message's fault.
+    private var hasEverSent: Bool
+    /// When the server last took a message.
+    private var sentAt = MonotonicTime.zero
+    /// The orders and wishes whose messages it has refused since, up to `refusalsMax`.
+    private var refusals: Set<String> = []
+    /// How long `sendmail` may take. It grows for a slow server, because each attempt that is cut
+    /// short may be delivered (RFC 5321 §4.5.3.2.6).
+    private(set) var timeout = timeoutMin
+
+    private static let timeoutMin = Milliseconds.seconds(30)
+    private static let timeoutMax = Milliseconds.seconds(600)
+    /// This many refusals in a row aren't typing mistakes.
+    private static let refusalsMax = 3
+    /// Exchange Online allows no more.
+    private static let connectionsMax = 3
+    /// Short enough that a repaired account is off the list of incidents within a minute.
+    private static let pauseMax = Milliseconds.seconds(50)
+    /// A server that restarts is away for less than this.
+    private static let patience = Milliseconds.seconds(60)
+
+    init(perMinuteMax: Int?, hasEverSent: Bool = true) {
+        (self.perMinuteMax, self.hasEverSent) = (perMinuteMax, hasEverSent)
+    }
+
+    /// - Parameter running: the number of messages under way.
+    func isOpen(at now: MonotonicTime, running: Int) -> Bool {
+        if attempts.count == perMinuteMax, now < attempts[0] + .seconds(60) { return false }
+        return outage.map { running == 0 && now >= $0.retryAt } ?? (running < Self.connectionsMax)
+    }
+
+    mutating func noteAttempt(at now: MonotonicTime) {
+        attempts.append(now)
+        if attempts.count > perMinuteMax ?? 0 { _ = attempts.popFirst() }
+    }
+
+    mutating func noteSent(after duration: Milliseconds, at now: MonotonicTime) {
+        (outage, sentAt, refusals, hasEverSent) = (nil, now, [], true)
+        if duration < Self.timeoutMin { timeout = Self.timeoutMin }
+    }
+
+    func hasSent(since time: MonotonicTime) -> Bool { sentAt > time }
+
+    /// Whether the failure is the account's. It isn't if other messages go out meanwhile.
+    mutating func takesBlame(
+        for failure: MailFailure, of subject: String, firstFailedAt: MonotonicTime
+    ) -> Bool {
+        if failure.cause == .timeout { timeout = min(timeout + timeout, Self.timeoutMax) }
+        switch failure.cause {
+        case .account, .password: return true
+        case .sender, .timeout, .unclear: return !hasSent(since: firstFailedAt)
+        case .refused, .deferred:
+            if hasSent(since: firstFailedAt) { return false }
+            if refusals.count < Self.refusalsMax { refusals.insert(subject) }
+            if refusals.count == Self.refusalsMax || !hasEverSent { return true }
+        case .address: break
+        }
+        // The server has answered, and the login has worked.
+        outage = nil
+        return false
+    }
+
+    /// - Returns: the time until the next attempt.
+    mutating func note(_ failure: MailFailure, at now: MonotonicTime) -> Milliseconds {
+        let pause = outage.map { min($0.pause + $0.pause, Self.pauseMax) } ?? .seconds(2)
+        outage = Outage(
+            failure: failure, since: outage?.since ?? now, pause: pause, retryAt: now + pause)
+        return pause
+    }
+
+    func incident(at now: MonotonicTime) -> String? {
+        guard let outage else { return nil }
+        let failure = outage.failure
+        let isCertain =
+            [.account, .password, .sender].contains(failure.cause)
+            || failure.cause == .refused && !hasEverSent
+        guard isCertain || now > outage.since + Self.patience else { return nil }
+        let advice =
+            failure.advice ?? "Check the mail server, and the account's password and settings."
+        return "Buyers get no mail. \(advice) Waiting messages then go out by themselves. "
+            + failure.reason
+    }
+}

@@ -1,0 +1,174 @@
+import CommandSupport
+import HTTPProtocol
+import Inventory
+import Primitives
+
+/// A message that is still to be sent. It has only ids and numbers. The address and the tickets are
+/// read when it is sent, so an erased address gets nothing.
+struct Notice: Hashable {
+    enum Kind: String {
+        case offer, tickets
+        /// Somebody has asked for the tickets again.
+        case copy
+        case newTickets
+        /// Money is given back without any seat.
+        case refund
+        case cancellation, replacement, newDate
+        /// An unpaid pay-later order was made or changed, or has ended.
+        case payLater = "reservation"
+        case release
+        /// The show of an unpaid pay-later order is cancelled.
+        case lostPayLater = "lostReservation"
+        /// A refund has become due, and the letter about its cause may not reach its creditor.
+        case debt
+        /// A refund has arrived or failed.
+        case settlement
+        /// The order's payment makes a refund for another order.
+        case payer
+
+        /// The most urgent first. Tickets don't wait behind messages that go to a whole hall.
+        var rank: Int {
+            switch self {
+            case .offer: 0
+            case .tickets, .copy, .newTickets, .refund, .replacement, .payLater: 1
+            case .cancellation, .release, .lostPayLater: 2
+            case .newDate: 3
+            case .debt, .settlement, .payer: 4
+            }
+        }
+    }
+
+    /// The same whenever the change is read.
+    var id: String
+    var kind: Kind
+    var event: String
+    /// An order's id, or a wish's.
+    var subject: String
+    var at: WallTime
+    /// The amount that is due back, or a show's former start in milliseconds.
+    var number: Int64 = 0
+    /// The order that has taken seats of the subject, or whose refund the subject pays.
+    var otherOrder: String?
+    var refund: String?
+
+    /// Whether a refund has succeeded, so that nothing is due.
+    var isAboutArrival: Bool { refund != nil && number == 0 }
+
+    /// Whether its letter may say that seats were cancelled or exchanged.
+    var isAboutLostSeats: Bool {
+        [.tickets, .newTickets, .cancellation, .replacement].contains(kind)
+    }
+
+    func concerns(_ other: Refund) -> Bool {
+        if let refund { return other.id == refund }
+        // Version 6a18edf saved notices of all refunds, with an amount and without an id.
+        return other.at == at && !other.isRenewed && (other.reason == .goodwill || number > 0)
+    }
+
+    /// For the log, which gets no address and no secret.
+    var name: String { "\(id) (\(kind))" }
+}
+
+extension Notice {
+    /// A notice about a whole show has no subject yet.
+    static func all(for change: ChangePage.Change) -> [Notice] {
+        let (document, order) = (change.document, change.document["order"])
+        guard let at = document.time("at"),
+            let event = (order ?? document["event"])?["event_id"]?.text
+        else { return [] }
+        var notice = Notice(
+            id: change.id, kind: .tickets, event: event,
+            subject: (order?["order_id"] ?? document["wish"]?["wish_id"])?.text ?? "", at: at,
+            otherOrder: document["moved_to"]?.text)
+        switch change.type {
+        case "order.confirmed": break
+        case "tickets.requested": notice.kind = .copy
+        case "order.changed" where notice.otherOrder != nil,
+            "order.cancelled" where notice.otherOrder != nil:
+            notice.kind = .replacement
+        case "order.changed" where document["tickets_changed"] != nil: notice.kind = .newTickets
+        case "order.changed" where order?.money("refunded") != 0: notice.kind = .refund
+        case "order.cancelled" where order?.time("confirmed_at") != nil: notice.kind = .cancellation
+        case "order.reserved": notice.kind = .payLater
+        case "order.released": notice.kind = .release
+        case "refund.due", "refund.succeeded", "refund.failed": return notice.forRefund(in: change)
+        case "wish.offered" where document["wish"]?["holder"]?["email"] != nil: notice.kind = .offer
+        case "event.changed" where document["event"]?["status"]?.text == "cancelled":
+            // A late reader sees this status in the show's earlier changes too.
+            (notice.kind, notice.id) = (.lostPayLater, event)
+        case "event.changed":
+            guard let former = document.time("former_starts_at") else { return [] }
+            (notice.kind, notice.number) = (.newDate, former.rawValue)
+        default: return []
+        }
+        // A refund's creditor may have an address although the order has none.
+        if notice.kind == .refund { return [notice] }
+        return order != nil && order?["holder"]?["email"] == nil ? [] : [notice]
+    }
+
+    private func forRefund(in change: ChangePage.Change) -> [Notice] {
+        let (document, isDue) = (change.document, change.type == "refund.due")
+        let addresses = ["order", "creditor"].compactMap { document[$0]?["holder"]?["email"] }
+        guard let refund = document["refund"], isDue || refund.time("created_at") != at,
+            !addresses.isEmpty || document["order"]?["moved_to"] != nil
+        else { return [] }
+        let other = document["refunded_order_id"]?.text
+        var notice = self
+        notice.refund = refund["refund_id"]?.text
+        notice.number = change.type == "refund.succeeded" ? 0 : refund.money("amount")
+        var toPayer = notice.copy(for: subject)
+        (toPayer.kind, toPayer.otherOrder) = (.payer, other)
+        notice.kind = !isDue ? .settlement : Refund(refund).isSurplus ? .refund : .debt
+        notice.subject = other ?? subject
+        return other == nil ? [notice] : [notice, toPayer]
+    }
+
+    /// The statuses of the orders that a notice about a whole show may concern. An order can only
+    /// move from the first to the second, so reading them in turn misses none.
+    var audience: [String] { ["pending", kind == .newDate ? "confirmed" : "failed"] }
+
+    /// A notice about a whole show, for one order. Nil if it has no address, or isn't concerned.
+    func addressed(to order: JSONValue) -> Notice? {
+        guard let id = order["order_id"]?.text, order["holder"]?["email"] != nil else { return nil }
+        if kind == .lostPayLater {
+            return order.isPayLater || order.isLapsedPayLaterOrder ? copy(for: id) : nil
+        }
+        let bookedAt = order.isPayLater ? order.reservedAt : order.time("confirmed_at")
+        return bookedAt.map { $0 <= at } == true ? copy(for: id) : nil
+    }
+
+    /// A further message about the same change.
+    private func copy(for id: String) -> Notice {
+        var notice = self
+        notice.subject = id
+        notice.id = "msg_\(Hex.encode(SHA256.first128(Array("\(self.id) \(id)".utf8))))"
+        return notice
+    }
+
+    /// The whole notice is its file's name, so a crash can't leave half of it.
+    var fileName: String {
+        let more = otherOrder ?? refund == nil ? [] : [otherOrder ?? "", refund ?? ""]
+        return ([id, kind.rawValue, event, subject, "\(at.rawValue)", "\(number)"] + more)
+            .joined(separator: ".")
+    }
+
+    init?(fileName: String) {
+        let parts = fileName.split(separator: ".", omittingEmptySubsequences: false).map(
+            String.init)
+        guard [6, 8].contains(parts.count), let kind = Kind(rawValue: parts[1]),
+            let at = Int64(parts[4]),
+            let number = Int64(parts[5])
+        else { return nil }
+        self.init(
+            id: parts[0], kind: kind, event: parts[2], subject: parts[3], at: WallTime(at),
+            number: number)
+        let more = parts.dropFirst(6).map { $0.isEmpty ? nil : $0 }
+        if !more.isEmpty { (otherOrder, refund) = (more[0], more[1]) }
+    }
+}
+
+extension JSONValue {
+    func time(_ key: String) -> WallTime? {
+        self[key]?.text.flatMap { WallTime(rfc3339: Array($0.utf8)) }
+    }
+}

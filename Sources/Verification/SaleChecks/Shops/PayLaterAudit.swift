@@ -1,0 +1,71 @@
+import Inventory
+import Primitives
+
+/// Checks a shard's pay-later orders. These are the only pending orders whose seats may change.
+struct PayLaterAudit {
+    /// The payments of open pay-later orders, by the number of their order.
+    private var open: [UInt64: PaymentRow] = [:]
+    /// The holds of pay-later orders that a seller has changed in the current entry, or that were
+    /// overdue in it. Their seats change without a report.
+    private(set) var unlocked: Set<UInt64> = []
+
+    /// - Parameter orders: the orders before the entry.
+    mutating func take(_ delta: ShardDelta, _ orders: [UInt64: OrderRow], _ words: EntryFacts)
+        -> [Violation]
+    {
+        let changes = delta.changes
+        let payments = changes.payments.filter { $0.reservedUntil != nil }
+        unlocked = []
+        guard !open.isEmpty || !payments.isEmpty else { return [] }
+        let before = open
+        for row in payments where row.status.isOpen || open[row.orderNumber]?.id == row.id {
+            open[row.orderNumber] = row.status.isOpen ? row : nil
+        }
+        for hold in changes.holds {
+            guard let order = hold.orderNumber else { continue }
+            let own = payments.filter { $0.orderNumber == order }
+            let isChanged =
+                words.changedAtTills.contains(hold.id) && (before[order] != nil || !own.isEmpty)
+            if isChanged || own.contains(where: { $0.deadline <= delta.clock }) {
+                unlocked.insert(hold.number)
+            }
+        }
+        return changes.orders.flatMap { row in
+            let own = payments.filter { $0.orderNumber == row.number }
+            let told = changes.feed.filter { $0.orderNumber == row.number }
+            let hold = changes.holds.last { $0.number == row.holdNumber }
+            return priceFlaws(of: row, hold)
+                + (words.hasTillRules ? feedFlaws(row, orders[row.number], own, told) : [])
+        }
+    }
+
+    private func priceFlaws(of order: OrderRow, _ hold: HoldRow?) -> [Violation] {
+        guard let payment = open[order.number], let hold,
+            order.seats != hold.seats
+                || [order.amount, payment.amount] != [hold.amount, hold.amount]
+        else { return [] }
+        return [Violation(.payLaterAmountFollows, "\(payment) of \(order) for \(hold)")]
+    }
+
+    private func feedFlaws(
+        _ order: OrderRow, _ before: OrderRow?, _ payments: [PaymentRow], _ told: [FeedRow]
+    ) -> [Violation] {
+        var flaws: [String] = []
+        let isNews =
+            before?.status != .pending || before?.seats != order.seats
+            || before?.amount != order.amount
+        let last = told.last { $0.kind == .orderReserved }
+        if open[order.number] != nil, isNews,
+            last?.seats != order.seats || last?.amount != order.amount
+        {
+            flaws.append("is reserved, and the feed says \(last as Any)")
+        }
+        // A late payment may book the seats in the entry that releases them.
+        let ended = payments.count { $0.status == .declined || $0.status == .cancelled }
+        let releases = told.count { $0.kind == .orderReleased }
+        if releases > payments.count || releases < ended && order.confirmedAt == nil {
+            flaws.append("has lost \(ended) reservations, and the feed tells of \(releases)")
+        }
+        return flaws.map { Violation(.feedTells, "\(order) \($0)") }
+    }
+}
