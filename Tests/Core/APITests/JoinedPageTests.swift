@@ -53,7 +53,8 @@ private func joined(_ files: [String: String]) -> JoinedPage? {
 
         """
     let comments = "  // One.\n/** Two. */\n  /**\n   * Three.\n   */\n"
-    #expect(joined(["buyer/app.js": comments + "  " + code])?.html.contains("app.js\n\(code)") == true)
+    #expect(
+        joined(["buyer/app.js": comments + "  " + code])?.html.contains("app.js\n\(code)") == true)
 }
 
 /// The page is then slow, but it works.
