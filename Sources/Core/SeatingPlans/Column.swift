@@ -129,7 +129,13 @@ enum Column: CaseIterable {
             else { continue }
             // `id_number` names no seat, but `seats.number` does.
             if column == .seat, rank == .lesser, !name.hasPrefix("seat") { continue }
-            if rank == .lesser || isKey && column == .seat { return (column, .lesserKey) }
+            // A `seat_category` or a `ticket_tier` is a price, or a kind of seat.
+            if ["categ", "kateg", "tier"].contains(where: stem.hasPrefix) { continue }
+            // A `zone_id` may be a price too, so any other name of a section is better.
+            if stem == "zone" { return (column, .lesserKey) }
+            // A `seat_code` often repeats the section and the row.
+            let isCode = isKey || name.contains("code") || name.contains("slug")
+            if rank == .lesser || isCode && column == .seat { return (column, .lesserKey) }
             return (column, isKey ? .key : .derived)
         }
         return nil

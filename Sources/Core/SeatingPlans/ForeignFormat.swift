@@ -14,7 +14,7 @@ enum ForeignFormat {
         ("a picture", [0xFF, 0xD8, 0xFF], ["ÿØÿ"]),
         ("a PDF", nil, ["%PDF"]), ("an RTF document", nil, ["{\\rtf"]),
         ("an SQLite database", nil, ["SQLite format 3"]),
-        ("a CAD drawing", nil, ["AC101", "AC102", "AC103"]),
+        ("a CAD drawing", nil, [12, 14, 15, 18, 21, 24, 27, 32].map { "AC10\($0)" }),
     ]
 
     static func refuse(bySignature file: [UInt8]) throws(PlanFaults) {

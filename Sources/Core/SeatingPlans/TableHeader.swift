@@ -22,10 +22,25 @@ struct TableHeader {
 
     var hasSections: Bool { columns[.section] != nil || columns[.sectionName] != nil }
 
-    /// Notes about rows and seats that may be named by a database's keys.
+    /// Whether the column has a database's name, so the table may not be written for this reader.
+    func isFromDatabase(_ column: Column) -> Bool {
+        let rank = columns[column].flatMap { Column.named(by: cells[$0])?.rank }
+        return [.derived, .key, .lesserKey].contains(rank)
+    }
+
+    func ignoring(_ column: Column) -> TableHeader {
+        var header = self
+        if let index = header.columns.removeValue(forKey: column) {
+            header.unread.append(cells[index])
+        }
+        return header
+    }
+
+    /// Notes about sections, rows and seats that may be named by a database's keys.
     var notes: [String] {
-        [(Column.row, "Row"), (.seat, "Seat")].compactMap { column, name in
+        [(Column.section, "Section"), (.row, "Row"), (.seat, "Seat")].compactMap { column, name in
             guard let cell = columns[column].map({ cells[$0] }),
+                column != .section || columns[.sectionName] == nil,
                 [.key, .lesserKey].contains(Column.named(by: cell)?.rank)
             else { return nil }
             return "tickets show \(cell.excerpt) as the \(name.lowercased()); if the signs in the "
@@ -112,7 +127,7 @@ struct TableHeader {
             let indexes = names.indices.filter {
                 names[$0]?.column == column && names[$0]?.rank == rank
             }
-            // A `zone_id` beside a `section_id` is a price, or a group of sections.
+            // An `area_id` beside a `section_id` is a group of sections.
             let section = indexes.first { Column.letters(of: cells[$0]).contains("section") }
             columns[column] = section ?? indexes[0]
             let advice =
@@ -133,6 +148,10 @@ struct TableHeader {
                     $0 != rang && names[$0]?.column == .section
                 }
             }
+        }
+        // Prices and seat ids use the section's id, so a `section_name` is better than a key.
+        if isFromDatabase(.section), columns[.sectionName] != nil, !isFromDatabase(.sectionName) {
+            columns[.section] = nil
         }
         return faults
     }

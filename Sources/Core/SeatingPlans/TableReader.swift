@@ -9,6 +9,8 @@ struct TableReader {
     }
 
     private let header: TableHeader
+    /// A database leaves the key empty if the hall has no sections.
+    private let mayLackSection: Bool
     private var builder = PlanBuilder()
     private var budget = RangeBudget()
     private var section: PlanBuilder.SectionText?
@@ -25,7 +27,25 @@ struct TableReader {
     private var doubtfulLabels: [String] = []
 
     static func read(_ text: [UInt8]) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
-        var reader = TableReader(header: try TableHeader.find(in: text))
+        let header = try TableHeader.find(in: text)
+        do { return try read(text, header) } catch {
+            // A joined table repeats the `seat_count` of a row or a hall beside each seat. If
+            // every row has only one seat, the count is probably the row's missing seats.
+            guard header.isFromDatabase(.quantity), let index = header.columns[.quantity],
+                let (plan, notes) = try? read(text, header.ignoring(.quantity)),
+                plan.sections.contains(where: \.hasNeighbours)
+            else { throw error }
+            let note =
+                "\(header.cells[index].excerpt) doesn't match the lines' seats, so it adds none; "
+                + "if seats are missing, write them as 1-12"
+            return (plan, notes + [note])
+        }
+    }
+
+    private static func read(
+        _ text: [UInt8], _ header: TableHeader
+    ) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
+        var reader = TableReader(header: header)
         var records = DelimitedText(text, separator: reader.header.separator)
         while !reader.isStopped, let record = records.next() {
             guard record.line > reader.header.line else { continue }
@@ -46,6 +66,7 @@ struct TableReader {
 
     private init(header: TableHeader) {
         self.header = header
+        mayLackSection = header.isFromDatabase(.section)
         unnamed = UnnamedColumns(of: header)
         separating = SeparatingColumns(of: header)
         describing = DescribingColumns(of: header)
@@ -129,6 +150,7 @@ struct TableReader {
         }
         guard !line[column].isEmpty else {
             guard let section else {
+                if mayLackSection { return .init(id: "", color: try line.detail(.color)) }
                 throw line.fault(column, "is empty; fill in the section's name")
             }
             if heading == nil { linesBelow.append(line.number) }
@@ -167,5 +189,12 @@ struct TableReader {
             throw line.fault(
                 column, "is spelled \"\(first.text)\" in line \(first.line); use one spelling")
         }
+    }
+}
+
+extension PlanSection {
+    fileprivate var hasNeighbours: Bool {
+        guard case .rows(let rows) = content else { return false }
+        return rows.contains { $0.counts.seats > 1 }
     }
 }

@@ -16,6 +16,9 @@ struct VaryingColumn {
                 + "the map in the hall editor"
         ),
     ]
+    private static let mergedParts =
+        "seats that differ in it are sold as one section; if they are different parts of the "
+        + "hall, tell them apart in a column named Section"
 
     /// The loss that the column's name stands for.
     private let namedLoss: String?
@@ -26,7 +29,10 @@ struct VaryingColumn {
 
     init(named name: String) {
         let words = name.plainWords
-        namedLoss = Self.losses.first { !$0.words.isDisjoint(with: words) }?.loss
+        let namesParts = Column.named(by: name)?.column == .section || words.contains("tier")
+        namedLoss =
+            namesParts
+            ? Self.mergedParts : Self.losses.first { !$0.words.isDisjoint(with: words) }?.loss
         mayNameParts = Set(words).isDisjoint(with: ["remark", "remarks", "created", "updated"])
     }
 
@@ -47,8 +53,6 @@ struct VaryingColumn {
         let hasParts = divided.contains {
             Set($0).count < $0.count || !$0.joined().contains(where: \.isNumber)
         }
-        guard mayNameParts, hasParts else { return nil }
-        return "rows that differ in it are sold as one section; if they are different parts of "
-            + "the hall, tell them apart in a column named Section"
+        return mayNameParts && hasParts ? Self.mergedParts : nil
     }
 }

@@ -73,7 +73,9 @@ extension PlanBuilder {
                 places.appendAisle()
             } else if let label = (seat["id"] ?? seat).label {
                 let isAccessible = seat["accessible"]?.value == .boolean(true)
-                if let mark = seat["accessible"], !isAccessible, mark.value != .boolean(false) {
+                if let mark = seat["accessible"], !isAccessible, mark.value != .boolean(false),
+                    mark.label.flatMap(AccessibleWords.answer) != false
+                {
                     complain("must be true or false", at: mark.place)
                 }
                 requireKnown(["id", "accessible"], of: seat)

@@ -26,6 +26,49 @@ struct ExportTests {
         #expect(try body("\(header)\n7,S,A,1-2") == body("Section,Row,Seat\nS,A,1-2"))
     }
 
+    @Test(
+        arguments: [
+            ("Section name,Row,Seat", "section_id", "7 7 8"),
+            ("Section name,Row,Seat", "level_id", "1 1 1"),
+            ("Section name,Row,Seat", "zone_code", "P Q P"), ("Level,Row,Seat", "zone_id", "1 2 1"),
+            ("Section,Row,Number", "seat_code", "SA1 SA2 CB1"),
+            ("Section,Row,Seat", "seat_count", "2 2 1"), ("Section,Row,Seat", "tier_id", "1 2 1"),
+            ("Section,Row,Seat", "max_capacity", "3 3 3"),
+            ("Remark,Row,Seat", "category_id", "1 2 1"), ("Remark,Row,Seat", "section_id", "  "),
+        ])
+    func aFurtherColumnOfADatabaseChangesNoSeat(header: String, name: String, cells: String) throws
+    {
+        let lines = [header, "Stalls,A,1", "Stalls,A,2", "Circle,B,1"]
+        let column = "\(name) \(cells)".split(separator: " ", omittingEmptySubsequences: false)
+        let wider = zip(lines, column).map { "\($0),\($1)\n" }.joined()
+        #expect(try body(wider) == body(lines.joined(separator: "\n")))
+    }
+
+    @Test func aSeatCategoryMarksWheelchairPlaces() throws {
+        let marked = try body("Row,Seats,Accessible\nA,1-4,no\nA,5-5,yes")
+        #expect(try body("Row,Seats,seat_category\nA,1-4,Adult\nA,5-5,Wheelchair") == marked)
+    }
+
+    @Test(arguments: ["section_id", "tier_id"])
+    func anIgnoredKeyThatDividesARowGetsANote(_ name: String) throws {
+        let text = "Area,Row,Seats,\(name)\nMain,A,1-4,11\nMain,A,5-8,12"
+        #expect(try notes(text).contains("sold as one section"))
+    }
+
+    @Test func aTitleIsNotTakenForASignature() {
+        #expect(faults("AC101 lecture hall\nRow,Seat\nA,1-4").isEmpty)
+    }
+
+    @Test(arguments: ["0", #""false""#])
+    func jsonMaySayInOtherWordsThatASeatIsNotAccessible(_ mark: String) {
+        let row = #"{"id": "B", "seats": [{"id": "1", "accessible": \#(mark)}]}"#
+        #expect(faults(venue(row: row)).isEmpty)
+    }
+
+    @Test func keysThatServeAsSectionNamesGetANote() throws {
+        #expect(try notes("section_id,row,seat\n17,A,1-2").contains("tickets show section_id"))
+    }
+
     @Test func keysThatServeAsSeatNumbersGetANote() throws {
         #expect(try notes("row,seat_id\nA,1\nA,2").contains("tickets show seat_id"))
     }
