@@ -141,7 +141,24 @@ struct LetterTests {
 
     // MARK: money
 
-    @Test func aLateCancellationTellsTheNextHolderTheSeatsAndTheCreditorTheMoney() throws {
+    @Test(arguments: ["refund", "no refund", "exchange"])
+    func theNextHolderHearsNothingOfASeatThatTheOrderLostBefore(way: String) throws {
+        let order = try buy(by: "cash")
+        try only("Your tickets: Hamlet")
+        let seat = #""seat_ids":["S-A-1"]"#
+        if way == "exchange" {
+            let fields = #"\#(person("Ann")),"exchange":{"order_id":"\#(order)",\#(seat)}"#
+            _ = try theatre.commit(theatre.hold(1, at: hamlet, fields), by: "cash")
+        } else {
+            let refund = way == "refund" ? "" : #","refund":0"#
+            try theatre.ask("POST /orders/\(order)/cancel", seat + refund)
+        }
+        try theatre.ask("PATCH /orders/\(order)", person("Bob"))
+        let letters = try theatre.mail().filter { $0.mailbox == "Bob" }
+        #expect(letters.map(\.subject) == ["Your tickets: Hamlet"])
+    }
+
+    @Test func aLateCancellationTellsTheNextHolderTheTicketsAndTheCreditorTheMoney() throws {
         let order = try buy(by: "cash")
         try only("Your tickets: Hamlet")
         try theatre.ask("POST /orders/\(order)/cancel", #""seat_ids":["S-A-1"]"#)

@@ -125,6 +125,7 @@ struct LetterWriter {
             else { return nil }
             throw TooEarly(awaited: "the new tickets")
         }
+        if hasNewReader(order) { return ifNews(tickets(order)) }
         let isPassedOn =
             next.map { $0.holder.address != nil || !order.holder.isSame(as: $0.holder) } ?? false
         guard var letter = Letter(isPassedOn ? \.passedOn : \.changed, to: order) else {
@@ -139,7 +140,9 @@ struct LetterWriter {
     private func change(_ order: Booking) throws(TooEarly) -> Letter? {
         let removal = order.removals.first { $0.time("at") == notice.at }
         let refunds = order.refunds(forSeatsAt: notice.at)
-        guard removal != nil || !refunds.isEmpty else { return ifNews(tickets(order)) }
+        guard removal != nil || !refunds.isEmpty, !hasNewReader(order) else {
+            return ifNews(tickets(order))
+        }
         // Version 6a18edf also saved this notice, with an amount, beside that of an exchange.
         guard notice.number == 0 || refunds.isEmpty || hasNews(refunds),
             var letter = Letter(\.changed, to: order)
@@ -165,6 +168,20 @@ struct LetterWriter {
 
     func ifNews(_ letter: Letter?) -> Letter? {
         letter?.statements.first.map { told.isNews($0, in: notice) } == true ? letter : nil
+    }
+
+    /// Whether the order has gone to an address that never had the seats which it lost before, and
+    /// that gets no money for them.
+    private func hasNewReader(_ order: Booking) -> Bool {
+        guard order.isValid else { return false }
+        let refunds = order.refunds(forSeatsAt: notice.at)
+        guard refunds.isEmpty else {
+            return refunds.allSatisfy { $0.formerHolder?.has(order.holder.address) == false }
+        }
+        return facts.unsent.contains { later in
+            later.kind == .newTickets && later.subject == order.id && later.at > notice.at
+                && !order.removals.contains { $0.time("at") == later.at }
+        } && facts.knownStarts[order.id] == nil
     }
 
     func link(to order: Booking) -> String { "\(shopURL)/#order/\(order.id)" }
