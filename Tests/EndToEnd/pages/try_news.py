@@ -93,6 +93,18 @@ def test_a_basket_follows_its_show_and_keeps_the_payment_form(browser, cluster, 
         expect(page.locator("#hold")).to_have_text("Add 1 seat · €50")
 
 
+def test_a_streaming_page_learns_of_its_halls_new_time_zone_and_address(browser, cluster, event):
+    venue = f"/venues/{cluster.ask('GET', f'/events/{event}')['venue_id']}"
+    with open_event(browser, cluster, event) as page:
+        # Only an open stream brings this.
+        choose(page, 1)
+        take(cluster, event, 1)
+        page.get_by_text("No longer available").wait_for()
+        cluster.ask("PATCH", venue, {"time_zone": "Asia/Tokyo", "address": "1 Dairy Lane"})
+        for text in ("17 Jan", "1 Dairy Lane"):
+            expect(page.locator(".changed")).to_contain_text(text)
+
+
 def test_a_move_that_the_page_has_missed_stops_the_payment_once(browser, cluster, event):
     with visit(browser, "about:blank", refusals=[404, 503]) as page:
         page.route("**/stream", lambda route: route.abort())

@@ -70,6 +70,11 @@ package struct EventStream: Sendable {
             return snapshot() + news()
         }
         var piece = view.event.revision > before.event.revision ? changes(to: view) : []
+        // A change of the venue's time zone or address gives the event no new revision.
+        if view.event.revision == before.event.revision, view.event.place != before.event.place {
+            bodies = SeatMapBodies(of: view)
+            piece = Self.piece(of: view.event)
+        }
         for news in RouteGroup.all.compactMap({ $0.news(before, view) }) {
             if piece.isEmpty { bodies = SeatMapBodies(of: view) }
             piece += news
@@ -84,10 +89,7 @@ package struct EventStream: Sendable {
         if before.event.content.changedAt != view.event.content.changedAt
             || before.event.place != view.event.place
         {
-            news =
-                Array("event: event\ndata: ".utf8) + [UInt8].json(.event, view.event) + [
-                    0x0A, 0x0A,
-                ]
+            news = Self.piece(of: view.event)
         }
         var data: [UInt8] = []
         data.appendJSONObject { object in
@@ -111,6 +113,10 @@ package struct EventStream: Sendable {
             dropped += 1
         }
         changes.removeFirst(dropped)
+    }
+
+    private static func piece(of event: EventView) -> [UInt8] {
+        Array("event: event\ndata: ".utf8) + [UInt8].json(.event, event) + [0x0A, 0x0A]
     }
 
     private static func piece(_ name: String, _ version: EventVersion, _ data: [UInt8]) -> [UInt8] {
