@@ -262,7 +262,7 @@ def test_an_import_says_which_seats_go_first_and_lets_that_change(browser, clust
         see(page, "begins with Left, row A")
         see(page, "before it offers Centre")
         press(page, "Sell first: Centre")
-        expect(page.locator(".remarks")).to_be_hidden()
+        expect(page.get_by_text("before it offers Centre")).to_be_hidden()
         see(page, "begins with Centre, row A")
         press(page, "Use these seats")
         name_and_save(page, "Three Blocks")

@@ -20,7 +20,8 @@ def shop(start_cluster):
 def link_in_mail(shop, address, count):
     """The link in the address's latest mail, once it has so many."""
     def texts():
-        messages = [parse(file.read_bytes()) for file in sorted(shop.folder.glob("mail/*"))]
+        files = [file.read_bytes() for file in sorted(shop.folder.glob("mail/*"))]
+        messages = [parse(file) for file in files if address.encode() in file]
         return [text_of(one) for one in messages if one["To"] == address][count - 1:]
     return re.search(r"http\S+", wait_until(texts, "the mail")[-1])[0]
 
