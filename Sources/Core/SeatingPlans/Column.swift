@@ -88,6 +88,8 @@ enum Column: CaseIterable {
         /// `section_id`, which may be a number that only a database knows.
         case key
         case lesser
+        /// `zone_code`, `seat_code`
+        case lesserCode
         /// `level_id`, `seat_id`
         case lesserKey
     }
@@ -131,11 +133,12 @@ enum Column: CaseIterable {
             if column == .seat, rank == .lesser, !name.hasPrefix("seat") { continue }
             // A `seat_category` or a `ticket_tier` is a price, or a kind of seat.
             if ["categ", "kateg", "tier"].contains(where: stem.hasPrefix) { continue }
+            let lesser: Rank = isKey ? .lesserKey : .lesserCode
             // A `zone_id` may be a price too, so any other name of a section is better.
-            if stem == "zone" { return (column, .lesserKey) }
+            if stem == "zone" { return (column, lesser) }
             // A `seat_code` often repeats the section and the row.
             let isCode = isKey || name.contains("code") || name.contains("slug")
-            if rank == .lesser || isCode && column == .seat { return (column, .lesserKey) }
+            if rank == .lesser || isCode && column == .seat { return (column, lesser) }
             return (column, isKey ? .key : .derived)
         }
         return nil

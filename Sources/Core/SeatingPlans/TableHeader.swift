@@ -25,7 +25,7 @@ struct TableHeader {
     /// Whether the column has a database's name, so the table may not be written for this reader.
     func isFromDatabase(_ column: Column) -> Bool {
         let rank = columns[column].flatMap { Column.named(by: cells[$0])?.rank }
-        return [.derived, .key, .lesserKey].contains(rank)
+        return [.derived, .key, .lesserCode, .lesserKey].contains(rank)
     }
 
     func ignoring(_ column: Column) -> TableHeader {
@@ -41,7 +41,7 @@ struct TableHeader {
         [(Column.section, "Section"), (.row, "Row"), (.seat, "Seat")].compactMap { column, name in
             guard let cell = columns[column].map({ cells[$0] }),
                 column != .section || columns[.sectionName] == nil,
-                [.key, .lesserKey].contains(Column.named(by: cell)?.rank)
+                [.key, .lesserCode, .lesserKey].contains(Column.named(by: cell)?.rank)
             else { return nil }
             return "tickets show \(cell.excerpt) as the \(name.lowercased()); if the signs in the "
                 + "hall differ, add a column named \(name)"

@@ -44,6 +44,11 @@ struct ExportTests {
         #expect(try body(wider) == body(lines.joined(separator: "\n")))
     }
 
+    @Test(arguments: ["seat_id,section,row,seat_code", "zone_id,zone_code,row,seat"])
+    func aCodeIsABetterNameThanTheKeyBeforeIt(_ header: String) throws {
+        #expect(try body("\(header)\n901,S,A,1-2") == body("Section,Row,Seat\nS,A,1-2"))
+    }
+
     @Test func aSeatCategoryMarksWheelchairPlaces() throws {
         let marked = try body("Row,Seats,Accessible\nA,1-4,no\nA,5-5,yes")
         #expect(try body("Row,Seats,seat_category\nA,1-4,Adult\nA,5-5,Wheelchair") == marked)
