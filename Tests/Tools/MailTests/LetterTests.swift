@@ -158,6 +158,17 @@ struct LetterTests {
         #expect(letters.map(\.subject) == ["Your tickets: Hamlet"])
     }
 
+    @Test(arguments: [false, true])
+    func theNextHolderHearsNothingOfSeveralEarlierLosses(isPurchaseMailed: Bool) throws {
+        let order = try theatre.commit(theatre.hold(3, at: hamlet, person("Ann")), by: "cash")
+        if isPurchaseMailed { try only("Your tickets: Hamlet") }
+        for seat in ["S-A-1", "S-A-2"] {
+            try theatre.ask("POST /orders/\(order)/cancel", #""seat_ids":["\#(seat)"],"refund":0"#)
+        }
+        try theatre.ask("PATCH /orders/\(order)", person("Bob"))
+        try only("Your tickets: Hamlet", to: "Bob")
+    }
+
     @Test func aLateCancellationTellsTheNextHolderTheTicketsAndTheCreditorTheMoney() throws {
         let order = try buy(by: "cash")
         try only("Your tickets: Hamlet")

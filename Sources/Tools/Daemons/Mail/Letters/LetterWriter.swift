@@ -178,10 +178,14 @@ struct LetterWriter {
         guard refunds.isEmpty else {
             return refunds.allSatisfy { $0.formerHolder?.has(order.holder.address) == false }
         }
+        // An earlier late letter may have brought the new address its tickets.
+        guard facts.knownStarts[order.id] == nil || ifNews(tickets(order)) == nil else {
+            return false
+        }
         return facts.unsent.contains { later in
             later.kind == .newTickets && later.subject == order.id && later.at > notice.at
                 && !order.removals.contains { $0.time("at") == later.at }
-        } && facts.knownStarts[order.id] == nil
+        }
     }
 
     func link(to order: Booking) -> String { "\(shopURL)/#order/\(order.id)" }
