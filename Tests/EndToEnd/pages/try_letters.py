@@ -27,6 +27,9 @@ FORMERLY_FIT = ["a(b)@example.org", '"a"@example.org', "-a@example.org", "|a@exa
                 "a@[127.0.0.1]", "=?a@example.org", "a@example.org?subject=x", "a@-x.example"]
 UNFIT = ["ann", "a@example", "a b@example.org", "a@b@example.org", "a@example.org.", "@example.org",
          "a@example.org\nBcc: b@example.org", "a\x90@example.org", "ö" * 122 + "@example.org"]
+CURRENCIES = dict.fromkeys(["en-US", "de", "fr", "es", "it"], "EUR GBP KWD") | {
+    "en-GB": "GBP USD", "en-AU": "AUD", "en-CA": "CAD", "en-IE": "USD", "en-IN": "INR",
+    "en-NZ": "NZD", "de-AT": "EUR", "de-CH": "CHF", "es-MX": "MXN", "fr-CA": "CAD", "fr-CH": "CHF"}
 
 
 @pytest.fixture
@@ -61,21 +64,23 @@ def test_the_door_admits_the_codes_on_a_phones_screen(browser, globe, tmp_path, 
         assert globe.ask("POST", f"/events/{globe.hamlet}/admissions", {"code": code})["seat_id"]
 
 
-@pytest.mark.parametrize("locale", ["en-GB", "en-US", "de", "fr", "es", "it"])
+@pytest.mark.parametrize("locale", CURRENCIES)
 def test_the_mail_writes_seats_money_and_times_as_the_web_ticket_does(browser, globe, locale):
     def loosely(text):
-        """Versions of Chromium differ in spaces, and in the comma after a weekday."""
-        return " ".join(text.replace("day,", "day").split())
+        """Versions of Chromium differ in spaces, apostrophes, and the comma after a weekday."""
+        return " ".join(text.replace("day,", "day").replace("\u2019", "'").split())
 
     seats = ["1", None, {"id": "2a", "accessible": True}]
     hall = [{"id": "", "name": "Circle", "rows": [{"id": "B", "seats": seats}]},
             {"id": "P", "name": "אולם", "standing": 5}]
-    amounts = {"B-1": 4500, "B-2a": 1234550, "P-3": 0}
+    amounts = {"B-1": 4500, "B-2a": 12345650, "P-3": 0}
     zone = "Europe/Dublin"
+    # Austria has its own word for January.
+    start = "2031-01-01T18:30:00Z" if locale == "de-AT" else "2031-07-01T18:30:00Z"
     with visit(browser, globe.cluster.url, locale=locale, timezone_id=zone) as page:
-        for currency in ("EUR", "GBP", "KWD"):
+        for currency in CURRENCIES[locale].split():
             event = globe.cluster.make_event(
-                currency, hall, {"*": 1}, currency=currency, starts_at="2031-07-01T18:30:00Z")
+                currency, hall, {"*": 1}, currency=currency, starts_at=start)
             venue = globe.ask("GET", f"/events/{event}")["venue_id"]
             globe.ask("PATCH", f"/venues/{venue}", {"time_zone": zone})
             order = globe.buy(event=event, seat_ids=list(amounts), amounts=amounts,

@@ -83,7 +83,7 @@ extension Wording {
             months: "January February March April May June July August September October "
                 + "November December",
             date: { "\($0), \($1) \($2) \($3) at" }, decimalMark: ".", groupMark: ",",
-            isSymbolFirst: true,
+            symbolPlace: .before,
             symbols: "AUD=A$ BRL=R$ CAD=CA$ CNY=CN¥ EUR=€ GBP=£ HKD=HK$ ILS=₪ INR=₹ JPY=¥ "
                 + "KRW=₩ MXN=MX$ NZD=NZ$ PHP=₱ TWD=NT$ USD=$ VND=₫ XAF=FCFA XCD=EC$ "
                 + "XOF=F\u{202F}CFA XPF=CFPF"))

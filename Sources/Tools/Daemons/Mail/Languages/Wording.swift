@@ -50,10 +50,7 @@ struct Languages {
     func wording(for tag: String?) -> Wording {
         let parts = (tag ?? "").lowercased().split { !$0.isLetter }.map(String.init)
         var words = all.first { $0.language == parts.first } ?? all[0]
-        if parts.starts(with: ["en", "us"]) {
-            words.notation.date = { "\($0), \($2) \($1), \($3) at" }
-            words.notation.hasTwelveHours = true
-        }
+        words.notation.adapt(to: parts.prefix(2).joined(separator: "-"))
         return words
     }
 }
