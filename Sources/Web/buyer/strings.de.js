@@ -193,7 +193,7 @@ export default {
   signInFirst: "Bitte melden Sie sich auf der Website des Anbieters an und machen Sie dort weiter.",
   emailInvalid: "Bitte prüfen Sie Ihre E-Mail-Adresse oder lassen Sie das Feld leer.",
   emailAccents: "Viele Mailserver lehnen Umlaute vor dem @ ab. Nutzen Sie eine andere "
-    + "Adresse, oder fahren Sie fort und speichern Sie Ihre Tickets von dieser Seite.",
+    + "Adresse, falls Sie eine haben. Fahren Sie sonst einfach fort.",
   nameInvalid: "Bitte kürzen Sie Ihren Namen oder lassen Sie das Feld leer.",
   extend: "Ich brauche mehr Zeit",
   extended: "Sie haben jetzt mehr Zeit zum Bezahlen.",

@@ -184,7 +184,7 @@ export default {
   signInFirst: "Please sign in on the seller’s website, and continue from there.",
   emailInvalid: "Please check your email address, or leave it empty.",
   emailAccents: "Many mail servers refuse accents before the @. "
-    + "Use another address, or continue and save your tickets from this page.",
+    + "Please use another address if you have one. Otherwise, just continue.",
   nameInvalid: "Please shorten your name, or leave it empty.",
   extend: "I need more time",
   extended: "You have more time to pay now.",

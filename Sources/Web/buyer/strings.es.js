@@ -191,7 +191,7 @@ const words = {
   signInFirst: "Inicia sesión en la web del vendedor y continúa desde allí.",
   emailInvalid: "Revisa tu dirección de correo o deja el campo vacío.",
   emailAccents: "Muchos servidores de correo rechazan los acentos antes de la @. "
-    + "Usa otra dirección, o continúa y guarda tus entradas desde esta página.",
+    + "Usa otra dirección si la tienes. Si no, continúa.",
   nameInvalid: "Acorta tu nombre o deja el campo vacío.",
   extend: "Necesito más tiempo",
   extended: "Ahora tienes más tiempo para pagar.",

@@ -194,7 +194,7 @@ const words = {
   signInFirst: "Connectez-vous sur le site du vendeur pour continuer.",
   emailInvalid: "Vérifiez votre adresse e-mail ou laissez le champ vide.",
   emailAccents: "De nombreux serveurs refusent les accents avant le @. Utilisez une autre "
-    + "adresse, ou continuez et enregistrez vos billets depuis cette page.",
+    + "adresse si vous en avez une. Sinon, continuez.",
   nameInvalid: "Raccourcissez votre nom ou laissez le champ vide.",
   extend: "J’ai besoin de plus de temps",
   extended: "Vous avez maintenant plus de temps pour payer.",

@@ -189,7 +189,7 @@ const words = {
   signInFirst: "Accedi al sito del venditore e continua da lì.",
   emailInvalid: "Controlla il tuo indirizzo email o lascia vuoto il campo.",
   emailAccents: "Molti server di posta rifiutano gli accenti prima della @. "
-    + "Usa un altro indirizzo, oppure continua e salva i biglietti da questa pagina.",
+    + "Usa un altro indirizzo, se ne hai uno. Altrimenti continua.",
   nameInvalid: "Abbrevia il tuo nome o lascia vuoto il campo.",
   extend: "Mi serve più tempo",
   extended: "Ora hai più tempo per pagare.",

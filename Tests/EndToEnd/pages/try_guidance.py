@@ -150,8 +150,7 @@ def test_typed_text_survives_a_reload_and_a_change_of_language(browser, theatre)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "typed", ["ann@bücher.example", "mailto:a@example.org", "JÖRG@example.org"])
+@pytest.mark.parametrize("typed", ["ann@bücher.example", "mailto:a@example.org"])
 def test_the_checkout_takes_the_addresses_that_the_api_takes(browser, theatre, typed):
     with open_event(browser, theatre, make_show(theatre, "Address")) as page:
         buy(page, 1, Email=typed)

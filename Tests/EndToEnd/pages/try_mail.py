@@ -41,12 +41,13 @@ def test_a_buyer_hears_before_paying_that_mail_may_not_reach_them(browser, shop)
         choose(page, 3)
         page.get_by_role("button", name="Reserve 1 seat").click()
         see(page, "Time left to pay")
-        enter(page, Email="jürgen@example.org")
+        enter(page, Email="JÖRG@example.org")
         press(page, "Pay €45")
         see(page, "refuse accents before the @")
         assert shop.ask("GET", f"/events/{event}/orders")["data"] == []
         press(page, "Pay €45")
         see_ticket(page, 3)
+        see(page, "sent to JÖRG@example.org")
 
 
 def test_a_buyer_who_has_lost_their_storage_gets_the_tickets_back(browser, shop):
