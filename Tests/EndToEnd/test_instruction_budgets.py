@@ -1,4 +1,5 @@
-"""Instructions don't depend on the machine's speed, so a change that adds a tenth shows."""
+"""Instructions don't depend on the machine's speed, so a change that adds a tenth shows.
+A busy machine still adds up to 4 % to a purchase."""
 
 import os
 import platform
@@ -10,7 +11,7 @@ from commands import PROGRAMS, run_script
 from ports import reserve_base_port
 
 
-@pytest.mark.slow
+@pytest.mark.timing
 @pytest.mark.skipif(platform.machine() != "x86_64", reason="the budgets are for x86")
 @pytest.mark.parametrize(("kind", "budget"), [("--browser", 195_000), ("--paid", 320_000)])
 def test_request_stays_within_its_budget_of_instructions(kind, budget, tmp_path):

@@ -41,5 +41,5 @@ def test_the_released_swift_program_runs_on_the_current_client(programs, site):
 
 def test_the_released_swift_client_sells_seats(release, site, tmp_path):
     run("swiftc", "-wmo", "-module-name", "HoldfastClient", "-o", tmp_path / "buyer",
-        *release.glob("Sources/Clients/HoldfastClient/*.swift"), release / BUYER / "Buyer.swift")
+        *release.glob("Sources/Clients/HoldfastClient/**/*.swift"), release / BUYER / "Buyer.swift")
     assert run(tmp_path / "buyer", site.url, site.key, site.show(1), "S-A-1").startswith("ord_")

@@ -240,6 +240,8 @@ def test_the_check_finds_undelivered_webhooks_and_a_stopped_backup(site):
 
 @pytest.mark.slow
 def test_the_check_finds_a_stopped_webhook_program_and_a_dead_node(site):
+    # A new cluster needs all of its nodes before it takes its first write.
+    site.make_event()
     site.stop("webhooks")
     site.stop("node-2")
     site.await_failures({"webhooks": "isn't running", "nodes": "Start the node"}, others=True)
