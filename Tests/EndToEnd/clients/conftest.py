@@ -42,12 +42,11 @@ def site(start_cluster):
 
 @pytest.fixture(scope="module")
 def release(tmp_path_factory):
-    """A folder with the last release's clients and their tests."""
+    """A folder with the last release's sources."""
     if attempt("git", "cat-file", "-e", RELEASE, cwd=ROOT).returncode:
         pytest.skip(f"this copy of the sources has no history with {RELEASE}")
     folder = tmp_path_factory.mktemp("release")
-    run("git", "archive", "-o", folder / "all.tar", RELEASE, "Sources/Clients", "Tests/EndToEnd",
-        cwd=ROOT)
+    run("git", "archive", "-o", folder / "all.tar", RELEASE, cwd=ROOT)
     run("tar", "-xf", "all.tar", cwd=folder)
     return folder
 
