@@ -30,6 +30,11 @@ def test_both_pages_show_a_problem_until_it_is_repaired(browser, cluster):
         expect(office.get_by_text(DETAIL)).to_have_count(0)
 
 
+def test_the_operators_page_warns_of_a_disk_that_fills_up(browser, cluster):
+    with visit(browser, f"{cluster.url}/operate", free_bytes=1e6) as page:
+        expect(page.locator("#sentence")).to_have_text("Node 1 is running out of disk space")
+
+
 @pytest.mark.slow
 def test_the_staff_read_that_payments_are_simulated(browser, cluster):
     warning = "Payments are simulated: anybody who may buy gets tickets for free."

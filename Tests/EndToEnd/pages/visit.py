@@ -9,15 +9,27 @@ PHONE = {"viewport": {"width": 390, "height": 844}, "device_scale_factor": 2, "h
          "is_mobile": True}
 DESK = {"viewport": {"width": 1280, "height": 800}}
 PATIENCE_MS = 60_000
+# The operator's page warns of a full disk, but its tests mustn't depend on this machine's disk.
+REPLACE_FREE_BYTES = r"""(bytes) => {
+  if (location.pathname !== "/operate") return;
+  const send = fetch;
+  window.fetch = async (url, options) => {
+    const answer = await send(url, options);
+    if (!answer.ok || !/\/metrics(\?|$)/.test(url)) return answer;
+    const text = await answer.text();
+    return new Response(text.replace(/^(holdfast_disk_free_bytes\S*) .*/m, `$1 ${bytes}`));
+  };
+}"""
 
 
 @contextlib.contextmanager
-def visit(browser, url, phone=False, refusals=(), locale="en-GB", **options):
+def visit(browser, url, phone=False, refusals=(), locale="en-GB", free_bytes=100e9, **options):
     """Gives a page in a browser profile of its own. At the end it fails if the page has written an
     error to its console. Chromium writes one for each refused request, too: `refusals` are the
     statuses that are meant to come, such as 409. Where 503 is, a node may not answer at all."""
     context = browser.new_context(**(PHONE if phone else DESK), locale=locale, **options)
     context.set_default_timeout(PATIENCE_MS)
+    context.add_init_script(f"({REPLACE_FREE_BYTES})({free_bytes})")
     errors = []
 
     def note(message):
