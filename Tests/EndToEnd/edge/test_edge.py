@@ -70,6 +70,8 @@ class Sale:
     def __init__(self, port, event):
         self.port, self.event = port, event
         self.over = threading.Event()
+        self.leader_dies = threading.Event()
+        self.repeaters = set()
         self.lost = []
         self.answers = collections.Counter()
         self.sold = 0
@@ -94,6 +96,11 @@ class Sale:
         def call(wanted, method, path, body=None):
             start = time.monotonic()
             status, _, answer = client.call(method, path, body)
+            # Both followers may forward a request before they notice that the leader has died.
+            # That can only happen to the request that is under way at that moment.
+            if status == 504 and self.leader_dies.is_set() and number not in self.repeaters:
+                self.repeaters.add(number)
+                status, _, answer = client.call(method, path, body)
             with self.lock:
                 self.answers[method] += 1
                 self.slowest = max(self.slowest, time.monotonic() - start)
@@ -268,8 +275,10 @@ def check_sale(cluster, port, event):
             cluster.do("start", str(number))
             cluster.await_ready(number)
         time.sleep(2)
+        sale.leader_dies.set()
         killed = re.search(r"\d", cluster.do("kill", "leader"))[0]
         time.sleep(1)
+        sale.leader_dies.clear()
         cluster.do("start", killed)
         cluster.await_ready(int(killed))
         hanging = re.search(r"\d", cluster.do("pause", "leader"))[0]
