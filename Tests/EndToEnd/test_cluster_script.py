@@ -17,3 +17,11 @@ def test_own_payments_run_no_provider_in_any_group(tmp_path):
                 shop.buy(hold["hold_id"], key="a", payment_token="tok_visa")
         first.do("wipe")
         assert not folder.exists()
+
+
+def test_the_leader_is_found_when_its_status_needs_a_key(tmp_path):
+    with Cluster(tmp_path / "cluster", 1) as cluster:
+        cluster.reconfigure('"open_sales": true', '"open_sales": false, "open_monitoring": false')
+        cluster.do("up")
+        assert "leader" in cluster.do("status")
+        assert "1" in cluster.do("kill", "leader")
