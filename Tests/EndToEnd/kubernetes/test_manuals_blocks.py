@@ -1,8 +1,13 @@
-"""A changed manual should fail here, and not an hour into the tests on a real Kubernetes."""
+"""A changed manual or client should fail here, and not an hour into the tests on a real Kubernetes."""
 
 import ast
+import json
+import os
 import re
+import sys
 
+from cluster import ROOT
+from commands import run
 from desk import BLOCKS
 from images import HERE
 
@@ -12,3 +17,16 @@ def test_every_block_that_the_slow_tests_type_is_in_the_manual_once():
     sought = map(ast.literal_eval, re.findall(r'\blines\((".*?")\)', code))
     counts = {words: sum(words in block for block in BLOCKS) for words in sought}
     assert set(counts.values()) == {1}, counts
+
+
+def test_the_buyers_of_the_slow_tests_work_with_todays_client(start_cluster):
+    cluster = start_cluster(node_count=1)
+
+    def outside(function, *values):
+        words = [cluster.url, cluster.key, cluster.key, function, *map(json.dumps, values)]
+        environment = os.environ | {"PYTHONPATH": str(ROOT / "Sources/Clients/python")}
+        return json.loads(run(sys.executable, HERE / "outside/buyers.py", *words, env=environment))
+
+    assert outside("buy")["status"] == "confirmed"
+    assert outside("ask", "GET", "/readyz") == [200, {"status": "ready"}]
+    assert outside("ask", "GET", "/nothing")[0] == 404

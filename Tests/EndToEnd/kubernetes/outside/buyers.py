@@ -7,6 +7,9 @@ import os
 import sys
 import time
 import uuid
+from http.client import HTTPException
+from urllib.error import HTTPError
+from urllib.request import Request, urlopen
 
 import holdfast
 from sale import Sale
@@ -18,9 +21,16 @@ admin, shop = (holdfast.Client([URL], key, timeout=300) for key in (ADMIN_KEY, S
 
 def ask(method, path, node=URL):
     """Makes one attempt. The status is 0 without an answer."""
-    headers = {"authorization": f"Bearer {ADMIN_KEY}", "accept": "*/*"}
-    answer = admin._send(node, method, path, None, headers, 5)
-    return [answer.status, answer.json] if isinstance(answer, holdfast.Answer) else [0, None]
+    request = Request(node + path, method=method, headers={"Authorization": f"Bearer {ADMIN_KEY}"})
+    try:
+        answer = urlopen(request, timeout=5)
+    except HTTPError as refusal:
+        answer = refusal
+    except (OSError, HTTPException):
+        return [0, None]
+    with answer:
+        is_json = "json" in answer.headers.get("Content-Type", "")
+        return [answer.status, json.load(answer) if is_json else None]
 
 
 def new_event(row_count, group=None):
