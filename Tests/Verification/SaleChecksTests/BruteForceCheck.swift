@@ -27,6 +27,7 @@ struct BruteForceCheck {
             var facts = facts
             facts.extendedLapsesFrom = nil
             facts.begunPayments = 0
+            facts.droppedSeats = 0
             return facts
         }
         sale = SaleState(input)

@@ -110,6 +110,15 @@ extension Lines.Line {
             #""outcome": "ok", "answer": {"hold_id": "\#(hold)", "status": "\#(status)"}"#)
     }
 
+    static func read(_ hold: String, _ status: String, kept: [String]) -> Self {
+        on(
+            hold, "read_hold",
+            #"""
+            "outcome": "ok", "answer": \#
+            {"hold_id": "\#(hold)", "status": "\#(status)", "seat_ids": \#(list(kept))}
+            """#)
+    }
+
     static func readOrder(
         _ hold: String, _ status: String, order: String, _ consistency: String
     ) -> Self {
@@ -161,6 +170,10 @@ extension Lines.Line {
             "release_seat_ids": \#(list(seats)), "outcome": "ok", "answer": \#
             {"hold_id": "\#(hold)", "status": "held", "seat_ids": \#(list(kept))}
             """#)
+    }
+
+    static func lostDrop(_ hold: String, _ seats: [String]) -> Self {
+        on(hold, "amend", #""release_seat_ids": \#(list(seats)), "outcome": "unknown""#)
     }
 
     static func refusedAmendment(_ hold: String, _ request: String) -> Self {

@@ -68,6 +68,18 @@ import Testing
             [hold, .refusedAmendment("h", longer).at(20, 30)], among: [1])
     }
 
+    /// The lost holds make the history too large to try every order.
+    @Test func aLostAmendmentIsFoundIfOnlyTheReleasedHoldShowsIt() throws {
+        let others = (0..<30).map { "S\($0)" }
+        let crowd = others.map { Lines.Line.lostHold($0, [$0]).at(0, nil) }
+        let map = Lines.Line.map((others + ["A"]).map { ($0, "available") }).at(0, 5)
+        let story: [Lines.Line] = [
+            .held("k", ["A", "B"], id: "h").at(0, 10), .lostDrop("h", ["B"]).at(20, nil),
+            .released("h").at(30, 40), .read("h", "released", kept: ["A"]).at(50, 60),
+        ]
+        try expectLinearizable(crowd + [map] + story)
+    }
+
     /// One payment is open while a late one books the hold, whose order is then cancelled.
     @Test func anOpenPaymentMayBeDeclinedAfterItsOrderEnds() throws {
         try expectLinearizable([

@@ -24,6 +24,8 @@ struct HoldFacts: Hashable {
     var paymentCount: UInt8 = 0
     /// A bit for each payment that some answer shows to have begun.
     var begunPayments: UInt64 = 0
+    /// A bit for each seat that some answer shows the hold without.
+    var droppedSeats: UInt64 = 0
 }
 
 /// The body of a request for a hold.
@@ -51,11 +53,12 @@ extension HoldFacts {
     }
 
     /// Whether the hold may end in this state. A hold whose second deadline was seen must have been
-    /// extended, and a declined payment must have begun, even if no answer said so. Without this
-    /// check, the search would only find that out at the very end.
+    /// extended, a declined payment must have begun, and a missing seat must have been dropped,
+    /// even if no answer said so. Without this check, the search would only find that out at the
+    /// very end.
     func mayEnd(_ state: HoldState) -> Bool {
         (state.isExtended || extendedLapsesFrom == nil)
-            && state.payments.haveBegun(begunPayments)
+            && state.payments.haveBegun(begunPayments) && state.kept & droppedSeats == 0
     }
 
     /// When the hold lapses at the earliest.

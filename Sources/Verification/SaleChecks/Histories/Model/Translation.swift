@@ -27,6 +27,16 @@ struct Translation {
         input.seats = registry.seats.indices.map { Int32($0) }
         input.holds = registry.keys.indices.map(facts)
         noteBegunPayments()
+        noteDroppedSeats()
+    }
+
+    private mutating func noteDroppedSeats() {
+        for step in input.steps {
+            guard let hold = step.hold, case .seen(let observed)? = step.claim,
+                let kept = observed.kept
+            else { continue }
+            input.holds[Int(hold)].droppedSeats |= ~kept
+        }
     }
 
     private mutating func noteBegunPayments() {
