@@ -1,4 +1,4 @@
-"""A changed manual or client should fail here, and not an hour into the tests on a real Kubernetes."""
+"""A changed manual or client should fail here, and not an hour into the tests on Kubernetes."""
 
 import ast
 import json
