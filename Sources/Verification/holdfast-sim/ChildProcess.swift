@@ -61,9 +61,6 @@ final class ChildProcess {
         return lines
     }
 
-    /// SIGKILL.
-    func end() { _ = kill(pid, SIGKILL) }
-
     /// Call this after the last line.
     func wait() -> Ending {
         var status: Int32 = 0

@@ -54,6 +54,7 @@ struct RunCommand {
     /// Runs seeds in this process, and reports to the parent process.
     private func work() -> Int32 {
         for seed in options.firstSeed..<options.firstSeed + options.seedCount {
+            SeedTimeLimit.restart()
             say(.begins(seed: seed))
             var run = options.run(seed)
             let report = run.run()

@@ -49,9 +49,6 @@ struct SeedQueue {
         var left: UInt64
         var violations: [Violation] = []
         var words: [String] = []
-        /// The time of its last output.
-        var heardAt: MonotonicTime
-        var isStuck = false
     }
 
     private let extent: Extent
@@ -62,8 +59,6 @@ struct SeedQueue {
     private(set) var result = Result()
 
     private static let progressMilliseconds: Int32 = 500
-    /// A seed takes a second or two.
-    private static let silenceMax = Milliseconds.seconds(180)
 
     init(_ options: RunOptions, _ extent: Extent = .all) {
         self.options = options
@@ -94,33 +89,18 @@ struct SeedQueue {
             let ready = ChildProcess.ready(
                 workers.map(\.process), within: Self.progressMilliseconds)
             for place in ready.reversed() { try listen(place) }
-            endTheStuck()
             progress(result)
-        }
-    }
-
-    private mutating func endTheStuck() {
-        let now = SystemClock.monotonicNow()
-        for place in workers.indices where !workers[place].isStuck {
-            guard now.milliseconds(since: workers[place].heardAt) >= Self.silenceMax else {
-                continue
-            }
-            workers[place].isStuck = true
-            workers[place].process.end()
         }
     }
 
     private mutating func start(_ first: UInt64, _ count: UInt64) throws(SystemError) {
         let process = try ChildProcess(
             ["run", "\(first)", "--seeds", "\(count)", "--worker"] + options.replacements)
-        workers.append(
-            Worker(
-                process: process, next: first, left: count, heardAt: SystemClock.monotonicNow()))
+        workers.append(Worker(process: process, next: first, left: count))
     }
 
     private mutating func listen(_ place: Int) throws(SystemError) {
         if let lines = workers[place].process.nextLines() {
-            workers[place].heardAt = SystemClock.monotonicNow()
             for line in lines { take(line, place) }
             return
         }
@@ -130,8 +110,8 @@ struct SeedQueue {
         // The worker died during a seed. The rest of its batch goes to another worker.
         let words = worker.words.first { $0.contains("rror") } ?? "without a word"
         let violation =
-            worker.isStuck
-            ? Violation(.ending, "the worker sent nothing for \(Self.silenceMax.rawValue) ms")
+            ending == SeedTimeLimit.ending
+            ? Violation(.ending, "the seed used \(SeedTimeLimit.seconds) s of processor time")
             : Violation(.invariant, "\(words) (\(ending))")
         result.failures.append(Failure(seed: worker.next, violations: [violation]))
         result.done += 1
