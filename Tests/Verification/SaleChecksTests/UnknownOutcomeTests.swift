@@ -68,16 +68,49 @@ import Testing
             [hold, .refusedAmendment("h", longer).at(20, 30)], among: [1])
     }
 
-    /// The lost holds make the history too large to try every order.
-    @Test func aLostAmendmentIsFoundIfOnlyTheReleasedHoldShowsIt() throws {
+    /// A hold loses a seat without an answer. The other lost calls make the history too large to
+    /// try every order.
+    private var lostDropInACrowd: [Lines.Line] {
         let others = (0..<30).map { "S\($0)" }
-        let crowd = others.map { Lines.Line.lostHold($0, [$0]).at(0, nil) }
-        let map = Lines.Line.map((others + ["A"]).map { ($0, "available") }).at(0, 5)
-        let story: [Lines.Line] = [
+        return others.map { .lostHold($0, [$0]).at(0, nil) } + [
+            .map((others + ["A"]).map { ($0, "available") }).at(0, 5),
             .held("k", ["A", "B"], id: "h").at(0, 10), .lostDrop("h", ["B"]).at(20, nil),
+        ]
+    }
+
+    @Test func aLostAmendmentIsFoundIfOnlyTheReleasedHoldShowsIt() throws {
+        let story: [Lines.Line] = [
             .released("h").at(30, 40), .read("h", "released", kept: ["A"]).at(50, 60),
         ]
-        try expectLinearizable(crowd + [map] + story)
+        try expectLinearizable(lostDropInACrowd + story)
+    }
+
+    @Test func aLostAmendmentIsFoundIfACancellationEndsTheHold() throws {
+        let story: [Lines.Line] = [
+            .order("h", "p", #""order_id": "o", "status": "pending""#).at(10, 11),
+            .refusedPurchase("h", "p", "payment_declined").at(12, 15),
+            .cancelled("o", #""outcome": "ok""#).at(30, 40),
+            .read("h", "released", kept: ["A"]).at(50, 60),
+        ]
+        try expectLinearizable(lostDropInACrowd + story)
+    }
+
+    @Test func aLostAmendmentIsFoundIfOnlyALatePaymentsOrderShowsIt() throws {
+        let order = #""order_id": "o", "status": "confirmed", "seat_ids": ["A"]"#
+        let story: [Lines.Line] = [
+            .refusedPurchase("h", "p", "payment_declined").at(12, 15),
+            .lostPurchase("h", "q").at(21, nil), .released("h").at(30, 40),
+            .order("h", "q", order).at(50, 60),
+        ]
+        try expectLinearizable(lostDropInACrowd + story)
+    }
+
+    @Test func aSeatThatIsMissingWithoutACauseIsBlamedOnTheRead() throws {
+        let story: [Lines.Line] = [
+            .held("k", ["A", "B"], id: "h").at(0, 10), .released("h").at(30, 40),
+            .read("h", "released", kept: ["A"]).at(50, 60),
+        ]
+        _ = try expectContradiction(story, among: [2])
     }
 
     /// One payment is open while a late one books the hold, whose order is then cancelled.

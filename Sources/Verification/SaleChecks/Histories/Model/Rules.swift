@@ -30,6 +30,7 @@ extension HoldState {
             state.payments[payment] = .open
         case .cancel:
             guard !payments.isEmpty, status != .paying, !isCancelled else { return nil }
+            if status == .held, !facts.mayEnd(state) { return nil }
             state.isCancelled = true
             switch status {
             case .held, .booked: state.status = .released

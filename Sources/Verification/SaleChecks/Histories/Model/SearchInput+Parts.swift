@@ -76,6 +76,7 @@ extension SearchInput {
             input.steps[index].forgetAnswer()
         }
         input.steps.removeAll { $0.isIdle }
+        input.noteWhatAnswersShow()
         return input
     }
 
@@ -87,6 +88,7 @@ extension SearchInput {
             input.steps[index].forgetAnswer()
         }
         input.steps.removeAll { $0.isIdle }
+        input.noteWhatAnswersShow()
         return input
     }
 

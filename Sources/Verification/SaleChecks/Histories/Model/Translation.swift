@@ -26,27 +26,15 @@ struct Translation {
         input.steps.sort { ($0.call, $0.operation) < ($1.call, $1.operation) }
         input.seats = registry.seats.indices.map { Int32($0) }
         input.holds = registry.keys.indices.map(facts)
-        noteBegunPayments()
-        noteDroppedSeats()
+        input.noteWhatAnswersShow()
+        checkPurchaseKeys()
     }
 
-    private mutating func noteDroppedSeats() {
-        for step in input.steps {
-            guard let hold = step.hold, case .seen(let observed)? = step.claim,
-                let kept = observed.kept
-            else { continue }
-            input.holds[Int(hold)].droppedSeats |= ~kept
-        }
-    }
-
-    private mutating func noteBegunPayments() {
+    private mutating func checkPurchaseKeys() {
         var payers: [Registry.KeyName: (hold: Int, operation: Int)] = [:]
         for step in input.steps {
-            guard let hold = step.hold.map(Int.init),
-                case .payment(let claim, let payment, _)? = step.claim,
-                claim == .declined || claim == .underWay
+            guard let hold = step.hold.map(Int.init), let payment = step.claim?.begunPayment
             else { continue }
-            input.holds[hold].begunPayments |= 1 << UInt64(payment)
             // A user's commit key identifies one payment per event, regardless of the hold.
             var name = registry.keys[hold].name
             name.key = registry.keys[hold].purchaseKeys[Int(payment)]
