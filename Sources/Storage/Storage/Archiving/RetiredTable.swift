@@ -2,7 +2,7 @@ import Inventory
 
 /// The highest numbers of deleted rows. A node that starts sees only the remaining rows, and must
 /// not reuse a number.
-enum RetiredTable: TableGroup {
+enum RetiredTable: OriginalTableGroup {
     static let schema = retired.schema
 
     private static let retired = Table(

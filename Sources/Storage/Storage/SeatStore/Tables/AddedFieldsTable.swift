@@ -105,6 +105,10 @@ enum SystemFieldsTable: TableGroup {
         ) STRICT, WITHOUT ROWID;
         """
 
+    static func isNeeded(for changes: RowChanges) -> Bool {
+        changes.levelOfAddedFields >= .eleventh
+    }
+
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
         var writer = try FieldsWriter("system_fields", key: "row_key", transaction)
         try changes.visitExtensibleRows(&writer)

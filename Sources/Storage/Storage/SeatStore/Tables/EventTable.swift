@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 
 /// Events with their prices.
-enum EventTable: TableGroup {
+enum EventTable: OriginalTableGroup {
     static let schema = events.schema + prices.schema
 
     static let events = Table(

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 
 /// Holds. This is the busiest table, so it has no index of ids. Holds are looked up in memory.
-enum HoldTable: TableGroup {
+enum HoldTable: OriginalTableGroup {
     static let schema = blocks.schema
 
     private static let blocks = Table(

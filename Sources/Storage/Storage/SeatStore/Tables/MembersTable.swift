@@ -1,7 +1,7 @@
 import Inventory
 
 /// The cluster's members, in the system shard. A node knows them even after its log was cut.
-enum MembersTable: TableGroup {
+enum MembersTable: OriginalTableGroup {
     static let schema = members.schema
 
     private static let members = Table(

@@ -3,7 +3,7 @@ import Primitives
 
 /// Orders, and `booked_seats`: the seats that confirmed orders own. That table guards against an
 /// oversell independently of the seats' rows, because it is written from the orders' own lists.
-enum OrderTable: TableGroup {
+enum OrderTable: OriginalTableGroup {
     static let schema = orders.schema + bookedSeats.schema
 
     static let orders = Table(

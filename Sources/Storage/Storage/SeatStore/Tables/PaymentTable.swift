@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 
 /// Payments. An order can have any number of them.
-enum PaymentTable: TableGroup {
+enum PaymentTable: OriginalTableGroup {
     static let schema = payments.schema
 
     static let payments = Table(

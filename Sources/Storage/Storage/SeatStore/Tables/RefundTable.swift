@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 
 /// Refunds: money that goes back to buyers.
-enum RefundTable: TableGroup {
+enum RefundTable: OriginalTableGroup {
     static let schema = refunds.schema
 
     static let refunds = Table(

@@ -3,7 +3,7 @@ import Primitives
 
 /// Seats that were ever held or blocked, and their neighbours. They change only by compare-and-set.
 /// Any other seat of an event is available at version 0, and takes no space.
-enum SeatTable: TableGroup {
+enum SeatTable: OriginalTableGroup {
     static let schema = blocks.schema
 
     private static let blocks = Table(

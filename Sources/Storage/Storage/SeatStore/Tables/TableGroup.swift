@@ -27,13 +27,19 @@ protocol TableGroup: SendableMetatype {
 }
 
 extension TableGroup {
-    static var format: Int { FileFormat.released }
     static var views: String { "" }
-    static func isNeeded(for _: RowChanges) -> Bool { false }
     static func saveEvent(_: EventRow, _: WriteTransaction) {}
     static func save(_: RowChanges, _: WriteTransaction) {}
     static func archive(_: UInt32, _: WriteTransaction) {}
     static func forget(_: RowChanges, _: WriteTransaction) {}
     static func load(into _: inout ShardImage, _: Connection) {}
     static func load(_: Piece, into _: inout ShardImage) {}
+}
+
+/// Tables of the first released format, which every file has.
+protocol OriginalTableGroup: TableGroup {}
+
+extension OriginalTableGroup {
+    static var format: Int { FileFormat.released }
+    static func isNeeded(for _: RowChanges) -> Bool { false }
 }

@@ -3,7 +3,7 @@ import Primitives
 
 /// Published venues, and the parts of layouts, in the system shard. Released files call a published
 /// venue sealed.
-enum VenueTable: TableGroup {
+enum VenueTable: OriginalTableGroup {
     static let schema = venues.schema + parts.schema
 
     private static let venues = Table(

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 
 /// Webhooks that match no payment, in the system shard. Duplicates are stored once.
-enum WebhookTable: TableGroup {
+enum WebhookTable: OriginalTableGroup {
     static let schema = webhooks.schema
 
     private static let webhooks = Table(
