@@ -61,3 +61,9 @@ def test_installer_asks_for_another_key_and_stops_if_the_key_only_reads_events(s
 def test_rehearsal_names_the_permission_that_only_it_needs(shop):
     done = attempt(*with_key(shop, PERMISSIONS, "--rehearse"))
     assert done.returncode == 1 and '"Client Confirmation Tokens" to Write' in done.stdout
+
+
+def test_the_guides_permissions_are_enough_to_pay_and_refund(shop):
+    permissions = PERMISSIONS | {"Client Confirmation Tokens": "Write"}
+    done = attempt(*with_key(shop, permissions, "--rehearse"))
+    assert done.returncode == 0 and re.search(r"(?m)^ok .*refund", done.stdout), done.stdout
