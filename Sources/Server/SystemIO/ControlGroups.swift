@@ -23,20 +23,31 @@ package struct ControlGroups {
     }
 
     /// The process's own group and its parents. A container sees its own group at the root.
-    private func folders(of controller: Substring) -> [String] {
-        (contents("/proc/self/cgroup") ?? "").split(separator: "\n").flatMap { line -> [String] in
-            let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
+    private func folders(of controller: String) -> [String] {
+        (contents("/proc/self/cgroup") ?? "").fields(by: "\n").flatMap { line -> [String] in
+            let fields = line.fields(by: ":", countMax: 3)
             guard fields.count == 3,
-                fields[1].isEmpty || fields[1].split(separator: ",").contains(controller)
+                fields[1].isEmpty || fields[1].fields(by: ",").contains(controller)
             else { return [] }
             let root = fields[1].isEmpty ? "/sys/fs/cgroup" : "/sys/fs/cgroup/\(controller)"
-            let names = fields[2].split(separator: "/").map(String.init)
+            let names = fields[2].fields(by: "/").filter { !$0.isEmpty }
             return (0...names.count).map { ([root] + names[..<$0]).joined(separator: "/") }
         }
     }
 
     private func numbers(in folder: String, _ files: String...) -> [Int] {
         files.compactMap { contents("\(folder)/\($0)") }
-            .flatMap { $0.split(whereSeparator: \.isWhitespace) }.compactMap { Int($0) }
+            .flatMap { $0.fields(by: "\n")[0].fields(by: " ") }.compactMap { Int($0) }
+    }
+}
+
+extension String {
+    /// Splits bytes, which is much faster than splitting characters. A node's thread reads these
+    /// files every second.
+    fileprivate func fields(by separator: Unicode.Scalar, countMax: Int = .max) -> [String] {
+        Array(utf8).split(
+            separator: UInt8(ascii: separator), maxSplits: countMax - 1,
+            omittingEmptySubsequences: false
+        ).map { String(decoding: $0, as: UTF8.self) }
     }
 }

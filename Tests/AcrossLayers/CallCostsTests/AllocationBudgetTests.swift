@@ -29,7 +29,7 @@ struct AllocationBudgetTests {
     @Test func browsersCardPurchaseStaysWithinItsAllocationBudget() throws {
         let sale = try CountedSale(fromBrowsers: true)
         let allocations = try sale.allocationsOfEach { try sale.pay(for: sale.hold($0).bodies) }
-        #expect(allocations == 64)
+        #expect(allocations == 59)
     }
 }
 

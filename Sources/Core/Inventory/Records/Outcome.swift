@@ -338,11 +338,11 @@ package struct PaymentDetails: Hashable, Sendable {
     package var reference: String
     package var createdAt: WallTime
     package var deadlineRule: DeadlineRule
-    package var cause = DeclineCause.declined
+    package var cause: DeclineCause
     /// The purpose of the payment. Nil and empty only if the payment doesn't come from an
     /// inventory.
     package var event: EventID?
-    package var eventName = ""
+    package var eventName: String
     /// The order's `reference` and its holder's email. Both can change while the payment is open.
     /// Only `Inventory.annotatedPayment` sets them.
     package var shopReference: String?
@@ -350,8 +350,12 @@ package struct PaymentDetails: Hashable, Sendable {
     package init(
         id: PaymentID, order: OrderID, hold: HoldID, status: PaymentStatus, token: String,
         provider: String, amount: Int64, currency: String, deadline: WallTime, reference: String,
-        createdAt: WallTime = .zero, deadlineRule: DeadlineRule = .cancel
+        createdAt: WallTime = .zero, deadlineRule: DeadlineRule = .cancel,
+        cause: DeclineCause = .declined, event: EventID? = nil, eventName: String = ""
     ) {
+        self.cause = cause
+        self.event = event
+        self.eventName = eventName
         self.createdAt = createdAt
         self.deadlineRule = deadlineRule
         self.id = id

@@ -199,8 +199,8 @@ extension Inventory {
     /// Over all events: the wishes that wait, and the lots that wait for their public value.
     package var wishCounts: (waiting: Int, pendingDraws: Int) {
         eventShards.indices.reduce(into: (0, 0)) { counts, shard in
-            let all = eventShards[shard].features.wishes
-            for list in all.lists.indices {
+            for list in eventShards[shard].features.wishes.lists.indices {
+                let all = eventShards[shard].features.wishes
                 let lot = all.lists[list].row.lot
                 counts.0 += all.waitingWishCount(list, eventShards[shard])
                 if lot?.draw.closedAt != nil, lot?.drawnAt == nil { counts.1 += 1 }

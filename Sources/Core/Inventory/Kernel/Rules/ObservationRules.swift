@@ -64,7 +64,7 @@ extension EventShard {
         let slot = holdSlot(ofOrder: order)
         let hold = holds[slot].row
         // The buyer may have released seats after a declined payment.
-        guard hold.amountToPay == payment.amount, !hold.seats.isEmpty else {
+        guard hold.amountToPay == payment.amount, !hold.seatList.isEmpty else {
             return .giveBack(index, .amountMismatch)
         }
         guard canExchange(for: hold, isPledged: command.isPledged) else {
@@ -73,7 +73,7 @@ extension EventShard {
         let event = hold.eventIndex
         let pool = pool(ofHold: hold.number)
         let kept = holdTerms.keptSeats(of: hold)
-        let canHave = hold.seats.allSatisfy { seat in
+        let canHave = hold.seatList.allSatisfy { seat in
             events[event].claim(of: seat) == slot || kept.contains(seat)
                 || conflict(at: seat, ofEvent: event, for: pool, at: now) == nil
         }
@@ -154,7 +154,7 @@ extension EventShard {
         followCorrections(inherited, into: slot)
         carryOutExchange(for: order, at: now)
         receiveMove(for: order, at: now)
-        for seat in holds[slot].row.seats where events[event].claim(of: seat) != slot {
+        for seat in holds[slot].row.seatList where events[event].claim(of: seat) != slot {
             freeLapsed(seat, ofEvent: event, at: now)
         }
         claimSeats(ofHold: slot, as: .booked)

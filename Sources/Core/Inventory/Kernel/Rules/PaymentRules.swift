@@ -187,7 +187,7 @@ extension EventShard {
     mutating func claimSeats(ofHold slot: HoldSlot, as state: SeatState) {
         let index = holds[slot].row.eventIndex
         let kept = holdTerms.keptSeats(of: holds[slot].row)
-        for seat in holds[slot].row.seats where !kept.contains(seat) {
+        for seat in holds[slot].row.seatList where !kept.contains(seat) {
             let claim = events[index].claim(of: seat)
             invariant(
                 claim == slot

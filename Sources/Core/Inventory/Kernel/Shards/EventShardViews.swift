@@ -209,15 +209,12 @@ extension EventShard {
         let row = payments[index].row
         let order = orders[orderIndex(ofPayment: index)].row
         let event = events[order.eventIndex].row.content
-        var view = PaymentDetails(
+        return PaymentDetails(
             id: row.id, order: order.id, hold: order.hold, status: row.status, token: row.token,
             provider: row.provider, amount: row.amount,
             currency: event.currency, deadline: row.deadline,
-            reference: row.reference, createdAt: row.createdAt, deadlineRule: row.deadlineRule)
-        view.cause = row.cause
-        view.event = event.event
-        view.eventName = event.name
-        return view
+            reference: row.reference, createdAt: row.createdAt, deadlineRule: row.deadlineRule,
+            cause: row.cause, event: event.event, eventName: event.name)
     }
 
     func annotatedView(ofPayment index: PaymentIndex) -> PaymentDetails {

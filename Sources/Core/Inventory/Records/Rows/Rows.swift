@@ -207,6 +207,8 @@ package struct HoldRow: Equatable, Sendable {
         get { details.seats }
         set { details.fields.seats = newValue }
     }
+    /// The same seats, without an allocation.
+    var seatList: HoldDetails.SeatList { details.seatList }
     /// Changes with an idempotency key, oldest first.
     package var amendments: [AmendmentRecord] {
         get { details.amendments }
