@@ -1,5 +1,5 @@
-/// Says what a sale loses with an ignored column whose values differ within a section, although
-/// they mention no `SeatTrait`.
+/// Says what a sale loses with an ignored column whose values differ within a section or name
+/// several halls, although they mention no `SeatTrait`.
 struct VaryingColumn {
     private static let losses: [(words: Set<String>, loss: String)] = [
         (
@@ -19,10 +19,17 @@ struct VaryingColumn {
     private static let mergedParts =
         "seats that differ in it are sold as one section; if they are different parts of the "
         + "hall, tell them apart in a column named Section"
+    private static let mergedHalls =
+        "the seats of several halls are sold as one hall; save each hall's lines in its own file"
+    private static let hallWords: Set<String> = [
+        "venue", "hall", "auditorium", "screen", "theatre", "theater", "room", "saal", "salle",
+        "sala", "zaal",
+    ]
 
     /// The loss that the column's name stands for.
     private let namedLoss: String?
     private let mayNameParts: Bool
+    private let namesHalls: Bool
     /// The first value in each row, by section.
     private var values: [String: [String: String]] = [:]
     private var variesInARow = false
@@ -34,6 +41,9 @@ struct VaryingColumn {
             namesParts
             ? Self.mergedParts : Self.losses.first { !$0.words.isDisjoint(with: words) }?.loss
         mayNameParts = Set(words).isDisjoint(with: ["remark", "remarks", "created", "updated"])
+        let letters = Column.letters(of: name)
+        let stems = NameAffixes.stems(of: letters).map(\.stem) + [letters]
+        namesHalls = !Self.hallWords.isDisjoint(with: stems)
     }
 
     mutating func read(_ value: String, section: String, row: String) {
@@ -46,6 +56,9 @@ struct VaryingColumn {
     }
 
     var loss: String? {
+        if namesHalls, variesInARow || Set(values.values.flatMap(\.values)).count > 1 {
+            return Self.mergedHalls
+        }
         guard !variesInARow else { return namedLoss }
         let divided = values.values.map(\.values).filter { Set($0).count > 1 }
         guard namedLoss == nil else { return divided.isEmpty ? nil : namedLoss }

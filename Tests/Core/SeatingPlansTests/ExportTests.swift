@@ -98,6 +98,12 @@ struct ExportTests {
         #expect(try notes(text).contains(advice))
     }
 
+    @Test(arguments: ["venue_id", "hallId", "Screen", "Saal"], ["Pit,A", "Stalls,B", "Stalls,A"])
+    func aTableOfSeveralHallsGetsANote(_ name: String, _ secondRow: String) throws {
+        let text = "\(name),Section,Row,Seats\n11,Stalls,A,1-4\n12,\(secondRow),5-8"
+        #expect(try notes(text).contains("sold as one hall"))
+    }
+
     @Test func keysAndConstantsAreOnlyListed() throws {
         let text = "id,uuid,venue,Row,Seat\n1,a1,Hall,A,1-4\n2,b2,Hall,B,1-4"
         #expect(try notes(text) == "ignored columns: id, uuid, venue")
