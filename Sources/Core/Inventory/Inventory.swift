@@ -1,9 +1,20 @@
+// The state machine that the log replicates. Each committed entry goes in as `beginEntry`, `apply`
+// for each of its commands, and `endEntry`. Outcomes and changed rows come out. This file only
+// leads a command to its shard. The rules begin in `HoldRules.swift`.
+//
+// Equal logs must give equal inventories, on every node and in every later version. So an entry
+// carries its own time and feature level, and no rule asks the node for either. A shard's clock is
+// the latest stamp that it has seen. It doesn't follow a new leader whose clock is behind, because
+// an expired hold would then be alive again.
+//
+// Each shard has a file of its own, and the files are written at different moments. After a
+// restart, the node therefore replays the log from the shard that is furthest behind, and every
+// other shard skips the entries that it already has. So each command takes effect exactly once,
+// without a transaction across the files.
+
 package import Primitives
 
-/// Every shard of the inventory in memory: the state machine that the log replicates. Committed
-/// entries go in one after the other, as `beginEntry`, `apply` for each command, and `endEntry`.
-/// Outcomes and row changes come out. Equal logs give equal inventories, however far each shard's
-/// file was at a restart.
+/// Every shard of the inventory, in memory.
 package struct Inventory: Sendable {
     /// Event shards, 1…64.
     package let shardCount: Int
