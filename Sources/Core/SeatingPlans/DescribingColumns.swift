@@ -30,6 +30,11 @@ struct DescribingColumns {
         }
         return isAccessible
     }
+
+    /// Standing places have no traits, but they may be in another hall.
+    mutating func readHall(of line: TableLine) {
+        for index in columns.indices { columns[index].readHall(of: line) }
+    }
 }
 
 private struct DescribingColumn {
@@ -62,7 +67,8 @@ private struct DescribingColumn {
 
     mutating func read(_ line: TableLine, section: String, rows: [String], seats: Int) -> Bool {
         let value = cell(of: line)
-        guard let (trait, isPlain) = meaning(of: value) else {
+        // A hall's name says nothing about its seats, even if it is "Main House".
+        guard !varying.namesHalls, let (trait, isPlain) = meaning(of: value) else {
             compare(line, section: section, rows: rows)
             return false
         }
@@ -77,6 +83,10 @@ private struct DescribingColumn {
         if !hasMarked { notes.append("read as a wheelchair place: \(quote(line)), and the like") }
         hasMarked = true
         return true
+    }
+
+    mutating func readHall(of line: TableLine) {
+        if varying.namesHalls { varying.read(cell(of: line).look, section: "", row: "") }
     }
 
     private mutating func meaning(of value: String) -> (trait: SeatTrait, isPlain: Bool)? {

@@ -24,9 +24,7 @@ struct SeparatingColumns {
             guard !header.columns.values.contains(index), SeatTrait.mentioned(in: cell) == nil,
                 !Self.descriptions.contains(where: name.contains)
             else { continue }
-            // A `tier_id` is usually a price.
-            let stems = NameAffixes.stems(of: name).map(\.stem).filter { $0 != "tier" } + [name]
-            columns.append((index, stems.contains(where: Self.placeNames.contains)))
+            columns.append((index, Self.placeNames.contains(name)))
         }
     }
 

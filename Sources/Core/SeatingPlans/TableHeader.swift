@@ -28,12 +28,21 @@ struct TableHeader {
         return [.derived, .key, .lesserCode, .lesserKey].contains(rank)
     }
 
+    /// The header without this column. A cell such as `Level` may take its place.
     func ignoring(_ column: Column) -> TableHeader {
+        guard let index = columns[column] else { return self }
         var header = self
-        if let index = header.columns.removeValue(forKey: column) {
-            header.unread.append(cells[index])
-        }
+        header.columns[column] = lesserCell(for: column)
+        header.unread.append(cells[index])
+        if let other = header.columns[column] { header.unread.removeAll { $0 == cells[other] } }
         return header
+    }
+
+    private func lesserCell(for column: Column) -> Int? {
+        cells.indices.first {
+            let name = Column.named(by: cells[$0])
+            return name?.column == column && name?.rank == .lesser && !columns.values.contains($0)
+        }
     }
 
     /// Notes about sections, rows and seats that may be named by a database's keys.
@@ -151,7 +160,7 @@ struct TableHeader {
         }
         // Prices and seat ids use the section's id, so a `section_name` is better than a key.
         if isFromDatabase(.section), columns[.sectionName] != nil, !isFromDatabase(.sectionName) {
-            columns[.section] = nil
+            columns[.section] = lesserCell(for: .section)
         }
         return faults
     }

@@ -27,18 +27,16 @@ struct TableReader {
     private var doubtfulLabels: [String] = []
 
     static func read(_ text: [UInt8]) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
-        let header = try TableHeader.find(in: text)
+        let header = try TableHeader.find(in: text).withoutNeedlessKeys(in: text)
         do { return try read(text, header) } catch {
             // A joined table repeats the `seat_count` of a row or a hall beside each seat. If
             // every row has only one seat, the count is probably the row's missing seats.
-            guard header.isFromDatabase(.quantity), let index = header.columns[.quantity],
-                let (plan, notes) = try? read(text, header.ignoring(.quantity)),
-                plan.sections.contains(where: \.hasNeighbours)
+            let doubtful = header.doubtfulColumns
+            guard !doubtful.isEmpty,
+                let (plan, notes) = try? read(text, doubtful.reduce(header) { $0.ignoring($1) }),
+                !doubtful.contains(.quantity) || plan.sections.contains(where: \.hasNeighbours)
             else { throw error }
-            let note =
-                "\(header.cells[index].excerpt) doesn't match the lines' seats, so it adds none; "
-                + "if seats are missing, write them as 1-12"
-            return (plan, notes + [note])
+            return (plan, notes + header.losses(without: doubtful))
         }
     }
 
@@ -108,6 +106,7 @@ struct TableReader {
                 return
             }
             if let places = try line.standingPlaces() {
+                describing.readHall(of: line)
                 builder.add(standing: places, to: section, at: line.place(.section))
             } else {
                 try addSeats(of: line, to: section)

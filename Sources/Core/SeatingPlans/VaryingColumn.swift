@@ -23,13 +23,13 @@ struct VaryingColumn {
         "the seats of several halls are sold as one hall; save each hall's lines in its own file"
     private static let hallWords: Set<String> = [
         "venue", "hall", "auditorium", "screen", "theatre", "theater", "room", "saal", "salle",
-        "sala", "zaal",
+        "sala", "zaal", "cinema", "building", "raum", "spielstatte",
     ]
 
     /// The loss that the column's name stands for.
     private let namedLoss: String?
     private let mayNameParts: Bool
-    private let namesHalls: Bool
+    let namesHalls: Bool
     /// The first value in each row, by section.
     private var values: [String: [String: String]] = [:]
     private var variesInARow = false

@@ -8,6 +8,7 @@ struct ExportTests {
         arguments: [
             "sectionId,rowNumber,seatNumber", "SECTION_ID,ROW_ID,SEAT_ID", "sec,row,seat",
             "section_code,row_code,seat_code", "fk_section,row_nbr,seat_nbr", "level_id,row,seat",
+            "section_pk,row_cd,seat_cd",
             "venue_section_id,seats.row,seats.number", "id_zona,num_fila,numero_de_asiento",
             "Bereichs-ID,Reihe,Platz", "vak_id,rijnummer,stoelnummer", "Seating area,Row,Seat",
         ])
@@ -35,6 +36,15 @@ struct ExportTests {
             ("Section,Row,Seat", "seat_count", "2 2 1"), ("Section,Row,Seat", "tier_id", "1 2 1"),
             ("Section,Row,Seat", "max_capacity", "3 3 3"),
             ("Remark,Row,Seat", "category_id", "1 2 1"), ("Remark,Row,Seat", "section_id", "  "),
+            ("Level,Row,Seat", "section_id", "7 7 8"), ("Rang,Reihe,Platz", "Block-ID", "7 7 7"),
+            ("Category,Row,Seat", "section_id", "  "), ("Remark,Row,Seat", "level_id", "1 1 1"),
+            ("Remark,Row,Seat", "section_id", "NULL NULL NULL"),
+            ("Level,Row,Seat", "area_id", String(repeating: "0a1b2c3d4e5f6a7b8c9d0e1f ", count: 3)),
+            ("Section,Row,Seat", "ga_capacity", "NULL NULL NULL"),
+            ("Section,Row,Seat", "standing_capacity", "50 50 0"),
+            ("Section,Row,Seat", "section_title", "Front Rear Top"),
+            ("Section,Row,Seat", "section_colour", "red blue red"),
+            ("Section,Row,Seat", "level_code", "P1 P2 P1"),
         ])
     func aFurtherColumnOfADatabaseChangesNoSeat(header: String, name: String, cells: String) throws
     {
@@ -42,6 +52,17 @@ struct ExportTests {
         let column = "\(name) \(cells)".split(separator: " ", omittingEmptySubsequences: false)
         let wider = zip(lines, column).map { "\($0),\($1)\n" }.joined()
         #expect(try body(wider) == body(lines.joined(separator: "\n")))
+    }
+
+    @Test func aKeyThatDividesALevelNamesTheSections() throws {
+        let lines = "\nStalls,7,A,1-4\nStalls,8,A,5-8"
+        #expect(
+            try body("Level,section_id,Row,Seat\(lines)") == body("Remark,Section,Row,Seat\(lines)")
+        )
+    }
+
+    @Test func standingPlacesBesideSeatsGetANote() throws {
+        #expect(try notes("Row,Seat,standing_capacity\nA,1-4,50").contains("standing places"))
     }
 
     @Test(arguments: ["seat_id,section,row,seat_code", "zone_id,zone_code,row,seat"])
@@ -71,7 +92,8 @@ struct ExportTests {
     }
 
     @Test func keysThatServeAsSectionNamesGetANote() throws {
-        #expect(try notes("section_id,row,seat\n17,A,1-2").contains("tickets show section_id"))
+        let text = "section_id,row,seat\n17,A,1-2\n18,A,1-2"
+        #expect(try notes(text).contains("tickets show section_id"))
     }
 
     @Test func keysThatServeAsSeatNumbersGetANote() throws {
@@ -98,9 +120,14 @@ struct ExportTests {
         #expect(try notes(text).contains(advice))
     }
 
-    @Test(arguments: ["venue_id", "hallId", "Screen", "Saal"], ["Pit,A", "Stalls,B", "Stalls,A"])
-    func aTableOfSeveralHallsGetsANote(_ name: String, _ secondRow: String) throws {
-        let text = "\(name),Section,Row,Seats\n11,Stalls,A,1-4\n12,\(secondRow),5-8"
+    @Test(
+        arguments: ["venue_id", "hallId", "Screen", "screen_no", "Saal", "cinema_id"],
+        [
+            "12,Pit,A,5-8,", "12,Stalls,B,5-8,", "12,Stalls,A,5-8,", "12,Pit,,,200",
+            "House,Pit,A,5-8,",
+        ])
+    func aTableOfSeveralHallsGetsANote(_ name: String, _ secondLine: String) throws {
+        let text = "\(name),Section,Row,Seats,Standing\n11,Stalls,A,1-4,\n\(secondLine)"
         #expect(try notes(text).contains("sold as one hall"))
     }
 
