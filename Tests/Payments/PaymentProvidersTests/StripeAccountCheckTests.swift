@@ -2,12 +2,15 @@ import PaymentProviders
 import Testing
 
 @Test(arguments: [
-    (#""code":"testmode_charges_only""#, true), (#""param":"currency""#, false),
-    (#""message":"Your account cannot currently make live charges.""#, true),
+    (#""code":"testmode_charges_only""#, "Activate"),
+    (#""message":"Your account cannot currently make live charges.""#, "Activate"),
+    (#""message":"No valid payment method types""#, "refuses to create a payment"),
+    (#""code":"account_invalid""#, "account_invalid"),
+    (#""param":"currency""#, nil), (#""param":"amount""#, nil),
 ])
-func theCheckFindsAnAccountThatIsNotActivated(error: String, isInactive: Bool) throws {
+func theCheckFindsAnAccountThatCannotTakePayments(error: String, advice: String?) throws {
     let problem = try StripePaymentTests.driver().adapter.accountProblem(isRehearsal: false) { _ in
         WebResponse(400, body: Array(#"{"error":{\#(error)}}"#.utf8))
     }
-    #expect(problem?.contains("Activate") == (isInactive ? true : nil))
+    #expect(advice.map { problem?.contains($0) == true } ?? (problem == nil))
 }

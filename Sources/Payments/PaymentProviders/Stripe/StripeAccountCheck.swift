@@ -18,9 +18,10 @@ extension StripeAdapter {
             if response.status == 403 { missing.insert("\"\(resource)\" to \(level)") }
             return try? JSONValue(parsing: response.body)
         }
-        let terms: FormBody = [
+        var terms: FormBody = [
             "amount": "2000", "currency": "usd", "description": "holdfast-payments --check",
         ]
+        methods.add(to: &terms)
         let (intents, refunds) = ("Payment Intents", "Charges and Refunds")
         let created = try probe(intents, post(.createPayment, "/v1/payment_intents", terms))
         if let id = StripeIntent(created)?.id {
@@ -38,12 +39,20 @@ extension StripeAdapter {
             return "the API key lacks permissions. Edit it in Stripe's dashboard, and set "
                 + missing.sorted().joined(separator: ", ") + "."
         }
-        // Other refusals may be about dollars, which the shop needn't accept.
-        let error = created?["error"]
-        guard
-            error?["code"]?.text == "testmode_charges_only"
-                || error?["message"]?.text?.contains("make live charges") == true
-        else { return nil }
-        return "the account can't take real payments. Activate it in Stripe's dashboard."
+        return created?["error"].flatMap(Self.explainRefusedPayment)
+    }
+
+    private static func explainRefusedPayment(_ error: JSONValue) -> String? {
+        let code = error["code"]?.text
+        if code == "testmode_charges_only"
+            || error["message"]?.text?.contains("make live charges") == true
+        {
+            return "the account can't take real payments. Activate it in Stripe's dashboard."
+        }
+        // The shop needn't accept dollars.
+        if ["currency", "amount"].contains(error["param"]?.text) { return nil }
+        return
+            "Stripe refuses to create a payment\(code.map { " (\($0))" } ?? ""). Check that cards "
+            + "are switched on in its dashboard, whose log has the reason."
     }
 }

@@ -12,6 +12,13 @@ package struct StripeAdapter: Sendable {
         /// The methods that the account's dashboard offers.
         case automatic
         case card
+
+        func add(to intent: inout FormBody) {
+            switch self {
+            case .automatic: intent.add("automatic_payment_methods[enabled]", "true")
+            case .card: intent.add("payment_method_types[]", "card")
+            }
+        }
     }
 
     /// The API version for answers, regardless of the account's default.

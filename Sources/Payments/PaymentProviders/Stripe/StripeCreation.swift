@@ -26,10 +26,7 @@ struct StripeCreation {
             "amount": "\(amount)", "currency": terms.currency.lowercased(),
             "metadata[\(StripeIntent.ourIDField)]": terms.id,
         ]
-        switch adapter.methods {
-        case .automatic: required.add("automatic_payment_methods[enabled]", "true")
-        case .card: required.add("payment_method_types[]", "card")
-        }
+        adapter.methods.add(to: &required)
         if let suffix = adapter.statementSuffix {
             optional.append(("statement_descriptor_suffix", suffix))
         }
