@@ -64,6 +64,8 @@ def test_the_installer_goes_on_if_the_sender_has_no_mailbox(provider):
     ("text", AMAZON, "sandbox", False),
     ("text", "554 5.2.252 SendAsDenied; a@b not allowed to send as c@d", "Send As", False),
     ("text", SPAM, SPAM, False),
+    ("text", "550-No Such User Here\r\n550 Sender verify failed", "Create a mailbox", False),
+    ("text", "550 5.1.1 Sender unknown", "Sender unknown", False),
     ("login", "550 5.7.30 Basic authentication is not supported for Client Submission.",
      "Microsoft", False),
     ("login", MICROSOFT + "SmtpClientAuthentication is disabled for the Tenant.",

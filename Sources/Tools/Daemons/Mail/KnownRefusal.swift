@@ -27,6 +27,10 @@ struct KnownRefusal {
         KnownRefusal(
             signs: ["verified sender identity", "sender domain not verified"], cause: .sender,
             advice: "Verify the sender's address or domain in the mail provider's dashboard."),
+        // Exim, as web hosts run it. It says this in its reply to a recipient.
+        KnownRefusal(
+            signs: ["sender verify failed"], cause: .sender,
+            advice: "Create a mailbox for the sender's address, or send from one that exists."),
         KnownRefusal(
             signs: ["email address is not verified"], cause: .sender,
             advice: "Verify the sender in this region of Amazon SES, and leave the sandbox, which "

@@ -37,6 +37,7 @@ struct MailFailure: Error {
         cause == .address
             || [.refused, .deferred].contains(cause) && says("recipient address")
                 && says("no such", "user unknown", "unknown user", "mailbox", "not exist", "unrout")
+                && !says(" 5.7.", "temporar")
     }
 
     /// A name such as `jürgen@` needs SMTPUTF8 (RFC 6531), and has no other spelling. msmtp doesn't
@@ -74,6 +75,7 @@ extension MailFailure {
             } else if exitCode == 78 {
                 .account
             } else if says("envelope from", "sender address", "smtp auth", "authenticat", "5.4.5")
+                || says("sender unknown", "unknown sender", "sender rejected")
                 || says("relaying", "relay access", "relay not", "to relay")
             {
                 isFinal ? .sender : .unclear

@@ -79,10 +79,22 @@ private func second(_ count: Int64) -> MonotonicTime { .zero + .seconds(count) }
         ("recipient address a@b not accepted\nserver message: 550 SMTP AUTH is required", .sender),
         ("recipient address a@b not accepted\nserver message: 554 5.7.1 no", .refused),
         ("envelope from address a@b not accepted\nserver message: 550 no", .sender),
+        ("recipient address a@b not accepted\n550-No Such User\n550 Sender verify failed", .sender),
     ])
     func onlyAFinalRefusalOfTheRecipientBlamesTheAddress(
         _ output: String, _ cause: MailFailure.Cause
     ) {
         #expect(MailFailure(exitCode: 65, output: output).cause == cause)
+    }
+
+    @Test(arguments: [
+        ("550 5.1.1 unknown", true), ("550 Unrouteable address", true),
+        ("451 4.3.0 mailbox temporarily unavailable", false),
+        ("550 5.7.1 Mailbox unavailable, access denied", false),
+        ("550-Unrouteable address\n550 Sender verify failed", false),
+    ])
+    func theCheckExcusesOnlyASenderWithoutAMailbox(_ reply: String, _ isExcused: Bool) {
+        let output = "recipient address a@b not accepted\nserver message: \(reply)"
+        #expect(MailFailure(exitCode: 65, output: output).mayLackMailbox == isExcused)
     }
 }
