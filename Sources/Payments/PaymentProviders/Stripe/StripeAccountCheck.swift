@@ -39,18 +39,18 @@ extension StripeAdapter {
             return "the API key lacks permissions. Edit it in Stripe's dashboard, and set "
                 + missing.sorted().joined(separator: ", ") + "."
         }
-        return created?["error"].flatMap(Self.explainRefusedPayment)
+        return StripeIntent(created) == nil ? Self.explainRefusedPayment(created?["error"]) : nil
     }
 
-    private static func explainRefusedPayment(_ error: JSONValue) -> String? {
-        let code = error["code"]?.text
+    private static func explainRefusedPayment(_ error: JSONValue?) -> String? {
+        let code = error?["code"]?.text
         if code == "testmode_charges_only"
-            || error["message"]?.text?.contains("make live charges") == true
+            || error?["message"]?.text?.contains("make live charges") == true
         {
             return "the account can't take real payments. Activate it in Stripe's dashboard."
         }
         // The shop needn't accept dollars.
-        if ["currency", "amount"].contains(error["param"]?.text) { return nil }
+        if ["currency", "amount"].contains(error?["param"]?.text) { return nil }
         return
             "Stripe refuses to create a payment\(code.map { " (\($0))" } ?? ""). Check that cards "
             + "are switched on in its dashboard, whose log has the reason."
