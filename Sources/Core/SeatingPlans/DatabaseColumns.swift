@@ -7,15 +7,19 @@ extension TableHeader {
     func withoutNeedlessKeys(in text: [UInt8]) -> TableHeader {
         guard isFromDatabase(.section) else { return self }
         let plain = ignoring(.section)
+        // A category is often a price, so a readable key is the better name.
+        let hasNames = plain.columns[.section].map { !Column.mayBePrice(cells[$0]) } ?? false
+        var (key, name) = ("", "")
         var keys: [String: String] = [:]
         var records = DelimitedText(text, separator: separator)
         while let record = records.next() {
-            guard record.line > line, record.cells.contains(where: { !$0.isEmpty }) else {
-                continue
-            }
-            let key = section(in: record)
-            let former = keys.updateValue(key, forKey: plain.section(in: record))
-            guard key.isKeyOrNothing, former == nil || former == key else { return self }
+            guard record.line > line else { continue }
+            // An empty cell belongs to the section above it.
+            key = section(in: record) ?? key
+            name = plain.section(in: record) ?? name
+            if key.isEmpty, name.isEmpty { continue }
+            let former = keys.updateValue(key, forKey: name)
+            guard hasNames || key.isKeyOrNothing, former ?? key == key else { return self }
         }
         return plain
     }
@@ -35,16 +39,18 @@ extension TableHeader {
         }
     }
 
-    private func section(in record: DelimitedText.Record) -> String {
-        guard let index = columns[.section], index < record.cells.count else { return "" }
-        return record.cells[index].cellText
+    private func section(in record: DelimitedText.Record) -> String? {
+        guard let index = columns[.section], index < record.cells.count else { return nil }
+        let text = record.cells[index].cellText
+        return text.isEmpty ? nil : text
     }
 }
 
 extension String {
-    /// Whether the text means nothing to a buyer: a number, a UUID, or a missing value.
+    /// Whether the text means nothing to a buyer: a number, a UUID, or a missing value. MySQL and
+    /// PostgreSQL export that as `\N`.
     fileprivate var isKeyOrNothing: Bool {
-        !contains(where: \.isLetter) || damage != nil
+        !contains(where: \.isLetter) || damage != nil || self == "\\N"
             || count >= 24 && allSatisfy { $0.isHexDigit || $0 == "-" }
     }
 }

@@ -40,6 +40,8 @@ struct ExportTests {
             ("Category,Row,Seat", "section_id", "  "), ("Remark,Row,Seat", "level_id", "1 1 1"),
             ("Remark,Row,Seat", "section_id", "NULL NULL NULL"),
             ("Level,Row,Seat", "area_id", String(repeating: "0a1b2c3d4e5f6a7b8c9d0e1f ", count: 3)),
+            ("Level,Row,Seat", "block_code", "X X Y"), ("Level,Row,Seat", "section_id", "M M M"),
+            ("Remark,Row,Seat", "zone_id", #"\N \N \N"#), ("Remark,Row,Seat", "section_id", "1  "),
             ("Section,Row,Seat", "ga_capacity", "NULL NULL NULL"),
             ("Section,Row,Seat", "standing_capacity", "50 50 0"),
             ("Section,Row,Seat", "section_title", "Front Rear Top"),
@@ -59,6 +61,12 @@ struct ExportTests {
         #expect(
             try body("Level,section_id,Row,Seat\(lines)") == body("Remark,Section,Row,Seat\(lines)")
         )
+    }
+
+    @Test func aLevelThatIsWrittenOnceOutranksItsKey() throws {
+        let lines = "\nStalls,1,A,1-4\n,1,B,1-4\nCircle,2,A,1-4\n,2,B,1-4"
+        let plain = try body("Level,Remark,Row,Seat\(lines)")
+        #expect(try body("Level,section_id,Row,Seat\(lines)") == plain)
     }
 
     @Test func standingPlacesBesideSeatsGetANote() throws {
