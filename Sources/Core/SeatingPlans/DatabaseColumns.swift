@@ -7,28 +7,32 @@ extension TableHeader {
     func withoutNeedlessKeys(in text: [UInt8]) -> TableHeader {
         guard isFromDatabase(.section) else { return self }
         let plain = ignoring(.section)
-        // A category is often a price, so a readable key is the better name.
-        let hasNames = plain.columns[.section].map { !Column.mayBePrice(cells[$0]) } ?? false
-        var (key, name) = ("", "")
-        var keys: [String: String] = [:]
+        let hasPrices = plain.columns[.section].map { Column.mayBePrice(cells[$0]) } ?? false
+        var name = ""
+        var keys: [[String?]: String] = [:]
         var records = DelimitedText(text, separator: separator)
         while let record = records.next() {
-            guard record.line > line else { continue }
-            // An empty cell belongs to the section above it.
-            key = section(in: record) ?? key
-            name = plain.section(in: record) ?? name
-            if key.isEmpty, name.isEmpty { continue }
-            let former = keys.updateValue(key, forKey: name)
-            guard hasNames || key.isKeyOrNothing, former ?? key == key else { return self }
+            guard record.line > line, record.cells.map(\.cellText) != cells else { continue }
+            // A line without a name belongs to the section above it.
+            name = plain.value(of: .section, in: record) ?? name
+            guard let key = value(of: .section, in: record) else { continue }
+            if key.isReadable, hasPrices ? !name.isReadable : name.isEmpty { return self }
+            // A level's name tells buyers where to go, unless two of its rows have the same name.
+            // A price's name doesn't, so a readable key is better wherever it says more.
+            let namesPlace = !name.isEmpty && !(hasPrices && key.isReadable)
+            let place = namesPlace ? [name, value(of: .row, in: record)] : [name]
+            if let former = keys.updateValue(key, forKey: place), former != key { return self }
         }
         return plain
     }
 
-    /// The columns that a refused table may be read without.
-    var doubtfulColumns: [Column] {
+    /// The sets of columns that a refused table may be read without, beginning with the smallest.
+    var doubtfulColumns: [[Column]] {
         // A name that is the only sign of the sections can't be spared.
         let names: [Column] = columns[.section] == nil ? [] : [.sectionName]
-        return (names + [.color, .standing, .quantity]).filter(isFromDatabase)
+        let details = (names + [.color, .standing, .quantity]).filter(isFromDatabase)
+        let hasLevels = isFromDatabase(.section) && ignoring(.section).columns[.section] != nil
+        return [details, hasLevels ? details + [.section] : []].filter { !$0.isEmpty }
     }
 
     /// Says what is lost without these columns.
@@ -39,18 +43,17 @@ extension TableHeader {
         }
     }
 
-    private func section(in record: DelimitedText.Record) -> String? {
-        guard let index = columns[.section], index < record.cells.count else { return nil }
+    /// MySQL and PostgreSQL export a missing value as `\N`.
+    private func value(of column: Column, in record: DelimitedText.Record) -> String? {
+        guard let index = columns[column], index < record.cells.count else { return nil }
         let text = record.cells[index].cellText
-        return text.isEmpty ? nil : text
+        return text.isEmpty || text == "\\N" || text.damage != nil ? nil : text
     }
 }
 
 extension String {
-    /// Whether the text means nothing to a buyer: a number, a UUID, or a missing value. MySQL and
-    /// PostgreSQL export that as `\N`.
-    fileprivate var isKeyOrNothing: Bool {
-        !contains(where: \.isLetter) || damage != nil || self == "\\N"
-            || count >= 24 && allSatisfy { $0.isHexDigit || $0 == "-" }
+    /// Whether the text may mean something to a buyer, unlike a number or a UUID.
+    fileprivate var isReadable: Bool {
+        contains(where: \.isLetter) && !(count >= 24 && allSatisfy { $0.isHexDigit || $0 == "-" })
     }
 }

@@ -29,14 +29,16 @@ struct TableReader {
     static func read(_ text: [UInt8]) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
         let header = try TableHeader.find(in: text).withoutNeedlessKeys(in: text)
         do { return try read(text, header) } catch {
-            // A joined table repeats the `seat_count` of a row or a hall beside each seat. If
-            // every row has only one seat, the count is probably the row's missing seats.
-            let doubtful = header.doubtfulColumns
-            guard !doubtful.isEmpty,
-                let (plan, notes) = try? read(text, doubtful.reduce(header) { $0.ignoring($1) }),
-                !doubtful.contains(.quantity) || plan.sections.contains(where: \.hasNeighbours)
-            else { throw error }
-            return (plan, notes + header.losses(without: doubtful))
+            for doubtful in header.doubtfulColumns {
+                let simpler = doubtful.reduce(header) { $0.ignoring($1) }
+                // A joined table repeats the `seat_count` of a row or a hall beside each seat. If
+                // every row has only one seat, the count is probably the row's missing seats.
+                guard let (plan, notes) = try? read(text, simpler),
+                    !doubtful.contains(.quantity) || plan.sections.contains(where: \.hasNeighbours)
+                else { continue }
+                return (plan, notes + header.losses(without: doubtful))
+            }
+            throw error
         }
     }
 

@@ -56,17 +56,38 @@ struct ExportTests {
         #expect(try body(wider) == body(lines.joined(separator: "\n")))
     }
 
-    @Test func aKeyThatDividesALevelNamesTheSections() throws {
-        let lines = "\nStalls,7,A,1-4\nStalls,8,A,5-8"
-        #expect(
-            try body("Level,section_id,Row,Seat\(lines)") == body("Remark,Section,Row,Seat\(lines)")
-        )
+    @Test(
+        arguments: [
+            ("Level", "Stalls,7,A,1-4 Stalls,8,A,5-8"), ("Level", ",FLOOR,A,1-4 ,FLOOR,B,1-4"),
+            ("Category", "Adult,FLOOR,A,1-4 Adult,GALLERY,B,1-4"),
+        ])
+    func aKeyNamesTheSectionsIfTheirOtherNameIsNotEnough(name: String, lines: String) throws {
+        let rest = lines.split(separator: " ").map { "\n\($0)" }.joined()
+        let keyed = try body("Remark,Section,Row,Seat\(rest)")
+        #expect(try body("\(name),section_id,Row,Seat\(rest)") == keyed)
     }
 
-    @Test func aLevelThatIsWrittenOnceOutranksItsKey() throws {
-        let lines = "\nStalls,1,A,1-4\n,1,B,1-4\nCircle,2,A,1-4\n,2,B,1-4"
-        let plain = try body("Level,Remark,Row,Seat\(lines)")
-        #expect(try body("Level,section_id,Row,Seat\(lines)") == plain)
+    @Test(
+        arguments: ["Level", "Tier", "Category"],
+        [
+            "Stalls,1,A,1-4 ,1,B,1-4 Circle,2,A,1-4 ,2,B,1-4",
+            "Stalls,,, ,1,A,1-4 ,1,B,1-4 Circle,,, ,2,A,1-4",
+            "Stalls,,A,1-4 Box,7,B,1-4 Stalls,,C,1-4",
+            #"Stalls,1,A,1-4 Stalls,\N,B,1-4 Stalls,NULL,C,1-4 Circle,2,A,1-4"#,
+            "Stalls,1,A,1-4 Stalls,2,B,1-4 Circle,3,A,1-4",
+            "Stalls,F,A,1-4 Stalls,R,B,1-4 Circle,F,A,1-4 Circle,R,B,1-4",
+            "Stalls,11,A,1-4 Stalls,12,A,5-8 Circle,11,A,1-4 Circle,12,A,5-8",
+            "Lower,L,A,1-4 Upper,U,A,1-4", "Stalls,MAIN,A,1-4 Circle,MAIN,B,1-4",
+        ])
+    func aNameThatIsEnoughOutranksItsKey(name: String, lines: String) throws {
+        let rest = lines.split(separator: " ").map { "\n\($0)" }.joined()
+        let plain = try body("\(name),Remark,Row,Seat\(rest)")
+        #expect(try body("\(name),section_id,Row,Seat\(rest)") == plain)
+    }
+
+    @Test func aRepeatedHeaderIsNoKey() throws {
+        let text = "section_id,Row,Seat\n1,A,1-4\nsection_id,Row,Seat\n1,B,1-4"
+        #expect(try body(text) == body("Row,Seat\nA,1-4\nB,1-4"))
     }
 
     @Test func standingPlacesBesideSeatsGetANote() throws {
