@@ -5,7 +5,7 @@ import Testing
     (#""code":"testmode_charges_only""#, "Activate"),
     (#""message":"Your account cannot currently make live charges.""#, "Activate"),
     (#""message":"No valid payment method types""#, "refuses to create a payment"),
-    (#""code":"account_invalid""#, "account_invalid"), ("<html>", "refuses to create a payment"),
+    (#""code":"account_invalid""#, "account_invalid"), ("<html>", "--provider-url"),
     (#""param":"currency""#, nil), (#""param":"amount""#, nil),
 ])
 func theCheckFindsAnAccountThatCannotTakePayments(error: String, advice: String?) throws {

@@ -43,14 +43,17 @@ extension StripeAdapter {
     }
 
     private static func explainRefusedPayment(_ error: JSONValue?) -> String? {
-        let code = error?["code"]?.text
+        guard let error else {
+            return "the answer to a new payment isn't Stripe's. Check --provider-url and any proxy."
+        }
+        let code = error["code"]?.text
         if code == "testmode_charges_only"
-            || error?["message"]?.text?.contains("make live charges") == true
+            || error["message"]?.text?.contains("make live charges") == true
         {
             return "the account can't take real payments. Activate it in Stripe's dashboard."
         }
         // The shop needn't accept dollars.
-        if ["currency", "amount"].contains(error?["param"]?.text) { return nil }
+        if ["currency", "amount"].contains(error["param"]?.text) { return nil }
         return
             "Stripe refuses to create a payment\(code.map { " (\($0))" } ?? ""). Check that cards "
             + "are switched on in its dashboard, whose log has the reason."
