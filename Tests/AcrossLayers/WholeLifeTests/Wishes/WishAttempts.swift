@@ -83,7 +83,9 @@ extension Attempt {
     /// One wish that free seats fit, and one that none do.
     private static func wishes(_ show: Show) -> [ShardCommand] {
         [SeatPick(quantity: 2), SeatPick(quantity: 2, priceMax: 1)].enumerated().map {
-            let wish = MakeWish(event: show.event, user: "wisher \($0)", pick: $1, bits: 1 << 40)
+            // Wishes of two events must differ in their bits, which give their offers' ids.
+            let wish = MakeWish(
+                event: show.event, user: "wisher \($0)", pick: $1, bits: show.event.bits << 40)
             return .feature(.wishes(.make(wish)))
         }
     }
