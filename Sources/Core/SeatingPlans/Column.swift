@@ -132,7 +132,7 @@ enum Column: CaseIterable {
             // `id_number` names no seat, but `seats.number` does.
             if column == .seat, rank == .lesser, !name.hasPrefix("seat") { continue }
             // A `seat_category` or a `ticket_tier` is a price, or a kind of seat.
-            if mayBePrice(stem) { continue }
+            if ["categ", "kateg", "tier"].contains(where: stem.hasPrefix) { continue }
             let lesser: Rank = isKey ? .lesserKey : .lesserCode
             // A `zone_id` may be a price too, so any other name of a section is better.
             if stem == "zone" { return (column, lesser) }
@@ -142,10 +142,6 @@ enum Column: CaseIterable {
             return (column, isKey ? .key : .derived)
         }
         return nil
-    }
-
-    static func mayBePrice(_ name: String) -> Bool {
-        ["categ", "kateg", "tier"].contains(where: letters(of: name).hasPrefix)
     }
 
     static func isName(_ word: String, of column: Column) -> Bool {

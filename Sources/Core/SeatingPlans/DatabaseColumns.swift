@@ -7,9 +7,10 @@ extension TableHeader {
     func withoutNeedlessKeys(in text: [UInt8]) -> TableHeader {
         guard isFromDatabase(.section) else { return self }
         let plain = ignoring(.section)
-        let hasPrices = plain.columns[.section].map { Column.mayBePrice(cells[$0]) } ?? false
+        let hasPrices = plain.hasCategories
         var name = ""
         var keys: [[String?]: String] = [:]
+        var seats: Set<[String?]> = []
         var records = DelimitedText(text, separator: separator)
         while let record = records.next() {
             guard record.line > line, record.cells.map(\.cellText) != cells else { continue }
@@ -17,10 +18,13 @@ extension TableHeader {
             name = plain.value(of: .section, in: record) ?? name
             guard let key = value(of: .section, in: record) else { continue }
             if key.isReadable, hasPrices ? !name.isReadable : name.isEmpty { return self }
+            let (row, seat) = (value(of: .row, in: record), value(of: .seat, in: record))
+            // A seat that is listed for two prices would otherwise become two seats.
+            if hasPrices, seat != nil, !seats.insert([key, row, seat]).inserted { return self }
             // A level's name tells buyers where to go, unless two of its rows have the same name.
             // A price's name doesn't, so a readable key is better wherever it says more.
             let namesPlace = !name.isEmpty && !(hasPrices && key.isReadable)
-            let place = namesPlace ? [name, value(of: .row, in: record)] : [name]
+            let place = namesPlace ? [name, row] : [name]
             if let former = keys.updateValue(key, forKey: place), former != key { return self }
         }
         return plain
@@ -31,7 +35,9 @@ extension TableHeader {
         // A name that is the only sign of the sections can't be spared.
         let names: [Column] = columns[.section] == nil ? [] : [.sectionName]
         let details = (names + [.color, .standing, .quantity]).filter(isFromDatabase)
-        let hasLevels = isFromDatabase(.section) && ignoring(.section).columns[.section] != nil
+        let plain = ignoring(.section)
+        let hasLevels =
+            isFromDatabase(.section) && plain.columns[.section] != nil && !plain.hasCategories
         return [details, hasLevels ? details + [.section] : []].filter { !$0.isEmpty }
     }
 
@@ -41,6 +47,12 @@ extension TableHeader {
             "\(cells[$0].excerpt) isn't read, so it adds no places; write missing seats as 1-12, "
                 + "and standing places in a line without a row and a seat"
         }
+    }
+
+    /// Whether the sections are categories, which are often prices instead of places.
+    private var hasCategories: Bool {
+        let name = columns[.section].map { Column.letters(of: cells[$0]) } ?? ""
+        return ["categ", "kateg"].contains(where: name.hasPrefix)
     }
 
     /// MySQL and PostgreSQL export a missing value as `\N`.

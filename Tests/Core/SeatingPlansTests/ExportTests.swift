@@ -68,7 +68,7 @@ struct ExportTests {
     }
 
     @Test(
-        arguments: ["Level", "Tier", "Category"],
+        arguments: ["Level", "Tier"],
         [
             "Stalls,1,A,1-4 ,1,B,1-4 Circle,2,A,1-4 ,2,B,1-4",
             "Stalls,,, ,1,A,1-4 ,1,B,1-4 Circle,,, ,2,A,1-4",
@@ -78,11 +78,29 @@ struct ExportTests {
             "Stalls,F,A,1-4 Stalls,R,B,1-4 Circle,F,A,1-4 Circle,R,B,1-4",
             "Stalls,11,A,1-4 Stalls,12,A,5-8 Circle,11,A,1-4 Circle,12,A,5-8",
             "Lower,L,A,1-4 Upper,U,A,1-4", "Stalls,MAIN,A,1-4 Circle,MAIN,B,1-4",
+            "1,A,A,1-4 2,B,A,1-4",
         ])
     func aNameThatIsEnoughOutranksItsKey(name: String, lines: String) throws {
         let rest = lines.split(separator: " ").map { "\n\($0)" }.joined()
         let plain = try body("\(name),Remark,Row,Seat\(rest)")
         #expect(try body("\(name),section_id,Row,Seat\(rest)") == plain)
+    }
+
+    @Test(arguments: [
+        "Adult,,A,1-4 Box,7,B,1-4 Adult,,C,1-4", "Gold,MAIN,A,1-4 Silver,MAIN,A,5-8",
+        "Stalls,S,A,1-4 Circle,C,A,1-4",
+    ])
+    func aCategoryThatIsEnoughOutranksItsKey(lines: String) throws {
+        try aNameThatIsEnoughOutranksItsKey(name: "Category", lines: lines)
+    }
+
+    @Test(arguments: [
+        "Adult,FLOOR,A,1 Child,FLOOR,A,1", "Adult,7,A,1-4 Child,7,A,1-4",
+        "Adult,FLOOR,A,1-4 Adult,BOX,B,1-4 Child,FLOOR,A,1-4", "1,FLOOR,A,1-4 2,FLOOR,A,4-8",
+    ])
+    func aSeatThatIsListedForTwoPricesIsRefused(lines: String) {
+        let rest = lines.split(separator: " ").map { "\n\($0)" }.joined()
+        #expect("\(faults("Category,section_id,Row,Seat\(rest)"))".contains("already appears"))
     }
 
     @Test func aRepeatedHeaderIsNoKey() throws {
