@@ -35,9 +35,8 @@ extension TableHeader {
         // A name that is the only sign of the sections can't be spared.
         let names: [Column] = columns[.section] == nil ? [] : [.sectionName]
         let details = (names + [.color, .standing, .quantity]).filter(isFromDatabase)
-        let plain = ignoring(.section)
-        let hasLevels =
-            isFromDatabase(.section) && plain.columns[.section] != nil && !plain.hasCategories
+        let hasNames = isFromDatabase(.section) && ignoring(.section).columns[.section] != nil
+        let hasLevels = hasNames && !overridesCategories
         return [details, hasLevels ? details + [.section] : []].filter { !$0.isEmpty }
     }
 
@@ -48,6 +47,9 @@ extension TableHeader {
                 + "and standing places in a line without a row and a seat"
         }
     }
+
+    /// Whether keys name the sections although the table has categories.
+    var overridesCategories: Bool { isFromDatabase(.section) && ignoring(.section).hasCategories }
 
     /// Whether the sections are categories, which are often prices instead of places.
     private var hasCategories: Bool {

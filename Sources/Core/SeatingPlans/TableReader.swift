@@ -72,6 +72,9 @@ struct TableReader {
         describing = DescribingColumns(of: header)
         loneNumbers = LoneNumbers(of: header)
         if !header.hasSections { builder.repetitionAdvice = "; \(TableLine.sectionAdvice)" }
+        if header.overridesCategories {
+            builder.repetitionAdvice = "; if the categories are places, name their column Level"
+        }
     }
 
     private var isStopped: Bool { builder.isFull || budget.isSpent }

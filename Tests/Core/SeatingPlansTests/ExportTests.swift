@@ -100,7 +100,8 @@ struct ExportTests {
     ])
     func aSeatThatIsListedForTwoPricesIsRefused(lines: String) {
         let rest = lines.split(separator: " ").map { "\n\($0)" }.joined()
-        #expect("\(faults("Category,section_id,Row,Seat\(rest)"))".contains("already appears"))
+        let text = "\(faults("Category,section_id,Row,Seat\(rest)"))"
+        #expect(text.contains("already appears") && text.contains("name their column Level"))
     }
 
     @Test func aRepeatedHeaderIsNoKey() throws {
