@@ -180,6 +180,7 @@ extension ClusterTests {
                     + (level < KeptEvening.level ? [] : KeptEvening.play(in: cluster, key: key))
                     + (level < KeptShop.level ? [] : KeptShop.play(in: cluster, key: key))
                     + (level < KeptTill.level ? [] : KeptTill.play(in: cluster, key: key))
+                    + (level < 12 ? [] : KeptTill.handOver(in: cluster, key: key))
             }
             let first = try sell("first")
             let saved = try Program.run(

@@ -13,7 +13,7 @@ from two_groups import TwoGroups
 from wire import Server
 
 CLIENTS, HERE = ROOT / "Sources/Clients", Path(__file__).parent
-RELEASE = "772d7437"
+RELEASE = "8ba0282f"
 
 
 @pytest.fixture(scope="module")

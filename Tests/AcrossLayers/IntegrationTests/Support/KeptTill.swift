@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Testing
 
-/// A sale with the rows of feature level 11 and file format 19, and the answers that never change.
+/// Sales with the rows of feature levels 11 and 12, and the answers that never change.
 enum KeptTill {
     static let level = 11
 
@@ -29,5 +29,25 @@ enum KeptTill {
         let refund = try #require(refunded["open_refunds"]?[0]?["refund_id"]?.text)
         try sale.expect(.post, "/payments/\(refund)/refunded", #""reference":"R-2""#)
         return try cluster.record(reads: orders + ["/events/\(sale.event)/log"])
+    }
+
+    /// Needs level 12. An order is handed over while a refund is owed to its former holder, who is
+    /// then paid out in cash.
+    static func handOver(in cluster: TestCluster, key: String) throws -> [KeptRelease.Exchange] {
+        let sale = try Sale(
+            in: cluster, key: "\(key) handover", startsAt: KeptSale.start, rows: 1, seatsPerRow: 10)
+        let hold = try sale.hold(
+            with: #""seat_ids":["S-A-1"],"holder":{"name":"Ida"}"#, user: "ida", key: "ida")
+        let body = #"{"paying":{},"idempotency_key":"ida"}"#
+        let begun = try cluster.persist(.post("/reservations/\(hold)/commit", body).asAdmin)
+        let payment = try #require(begun["payment_id"]?.text)
+        let order = "/orders/\(try #require(begun["order_id"]?.text))"
+        try sale.expect(.post, "/payments/\(payment)", #""status":"succeeded""#)
+        let refunded = try cluster.persist(
+            .post(order + "/refunds", #"{"amount":500}"#).asAdmin.with("Idempotency-Key", "r"))
+        let refund = try #require(refunded["open_refunds"]?[0]?["refund_id"]?.text)
+        try sale.expect(.patch, order, #""user_id":"joe","holder":{"name":"Joe"}"#)
+        try sale.expect(.post, "/payments/\(refund)/refunded", #""method":"cash""#)
+        return try cluster.record(reads: [order, "/events/\(sale.event)/payments"])
     }
 }

@@ -39,6 +39,7 @@ struct ShopProgram {
         if kept.level >= 9 { try runEvening() }
         if kept.level >= 10 { try runShop() }
         if kept.level >= 11 { try runBoxOffice() }
+        if kept.level >= 12 { try checkAmounts() }
         try send("GET", "/events/\(event)/seatmap?include=availability&consistency=linearizable")
     }
 
@@ -144,6 +145,21 @@ struct ShopProgram {
         let refund = try #require(refunded?["open_refunds"]?[0]?["refund_id"]?.text)
         try send("POST", "/payments/\(refund)/refunded", #""reference":"R-2""#)
         try send("POST", "/health/reports", #""program":"mail","name":"tickets""#)
+    }
+
+    private mutating func checkAmounts() throws {
+        let hold = "/reservations/\(try hold())"
+        let order = try send(
+            "POST", hold + "/commit",
+            #""paying":{"reservation":true},"expected_amount":5000,"idempotency_key":"later""#)
+        try send("PATCH", hold, #""add_seat_ids":["S-A-38"]"#)
+        let payment = try #require(order?["payment_id"]?.text)
+        try send("POST", "/payments/\(payment)", #""status":"succeeded","expected_amount":10000"#)
+        let id = try #require(order?["order_id"]?.text)
+        let refunded = try send("POST", "/orders/\(id)/refunds", #""amount":500"#)
+        let refund = try #require(refunded?["open_refunds"]?[0]?["refund_id"]?.text)
+        try send("POST", "/payments/\(refund)/refunded", #""reference":"R-3","method":"cash""#)
+        try send("GET", "/events/\(event)?cached=true&consistency=linearizable")
     }
 
     /// Holds the next seat. `SEAT` in `own` is replaced with its name.

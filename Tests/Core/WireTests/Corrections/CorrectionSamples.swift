@@ -34,7 +34,7 @@ extension CommandSamples {
         CommandForms("6a18edf", "pledgeForPayment", late, { .moveStep($0) }).with(),
         CommandForms("6a18edf", "observePayment", report, { .observePayment($0) })
             .only(["pledged": { $0.isPledged = true }]),
-        CommandForms("unreleased", "observePayment", report, { .observePayment($0) })
+        CommandForms("8ba0282", "observePayment", report, { .observePayment($0) })
             .only(["inherited": { $0.inherited = Annotations(reference: "r") }]),
         CommandForms(
             "6a18edf", "refundMove",
@@ -42,7 +42,7 @@ extension CommandSamples {
             { .moveStep($0) }
         ).only(["goodwill": { $0.isGoodwill = true }]),
         CommandForms(
-            "unreleased", "refundMove",
+            "8ba0282", "refundMove",
             MoveStep(order: id(1), hold: id(2), .refund(number: 3, amount: 0)),
             { .moveStep($0) }
         ).only(["bounced": { $0.hasBounced = true }]),

@@ -33,25 +33,25 @@ extension CommandSamples {
                 .only(["sellers' types": { ($0.sellersTypes, $0.publicTypes) = (["a"], ["b"]) }]),
             CommandForms("772d743", "beginCheckout", checkout, { .beginPayment($0) })
                 .only(["reservation": { $0.isPayLater = true }]),
-            CommandForms("unreleased", "beginCheckout", checkout, { .beginPayment($0) })
+            CommandForms("8ba0282", "beginCheckout", checkout, { .beginPayment($0) })
                 .only([
                     "expected amount": { $0.expectedAmount = -500 },
                     "inherited": { $0.inherited = Annotations(reference: "r") },
                 ]),
-            CommandForms("unreleased", "bookPaid", booking, { .bookPaid($0) })
+            CommandForms("8ba0282", "bookPaid", booking, { .bookPaid($0) })
                 .only([
                     "expected amount": { $0.expectedAmount = 500 },
                     "inherited": { $0.inherited = Annotations(reference: "r") },
                 ]),
             CommandForms("772d743", "settlePayment", report, { .settlePayment($0) })
                 .only(["method": { $0.method = "cash" }]),
-            CommandForms("unreleased", "settlePayment", report, { .settlePayment($0) })
+            CommandForms("8ba0282", "settlePayment", report, { .settlePayment($0) })
                 .only([
                     "expected amount": { $0.expectedAmount = 500 },
                     "inherited": { $0.inherited = Annotations(reference: "r") },
                 ]),
             CommandForms(
-                "unreleased", "settleRefund",
+                "8ba0282", "settleRefund",
                 ObserveRefund(refund: id(2), reference: "r", word: .paidOut), { .observeRefund($0) }
             ).only(["method": { $0.method = "cash" }]),
             CommandForms("6a18edf", "publishVenue", publication, system: { .publishVenue($0) })

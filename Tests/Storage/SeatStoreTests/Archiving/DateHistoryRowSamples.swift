@@ -16,7 +16,7 @@ extension RowSample {
     )
 
     static let endedPauses = others(
-        "unreleased event", \.events, event(1, seats: 5),
+        "8ba0282 event", \.events, event(1, seats: 5),
         ["after its pause": { $0.endedPause = EndedPause(at: WallTime(9), agedFrom: WallTime(7)) }]
     )
 }

@@ -12,7 +12,7 @@ extension RowSample {
 
     static let creditors =
         others(
-            "unreleased refund", \.refunds, refund(1, payment: 1),
+            "8ba0282 refund", \.refunds, refund(1, payment: 1),
             [
                 "renewed and paid out": {
                     ($0.renewed, $0.original, $0.payoutMethod) = (5, 1, "cash")
@@ -20,7 +20,7 @@ extension RowSample {
             ]
         )
         + others(
-            "unreleased terms of a hold", \.terms.holds,
+            "8ba0282 terms of a hold", \.terms.holds,
             HoldTermsRow(holdNumber: 3, pool: 0, exchangedOrder: 0, exchangedSeats: []),
             ["with a former holder": { ($0.formerHolders, $0.inheritedMarks) = ([.blank], 7) }])
 }
