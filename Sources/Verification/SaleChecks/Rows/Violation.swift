@@ -84,6 +84,9 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case linearizability = "linearizability"
         /// Judged by a separate checker that knows only the contract.
         case contract = "answers follow the API contract"
+        case answerIsFinal = "no attempt changes anything after its call's answer"
+        case unavailableDidNothing = "a call that gets a 503 has had no effect"
+        case returnIsFinal = "a seller's report always gets the same answer"
         case convergence = "convergence"
         case service = "requests are served once the faults end"
         case invariant = "the program's own invariants hold"

@@ -62,6 +62,7 @@ package struct AnswerCheck {
     private var holdsByUser: [String: [HoldID]] = [:]
     /// Notices that are kept because they match nothing.
     private var keptNotices: Set<UInt128> = []
+    private let finality: FinalityCheck
     private var open: [Open] = []
     private var waiting: ArraySlice<Open> = []
     /// Commands whose callers were told that nothing was appended.
@@ -78,6 +79,7 @@ package struct AnswerCheck {
         stalenessMax: Milliseconds = .seconds(5)
     ) {
         inventory = Inventory(shardCount: shardCount)
+        finality = FinalityCheck(history, paymentDeadline: paymentDeadline)
         var questions: [Open] = []
         for call in history.calls {
             guard let answer = call.answer else { continue }
@@ -259,6 +261,12 @@ package struct AnswerCheck {
                 violate("\(command) is in the log; its client was told it never was")
             }
             notePurge(by: command)
+            let asked = command.inheriting(nil).asAsked
+            if let late = finality.violation(by: asked, at: entry.index),
+                inventory.judge(signed, at: batch.stamp, by: level) == nil
+            {
+                violations.append(late)
+            }
             let outcome = inventory.apply(signed)
             note(command, outcome, entry.index)
             if case .shard(_, .observeRefund(let word)) = command, word.word == .paidOut,
@@ -272,7 +280,6 @@ package struct AnswerCheck {
             {
                 begun.append(payment.id)
             }
-            let asked = command.inheriting(nil).asAsked
             for slot in open.indices where !open[slot].isExplained {
                 if case .command(let own, outcome.fingerprint, _) = open[slot].question,
                     own.planned(at: level) == asked

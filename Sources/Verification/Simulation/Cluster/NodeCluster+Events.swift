@@ -37,6 +37,8 @@ extension NodeCluster {
         case .requested(let slot, let boot, let request):
             guard isUp(slot, boot, event) else { return }
             feed(.request(request), slot)
+        case .call(let attempt, let step):
+            take(step, of: attempt)
         case .called(let slot, let boot, let call):
             reachProvider(slot, boot, call)
         case .calledLate(let call):
@@ -86,7 +88,8 @@ extension NodeCluster {
         case .told(_, _, let answers): feed(.past(answers, failed: []), slot)
         case .cut(_, _, let cut): cutLog(slot, cut)
         case .snapshot(_, _, let source): takeSnapshot(slot, from: source)
-        case .tick, .iteration, .delivery, .requested, .called, .calledLate, .answered, .timer:
+        case .tick, .iteration, .delivery, .requested, .called, .calledLate, .answered, .timer,
+            .call:
             invariantFailure("\(event) is no thread's work")
         }
     }
@@ -99,7 +102,7 @@ extension NodeCluster {
     }
 
     /// A paused node misses the event, and gets it when it resumes.
-    private mutating func isUp(_ slot: Int, _ boot: Int, _ event: ScheduledEvent) -> Bool {
+    mutating func isUp(_ slot: Int, _ boot: Int, _ event: ScheduledEvent) -> Bool {
         guard machines[slot].isUp, machines[slot].boot == boot else { return false }
         guard machines[slot].isPaused else { return true }
         machines[slot].missed.append(event)
@@ -146,6 +149,7 @@ extension NodeCluster {
                 freshThrough: reply.freshAsOf.map { machine.committed(by: $0) } ?? .zero,
                 staleness: reply.freshAsOf.map { now.milliseconds(since: $0) }, at: time)
             if !changes.isEmpty { pursue(reply) }
+            if playsCalls { returnToHandler(reply) }
             notifyDriver(.replied(reply.id))
         }
     }

@@ -18,6 +18,9 @@ package struct NodeCluster {
     var changesProvider = false
     /// Whether a node that changes to `own` can no longer reach the provider.
     var losesPaymentProgram = false
+    /// Whether the participants' writes go through a client or an edge.
+    var playsCalls = false
+    var callers: Callers
     package internal(set) var safety: NodeSafety
     package internal(set) var history = NodeHistory()
     package internal(set) var trace = NodeTrace()
@@ -72,6 +75,7 @@ package struct NodeCluster {
         shardFiles = files
         random = PRNG(seed: seed)
         crashRandom = PRNG(seed: random.next())
+        callers = Callers(PRNG(seed: mix64(seed ^ 0xCA11)))
         network = NodeNetwork(nodes: count)
         safety = NodeSafety(Inventory(shardCount: shardCount))
         var machines: [NodeMachine] = []

@@ -32,6 +32,7 @@ enum ScheduledEvent: Sendable {
     /// It reaches the provider after its caller has given up.
     indirect case calledLate(ProviderCall)
     indirect case answered(slot: Int, boot: Int, ProviderCallID, ProviderResult)
+    indirect case call(CallAttempt, CallStep)
     /// A timer set by the cluster's driver.
     case timer(Int)
 
@@ -40,7 +41,7 @@ enum ScheduledEvent: Sendable {
         switch self {
         case .tick, .iteration: true
         case .delivery, .requested, .synced, .logIdle, .stored, .checkpoint, .fetched, .cut,
-            .snapshot, .called, .calledLate, .answered, .timer, .asked, .told:
+            .snapshot, .called, .calledLate, .answered, .timer, .asked, .told, .call:
             false
         }
     }

@@ -45,6 +45,18 @@ extension FaultPlan {
         self = FaultPlan(faults + absences)
     }
 
+    /// Adds processes that freeze for longer than a caller waits, and many changes of leader.
+    mutating func addFreezes(nodes count: Int, within span: Milliseconds, _ random: inout PRNG) {
+        let added = (0..<span.rawValue / 1_000).map { _ in
+            let at = Milliseconds(Int64(random.next(in: 0...Int(span.rawValue))))
+            guard random.next(below: 6) == 0 else { return PlannedFault(at: at, fault: .transfer) }
+            let node = NodeID(UInt16(random.next(in: 1...count)))
+            let length = Milliseconds(Int64(random.next(in: 900...3_500)))
+            return PlannedFault(at: at, fault: .pause(.node(node)), span: length)
+        }
+        self = FaultPlan(faults + added)
+    }
+
     /// Whether any node loses its disk.
     var losesDisks: Bool {
         !damagedNodes.isEmpty

@@ -98,6 +98,8 @@ package struct Scenario: Sendable {
         if seed % 64 == 6 { (limits.paysInWindow, limits.featureLevelAtFirst) = (true, .current) }
         limits.beganWithBackup = seed % 64 == 38
         if [18, 20, 23].contains(seed % 32) { addWishes() }
+        if [3, 10].contains(seed % 32) { addOwnCheckout(&random) }
+        if seed / 128 % 4 == 3 { clientLoad.playsCalls = true }
         timings.reportsDisconnections = seed % 8 == 7 || seed % 32 == 24
         if seed % 4 == 0 { restrictToCheckableRules() }
     }
@@ -107,6 +109,15 @@ package struct Scenario: Sendable {
         clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
         limits.retirement = limits.retirement ?? Retirement(drawnFrom: &random)
         limits.featureLevelAtFirst = .current
+    }
+
+    private mutating func addOwnCheckout(_ random: inout PRNG) {
+        if seed % 32 == 10 { addTills() }
+        (clientLoad.hasOwnCheckout, clientLoad.playsCalls) = (true, true)
+        clientLoad.operationsPerSecond = 10
+        clientLoad.saleInterval = .seconds(3)
+        limits.featureLevelAtFirst = .current
+        plan.addFreezes(nodes: nodes, within: span, &random)
     }
 
     /// Has few other buyers, so that the bank mostly acts on the tills' sales.
@@ -340,6 +351,10 @@ package struct ClientLoad: Hashable, Sendable {
     package var hasWaverer = false
     /// Whether a hold changes while somebody pays for it.
     package var hasCouple = false
+    /// Whether a shop takes the money itself, and reports it late.
+    package var hasOwnCheckout = false
+    /// Whether participants other than the buyers call through a client or an edge.
+    package var playsCalls = false
     /// Whether the box office's tickets are scanned.
     package var hasDoor = false
     /// Whether events have waiting lists and ballots.

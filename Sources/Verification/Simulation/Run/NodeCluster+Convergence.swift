@@ -38,7 +38,8 @@ extension NodeCluster {
 
     var hasConverged: Bool {
         guard let leader, let core = self[leader].process?.core, core.raft.hasCommittedInTerm,
-            core.inventory.openPayments().isEmpty, core.inventory.dueRefunds().isEmpty
+            core.inventory.openPayments().isEmpty, core.inventory.dueRefunds().isEmpty,
+            callers.busyUntil < time
         else { return false }
         return machines.allSatisfy { machine in
             guard let node = machine.process?.core else { return machine.isLogDamaged }

@@ -58,6 +58,7 @@ package struct SimulationRun {
         ) { scenario.limits.configure(&$0, seed: scenario.seed) }
         cluster.timings = scenario.timings
         cluster.safety.sale.archive.ages = scenario.limits.retirement
+        cluster.playsCalls = scenario.clientLoad.playsCalls
         cluster.changesProvider = scenario.limits.isOwnAtFirst
         cluster.losesPaymentProgram = scenario.limits.losesPaymentProgram
         cluster.provider.hasForgottenRefunds = scenario.limits.beganWithBackup
@@ -483,6 +484,8 @@ package struct SimulationRun {
             + (books?.flaws(in: cluster.history, answers.inventory) ?? [])
             + ShopCheck(cluster.history, answers.inventory).violations
             + CheckoutCheck(cluster.history, cluster.provider, answers).violations
+            + (scenario.limits.featureLevelAtFirst == .current
+                ? ReportCheck(cluster.history).violations : [])
         for violation in violations { cluster.safety.violate(violation.rule, violation.what) }
     }
 }

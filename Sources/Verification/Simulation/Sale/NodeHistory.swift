@@ -20,6 +20,8 @@ package struct NodeHistory {
         package fileprivate(set) var freshThrough = LogIndex.zero
         /// How long ago that was, by the node's clock. Nil means never.
         package fileprivate(set) var staleness: Milliseconds?
+        /// Whether the caller was told that an earlier attempt got no answer.
+        fileprivate(set) var isAfterLostAnswer = false
     }
 
     /// In order of their start.
@@ -37,13 +39,14 @@ package struct NodeHistory {
 
     mutating func ends(
         _ reply: Reply, commit: LogIndex, freshThrough: LogIndex, staleness: Milliseconds?,
-        at time: UInt64
+        isAfterLostAnswer: Bool = false, at time: UInt64
     ) {
         guard let slot = slots[reply.id] else { return }
         calls[slot].through = commit
         calls[slot].answer = reply.answer
         calls[slot].freshThrough = freshThrough
         calls[slot].staleness = staleness
+        calls[slot].isAfterLostAnswer = isAfterLostAnswer
         calls[slot].endedAt = time
     }
 }

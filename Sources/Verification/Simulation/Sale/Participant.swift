@@ -43,13 +43,14 @@ struct Inbox {
 }
 
 extension NodeCluster {
-    /// Sends a participant's write, usually to the leader.
+    /// Sends a participant's write through a client or an edge, or else usually to the leader.
     @discardableResult
     mutating func submit(_ operation: WriteOperation, by random: inout PRNG) -> RequestID {
         submit(.write(operation), by: &random)
     }
 
     mutating func submit(_ operation: Operation, by random: inout PRNG) -> RequestID {
+        if playsCalls, case .write(let write) = operation { return call(write) }
         let any = NodeID(UInt16(random.next(in: 1...machines.count)))
         if case .read = operation { return submit(operation, to: any) }
         return submit(operation, to: random.next(below: 4) == 0 ? any : leader ?? any)
@@ -68,6 +69,7 @@ extension ClientLoad {
             (hasAgency, Agency(PRNG(seed: mix64(seed ^ 0xA6E7C1)), hasTills: hasTills)),
             (hasWaverer, Waverer(PRNG(seed: mix64(seed ^ 0x3A7E)))),
             (hasCouple, Couple(PRNG(seed: mix64(seed ^ 0xC0091E)))),
+            (hasOwnCheckout, OwnCheckout(PRNG(seed: mix64(seed ^ 0xC4EC)))),
             (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
             (hasWishes, Wishers(seed: seed)),
         ]

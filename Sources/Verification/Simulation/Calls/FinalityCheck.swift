@@ -1,0 +1,63 @@
+import Inventory
+import NodeCore
+import Primitives
+import SaleChecks
+
+/// Checks that a call changes nothing once its caller has an answer.
+///
+/// Two calls may ask for the same command. So a command that changes something is accepted if any
+/// call for it was open when its entry was committed.
+struct FinalityCheck {
+    /// For each command, the entries in which one of its calls may take effect.
+    private var windows: [Command: [Range<LogIndex>]] = [:]
+
+    init(_ history: NodeHistory, paymentDeadline: Milliseconds) {
+        for call in history.calls {
+            guard case .write(let write) = call.operation,
+                let command = write.command(paymentDeadline: paymentDeadline)
+            else { continue }
+            windows[command.atAnyProvider.comparable, default: []]
+                .append(call.from.next..<Self.end(of: call))
+        }
+    }
+
+    /// The first entry that the call may no longer be in.
+    private static func end(of call: NodeHistory.Call) -> LogIndex {
+        guard let answer = call.answer, let through = call.through else { return LogIndex(.max) }
+        if case .outcomeUnknown = answer { return LogIndex(.max) }
+        if answer.promisesNothingWasDone { return call.from.next }
+        // The contract's one exception. The caller is told that an attempt was lost.
+        if case .write(.hold) = call.operation, call.isAfterLostAnswer { return LogIndex(.max) }
+        if case .write(.by(_, .hold)) = call.operation, call.isAfterLostAnswer {
+            return LogIndex(.max)
+        }
+        return through.next
+    }
+
+    /// Nil if a call explains the command, or if no caller has ever asked for it.
+    /// - Parameter asked: a command in the log, as its caller asked for it.
+    func violation(by asked: Command, at index: LogIndex) -> Violation? {
+        guard let windows = windows[asked.comparable],
+            !windows.contains(where: { $0.contains(index) })
+        else { return nil }
+        let isDenied = windows.allSatisfy(\.isEmpty)
+        return Violation(
+            isDenied ? .unavailableDidNothing : .answerIsFinal,
+            "entry \(index.rawValue) has \(asked), whose call was over")
+    }
+}
+
+extension Command {
+    /// Without the parts that depend on the cluster's level, or that the leader chooses.
+    fileprivate var comparable: Command {
+        if case .shard(let shard, .cancelOrder(var cancellation)) = self {
+            cancellation.refund = RefundID(beside: cancellation.order, bits: 0)
+            return .shard(shard, .cancelOrder(cancellation))
+        }
+        if case .shard(let shard, .cancelSeats(var cancellation)) = self {
+            cancellation.refund = RefundID(beside: cancellation.order, bits: 0)
+            return .shard(shard, .cancelSeats(cancellation))
+        }
+        return planned(at: .first)
+    }
+}
