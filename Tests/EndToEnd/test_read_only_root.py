@@ -13,7 +13,7 @@ from ports import free_port
 
 HOLDFAST = PROGRAMS / "holdfast"
 # The feature levels of the last release, and of one whose conversion indexes every row.
-LEVELS = {"772d743": 11, "15d7e71": 9}
+LEVELS = {"8ba0282": 12, "15d7e71": 9}
 # With `bind`, a remount changes only this namespace. The folders for temporary files may be
 # separate mounts.
 READ_ONLY = """mount --bind "$0" "$0"
@@ -37,8 +37,8 @@ def move_to_free_ports(config):
     return re.search(r'"http_listen": "(.*)"', config.read_text())[1]
 
 
-def sell_and_pay_back(client):
-    """A file takes the newest format with the first field that needs it, such as this `method`."""
+def refuse_a_late_payment(client):
+    """A file takes the newest format with the first field that needs it, such as this refusal."""
     section = {"id": "S", "name": "S", "rows": [{"id": "A", "seats": {"from": 1, "to": 9}}]}
 
     def post(path, **body):
@@ -48,11 +48,13 @@ def sell_and_pay_back(client):
     terms = {"starts_at": "2099-01-16T19:30:00Z", "currency": "EUR", "prices": {"S": 900}}
     event = post("/events", name="Hamlet", venue_id=venue, **terms)["event_id"]
     hold = client.hold(event, key="hold", user_id="ada", seat_ids=["S-A-1"])["hold_id"]
-    cash = {"method": "cash", "reference": "1", "amount": 900, "currency": "EUR"}
-    order = post(f"/reservations/{hold}/commit", idempotency_key="once", paid=cash)["order_id"]
-    post(f"/orders/{order}/cancel")
-    for owed in client.call("GET", "/ledger/owed").json["data"]:
-        post(f"/payments/{owed['refund_id']}/refunded", method="cash")
+    order = post(f"/reservations/{hold}/commit", idempotency_key="once", paying={"seconds": 600})
+    report = f"/payments/{order['payment']['payment_id']}"
+    post(report, status="failed")
+    client.call("DELETE", f"/reservations/{hold}")
+    client.hold(event, key="rival", user_id="bob", seat_ids=["S-A-1"])
+    with pytest.raises(Exception, match="seats_unavailable|hold_released"):
+        post(report, status="succeeded")
 
 
 @contextlib.contextmanager
@@ -90,6 +92,6 @@ def test_released_data_is_upgraded_under_a_read_only_root(release, tmp_path):
     assert max(map(format_of, shards)) < file_format
     with serving(config, client, level):
         run(*sell, "--count", 100, "--named")
-        sell_and_pay_back(client)
+        refuse_a_late_payment(client)
     assert max(map(format_of, shards)) == file_format
     run(HOLDFAST, "verify", data)

@@ -18,8 +18,9 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package static let tenth = FeatureLevel(rawValue: 10)
     package static let eleventh = FeatureLevel(rawValue: 11)
     package static let twelfth = FeatureLevel(rawValue: 12)
-    /// The level of this program. Releases have levels 3 and 8 to 11, whose rules never change.
-    package static let current = twelfth
+    package static let thirteenth = FeatureLevel(rawValue: 13)
+    /// The level of this program. Releases have levels 3 and 8 to 12, whose rules never change.
+    package static let current = thirteenth
 
     package static func < (a: FeatureLevel, b: FeatureLevel) -> Bool { a.rawValue < b.rawValue }
 }
@@ -134,6 +135,8 @@ extension FeatureLevel {
     var reversesDisputes: Bool { self >= .twelfth }
     /// Whether an exchange gets the corrections that its old order has had since the hold.
     var followsCorrections: Bool { self >= .twelfth }
+    /// Whether a seller's report that they have the money gets the same answer each time.
+    var hasFinalReports: Bool { self >= .thirteenth }
 }
 
 // Features that a leader leaves out until every member has them.

@@ -43,6 +43,12 @@
     case failedWriteRetried = "failed-write-retried"
     /// The log truncates damaged records as if they were a torn tail.
     case damageTakenForTail = "damage-taken-for-tail"
+    /// A log whose file ends too early is taken for complete.
+    case shortFileTrusted = "short-file-trusted"
+    /// A node that may have lost its last entries votes for any log that is as new as the rest.
+    case doubtIgnored = "doubt-ignored"
+    /// A node drops entries that the others were elected without, although they may be sales.
+    case onlyCopyDropped = "only-copy-dropped"
 
     /// Held seats are given to the next buyer who asks.
     case heldSeatsGiven = "held-seats-given"
@@ -129,6 +135,12 @@
     case reportedAmountIgnored = "reported-amount-ignored"
     /// A till is paid for a pay-later order of a cancelled show.
     case cancelledReservationPaid = "cancelled-reservation-paid"
+    /// A seller is told to return the money, and the same report later books the seats.
+    case refusedReportBooked = "refused-report-booked"
+    /// A payment keeps the reference of its failure, so its success seems to be another till's.
+    case failedReferenceKept = "failed-reference-kept"
+    /// A late payment that would exceed the limit per buyer is told that its hold was released.
+    case limitToldAsRelease = "limit-told-as-release"
     /// The feed misses the end of a pay-later order.
     case releaseNotTold = "release-not-told"
     /// A refund goes to the next holder of its order.
@@ -203,6 +215,16 @@
     case readNotConfirmed = "read-not-confirmed"
     /// A client that waits for a deposed leader's entry is told that nothing was done.
     case unknownToldAsRefused = "unknown-told-as-refused"
+    /// An edge passes a 503 on, although an earlier attempt may have had an effect.
+    case lostAttemptForgotten = "lost-attempt-forgotten"
+    /// A node serves an attempt whose caller has closed the connection.
+    case closedAttemptServed = "closed-attempt-served"
+    /// A leader carries out an attempt of a call that it has answered.
+    case answeredCallRepeated = "answered-call-repeated"
+    /// A leader carries out an attempt from an earlier term.
+    case oldTermAttemptServed = "old-term-attempt-served"
+    /// A leader carries out an attempt that is older than the answers that it remembers.
+    case forgottenAttemptServed = "forgotten-attempt-served"
     /// Rows go to the files before the node's own log is on its disk.
     case rowsBeforeLog = "rows-before-log"
     /// A new leader's clock begins before the last stamp in the log.
@@ -211,6 +233,12 @@
     case levelGoesBack = "level-goes-back"
     /// The log follows the clock that is furthest ahead.
     case fastestClockFollowed = "fastest-clock-followed"
+    /// The log's clock follows a jump of the leader's monotonic clock.
+    case monotonicJumpCounted = "monotonic-jump-counted"
+    /// Of two nodes whose clocks differ, neither leads.
+    case twoClocksStopSales = "two-clocks-stop-sales"
+    /// Of two clocks that differ, the log follows the later one.
+    case laterClockFollowed = "later-clock-followed"
     /// A payment that took too long is given up without cancelling it at the provider.
     case cancelNotAsked = "cancel-not-asked"
     /// A payment counts as declined when the provider's response is lost.

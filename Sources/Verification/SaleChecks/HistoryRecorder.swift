@@ -168,7 +168,7 @@ package struct HistoryRecorder: Sendable {
         case .notFound, .eventArchived, .notOnSale, .saleClosed, .eventInvalid, .limitExceeded,
             .ttlOutOfRange, .unknownSeat, .layoutIncomplete, .pricesInvalid, .amountMismatch,
             .tooFewSeats, .optionRefused, .feature, .fareInvalid, .refundTooHigh, .refundDiffers,
-            .orderReplaced, .amountChanged, .noProvider, .refundPaid:
+            .orderReplaced, .amountChanged, .noProvider, .refundPaid, .seatsRefused:
             .other(code: "\(refusal)")
         }
     }

@@ -123,6 +123,8 @@ struct World {
             tables.image(of: shard).features.wishes.count > 0
         {
             // A wish got the seats of a lapsed hold first.
+        } else if case .shard(_, .settlePayment) = command.unsigned, level >= .thirteenth {
+            // A refusal is recorded.
         } else {
             #expect(outcome.isEffect, "\(command) was to take effect: \(outcome)")
         }
@@ -383,6 +385,7 @@ extension Refusal {
         case .amountMismatch(let amount, let currency): "costs \(amount) \(currency)"
         case .noProvider: "no provider"
         case .refundPaid: "paid out already"
+        case .seatsRefused(let isOverLimit): isOverLimit ? "over the limit" : "refused before"
         case .amountChanged(let amount, let currency): "now costs \(amount) \(currency)"
         case .feature(let refusal): refusal.tag
         case .saleClosed(let status): "closed \(status)"

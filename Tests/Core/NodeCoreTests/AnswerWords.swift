@@ -100,6 +100,7 @@ extension Refusal {
         case .amountMismatch: "amount mismatch"
         case .noProvider: "no provider"
         case .refundPaid: "refund paid"
+        case .seatsRefused(let isOverLimit): isOverLimit ? "over the limit" : "refused before"
         case .amountChanged(let amount, _): "amount changed to \(amount)"
         case .feature(let refusal): refusal.word
         case .eventInvalid(let fault): "event \(fault)"

@@ -34,6 +34,9 @@ package enum Refusal: Error, Hashable, Sendable {
     /// Every seat that is not available, in the request's order. The event's layout has the seats'
     /// names.
     case seatsUnavailable([SeatConflict], in: Layout)
+    /// A seller's late payment doesn't get its seats, although they may be free. Either the buyer
+    /// would have more than the event allows, or the same report was refused before.
+    case seatsRefused(isOverLimit: Bool)
     case idempotencyKeyReused
     case idempotencyInProgress
     case paymentPending

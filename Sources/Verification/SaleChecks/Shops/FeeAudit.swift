@@ -5,7 +5,9 @@ extension OrderRow {
     /// for. The balance of the order's payments then proves that the buyer gets the rest.
     func feeFlaws(after before: OrderRow?, _ words: EntryFacts) -> [Violation] {
         guard let before, fees > before.fees else { return [] }
-        let returned = before.worth - worth - (fees - before.fees)
+        // One entry may both book an order and cancel some of its seats.
+        let worthBefore = before.confirmedAt == nil ? before.amount : before.worth
+        let returned = worthBefore - worth - (fees - before.fees)
         if let asked = words.refundsAsked[id]?.min(), returned >= asked { return [] }
         return [Violation(.moneyBalances, "\(self) returns \(returned) of \(before)")]
     }

@@ -61,7 +61,10 @@ struct PayLaterAudit {
             flaws.append("is reserved, and the feed says \(last as Any)")
         }
         // A late payment may book the seats in the entry that releases them.
-        let ended = payments.count { $0.status == .declined || $0.status == .cancelled }
+        // A payment that records a refusal has ended before.
+        let ended = payments.count {
+            ($0.status == .declined || $0.status == .cancelled) && $0.refusedReports.isEmpty
+        }
         let releases = told.count { $0.kind == .orderReleased }
         if releases > payments.count || releases < ended && order.confirmedAt == nil {
             flaws.append("has lost \(ended) reservations, and the feed tells of \(releases)")

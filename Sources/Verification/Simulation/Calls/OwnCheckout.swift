@@ -102,7 +102,8 @@ struct ReportCheck {
     private static func verdict(of answer: Answer?) -> Verdict? {
         switch answer {
         case .outcome(.order)?: .keepTheMoney
-        case .outcome(.refused(.seatsUnavailable))?: .seatsUnavailable
+        case .outcome(.refused(.seatsUnavailable))?, .outcome(.refused(.seatsRefused))?:
+            .seatsUnavailable
         case .outcome(.refused(.holdCommitted))?: .holdCommitted
         case .outcome(.refused(.holdReleased))?: .holdReleased
         default: nil

@@ -125,9 +125,7 @@ extension Refusal {
         case .notOnSale, .saleClosed, .eventInvalid, .limitExceeded, .ttlOutOfRange,
             .layoutIncomplete, .pricesInvalid, .amountMismatch, .tooFewSeats, .optionRefused,
             .fareInvalid, .refundTooHigh, .refundDiffers, .refundPaid, .orderReplaced,
-            .amountChanged,
-            .noProvider,
-            .feature:
+            .amountChanged, .noProvider, .seatsRefused, .feature:
             // Refusals are rare enough to hash as text.
             var hash = AnswerKind.refused.hash
             hash.combine("\(self)")

@@ -28,5 +28,14 @@ extension RowSample {
             + others(
                 "772d743 payment", \.payments, payment(1, order: 1),
                 ["reserved": { $0.reservedUntil = WallTime(9) }])
+            + others(
+                "unreleased payment", \.payments, payment(1, order: 1),
+                [
+                    "with refused reports": { row in
+                        row.refusedReports = RefusedReport.Cause.allCases.map {
+                            RefusedReport(reference: "r", cause: $0)
+                        }
+                    }
+                ])
     }()
 }

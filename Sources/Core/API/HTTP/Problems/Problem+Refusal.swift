@@ -25,18 +25,15 @@ extension Incoming {
         case .notFound(.queue), .notFound(.ticket), .notFound(.draw): ofGroup(refusal)
         case .notFound(let missing): Problem(missing)
         case .seatsUnavailable(let conflicts, let layout): unavailable(conflicts, layout)
+        case .seatsRefused(let isOverLimit): refusedSeats(isOverLimit: isOverLimit)
         case .idempotencyKeyReused:
             Problem(
                 .idempotencyKeyReused,
                 "This idempotency key was already used for a different request.")
-        case .idempotencyInProgress:
-            Problem(.idempotencyInProgress, "Another payment request for this hold is in progress.")
-                .with(.retryAfter(seconds: 1))
-        case .layoutIncomplete:
-            // Two imports with the same key have mixed their parts. Neither is published, so the
-            // client should try again.
-            Problem(.idempotencyInProgress, "Another import with this key is in progress.")
-                .with(.retryAfter(seconds: 1))
+        case .idempotencyInProgress: inProgress("payment request for this hold")
+        // Two imports with the same key have mixed their parts. Neither is published, so the client
+        // should try again.
+        case .layoutIncomplete: inProgress("import with this key")
         case .paymentPending:
             Problem(.paymentPending, "A payment for this hold is in progress.")
         case .holdCommitted(let order):
@@ -90,6 +87,11 @@ extension Incoming {
                 "This key didn't make the sale, so this call requires an organizer's key.")
         case .feature: ofGroup(refusal)
         }
+    }
+
+    private func inProgress(_ subject: String) -> Problem {
+        Problem(.idempotencyInProgress, "Another \(subject) is in progress.")
+            .with(.retryAfter(seconds: 1))
     }
 
     /// The problem for a refusal that only one group of calls knows.
@@ -153,6 +155,17 @@ extension Incoming {
         problem.conflicts = conflicts.map {
             Problem.Conflict(seat: SeatName(seat: $0.seat, layout: layout), state: $0.state)
         }
+        return problem
+    }
+
+    private func refusedSeats(isOverLimit: Bool) -> Problem {
+        let cause =
+            isOverLimit
+            ? "With these seats, the buyer would have more than max_seats_per_user."
+            : "The seats weren't available when this payment was first reported."
+        var problem = Problem(.seatsUnavailable, "\(cause) Return the money.")
+        // Released shops may read this member.
+        problem.members = [JSONValue.Member("conflicts", .array([]))]
         return problem
     }
 

@@ -88,6 +88,8 @@ extension EventLogs {
             guard case .refund(let amount) = correction.action else { return }
             log(.orderRefunded, of: correction.order, subject: "\(amount)", at: now, kernel)
         case .settlePayment(let word):
+            // The payment remembers a refusal, which changes the digest.
+            if case .refused = outcome { return }
             // Leaves out a checkout's own payments, because they fail by the thousand.
             guard kernel.level.logsSettlements, let index = kernel.paymentIndex(word.payment),
                 kernel.payments[index].row.seller?.hasSameUTF8(as: kernel.signer ?? "") != true

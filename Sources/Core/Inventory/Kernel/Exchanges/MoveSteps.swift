@@ -265,10 +265,12 @@ extension EventShard {
         }
     }
 
-    /// The report that books the payment, or makes it due back. Nil once either has happened.
+    /// The report that books the payment, or makes it due back. Nil once either has happened, or
+    /// once the seller was told to return the money.
     fileprivate func report(of late: LatePayment) -> ObservePayment? {
         guard let index = paymentIndex(late.payment.id), payments[index].row.status != .succeeded,
-            payments[index].refunds.isEmpty
+            payments[index].refunds.isEmpty,
+            payments[index].row.refusedReport(repeatedBy: late.reference) == nil
         else { return nil }
         var report = ObservePayment(
             payment: late.payment.id, status: .succeeded, amount: payments[index].row.amount,

@@ -39,13 +39,14 @@ extension EventShard {
         return .perform(plan)
     }
 
-    /// Nil if the success is already known.
+    /// Nil if the success is already known, or if its seller was told to return the money.
     func plan(
         ofSuccess command: ObservePayment, _ index: PaymentIndex, at now: WallTime
     ) -> ObservationPlan? {
         let payment = payments[index].row
         guard payment.status != .succeeded || Mutant.successAppliedTwice.isPlanted,
-            payments[index].refunds.isEmpty
+            payments[index].refunds.isEmpty,
+            payment.refusedReport(repeatedBy: command.reference) == nil
         else { return nil }
         guard command.amount == payment.amount,
             command.currency == currency(ofPayment: index) || Mutant.foreignMoneyTaken.isPlanted
@@ -77,17 +78,19 @@ extension EventShard {
             events[event].claim(of: seat) == slot || kept.contains(seat)
                 || conflict(at: seat, ofEvent: event, for: pool, at: now) == nil
         }
-        // The buyer may have taken other seats after the hold ended.
-        if level.limitsLatePayments, !hold.status(at: now).isLive,
-            let max = events[event].row.content.maxSeatsPerUser,
-            !isWithinSeatLimit(
-                addedSeats(by: hold, having: hold.seats.count), of: hold.user, max,
-                eventIndex: event, at: now)
-        {
-            return .giveBack(index, .seatsTaken)
-        }
+        if exceedsSeatLimit(ifBookedLate: hold, at: now) { return .giveBack(index, .seatsTaken) }
         return canHave || Mutant.lateSuccessTakesSeats.isPlanted
             ? .book(index) : .giveBack(index, .seatsTaken)
+    }
+
+    /// The buyer may have taken other seats after the hold ended.
+    func exceedsSeatLimit(ifBookedLate hold: HoldRow, at now: WallTime) -> Bool {
+        guard level.limitsLatePayments, !hold.status(at: now).isLive,
+            let max = events[hold.eventIndex].row.content.maxSeatsPerUser
+        else { return false }
+        return !isWithinSeatLimit(
+            addedSeats(by: hold, having: hold.seats.count), of: hold.user, max,
+            eventIndex: hold.eventIndex, at: now)
     }
 
     mutating func performPaymentReport(

@@ -62,12 +62,14 @@ extension EventShard {
         case fail(PaymentIndex)
         /// The seller was paid, but the seats can't be booked, so the money is due back.
         case giveBack(PaymentIndex, RefundReason)
+        /// The seller has to return the money, and the payment remembers that.
+        case refuse(PaymentIndex, Refusal, RefusedReport.Cause)
     }
 
     /// Before the deadline, the seats are kept for this payment. A success after the deadline only
-    /// counts if the seats are still free. Otherwise nothing changes, and the seller, who has the
-    /// money, gets a refusal. If the seats should have replaced others that are now gone, the money
-    /// is due back, as for a card payment.
+    /// counts if the seats are still free. Otherwise the seller, who has the money, gets a refusal
+    /// that is final (`RefusedReports.swift`). If the seats should have replaced others that are
+    /// now gone, the money is due back, as for a card payment.
     func decideSettlement(_ command: SettlePayment, at now: WallTime) -> Decision<SettlementPlan> {
         guard let index = paymentIndex(command.payment),
             payments[index].row.provider == PaymentRow.external
@@ -83,6 +85,9 @@ extension EventShard {
             case .succeeded: return .refuse(.holdCommitted(orders[order].row.id))
             }
         }
+        if let earlier = payment.refusedReport(repeatedBy: command.reference) {
+            return decideRepetition(of: earlier, by: command, index, at: now)
+        }
         let success = ObservePayment(
             payment: payment.id, status: .succeeded, amount: payment.amount,
             currency: currency(ofPayment: index), reference: command.reference,
@@ -92,13 +97,13 @@ extension EventShard {
             return payment.reservedUntil != nil && !isRepeated(command, of: payment)
                 ? .refuse(.holdCommitted(orders[order].row.id)) : replay
         }
-        if let refusal = refusal(toCollect: index) { return .refuse(refusal) }
+        if let refusal = refusal(toCollect: index) { return decideRefusal(refusal, of: index) }
         let settlement: SettlementPlan
         switch plan {
         case .book: settlement = .book(index)
         case .giveBack(_, let reason) where payment.status.isOpen && level.owesSellersMoney:
             settlement = .giveBack(index, reason)
-        case .close, .giveBack: return .refuse(refusal(toBook: order, at: now))
+        case .close, .giveBack: return decideRefusal(refusal(toBook: order, at: now), of: index)
         }
         return command.expectedAmount ?? payment.amount == payment.amount
             || Mutant.reportedAmountIgnored.isPlanted
@@ -106,7 +111,7 @@ extension EventShard {
     }
 
     /// Why a late payment can't have its seats.
-    private func refusal(toBook order: OrderIndex, at now: WallTime) -> Refusal {
+    func refusal(toBook order: OrderIndex, at now: WallTime) -> Refusal {
         let row = orders[order].row
         let event = row.eventIndex
         guard !events[event].isArchived, let layout = events[event].content?.layout else {
@@ -119,7 +124,12 @@ extension EventShard {
         let conflicts = row.seats.compactMap { seat in
             conflict(at: seat, ofEvent: event, at: now).map { SeatConflict(seat: seat, state: $0) }
         }
-        return conflicts.isEmpty ? .holdReleased : .seatsUnavailable(conflicts, in: layout)
+        guard conflicts.isEmpty else { return .seatsUnavailable(conflicts, in: layout) }
+        if Mutant.limitToldAsRelease.isPlanted { return .holdReleased }
+        guard level.hasFinalReports, row.status != .cancelled,
+            exceedsSeatLimit(ifBookedLate: holds[holdSlot(ofOrder: order)].row, at: now)
+        else { return .holdReleased }
+        return .seatsRefused(isOverLimit: true)
     }
 
     mutating func performSettlement(
@@ -129,9 +139,7 @@ extension EventShard {
         switch plan {
         case .book(let payment):
             index = payment
-            noteTill(of: index, method: command.method)
-            settle(index, as: .succeeded, command.reference, at: now)
-            postCapture(of: payments[index].row.amount, to: index, at: now)
+            capture(index, as: command, at: now)
             book(orderIndex(ofPayment: index), inheriting: command.inherited, at: now)
         case .fail(let payment):
             index = payment
@@ -139,15 +147,30 @@ extension EventShard {
             failOrder(ofPayment: index, at: now)
         case .giveBack(let payment, let reason):
             index = payment
-            noteTill(of: index, method: command.method)
-            settle(index, as: .succeeded, command.reference, at: now)
-            postCapture(of: payments[index].row.amount, to: index, at: now)
+            capture(index, as: command, at: now)
             failOrder(ofPayment: index, at: now)
             let refund = freeRefundID(of: payments[index].row.id.refund)
             oweRefund(refund, of: index, payments[index].row.amount, reason, at: now)
             furtherRefunds.append(refund)
+        case .refuse(let payment, let refusal, let cause):
+            let report = RefusedReport(reference: command.reference, cause: cause)
+            updatePayment(payment) { $0.refusedReports.append(report) }
+            return .refused(refusal)
         }
         advanceRevisions()
         return .order(view(ofOrder: orderIndex(ofPayment: index)), .first)
+    }
+
+    /// Records that the seller has the money.
+    private mutating func capture(
+        _ index: PaymentIndex, as report: SettlePayment, at now: WallTime
+    ) {
+        noteTill(of: index, method: report.method)
+        // The reference of an earlier `failed` would make a repetition look like another till's.
+        var forgetsReference = level.hasFinalReports
+        if Mutant.failedReferenceKept.isPlanted { forgetsReference = false }
+        if forgetsReference { updatePayment(index) { $0.reference = "" } }
+        settle(index, as: .succeeded, report.reference, at: now)
+        postCapture(of: payments[index].row.amount, to: index, at: now)
     }
 }

@@ -198,6 +198,8 @@ package struct PaymentRow: Hashable, Sendable {
     package var paidEntry: Int64 = 0
     /// Set for a pay-later order: its deadline, unless the show ends before.
     package var reservedUntil: WallTime?
+    /// The seller's reports whose money they were told to return, oldest first.
+    package var refusedReports: [RefusedReport] = []
     package init(
         number: UInt64, id: PaymentID, orderNumber: UInt64, key: String, token: String,
         provider: String, status: PaymentStatus, amount: Int64, createdAt: WallTime,
@@ -246,6 +248,7 @@ extension PaymentRow {
         try visitor.added("movements", &storedMovements, since: .eleventh)
         try visitor.added("paid_index", nonzero: &paidEntry, since: .eleventh)
         try visitor.added("reserved_until", &reservedUntil, since: .eleventh)
+        try visitor.added("refused_reports", &refusedReports, since: .thirteenth)
     }
 }
 
