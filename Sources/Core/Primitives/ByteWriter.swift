@@ -23,6 +23,7 @@
 
     /// Discards the written bytes but keeps the capacity for the next message.
     @inlinable package mutating func removeAll() { storage.removeAll(keepingCapacity: true) }
+    @inlinable package mutating func removeLast(_ count: Int) { storage.removeLast(count) }
 
     /// Appends a number at its fixed width, little-endian.
     @inlinable package mutating func u8(_ value: UInt8) { storage.append(value) }

@@ -53,6 +53,9 @@ package struct RaftEffects: Sendable {
     /// The leader relies on an entry that this node has acknowledged but no longer has, so the disk
     /// lost data that it had confirmed.
     package var lostEntry: LogIndex?
+    /// The leader has another entry where this node has a committed one, so other members' disks
+    /// lost data that they had confirmed. This node may have the only copy.
+    package var entryMissingAtLeader: LogIndex?
 
     package init() {}
 
@@ -64,5 +67,6 @@ package struct RaftEffects: Sendable {
         fetches.clear()
         snapshotSource = nil
         lostEntry = nil
+        entryMissingAtLeader = nil
     }
 }

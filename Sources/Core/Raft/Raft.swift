@@ -48,6 +48,8 @@ package struct Raft: Sendable {
     /// Members last heard from in an incarnation that the membership doesn't name. Until the
     /// cluster is bootstrapped, that is all of them; afterwards, those that were wiped.
     var unnamed: [UnnamedInstance] = []
+    /// Nil unless the log may have lost entries that this node had acknowledged.
+    var doubt: LogDoubt?
     var writeTracker: WriteTracker
     var awaitingSync = MessagesAwaitingSync()
     var random: PRNG
@@ -72,6 +74,7 @@ package struct Raft: Sendable {
         memberships = MembershipHistory(
             restored.membership.map { PlacedMembership(index: restored.committed, membership: $0) }
                 ?? PlacedMembership(index: .zero, membership: configuration.bootstrap))
+        doubt = restored.isEndInDoubt ? LogDoubt(configuration) : nil
         writeTracker = WriteTracker(durableIndex: restored.last.index)
         for entry in restored.tail where entry.index > memberships.newest.index {
             adoptMembership(entry)
@@ -157,6 +160,12 @@ extension Raft {
                 id: $0.id, match: $0.match,
                 health: $0.silentTicks <= configuration.electionTicksMin ? .healthy : .silent)
         }
+    }
+
+    /// The round in this leader's heartbeats. Nil if this node doesn't lead.
+    package var readRound: ReadRound? {
+        guard case .leader(let leader) = state else { return nil }
+        return leader.reads.newest
     }
 
     /// The node that will take over from this leader, while a transfer is under way.

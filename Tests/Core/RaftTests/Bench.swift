@@ -13,7 +13,8 @@ struct Bench {
     init(
         voters: [UInt16] = [1, 2, 3], learners: [UInt16] = [], terms: [UInt64] = [],
         term: UInt64? = nil, vote: UInt16? = nil, committed: UInt64 = 0, base: LogPosition = .zero,
-        tailEntriesMax: Int = .max, configure: (inout RaftConfiguration) -> Void = { _ in }
+        tailEntriesMax: Int = .max, isEndInDoubt: Bool = false,
+        configure: (inout RaftConfiguration) -> Void = { _ in }
     ) throws {
         let voterSets = try VoterSets(
             voters: voters.map { NodeID($0) }, learners: learners.map { NodeID($0) })
@@ -24,14 +25,12 @@ struct Bench {
         configure(&configuration)
         let log = makeEntries(terms, after: base.index.rawValue)
         let terms = LogTerms(base: base, entries: log)
-        raft = Raft(
-            configuration,
-            restored: RestoredLog(
-                hardState: HardState(
-                    term: term.map { Term($0) } ?? terms.last.term, vote: vote.map { NodeID($0) }),
-                terms: terms, tail: Array(log.suffix(tailEntriesMax)),
-                committed: LogIndex(committed)),
-            random: PRNG(seed: 1))
+        var restored = RestoredLog(
+            hardState: HardState(
+                term: term.map { Term($0) } ?? terms.last.term, vote: vote.map { NodeID($0) }),
+            terms: terms, tail: Array(log.suffix(tailEntriesMax)), committed: LogIndex(committed))
+        restored.isEndInDoubt = isEndInDoubt
+        raft = Raft(configuration, restored: restored, random: PRNG(seed: 1))
     }
 
     /// Performs an action and returns the messages that were sent at once.

@@ -155,11 +155,13 @@ struct SafetyPropertyTests {
         }
     }
 
-    @Test func replacingACommittedEntryStopsTheNode() async {
-        await #expect(processExitsWith: .failure) {
-            var bench = try Bench(terms: [1, 1], committed: 2)
-            bench.receive(.append(2, after: at(1, 1), [2]), from: 2)
-        }
+    @Test func committedEntryThatTheLeaderLacksIsKeptAndReported() throws {
+        var raft = try Bench(terms: [1, 1], committed: 2).raft
+        var effects = RaftEffects()
+        raft.receive(
+            .append(2, after: at(1, 1), [2]), from: NodeInstance(NodeID(2)), effects: &effects)
+        #expect(effects.entryMissingAtLeader == LogIndex(2))
+        #expect(raft.terms == [1, 1])
     }
 
     /// The node has told the leader that it has the entry.

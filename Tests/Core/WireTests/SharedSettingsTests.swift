@@ -1,5 +1,6 @@
 import Inventory
 import Primitives
+import Raft
 import Testing
 
 @testable import Wire
@@ -16,12 +17,26 @@ private let settings = SharedSettings(
     #expect(Hex.encode(writer.bytes) == "ff0100000002000000030000000400000001010500000000000000")
 }
 
-@Test(arguments: [nil, MemoryReport(headroom: .scarce, spareBytes: 7)])
-func gossipHasItsSettingsWithOrWithoutMemory(memory: MemoryReport?) throws {
+private let logReport = LogReport(
+    last: LogPosition(term: Term(1), index: LogIndex(2)),
+    forcedElection: ForcedElection(
+        term: Term(4), lastKept: LogPosition(term: Term(3), index: LogIndex(5))))
+
+@Test func logReportOfProtocolNineIsUnchanged() {
+    var writer = ByteWriter()
+    logReport.encode(into: &writer)
+    let numbers = [1, 2, 4, 3, 5].map { "0\($0)00000000000000" }
+    #expect(Hex.encode(writer.bytes) == "fe" + numbers.joined())
+}
+
+@Test(
+    arguments: [nil, MemoryReport(headroom: .scarce, spareBytes: 7)],
+    [nil, LogReport(last: .zero), logReport])
+func gossipKeepsEachOfItsOptionalParts(memory: MemoryReport?, log: LogReport?) throws {
     let gossip = Gossip(
         state: StateDigest(index: .zero, digest: 1),
         memberList: MemberList(sentAt: .zero, index: .zero, members: []), memory: memory,
-        settings: settings)
+        settings: settings, log: log)
     let seed = FrameSeed(cluster: ClusterID(1), group: .first)
     var (bytes, reader) = ([UInt8](), FrameReader(seed: seed))
     FrameEncoder(seed: seed).encode(gossip, sentAt: .zero, into: &bytes)

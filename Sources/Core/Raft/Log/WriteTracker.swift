@@ -67,6 +67,12 @@ struct WriteTracker: Sendable {
         staged = write
     }
 
+    mutating func stageEndOfDoubt() {
+        var write = takeStaged()
+        write.endsDoubt = true
+        staged = write
+    }
+
     private mutating func takeStaged() -> LogWrite {
         staged.take()
             ?? LogWrite(id: issued.next, hardState: nil, truncateFrom: nil, entries: [])

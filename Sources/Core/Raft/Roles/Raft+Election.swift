@@ -54,13 +54,14 @@ extension Raft {
     /// A node that is not a voter according to its own log needn't campaign. It receives the entry
     /// that removes it only once that entry is committed, so others have everything that it has
     /// (`Raft+Members.swift`).
-    var mayCampaign: Bool { eligibility == .full && isVoter }
+    var mayCampaign: Bool { eligibility == .full && isVoter && doubtAllowsVote(for: electoralLast) }
 
     /// Starts the next term and votes for this node in it. The requests are sent, and its own vote
     /// counts, once the term and vote are on disk.
     mutating func becomeCandidate(_ kind: VoteKind, effects: inout RaftEffects) {
         timer = ElectionTimer(configuration, random: &random)
         hardState = HardState(term: term.next, vote: id)
+        recordVote(for: electoralLast)
         writeTracker.stage(hardState)
         awaitingSync.removeAll()
         become(.candidate(Tally(), kind))
@@ -78,7 +79,7 @@ extension Raft {
     }
 
     /// The end of the log, as elections compare it. A log that only has a backup counts as empty.
-    private var electoralLast: LogPosition { hasOnlyRestoredEntries ? .zero : log.last }
+    package var electoralLast: LogPosition { hasOnlyRestoredEntries ? .zero : log.last }
 
     mutating func countOwnVote(_ effects: inout RaftEffects) {
         guard writeTracker.isHardStateSynced else { return }
@@ -148,6 +149,7 @@ extension Raft {
             !hasLeader(against: request.kind)
             && (request.last >= electoralLast || Mutant.staleLogElected.isPlanted)
             && (request.last > .zero || !membership.members.isEmpty)
+            && doubtAllowsVote(for: request.last)
         switch request.kind {
         case .preVote:
             let granted = mayGrant && request.term > term
@@ -162,6 +164,7 @@ extension Raft {
                     || Mutant.voteTwice.isPlanted)
             if granted {
                 if hardState.vote == nil { castVote(for: candidate) }
+                recordVote(for: request.last)
                 timer.restart()
             }
             let answer = VoteResponse(

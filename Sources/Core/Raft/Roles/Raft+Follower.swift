@@ -51,7 +51,7 @@ extension Raft {
                 previous.index, hint: log.newest(atMost: previous), to: sender, effects: &effects)
             return
         }
-        store(request.entries)
+        guard store(request.entries, effects: &effects) else { return }
         let verified = request.entries.last?.index ?? previous.index
         let limit = Mutant.commitBeyondVerified.isPlanted ? log.last.index : verified
         commit(through: min(request.commit, limit))
@@ -74,23 +74,26 @@ extension Raft {
 
     /// Skips entries that are already there, because a late append may end before entries that a
     /// newer one brought. Removes entries only from the first conflict on.
-    private mutating func store(_ entries: [Entry]) {
+    /// - Returns: false if the leader lacks an entry that this node knows to be committed.
+    private mutating func store(_ entries: [Entry], effects: inout RaftEffects) -> Bool {
         // No copy of the log may outlive this line, or the append below would copy all of it.
         let firstNew = entries.firstIndex {
             !log.matches($0.position)
                 || Mutant.truncateOnOverlap.isPlanted && $0.index > commitIndex
         }
-        guard let firstNew else { return }
+        guard let firstNew else { return true }
         let index = entries[firstNew].index
         if index <= log.last.index {
-            invariant(
-                index > commitIndex,
-                "INV-02: \(entries[firstNew].position) replaces a committed entry of \(log.last)")
+            guard index > commitIndex else {
+                effects.entryMissingAtLeader = index
+                return false
+            }
             log.truncate(from: index)
             memberships.truncate(from: index)
             writeTracker.stage(truncateFrom: index)
         }
         appendToLog(firstNew == 0 ? entries : Array(entries[firstNew...]))
+        return true
     }
 
     /// The leader says that entries up to `index` are committed.
@@ -139,6 +142,12 @@ extension Raft {
         _ offer: SnapshotOffer, from sender: NodeID, effects: inout RaftEffects
     ) {
         guard follows(sender, leaderOf: offer.term, effects: &effects) else { return }
+        if offer.base.index <= commitIndex, offer.base.index >= log.base.index,
+            !log.matches(offer.base), !hasOnlyRestoredEntries
+        {
+            effects.entryMissingAtLeader = offer.base.index
+            return
+        }
         guard commitIndex >= offer.base.index || log.matches(offer.base) else {
             effects.snapshotSource = sender
             return

@@ -25,10 +25,12 @@ package struct Gossip: Hashable, Sendable {
     package var memory: MemoryReport?
     /// Nil before protocol 8.
     package var settings: SharedSettings?
+    /// Nil before protocol 9.
+    package var log: LogReport?
     package init(
         state: StateDigest, space: Headroom = .ample, featureLevel: FeatureLevel = .current,
         memberList: MemberList? = nil, memory: MemoryReport? = nil,
-        settings: SharedSettings? = nil
+        settings: SharedSettings? = nil, log: LogReport? = nil
     ) {
         self.state = state
         self.space = space
@@ -36,6 +38,7 @@ package struct Gossip: Hashable, Sendable {
         self.memberList = memberList
         self.memory = memory
         self.settings = settings
+        self.log = log
     }
 }
 

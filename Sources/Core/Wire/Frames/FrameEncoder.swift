@@ -31,6 +31,7 @@ package struct FrameEncoder: Sendable {
             guard let list = gossip.memberList else { return }
             list.encode(into: &writer)
             gossip.settings?.encode(into: &writer)
+            gossip.log?.encode(into: &writer)
             guard let memory = gossip.memory else { return }
             writer.u8(memory.headroom.rawValue)
             writer.u64(UInt64(memory.spareBytes))

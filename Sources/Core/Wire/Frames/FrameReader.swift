@@ -159,6 +159,12 @@ extension Gossip {
             guard reader.remaining > 0 else { return gossip }
             next = try reader.u8()
         }
+        if next == LogReport.tag {
+            guard let log = try LogReport.decode(from: &reader) else { return nil }
+            gossip.log = log
+            guard reader.remaining > 0 else { return gossip }
+            next = try reader.u8()
+        }
         guard let headroom = Headroom(rawValue: next),
             let spareBytes = Int(exactly: try reader.u64()),
             case let isAtLimit = try reader.u8(), isAtLimit <= 1

@@ -20,11 +20,13 @@ package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible
     package static let reporting: UInt8 = 7
     /// Gossip also has the settings that all members should share.
     package static let comparing: UInt8 = 8
+    /// Gossip also says where the sender's log ends.
+    package static let doubting: UInt8 = 9
 
     /// The versions that the first release speaks.
     package static let released = ProtocolVersionRange(oldest: checksummed, newest: checksummed)
     /// The versions that this program speaks.
-    package static let supported = ProtocolVersionRange(oldest: checksummed, newest: comparing)
+    package static let supported = ProtocolVersionRange(oldest: checksummed, newest: doubting)
 
     package var description: String { oldest == newest ? "\(newest)" : "\(oldest) to \(newest)" }
 

@@ -62,6 +62,7 @@ struct SendQueue {
             if !encoder.isAuthenticated { gossip.memberList = nil }
             if version < ProtocolVersionRange.receipted { gossip.memory = nil }
             if version < ProtocolVersionRange.comparing { gossip.settings = nil }
+            if version < ProtocolVersionRange.doubting { gossip.log = nil }
             return appendUrgent { [encoder] in encoder.encode(gossip, sentAt: sentAt, into: &$0) }
         case .health(let report):
             // An older peer would close the connection at a frame that it doesn't know.

@@ -4,7 +4,8 @@
 // 1. `findSegments` checks that the segments belong to this node, and that their numbers have no
 //    gap.
 // 2. `scan` reads their records, and finds where the log ends (`LogScan`).
-// 3. `makeDurable` makes sure that the disk has everything that was just read.
+// 3. `makeDurable` makes sure that the disk has everything that was just read. It removes the
+//    traces of a bad last record, so `recordDoubt` comes just before it.
 //
 // The last step is needed because being readable doesn't make a record durable. If the last process
 // was killed, or its sync failed, the record may exist only in the kernel's cache. Raft treats the
@@ -121,6 +122,20 @@ struct LogRecovery<D: Disk> {
             guard scan.baseIsLive else { return nil }
         }
         return nil
+    }
+
+    /// Leaves a marker if the log may have lost its last records. `makeDurable` syncs its name.
+    /// - Returns: whether this start or an earlier one has left the marker.
+    mutating func recordDoubt(of scan: LogScan) throws(WALError) -> Bool {
+        let names = try onDisk { () throws(DiskError) in try disk.list(directory: directory) }
+        if names.contains(LogScan.doubtFileName) { return true }
+        guard scan.isEndInDoubt else { return false }
+        try retryable { () throws(DiskError) in
+            let file = try disk.open(directory + "/" + LogScan.doubtFileName, mode: .create)
+            defer { disk.close(file) }
+            try disk.sync(file)
+        }
+        return true
     }
 
     /// Makes the newest segment durable, and leaves no old record after its end, where it could

@@ -12,6 +12,12 @@
 // tail. Nothing follows the newest batch to vouch for it, so an idle log appends an empty record,
 // called a mark.
 //
+// If the node ends before that mark is written, damage to the newest batch does look like a torn
+// tail (Alagappan and others, "Protocol-Aware Recovery for Consensus-Based Storage", 2018). So a
+// start that drops anything is in doubt about the log's end, and tells Raft (`LogDoubt.swift`).
+// Each batch ends with a terminator, so a start can tell a whole log from a file that was cut
+// short, and a torn record from the old contents of a recycled segment.
+//
 // Only the newest segment can have a torn tail. Each record also repeats the checksum of the one
 // before it, so a leftover from an earlier write can't pass for the log's continuation.
 
@@ -20,6 +26,11 @@ import Raft
 
 /// Reads segments, oldest first, and collects the log's state from them.
 struct LogScan {
+    /// Follows a segment's last record. The next batch overwrites it.
+    static let terminator = [UInt8](repeating: 0, count: 8)
+    /// While this empty file is in the log's directory, the log may have lost its last records.
+    static let doubtFileName = "doubt"
+
     private(set) var metadata: LogMetadata
     private(set) var segments: [Segment] = []
     /// The checksum of the last record, or of the header if there is no record yet.
@@ -32,6 +43,9 @@ struct LogScan {
     private(set) var syncedEnd = SegmentHeader.bytes
     /// Where the marks at the end of the newest segment begin; its end, if there are none.
     private(set) var closingMarks = SegmentHeader.bytes
+
+    /// Whether the newest segment may have had more records than were read.
+    private(set) var isEndInDoubt = false
 
     /// Whether all records of the newest segment but its closing marks are known to be synced.
     var isKnownSynced: Bool { closingMarks <= syncedEnd }
@@ -90,24 +104,26 @@ struct LogScan {
             syncedEnd = max(syncedEnd, record.synced)
             if record.kind != .mark { closingMarks = offset }
         }
-        guard
-            Mutant.damageTakenForTail.isPlanted
-                || !Self.states(bytes, syncedBeyond: offset, in: header.number, seed: seed)
-        else {
+        let stated = Self.statedSynced(in: bytes, after: offset, of: header.number, seed: seed)
+        guard stated ?? 0 <= offset || Mutant.damageTakenForTail.isPlanted else {
             throw .damaged(header.number, offset: offset, .record)
         }
+        isEndInDoubt = stated != nil || !bytes[offset...].starts(with: Self.terminator)
+        if Mutant.shortFileTrusted.isPlanted, offset == bytes.count { isEndInDoubt = false }
     }
 
-    /// Whether a valid record after `end` states that the segment was synced beyond `end`.
-    private static func states(
-        _ bytes: [UInt8], syncedBeyond end: Int, in number: SegmentNumber, seed: UInt32
-    ) -> Bool {
+    /// The highest offset that a valid record after `end` states to be synced. Nil if there is no
+    /// such record.
+    private static func statedSynced(
+        in bytes: [UInt8], after end: Int, of number: SegmentNumber, seed: UInt32
+    ) -> Int? {
+        var highest: Int?
         for offset in stride(from: end + 8, to: bytes.count - LogRecord.headBytes + 1, by: 8)
         where LogRecord.mayStart(at: offset, of: bytes) {
             let record = LogRecord.decode(bytes, at: offset, in: number, seed: seed)
-            if let record, record.synced > end { return true }
+            if let record { highest = max(highest ?? 0, record.synced) }
         }
-        return false
+        return highest
     }
 
     private mutating func begin(_ header: SegmentHeader, file: FileHandle) throws(WALError) {

@@ -151,7 +151,7 @@ extension WriteAheadLog {
         _ disk: inout D
     ) throws(WALError) {
         do {
-            try disk.write(spare, at: 0, bytes)
+            try disk.write(spare, at: 0, bytes + LogScan.terminator)
             try disk.sync(spare)
         } catch {
             throw .refused(error)

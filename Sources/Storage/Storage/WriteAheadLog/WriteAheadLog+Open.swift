@@ -70,12 +70,14 @@ extension WriteAheadLog {
             if let old, scan.metadata.base.index > old.durable {
                 throw .damaged(found[0].header.number, offset: 0, .previousSegmentMissing)
             }
+            let isEndInDoubt = try recovery.recordDoubt(of: scan)
             let fileEnd = try recovery.makeDurable(newest, of: &scan)
             var log = WriteAheadLog(
                 disk: recovery.disk, directory: directory, identity: identity, options: options,
                 metadata: scan.metadata, segments: scan.segments, lastChecksum: scan.lastChecksum,
                 fileEnd: fileEnd)
-            let restored = try log.restored(committed: committed)
+            var restored = try log.restored(committed: committed)
+            restored.isEndInDoubt = isEndInDoubt
             return (log, restored)
         } catch {
             for segment in found { recovery.disk.close(segment.file) }

@@ -51,6 +51,8 @@ package struct WriteAheadLog<D: Disk> {
     var segmentEnd: Int
     private var pending: [LogWrite] = []
     private var lastWrite = WriteID.zero
+    /// Whether a write that isn't synced yet ends the doubt about the log's end.
+    private var endsDoubt = false
     private var failure: DiskError?
 
     /// A log whose last segment is durable up to its end, in a file of `fileEnd` bytes.
@@ -106,6 +108,9 @@ package struct WriteAheadLog<D: Disk> {
             log.pending.removeAll(keepingCapacity: true)
             try log.flush()
         }
+        // If the marker stays, the next start only waits for the other members once more.
+        if endsDoubt { try? disk.remove(path(LogScan.doubtFileName)) }
+        endsDoubt = false
         return DurabilityReport(syncedUpTo: lastWrite)
     }
 
@@ -152,9 +157,12 @@ package struct WriteAheadLog<D: Disk> {
     mutating func flush() throws(WALError) {
         guard buffer.count > 0 else { return }
         let current = segments[segments.count - 1]
+        let start = current.end - buffer.count
+        buffer.raw(LogScan.terminator)
         do {
-            try disk.write(current.file, at: current.end - buffer.count, buffer.bytes)
+            try disk.write(current.file, at: start, buffer.bytes)
         } catch {
+            buffer.removeLast(LogScan.terminator.count)
             guard error.isTransient else { throw .disk(error) }
             // Give up the spare segment to make space for the records.
             guard spare.file != nil else { throw .refused(error) }
@@ -162,7 +170,7 @@ package struct WriteAheadLog<D: Disk> {
             return try flush()
         }
         buffer.removeAll()
-        if current.end > fileEnd { preallocate(behind: current) }
+        if current.end + LogScan.terminator.count > fileEnd { preallocate(behind: current) }
         if !Mutant.logNotSynced.isPlanted {
             try onDisk { () throws(DiskError) in try disk.sync(current.file) }
         }
@@ -183,6 +191,7 @@ package struct WriteAheadLog<D: Disk> {
         if let state = write.hardState { try encode(state) }
         if let index = write.truncateFrom { try encodeTruncation(from: index) }
         for entry in write.entries { try encode(entry) }
+        if write.endsDoubt { endsDoubt = true }
     }
 
     private mutating func encode(_ state: HardState) throws(WALError) {
@@ -224,7 +233,8 @@ package struct WriteAheadLog<D: Disk> {
     ) throws(WALError) {
         let bytes = LogRecord.bytes(body: bodyBytes)
         let end = segments[segments.count - 1].end
-        if end > SegmentHeader.bytes, end + bytes > segmentEnd { try rollOver() }
+        let fits = end + bytes + LogScan.terminator.count <= segmentEnd
+        if end > SegmentHeader.bytes, !fits { try rollOver() }
         let current = segments.count - 1
         isMarked = kind == .mark
         lastChecksum = LogRecord.encode(
