@@ -40,6 +40,7 @@ package struct NodeCore: Sendable {
     // Waiting requests and work.
     var proposals = ProposalQueue()
     var reads = ReadBatches()
+    var calls = RecentCalls()
     var payments = PaymentDriver()
     var paymentWaiters = PaymentWaiters()
     var past = PastRounds()
@@ -50,6 +51,7 @@ package struct NodeCore: Sendable {
     var health: HealthState
     var members: MembersState
     var seenRole: SeenRole
+    var doubt = DoubtState()
 
     // The log and the files.
     var space: SpaceState
@@ -121,6 +123,10 @@ package struct NodeCore: Sendable {
     package mutating func handle(_ input: Input, at now: Instant, effects: inout Effects) {
         effects.halt = halted
         guard halted == nil else { return }
+        if self.now.monotonic + Clocks.gapMax < now.monotonic {
+            clocks.skipGap(from: self.now.monotonic, to: now.monotonic)
+            raft.eligibility = .votesOnly
+        }
         self.now = now
         switch input {
         case .message(let message, let peer, let clock):
@@ -128,15 +134,18 @@ package struct NodeCore: Sendable {
             if case .heartbeatResponse(let response) = message {
                 clocks.peers.received(response, with: clock, from: peer.node, at: now.monotonic)
             }
-            if !lacksSpace(for: message) {
+            if case .heartbeat(let heartbeat) = message { calls.record(heartbeat) }
+            if !lacksSpace(for: message), !awaitsGossip(from: peer.node, before: message) {
                 raft.receive(message, from: peer, effects: &raftEffects)
             }
         case .gossip(let gossip, let peer, let clock):
             receiveGossip(gossip, from: peer, clock)
+            keepOnlyCopy(&effects)
         case .connected(let peer, let bootstrapNode):
             raft.noteConnection(with: peer, bootstrapNode: bootstrapNode)
         case .linkOpened(let peer):
             raft.noteLink(to: peer, effects: &raftEffects)
+            gossipSoon()
         case .disconnected(let peer):
             raft.noteDisconnection(from: peer)
         case .request(let request):
@@ -212,10 +221,13 @@ package struct NodeCore: Sendable {
     /// heard.
     package var clockOffset: Milliseconds? {
         switch clocks.agreement {
-        case .agreed(let offset), .disagreed(let offset): offset
+        case .agreed(let offset), .disagreed(let offset), .undecided(let offset, _): offset
         case .unknown: nil
         }
     }
+
+    /// What to add to this machine's wall clock to get the cluster's time. Zero while they agree.
+    package var clockCorrection: Milliseconds { clocks.correction }
 
     /// How far the log's clock was ahead of a quorum's at the last tick, or zero.
     package var logClockLead: Milliseconds { clocks.logLead }
@@ -226,6 +238,7 @@ package struct NodeCore: Sendable {
     }
 
     mutating func answer(_ request: RequestID, _ answer: Answer, _ effects: inout Effects) {
+        recordAnswer(answer, to: request)
         effects.replies.append(Reply(id: request, answer: answer, freshAsOf: reads.freshAsOf))
     }
 
@@ -277,9 +290,9 @@ extension NodeCore {
             : lastTickAt + Milliseconds(ticks * NodeCoreConfiguration.tick.rawValue)
         // Whether this node may lead must be known before Raft's timers make it campaign or keep
         // leading.
-        clocks.compare(at: now, &effects)
+        clocks.compare(at: now, logTime: inventory.clock, &effects)
         clocks.watchLead(ofLog: inventory.clock, at: now, &effects)
-        if isLeading { raft.skewedMembers = clocks.peers.skewedMembers(at: now) }
+        if isLeading { raft.skewedMembers = clocks.skewedMembers(at: now) }
         watchLog(&effects)
         watchCommits(&effects)
         watchState(&effects)
@@ -291,6 +304,8 @@ extension NodeCore {
         // Everything below depends on the node's role after the ticks.
         followRole(&effects)
         watchRemoval(&effects)
+        watchDoubt(&effects)
+        calls.forgetOldAnswers(at: now.monotonic)
         // Requests that have waited too long make space before the node proposes work of its own.
         expireReads(&effects)
         expireTimeouts(&effects)
@@ -348,6 +363,9 @@ extension NodeCore {
         Self.move(&raftEffects.fetches, to: &effects.fetches)
         effects.snapshotSource = raftEffects.snapshotSource ?? effects.snapshotSource
         if let index = raftEffects.lostEntry { halt(.entryLost(index), &effects) }
+        if let index = raftEffects.entryMissingAtLeader {
+            halt(.entriesMissingInCluster(from: index), &effects)
+        }
         raftEffects.removeAll()
     }
 
@@ -360,6 +378,6 @@ extension NodeCore {
 extension RaftEffects {
     fileprivate var isEmpty: Bool {
         messages.isEmpty && writes.isEmpty && reads.isEmpty && fetches.isEmpty
-            && snapshotSource == nil && lostEntry == nil
+            && snapshotSource == nil && lostEntry == nil && entryMissingAtLeader == nil
     }
 }

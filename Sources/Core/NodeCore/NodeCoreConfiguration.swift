@@ -20,6 +20,8 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// Requests that may be in progress at once. Further requests are answered with a 503
     /// immediately.
     package var queueDepthMax: Int = 16_384
+    /// Answers that a leader keeps for further attempts of their calls.
+    package var recentCallsMax = 32_768
     /// Entries proposed and not yet committed. At this limit, new requests wait, so that batches
     /// grow with the load.
     package var proposalsInFlightMax: Int = 4

@@ -49,7 +49,9 @@ package struct DataDirectory {
             throw .damagedIdentity(file: identityFile)
         }
         try check(identity)
-        if (try? readFile(disownedFile)) != nil { throw disowned }
+        if let marker = try? readFile(disownedFile) {
+            throw disowned(from: UInt64(String(decoding: marker, as: UTF8.self)).map(LogIndex.init))
+        }
         return identity
     }
 
@@ -98,20 +100,29 @@ package struct DataDirectory {
 
     /// Marks the directory as having a different log than the cluster. No other node knows what was
     /// sold here, so the files are kept for inspection, but no node starts with them.
+    /// - Parameter index: where the logs part. Nil if they have nothing in common.
     /// - Returns: the error that starts report from now on, or the error in writing the marker.
-    package func disown() -> StartError {
+    package func disown(keepingEntriesFrom index: LogIndex? = nil) -> StartError {
         do throws(StartError) {
-            try mark(DirectoryLayout.disownedName)
+            try mark(DirectoryLayout.disownedName, index.map { "\($0.rawValue)" } ?? "")
         } catch {
             return error
         }
-        return disowned
+        return disowned(from: index)
     }
 
     private var disownedFile: String { "\(path)/\(DirectoryLayout.disownedName)" }
 
-    private var disowned: StartError {
-        unusable(
+    private func disowned(from index: LogIndex?) -> StartError {
+        if let index = index?.rawValue {
+            return unusable(
+                "the cluster went on without this node's entries from \(index) on, because another "
+                    + "node lost the end of its log. They may be confirmed sales, and only these "
+                    + "files have them. List them with "
+                    + "`holdfast log dump \(path) --from \(index)`, then follow \"Sales that the "
+                    + "cluster lacks\" in the runbook")
+        }
+        return unusable(
             "the other members of this cluster have a different log, because this node lost its "
                 + "data and was initialised without `--join`. Only this node knows its sales since "
                 + "then. Check them with `holdfast log dump`, then delete identity, wal and shards "
@@ -129,10 +140,10 @@ package struct DataDirectory {
         }
     }
 
-    func mark(_ name: String) throws(StartError) {
+    func mark(_ name: String, _ text: String = "") throws(StartError) {
         var disk = PosixDisk()
         try failing(as: StartError.disk) { () throws(DiskError) in
-            try disk.writeFile(name, in: path, [])
+            try disk.writeFile(name, in: path, Array(text.utf8))
         }
     }
 

@@ -75,6 +75,14 @@ package struct StreamSocket: ~Copyable, Sendable {
         SocketOption.userTimeout.set(on: descriptor, to: Int32(clamping: span.rawValue))
     }
 
+    /// Whether the other end has ended its stream or reset the connection, even if bytes that it
+    /// sent before are unread.
+    package var hasPeerClosed: Bool {
+        // POLLRDHUP, which Glibc's Swift module leaves out.
+        var request = pollfd(fd: descriptor.rawValue, events: 0x2000, revents: 0)
+        return uninterrupted { poll(&request, 1, 0) } > 0
+    }
+
     /// Ends our stream, after all sent bytes. Bytes can still be received.
     package func shutdownSending() throws(SystemError) {
         let number = descriptor.rawValue

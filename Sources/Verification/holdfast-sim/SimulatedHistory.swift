@@ -93,6 +93,8 @@ extension NodeHistory.Call {
     private var recorded: RecordedAnswer {
         switch answer {
         case nil, .outcomeUnknown?: .unknown
+        // The lost attempt may have succeeded under another leader.
+        case .outcome(.refused)? where isAfterLostAnswer: .unknown
         case .outcome(let outcome)?: .outcome(outcome)
         case .paymentUnderWay(let order)?, .paymentAwaits(let order, _)?: .paymentUnderWay(order)
         case let other?: .other(code: "\(other)")

@@ -121,7 +121,7 @@ func impairedNodeStaysReadyAndListsItsImpairments(
     let answer = try client.response(
         "GET", "/readyz", to: status(.follower, leader: nil, impairments: [.clockDiffers]))
     #expect(answer.status == 503)
-    #expect(answer.body.contains("its clock differs from the other nodes'"))
+    #expect(answer.body.contains("This node's clock differs from the other nodes'"))
 }
 
 @Test func operatorActionsAreRendered() throws {

@@ -129,15 +129,33 @@ import Testing
         }
     }
 
-    @Test func nobodyLeadsWithoutAQuorumOfAgreeingClocks() {
-        var cluster = NodeCluster(nodes: 3)
-        cluster[NodeID(2)].skew = .seconds(10)
-        cluster[NodeID(3)].skew = .seconds(20)
-        cluster.run(for: .seconds(5))
-        #expect(cluster.leader == nil)
-        cluster[NodeID(3)].skew = .zero
-        cluster.run(for: .seconds(3))
-        #expect(cluster.leader != nil)
+    @Test(arguments: [700, -700, 3_600_000, -3_600_000] as [Int64], [false, true])
+    func twoNodesWhoseClocksDifferKeepSelling(error: Int64, restarts: Bool) throws {
+        var checkout = Checkout()
+        let left = checkout.cluster.ids.filter { $0 != checkout.leader }
+        checkout.cluster.crash(checkout.leader)
+        checkout.cluster[left[0]].skew = Milliseconds(error)
+        for id in left where restarts {
+            checkout.cluster.crash(id, .killed)
+            checkout.cluster.start(id)
+        }
+        checkout.cluster.run(for: .seconds(15))
+        #expect(checkout.commit().word == "order confirmed", "the hold has 45 s left")
+        for id in left {
+            #expect(checkout.cluster.core(id).impairments.contains(.clockDiffers))
+        }
+        #expect(checkout.cluster.safety.violations == [])
+    }
+
+    @Test(arguments: [Milliseconds.zero, .seconds(3_600)])
+    func jumpOfTheLeadersMonotonicClockEndsNoHold(wallJump: Milliseconds) throws {
+        var checkout = Checkout()
+        let old = checkout.leader
+        checkout.cluster[old].advanceMonotonic(by: .seconds(3_600))
+        checkout.cluster[old].skew = wallJump
+        checkout.cluster.run(for: .seconds(5))
+        #expect(checkout.commit().word == "order confirmed")
+        #expect(checkout.inventory.clock - NodeCluster.epoch < .seconds(30))
     }
 
     /// A node can't know the time until it has heard the clocks of a quorum.

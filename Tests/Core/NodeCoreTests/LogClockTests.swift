@@ -64,6 +64,10 @@ import Testing
 
 /// Samples of the peers' clocks.
 @Suite struct ClockSampleTests {
+    /// By three seconds, and there is no third clock.
+    private static let peerIsBehind = ClockSamples.Agreement.undecided(
+        offset: .seconds(-3), all: Milliseconds.seconds(-3)...Milliseconds.zero)
+
     private static func now(_ milliseconds: Int64) -> Instant {
         Instant(
             monotonic: MonotonicTime(nanoseconds: UInt64(milliseconds) * 1_000_000),
@@ -124,9 +128,7 @@ import Testing
             let clock = tick < 8 ? now.wall : now.wall + Milliseconds(-3_000)
             samples.record(clock, from: NodeID(2), at: now.monotonic)
         }
-        #expect(
-            samples.agreement(at: Self.now(1_600))
-                == .disagreed(offset: Milliseconds(-3_000)))
+        #expect(samples.agreement(at: Self.now(1_600)) == Self.peerIsBehind)
     }
 
     /// The samples that queued up during the stall are read at once, oldest first.
@@ -156,7 +158,7 @@ import Testing
         }
         #expect(
             samples.agreement(at: Self.now(13_000))
-                == (behind == 0 ? .agreed(offset: .zero) : .disagreed(offset: .seconds(-3))))
+                == (behind == 0 ? .agreed(offset: .zero) : Self.peerIsBehind))
     }
 
     /// The round's first heartbeat is answered late, just after the second is sent.
@@ -188,7 +190,7 @@ import Testing
         let clock = Self.now(5_000).wall
         samples.record(clock, from: NodeID(2), at: Self.at(8_000))
         samples.received(Self.answer(1), with: clock, from: NodeID(2), at: Self.at(8_000))
-        #expect(samples.agreement(at: Self.now(8_000)) == .disagreed(offset: .seconds(-3)))
+        #expect(samples.agreement(at: Self.now(8_000)) == Self.peerIsBehind)
     }
 
     private static func at(_ milliseconds: Int64) -> MonotonicTime { now(milliseconds).monotonic }

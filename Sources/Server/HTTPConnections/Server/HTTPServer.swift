@@ -148,6 +148,11 @@ package final class HTTPServer<Service: HTTPService> {
         connection(id).flatMap { try? $0.socket.peerAddress() }
     }
 
+    /// Whether the client has closed the connection, or its half of it, as far as the kernel knows.
+    package func hasClientClosed(_ id: ConnectionID) -> Bool {
+        connection(id)?.socket.hasPeerClosed ?? true
+    }
+
     /// Responds to a request. Does nothing if its connection is closed.
     package func respond(at place: ResponsePlace, with response: HTTPResponse) {
         guard let connection = connection(place.connection) else { return }

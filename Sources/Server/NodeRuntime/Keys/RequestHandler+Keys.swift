@@ -20,7 +20,7 @@ extension RequestHandler {
     private static let keyChangeDelay = Milliseconds(250)
 
     func knownKeys(areCurrent: Bool = false) -> KnownKeys {
-        KnownKeys(keys.keyring, tokens, at: loop.instant.wall, areCurrent: areCurrent)
+        KnownKeys(keys.keyring, tokens, at: wallTime, areCurrent: areCurrent)
     }
 
     package func learn(_ keyring: Keyring) {
@@ -58,7 +58,7 @@ extension RequestHandler {
         -> Bool
     {
         guard let key = incoming.issued?.issuedKey,
-            keys.keyring[key]?.isValid(at: loop.instant.wall) != true
+            keys.keyring[key]?.isValid(at: wallTime) != true
         else { return false }
         admitAgain(PendingRequest(incoming: incoming, origin: origin, body: [], startedAt: start))
         return true
@@ -87,7 +87,7 @@ extension RequestHandler {
     }
 
     func endStreamsOfInvalidKeys() {
-        let now = loop.instant.wall
+        let now = wallTime
         guard keys.checkAt <= now else { return }
         keys.checkAt = WallTime(.max)
         for (slot, stream) in keys.streams {

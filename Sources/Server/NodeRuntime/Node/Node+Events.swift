@@ -43,6 +43,11 @@ extension Node {
             logger.error(
                 "clock differs from the quorum's, so this node can't be the leader",
                 ["offset_ms": .integer(offset.rawValue)])
+        case .clocksUndecided(let difference):
+            logger.error(
+                "clocks differ, and too few nodes are heard to tell which is right",
+                ["difference_ms": .integer(difference.rawValue)])
+        case .logInDoubt(let stage): note(stage)
         case .clockAgrees:
             logger.info("clock agrees with the quorum's again")
         case .logClockAhead(let lead): noteLogClock(aheadBy: lead)
@@ -56,8 +61,7 @@ extension Node {
             logger.error(
                 "nothing can be committed because too few members write entries to disk",
                 ["stalled_ms": .integer(span.rawValue)])
-        case .diskSpace(let space, let freeBytes):
-            note(space, freeBytes)
+        case .diskSpace(let space, let freeBytes): note(space, freeBytes)
         case .memory(let headroom, let neededBytes, let use):
             note(headroom, neededBytes: neededBytes, use)
         case .stateDisputed(let index):
@@ -69,10 +73,8 @@ extension Node {
         case .webhookUnmatched(let provider):
             metrics.webhooksUnmatched.add()
             logger.warn("webhook matches no known payment", ["provider": "\(provider)"])
-        case .paymentSettled(let payment, let status):
-            settled(payment, status)
-        case .paymentMismatched(let payment, let found):
-            mismatched(payment, found)
+        case .paymentSettled(let payment, let status): settled(payment, status)
+        case .paymentMismatched(let payment, let found): mismatched(payment, found)
         case .refundDue(let refund):
             logger.info("refund due", ["refund_id": "\(refund.text)"])
         case .refundConfirmed(let refund):
@@ -95,6 +97,22 @@ extension Node {
                 "leaving": "\(Self.list(members.outgoingVoters))",
                 "learners": "\(Self.list(members.learners))",
             ])
+    }
+
+    private func note(_ stage: DoubtStage) {
+        switch stage {
+        case .waiting:
+            logger.warn(
+                "the log may have lost its last entries",
+                ["votes": "when it has heard all members, or after a minute"])
+        case .waitingEnded:
+            logger.warn("this node no longer waits for all members before it votes")
+        case .resolved: logger.info("the log is complete again")
+        case .electionForced(let index):
+            logger.error(
+                "an absent member may have the only copy of the last sales; keep its disk",
+                ["last_kept_index": .integer(Int64(index.rawValue))])
+        }
     }
 
     private func noteLogClock(aheadBy lead: Milliseconds) {

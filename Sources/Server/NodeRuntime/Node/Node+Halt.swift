@@ -24,6 +24,7 @@ extension Node {
                 "this node's disk has lost an entry that the node had acknowledged",
                 ["index": .integer(Int64(index.rawValue))])
             return end(.distrusted)
+        case .entriesMissingInCluster(let index): return end(.onlyCopy(from: index))
         case .snapshotArrived(let position):
             // The next start finds it.
             if case .draining(_, let ending) = phase { return end(ending) }

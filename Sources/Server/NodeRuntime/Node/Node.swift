@@ -40,6 +40,8 @@ final class Node {
         case repair
         /// The cluster that this node bootstrapped, or was about to, already exists without it.
         case disowned
+        /// The cluster lacks this node's entries from this index on, and they may be sales.
+        case onlyCopy(from: LogIndex)
     }
 
     enum Phase {
@@ -102,6 +104,9 @@ final class Node {
     @exclusivity(unchecked) var day: DayRecorder
     /// Identifies the keys that the request handlers have.
     var sharedKeysDigest: UInt64 = 0
+    /// The view that the request handlers have, and when it was last brought up to date.
+    var sharedView = ClusterView()
+    var viewSharedAt = MonotonicTime.zero
     /// The files that can't be written for now, because the disk is full.
     var filesWithoutSpace: Set<StoredFile> = []
     /// Requests that wait until all rows are in the files.
@@ -252,7 +257,7 @@ final class Node {
             handlersToDrain == 0 && core.requestsUnderWay == 0 && (isAlone || !core.isLeading)
         guard isDone || loop.now >= until else { return }
         switch ending {
-        case .stopped, .failed, .distrusted, .repair, .restart, .disowned: end(ending)
+        case .stopped, .failed, .distrusted, .repair, .restart, .disowned, .onlyCopy: end(ending)
         case .oversold:
             phase = .quarantined(until: loop.now + Self.quarantine)
             mesh?.close()
@@ -390,6 +395,7 @@ final class Node {
         }
         effects.removeAll()
         shareKeys(&core)
+        shareView(&core)
         work(off: &replies) { $0.handler(of: $1.id)?.receiveReply($1) }
         updateGauges(&core)
     }

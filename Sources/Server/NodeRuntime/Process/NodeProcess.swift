@@ -159,6 +159,10 @@ package final class NodeProcess {
             let reason = DataDirectory(of: configuration).disown()
             logger.error("ended", ["reason": "\(reason)"])
             return .exit(1)
+        case .onlyCopy(let index):
+            let reason = DataDirectory(of: configuration).disown(keepingEntriesFrom: index)
+            logger.error("ended", ["reason": "\(reason)"])
+            return .exit(1)
         case .repair:
             do {
                 try DataDirectory(of: configuration).requestRepair()

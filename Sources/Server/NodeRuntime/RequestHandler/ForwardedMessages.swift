@@ -1,5 +1,7 @@
 package import HTTPProtocol
+import NodeCore
 import Primitives
+import Raft
 package import Wire
 
 extension ForwardRequest {
@@ -24,8 +26,16 @@ extension ForwardRequest {
         headers.append(Self.senderHeader.description, "\(sender.high) \(sender.low)")
     }
 
+    fileprivate static let stampHeader: StaticString = "holdfast-stamp"
+
+    /// Tells the leader when the attempt's caller was last known to wait.
+    mutating func add(_ stamp: LeadershipStamp) {
+        headers.append(
+            Self.stampHeader.description, "\(stamp.term.rawValue) \(stamp.round.rawValue)")
+    }
+
     private static let droppedHeaders: [StaticString] = [
-        senderHeader,
+        senderHeader, stampHeader,
         // RFC 9110 §7.6.1, plus the headers that frame the body.
         "connection", "keep-alive", "transfer-encoding", "content-length", "te", "trailer",
         "upgrade", "expect", "proxy-connection",
@@ -66,10 +76,21 @@ extension ForwardRequest {
 extension RequestHead {
     /// Only to be trusted if a peer has forwarded the request.
     var forwardedSender: IPAddress? {
-        let halves = fields.first(ForwardRequest.senderHeader)?.split(separator: UInt8(ascii: " "))
+        numbers(in: ForwardRequest.senderHeader).map { IPAddress(high: $0, low: $1) }
+    }
+
+    /// Only to be trusted if a peer has forwarded the request.
+    var forwardedStamp: LeadershipStamp? {
+        numbers(in: ForwardRequest.stampHeader).map {
+            LeadershipStamp(term: Term($0), round: ReadRound($1))
+        }
+    }
+
+    private func numbers(in header: StaticString) -> (UInt64, UInt64)? {
+        let numbers = fields.first(header)?.split(separator: UInt8(ascii: " "))
             .compactMap { UInt64(String(decoding: $0, as: UTF8.self)) }
-        guard let halves, halves.count == 2 else { return nil }
-        return IPAddress(high: halves[0], low: halves[1])
+        guard let numbers, numbers.count == 2 else { return nil }
+        return (numbers[0], numbers[1])
     }
 }
 

@@ -16,6 +16,7 @@ enum HandlerMessage: Sendable {
     case leads(NodeID)
     case paymentForm(PaymentForm)
     case keys(Keyring)
+    case view(ClusterView)
     case announceEnd(in: Milliseconds)
     case drain
 }
@@ -45,6 +46,7 @@ final class HandlerLink: HandlerInterface {
     func leads(_ leader: NodeID) { outgoing.append(.leads(leader)) }
     func learn(_ form: PaymentForm) { outgoing.append(.paymentForm(form)) }
     func learn(_ keyring: Keyring) { outgoing.append(.keys(keyring)) }
+    func learn(_ view: ClusterView) { outgoing.append(.view(view)) }
     func announceEnd(in delay: Milliseconds) { outgoing.append(.announceEnd(in: delay)) }
     func drain() { outgoing.append(.drain) }
 
@@ -74,6 +76,7 @@ extension RequestHandler {
         case .leads(let leader): leads(leader)
         case .paymentForm(let form): learn(form)
         case .keys(let keyring): learn(keyring)
+        case .view(let view): learn(view)
         case .announceEnd(let delay): announceEnd(in: delay)
         case .drain: drain()
         }

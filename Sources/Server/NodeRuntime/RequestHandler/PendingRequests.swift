@@ -38,6 +38,7 @@ struct PendingRequest {
     /// Whether its answer has waited for other nodes to learn a change of keys.
     var wasDelayed = false
     var seats: SeatCharge?
+    var attempt: Attempt?
 
     func attributed(_ operation: Operation) -> Operation {
         // An event's subscribers share one request, which must not depend on the first one's key.

@@ -9,6 +9,14 @@ import Wire
 extension RequestHandler {
     func forward(_ request: PendingRequest, to leader: NodeID) {
         var request = request
+        if request.attempt != nil {
+            // The leader may have changed since the first stamp.
+            guard let stamp = stamp(for: request.incoming, from: request.origin) else {
+                let (incoming, start) = (request.incoming, request.startedAt)
+                return finish(incoming.withdrawn, incoming, request.origin, since: start)
+            }
+            request.attempt?.stamp = stamp
+        }
         request.waiting = .forLeader(leader, until: loop.now + forwardTimeout)
         let id = pending.insert(request)
         forwardedCount += 1
@@ -16,6 +24,7 @@ extension RequestHandler {
         if limiter != nil, request.incoming.isCountedByLeader || request.incoming.mayTakeSeats {
             forward.name(sender: sender(of: request.incoming, request.origin))
         }
+        if let stamp = request.attempt?.stamp { forward.add(stamp) }
         node.forward(forward, to: leader)
     }
 

@@ -49,6 +49,8 @@ package final class RequestHandler {
     var isWakeupScheduled = false
     var keys = HandlerKeys()
     let tokens: TokenVerifier
+    let keySource: HMACSHA256
+    private(set) var cluster = ClusterView()
     let bodies: BackgroundWorkers<DecodedBody>
     let documents: BackgroundWorkers<[UInt8]>
     /// The requests that wait for each large document being rendered.
@@ -111,6 +113,7 @@ package final class RequestHandler {
         (description, pages) = (shared.fixed.description, shared.fixed.pages)
         (metrics, logger, health) = (shared.metrics, shared.logger, shared.health)
         (limiter, memory, streams) = (shared.limiter, shared.memory, shared.streams)
+        keySource = shared.keySource
         self.node = node
         pending = PendingRequests(handler: number)
         forwardTimeout = max(.seconds(10), configuration.core.purchaseTimeout + .seconds(5))
@@ -158,14 +161,17 @@ package final class RequestHandler {
     ) {
         if incoming.issued != nil, refusesLostKey(incoming, from: origin, since: start) { return }
         if incoming.endpoint == .purchase { gate.notePurchase(at: loop.now) }
-        let now = loop.instant.wall
+        let now = wallTime
         guard !decodesInBackground(incoming, body, from: origin, at: now, isRepeated: isRepeated)
         else {
             return
         }
-        let decision = decoder.decode(
-            &incoming, body: body, at: now,
-            random: { random.nextUInt128() })
+        let decision =
+            if incoming.endpoint == .issueKey, let call = incoming.callID(body: body) {
+                decodeNewKey(&incoming, body, call: call)
+            } else {
+                decoder.decode(&incoming, body: body, at: now, random: { random.nextUInt128() })
+            }
         guard isRepeated || isTaken(decision, incoming, origin) else { return }
         act(on: decision, incoming, body, origin, since: start)
     }
@@ -183,6 +189,13 @@ package final class RequestHandler {
         on decision: Decision, _ incoming: Incoming, _ body: [UInt8], _ origin: Origin,
         since start: MonotonicTime, keeping memory: [MemoryBudget.Grant] = []
     ) {
+        var attempt: Attempt?
+        if let call = incoming.callID(body: body) {
+            guard let stamp = stamp(for: incoming, from: origin) else {
+                return finish(incoming.withdrawn, incoming, origin, since: start)
+            }
+            attempt = Attempt(call: call, stamp: stamp)
+        }
         switch decision {
         case .respond(let response):
             finish(response, incoming, origin, since: start)
@@ -219,7 +232,8 @@ package final class RequestHandler {
                 return finish(incoming.leaving, incoming, origin, since: start)
             }
             var request = PendingRequest(
-                incoming: incoming, origin: origin, body: body, startedAt: start, memory: memory)
+                incoming: incoming, origin: origin, body: body, startedAt: start, memory: memory,
+                attempt: attempt)
             if SharedLists.mayShare(incoming) { return shareSlot(operation, for: request) }
             guard takesSeats(of: operation, for: &request) else { return }
             ask(request.seats?.limiting(operation) ?? operation, for: request)
@@ -246,7 +260,8 @@ package final class RequestHandler {
         }
         let id = pending.insert(request)
         if let group { sharedLists.underWay[id] = group }
-        node.submit(ClientRequest(id: id, operation: request.attributed(operation)))
+        let attributed = request.attributed(operation)
+        node.submit(ClientRequest(id: id, operation: attributed, attempt: request.attempt))
     }
 
     // MARK: replies
@@ -375,6 +390,8 @@ extension RequestHandler: HandlerInterface {
         guard !leaderless.isEmpty else { return }
         loop.schedule(after: .zero) { [weak self] in self?.resubmitLeaderless() }
     }
+
+    func learn(_ view: ClusterView) { cluster = view }
 
     func announceEnd(in delay: Milliseconds) {
         state = .leaving

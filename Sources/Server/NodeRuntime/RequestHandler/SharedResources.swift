@@ -1,5 +1,6 @@
 import HTTPConnections
 import NodeDirectory
+import Primitives
 import SystemIO
 import Telemetry
 
@@ -14,6 +15,8 @@ struct SharedResources: Sendable {
     let streams: StreamBudget
     let connections: ConnectionAllowance
     let logger: Logger?
+    /// Has a secret that only this process knows.
+    let keySource: HMACSHA256
 
     init(
         _ configuration: NodeConfiguration, fixed: FixedDocuments, metrics: NodeMetrics,
@@ -22,6 +25,9 @@ struct SharedResources: Sendable {
         self.fixed = fixed
         self.metrics = metrics
         self.logger = logger
+        var random = SecureRandom()
+        keySource = HMACSHA256(
+            key: Digest256(high: random.nextUInt128(), low: random.nextUInt128()).bytes)
         limiter = CallLimiter(configuration.callRules, metrics)
         memory = mailboxes?.memory ?? MemoryBudget()
         health = mailboxes?.health ?? SharedHealth()

@@ -109,8 +109,9 @@ package struct ShardAudit {
             violations += row.flaws(after: payments[row.number], told: changes.feed, words)
             note(row)
         }
+        let wereMade = changes.refunds.map(\.number).filter { refunds[$0]?.status == .confirmed }
         for row in changes.refunds { note(row) }
-        for row in changes.events { archive(row) }
+        for row in changes.events { archive(row, despite: wereMade) }
         checkWhatFitsTogether(changes)
         purge(changes)
         return violations
@@ -319,7 +320,8 @@ package struct ShardAudit {
     // MARK: past events
 
     /// An event may be archived only when no purchase or refund is pending.
-    private mutating func archive(_ event: EventRow) {
+    /// - Parameter wereMade: refunds that may have bounced later in the same entry.
+    private mutating func archive(_ event: EventRow, despite wereMade: [UInt64]) {
         guard let archivedAt = event.archivedAt,
             let counts = seatCounts.removeValue(forKey: event.number)
         else { return }
@@ -327,18 +329,22 @@ package struct ShardAudit {
         expect(counts.held == 0, .lockHolds, "event \(event.number) was archived with \(counts)")
         for order in orders.values where order.eventNumber == event.number {
             expect(
-                isSettled(order.number, before: archivedAt), .moneyBalances,
+                isSettled(order.number, before: archivedAt, despite: wereMade), .moneyBalances,
                 "\(order) was archived unsettled")
         }
     }
 
     /// Whether the provider's reports on the order's money are final. Only refunds due before
     /// `time` count, because the entry that archives an event may go on to cancel its orders.
-    private func isSettled(_ order: UInt64, before time: WallTime = WallTime(.max)) -> Bool {
+    private func isSettled(
+        _ order: UInt64, before time: WallTime = WallTime(.max), despite ignored: [UInt64] = []
+    ) -> Bool {
         paymentsOfOrder[order, default: []].allSatisfy { number in
             guard payments[number]?.status.isOpen == false else { return false }
             return refundsOfPayment[number, default: []].allSatisfy { number in
-                refunds[number].map { $0.status == .confirmed || $0.createdAt >= time } ?? false
+                ignored.contains(number)
+                    || refunds[number].map { $0.status == .confirmed || $0.createdAt >= time }
+                        ?? false
             }
         }
     }

@@ -15,6 +15,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case commitment = "only entries on a majority of disks are committed"
         /// Synced data is there when the disk is read again.
         case durability = "durability"
+        case onlyCopyKept = "a node keeps the entries that the cluster has lost"
         case equalDigests = "all nodes have equal digests"
         case stampsRise = "time stamps never go back"
         /// An entry is never applied by older rules than the entries before it.

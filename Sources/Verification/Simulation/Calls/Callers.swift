@@ -47,6 +47,14 @@ struct CallAttempt: Sendable {
     let slot: Int
     let boot: Int
     var isForwarded = false
+    var stamp = LeadershipStamp.none
+}
+
+extension WriteOperation {
+    var isHold: Bool {
+        if case .by(_, let write) = self { return write.isHold }
+        return if case .hold = self { true } else { false }
+    }
 }
 
 /// Something that happens to an attempt.
@@ -107,7 +115,8 @@ extension NodeCluster {
             guard call.attemptCount == Self.attemptsMax else {
                 return makeAttempt(of: attempt.call)
             }
-            if call.hasLostAttempt, !call.isByEdge { answer = .outcomeUnknown }
+            if call.hasLostAttempt { answer = .outcomeUnknown }
+            if Mutant.lostAttemptForgotten.isPlanted, !isLost { answer = .unavailable(.noLeader) }
         }
         callers.open[attempt.call] = nil
         let reply = Reply(id: attempt.call, answer: answer, freshAsOf: nil)
@@ -130,7 +139,7 @@ extension NodeCluster {
         switch step {
         case .arrives:
             guard isUp(attempt.slot, attempt.boot, event) else { return }
-            var attempt = attempt
+            guard var attempt = stamped(attempt) else { return }
             attempt.isForwarded = false
             submit(attempt, at: attempt.slot)
         case .reachesLeader(let slot, let boot):
@@ -147,9 +156,21 @@ extension NodeCluster {
         }
     }
 
+    /// Nil if the caller has closed the connection.
+    private func stamped(_ attempt: CallAttempt) -> CallAttempt? {
+        var isWithdrawn = !attempt.operation.isHold && !isAwaited(attempt)
+        if Mutant.closedAttemptServed.isPlanted { isWithdrawn = false }
+        var attempt = attempt
+        attempt.stamp = machines[attempt.slot].core?.leadershipStamp ?? .none
+        return isWithdrawn ? nil : attempt
+    }
+
     private mutating func submit(_ attempt: CallAttempt, at slot: Int) {
         lastRequest += 1
-        let request = ClientRequest(id: RequestID(lastRequest), operation: .write(attempt.operation))
+        let call = CallID(high: 0, low: attempt.call.rawValue)
+        let request = ClientRequest(
+            id: RequestID(lastRequest), operation: .write(attempt.operation),
+            attempt: attempt.operation.isHold ? nil : Attempt(call: call, stamp: attempt.stamp))
         callers.submitted[request.id] = attempt
         feed(.request(request), slot)
     }
@@ -163,7 +184,7 @@ extension NodeCluster {
     private mutating func route(_ answer: Answer, to attempt: CallAttempt) {
         switch answer {
         case .notLeader(let hint) where !attempt.isForwarded:
-            var attempt = attempt
+            guard var attempt = stamped(attempt) else { return }
             attempt.isForwarded = true
             let leader = slot(hint.leader)
             let step = CallStep.reachesLeader(slot: leader, boot: machines[leader].boot)

@@ -27,8 +27,7 @@ struct FinalityCheck {
         if case .outcomeUnknown = answer { return LogIndex(.max) }
         if answer.promisesNothingWasDone { return call.from.next }
         // The contract's one exception. The caller is told that an attempt was lost.
-        if case .write(.hold) = call.operation, call.isAfterLostAnswer { return LogIndex(.max) }
-        if case .write(.by(_, .hold)) = call.operation, call.isAfterLostAnswer {
+        if case .write(let write) = call.operation, write.isHold, call.isAfterLostAnswer {
             return LogIndex(.max)
         }
         return through.next

@@ -82,7 +82,9 @@ extension WriteOperation {
         case (.by(let key, _), .notFound) where key.organization != nil: return true
         case (.by(let key, _), .optionRefused(.orderNotExchangeable)) where key.organization != nil:
             return true
-        case (.by(_, .payOutRefund), .notFound), (_, .optionRefused(.exchangeReserved)): return true
+        // Only the leader knows whether a provider can make the refund.
+        case (.by(_, .payOutRefund), .notFound), (.payOutRefund, .notFound): return true
+        case (_, .optionRefused(.exchangeReserved)): return true
         case (.by(_, .hold(let hold)), .fareInvalid) where !hold.isBySeller:
             return hold.options?.tickets.values.contains(Agency.guestType) == true
         case (_, _): return false
@@ -122,15 +124,19 @@ extension Command {
         return .shard(shard, .amendHold(change))
     }
 
-    /// Two tills' reports differ by their keys.
-    func signed(as operation: Operation) -> Command {
-        guard case .write(.by(let key, _)) = operation else { return self }
-        switch self {
-        case .shard(let shard, .settlePayment(let report)):
-            return .signed(by: key.owner, shard, .settlePayment(report))
-        case .shard(let shard, .observeRefund(let report)):
-            return .signed(by: key.owner, shard, .observeRefund(report))
-        case .shard, .system, .signed: return self
+    /// The forms that a leader may have tried. Two tills' reports differ by their keys, and two
+    /// holds by their annotations, if all members can read those.
+    func variants(for operation: Operation) -> [Command] {
+        switch (self, operation) {
+        case (.shard(let shard, .settlePayment(let report)), .write(.by(let key, _))):
+            return [.signed(by: key.owner, shard, .settlePayment(report))]
+        case (.shard(let shard, .observeRefund(let report)), .write(.by(let key, _))):
+            return [.signed(by: key.owner, shard, .observeRefund(report))]
+        case (.shard(let shard, .hold(var hold)), .write(.hold(let asked))),
+            (.shard(let shard, .hold(var hold)), .write(.by(_, .hold(let asked)))):
+            hold.annotations = asked.annotations
+            return asked.annotations == nil ? [self] : [self, .shard(shard, .hold(hold))]
+        case (_, _): return [self]
         }
     }
 

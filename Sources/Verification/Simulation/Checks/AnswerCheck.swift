@@ -262,7 +262,7 @@ package struct AnswerCheck {
             }
             notePurge(by: command)
             let asked = command.inheriting(nil).asAsked
-            if let late = finality.violation(by: asked, at: entry.index),
+            if let late = finality.violation(by: asked, at: entry.index), !mayBeLeaders(signed),
                 inventory.judge(signed, at: batch.stamp, by: level) == nil
             {
                 violations.append(late)
@@ -292,6 +292,14 @@ package struct AnswerCheck {
         inventory.endEntry()
         // Offers are made at the end of an entry.
         explain(at: batch.stamp)
+    }
+
+    /// A leader cancels an order by itself if money arrives for a hold that was released.
+    private func mayBeLeaders(_ command: Command) -> Bool {
+        guard case .shard(_, .cancelOrder(let cancellation)) = command,
+            let order = inventory.order(cancellation.order)
+        else { return false }
+        return inventory.hold(order.hold)?.status == .released
     }
 
     private mutating func note(_ command: Command, _ outcome: Outcome, _ index: LogIndex) {
@@ -362,13 +370,16 @@ package struct AnswerCheck {
             switch open[slot].question {
             case .command(_, _, .application): break
             case .command(let command, let fingerprint, .applicationOrState):
-                let signed = command.signed(as: open[slot].call.operation)
+                let variants = command.variants(for: open[slot].call.operation)
                 // A leader answers by a new level before an entry has it, and refuses a second
                 // payout even earlier.
                 let levels = level == .eleventh ? [level, .twelfth] : [level]
                 open[slot].isExplained =
-                    levels.contains {
-                        inventory.answer(to: signed, at: now, by: $0)?.fingerprint == fingerprint
+                    variants.contains { variant in
+                        levels.contains {
+                            inventory.answer(to: variant, at: now, by: $0)?.fingerprint
+                                == fingerprint
+                        }
                     } && isLimitReached(open[slot].call, at: now)
             case .hold(let hold, let fingerprint):
                 let view = inventory.hold(hold, at: now)

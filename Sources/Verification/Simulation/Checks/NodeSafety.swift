@@ -207,6 +207,11 @@ package struct NodeSafety {
         }
     }
 
+    /// Whether no wall clock has ever been further from the true time than agreeing clocks may be.
+    var hadRightClocks: Bool {
+        (Array(clockLeads.values) + clockLags.values).allSatisfy { $0 <= Milliseconds(500) }
+    }
+
     private static func truth(at time: UInt64) -> WallTime {
         NodeCluster.epoch + Milliseconds(Int64(time / 1_000_000))
     }
@@ -219,7 +224,13 @@ package struct NodeSafety {
         let isShown = machine.membership.voterSets.hasQuorum { member in
             clockLeads[member].map { lead <= $0 + Self.clockLeadMax } ?? false
         }
-        guard isShown else {
+        // If most clocks are wrong, any of them may be followed.
+        let isGuessed =
+            clockLeads.values.contains { lead <= $0 + Self.clockLeadMax }
+            && machine.membership.voterSets.hasQuorum { member in
+                max(clockLeads[member] ?? .zero, clockLags[member] ?? .zero) > Milliseconds(500)
+            }
+        guard isShown || isGuessed else {
             return violate(.clockOfMajority, "the log is \(lead) ahead of the true time")
         }
         clockLeadKept = lead

@@ -31,6 +31,10 @@ package struct NodeClock: Sendable {
         driftPPM = ppm
     }
 
+    mutating func advanceMonotonic(by span: Milliseconds) {
+        monotonic += UInt64(span.rawValue) * 1_000_000
+    }
+
     /// Stops both clocks' drift at `time`, and removes the wall clock's accumulated drift.
     mutating func correct(at time: UInt64) {
         drift(ppm: 0, from: time)

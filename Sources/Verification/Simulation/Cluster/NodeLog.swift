@@ -28,6 +28,8 @@ package struct NodeLog {
     /// The length of the log's prefix that a later batch states to be synced. Damage there is
     /// detected.
     private var statedBytes = 0
+    /// Whether the end of the log was damaged, so that a start may find less than was synced.
+    private var isTorn = false
     private static let directory = "wal"
 
     /// Makes the log's directory and an empty log in it.
@@ -164,6 +166,8 @@ package struct NodeLog {
             disk: &medium, directory: Self.directory, identity: identity, options: options,
             committed: committed)
         self.log = log
+        if isTorn { durable.forget(beyond: restored) }
+        isTorn = false
         return (restored, durable.adopt(restored) ? .kept : .broken)
     }
 
@@ -197,6 +201,27 @@ package struct NodeLog {
         guard Array(bytes[target..<target + landed.count]) != landed else { return false }
         disk.medium.disk.misdirect(landed, to: place.path, at: target)
         return true
+    }
+
+    /// The bytes of the newest segment that no later record covers. Nil if there are none.
+    var lastBatch: (path: String, bytes: Range<Int>)? {
+        guard let log, let (number, end) = log.segmentBytes.last, statedBytes > 0 else {
+            return nil
+        }
+        let start = end - (log.bytes - statedBytes)
+        guard start >= SimulatedDisk.sectorBytes, start < end else { return nil }
+        return ("\(Self.directory)/\(number.fileName)", start..<end)
+    }
+
+    /// Cuts the last batch off a closed log's file, or flips one of its bits.
+    mutating func tear(_ batch: (path: String, bytes: Range<Int>), _ random: inout PRNG) {
+        if random.next(below: 2) == 0 {
+            disk.medium.disk.truncate(batch.path, to: batch.bytes.lowerBound)
+        } else {
+            let bit = random.next(in: batch.bytes.lowerBound * 8...batch.bytes.upperBound * 8 - 1)
+            disk.medium.disk.flip(bit: bit, of: batch.path)
+        }
+        isTorn = true
     }
 
     private struct Place {

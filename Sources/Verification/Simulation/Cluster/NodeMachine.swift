@@ -122,6 +122,8 @@ package final class NodeMachine {
         set { clock.skew = newValue }
     }
 
+    package func advanceMonotonic(by span: Milliseconds) { clock.advanceMonotonic(by: span) }
+
     /// The contents of its shards' files after a lossless crash now, if the files are a model.
     package var files: [RowTables] {
         var store = store

@@ -40,6 +40,11 @@ package struct RaftDisk: Sendable {
         pending = []
     }
 
+    /// Drops what a damaged log has lost at its end.
+    mutating func forget(beyond restored: RestoredLog) {
+        entries = Array(entries.prefix(Int(restored.last.index.rawValue)))
+    }
+
     /// Replaces the entries with those that a snapshot covers.
     mutating func replaceEntries(by history: [Entry]) { entries = history }
 

@@ -129,6 +129,12 @@ extension SimulatedDisk {
         files[number]?.flip(bit: bit)
     }
 
+    /// Simulates a file that has lost its end.
+    package mutating func truncate(_ path: String, to count: Int) {
+        guard let number = names.files[path] else { invariantFailure("no file \(path)") }
+        files[number]?.truncate(to: count)
+    }
+
     /// Simulates a misdirected write, which changes both the medium and what reads return.
     package mutating func misdirect(_ bytes: [UInt8], to path: String, at offset: Int) {
         guard let number = names.files[path] else { invariantFailure("no file \(path)") }

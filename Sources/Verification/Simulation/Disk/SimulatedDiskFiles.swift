@@ -34,6 +34,10 @@ struct SimulatedFile: Sendable {
         if bit / 8 < durable.count { durable[bit / 8] ^= 1 << UInt8(bit % 8) }
     }
 
+    mutating func truncate(to count: Int) {
+        (content, durable) = (Array(content.prefix(count)), Array(durable.prefix(count)))
+    }
+
     mutating func misdirect(_ bytes: [UInt8], at offset: Int) {
         let bytes = bytes[..<max(0, min(bytes.count, durable.count - offset))]
         Self.apply(bytes, at: offset, to: &content)

@@ -56,6 +56,8 @@ package enum Fault: Hashable, Sendable {
     case stalledStore(FaultTarget)
     /// The wall clock jumps ahead or back, and is corrected when the fault ends.
     case clockJump(FaultTarget, Milliseconds)
+    /// The monotonic clock jumps ahead for good.
+    case monotonicJump(FaultTarget, Milliseconds)
     /// Both clocks run fast or slow by this many parts per million.
     case clockDrift(FaultTarget, ppm: Int)
     /// The leader is asked to hand over.
@@ -98,7 +100,7 @@ package struct FaultPlan: Hashable, Sendable {
             case .kill, .powerLoss, .powerLossDuring, .pause, .split, .flap, .oneWay, .loss,
                 .repetition, .delay, .slowDisk, .stalledDisk, .fullDisk, .failedOperation,
                 .failedSync, .wipe, .absence, .stalledStore, .clockJump, .clockDrift, .transfer,
-                .providerDown, .providerLoss:
+                .providerDown, .providerLoss, .monotonicJump:
                 break
             }
         }

@@ -57,6 +57,22 @@ extension FaultPlan {
         self = FaultPlan(faults + added)
     }
 
+    /// Adds jumps of a monotonic clock. In half of them, the wall clock jumps along.
+    mutating func addMonotonicJumps(
+        nodes count: Int, within span: Milliseconds, _ random: inout PRNG
+    ) {
+        var added: [PlannedFault] = []
+        for _ in 0..<3 {
+            let at = Milliseconds(Int64(random.next(in: 0...Int(span.rawValue))))
+            let size = Milliseconds([3_000, 20_000, 3_600_000].pick(&random))
+            added.append(PlannedFault(at: at, fault: .monotonicJump(.leader, size)))
+            // The log may follow a majority's wall clocks, so only one of them is ever wrong.
+            guard count > 1, added.count == 1, random.next(below: 2) == 0 else { continue }
+            added.append(PlannedFault(at: at, fault: .clockJump(.leader, size), span: .seconds(3)))
+        }
+        self = FaultPlan(faults + added)
+    }
+
     /// Whether any node loses its disk.
     var losesDisks: Bool {
         !damagedNodes.isEmpty
@@ -131,7 +147,8 @@ private struct FaultDraw {
         let spans: [ClosedRange<Int>] = [20...400, 200...2_000, 1_000...8_000]
         let span = Milliseconds(Int64(random.next(in: spans.pick(&random))))
         switch fault {
-        case .rot, .misdirectedWrite, .transfer: return PlannedFault(at: at, fault: fault)
+        case .rot, .misdirectedWrite, .transfer, .monotonicJump:
+            return PlannedFault(at: at, fault: fault)
         case .kill, .powerLoss, .powerLossDuring, .pause, .split, .flap, .oneWay, .loss,
             .repetition, .delay, .slowDisk, .stalledDisk, .fullDisk, .failedOperation,
             .failedSync, .wipe, .absence, .stalledStore, .clockJump, .clockDrift, .providerDown,

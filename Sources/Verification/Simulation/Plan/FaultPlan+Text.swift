@@ -72,6 +72,7 @@ extension Fault: CustomStringConvertible {
             "remove \(node)" + (other.map { " replacing \($0)" } ?? "")
         case .stalledStore(let target): "stallstore \(target)"
         case .clockJump(let target, let span): "jump \(target) \(span.rawValue)"
+        case .monotonicJump(let target, let span): "leap \(target) \(span.rawValue)"
         case .clockDrift(let target, let ppm): "drift \(target) \(ppm)"
         case .transfer: "transfer"
         case .providerDown: "providerdown"
@@ -96,6 +97,8 @@ extension Fault: CustomStringConvertible {
             Int(words[3]).map { .powerLossDuring(target, operation: $0) }
         case ("pause", 2): .pause(target)
         case ("jump", 3): Int64(words[2]).map { .clockJump(target, Milliseconds($0)) }
+        case ("leap", 3):
+            UInt32(words[2]).map { .monotonicJump(target, Milliseconds(Int64($0))) }
         case ("drift", 3): Int(words[2]).map { .clockDrift(target, ppm: $0) }
         case ("remove", 2), ("remove", 4): absence(of: target, words[2...])
         case (_, _): nil

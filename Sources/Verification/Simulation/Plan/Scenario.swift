@@ -20,6 +20,10 @@ package struct Scenario: Sendable {
     package var plan: FaultPlan
     /// How often machines are lost, one or several at once, after all other activity has ceased.
     package var losses = 3
+    /// Whether one of the machines that are left after a loss has a wrong clock.
+    var hasWrongClockAtLosses = false
+    /// Whether the run ends with damage to the last records of a log.
+    var tearsLog = false
 
     package init(seed: UInt64) {
         var random = PRNG(seed: seed)
@@ -99,6 +103,11 @@ package struct Scenario: Sendable {
         limits.beganWithBackup = seed % 64 == 38
         if [18, 20, 23].contains(seed % 32) { addWishes() }
         if [3, 10].contains(seed % 32) { addOwnCheckout(&random) }
+        tearsLog = seed % 16 == 1
+        if seed % 32 == 2 {
+            hasWrongClockAtLosses = nodes > 1
+            plan.addMonotonicJumps(nodes: nodes, within: span, &random)
+        }
         if seed / 128 % 4 == 3 { clientLoad.playsCalls = true }
         timings.reportsDisconnections = seed % 8 == 7 || seed % 32 == 24
         if seed % 4 == 0 { restrictToCheckableRules() }
@@ -117,6 +126,7 @@ package struct Scenario: Sendable {
         clientLoad.operationsPerSecond = 10
         clientLoad.saleInterval = .seconds(3)
         limits.featureLevelAtFirst = .current
+        limits.recentCallsMax = [8, 32_768].pick(&random)
         plan.addFreezes(nodes: nodes, within: span, &random)
     }
 
@@ -217,6 +227,7 @@ package struct NodeLimits: Hashable, Sendable {
     package var tailBytesMax: Int?
     package var inflightMessagesMax: Int?
     package var proposalsInFlightMax = 4
+    var recentCallsMax = 32_768
     package var writeBehindRowsMax = 400_000
     package var writeBehindInterval = Milliseconds(4_000)
     package var timeout = Milliseconds(2_000)
@@ -275,6 +286,7 @@ package struct NodeLimits: Hashable, Sendable {
         if let tailBytesMax { node.raft.tailBytesMax = tailBytesMax }
         if let inflightMessagesMax { node.raft.inflightMessagesMax = inflightMessagesMax }
         node.proposalsInFlightMax = proposalsInFlightMax
+        node.recentCallsMax = recentCallsMax
         node.writeBehindRowsMax = writeBehindRowsMax
         node.writeBehindInterval = writeBehindInterval
         node.purchaseTimeout = timeout

@@ -91,7 +91,8 @@ struct FaultRun {
         case .kill(let target), .powerLoss(let target), .powerLossDuring(let target, _),
             .pause(let target), .slowDisk(let target, _), .stalledDisk(let target),
             .fullDisk(let target, _), .failedOperation(let target), .failedSync(let target),
-            .stalledStore(let target), .clockJump(let target, _), .clockDrift(let target, _):
+            .stalledStore(let target), .clockJump(let target, _), .clockDrift(let target, _),
+            .monotonicJump(let target, _):
             switch target {
             case .node(let node): node
             case .leader:
@@ -135,6 +136,7 @@ struct FaultRun {
         case .rot: _ = machine.log.rot(&random)
         case .misdirectedWrite: _ = machine.log.misdirect(&random)
         case .clockJump(_, let span): machine.clock.skew = machine.clock.skew + span
+        case .monotonicJump(_, let span): machine.clock.advanceMonotonic(by: span)
         case .clockDrift(_, let ppm): machine.clock.drift(ppm: Int64(ppm), from: cluster.time)
         case .pause, .split, .flap, .oneWay, .loss, .repetition, .delay, .slowDisk, .stalledDisk,
             .stalledStore, .transfer, .providerDown, .providerLoss:
@@ -158,7 +160,7 @@ struct FaultRun {
         case .clockDrift: machine.clock.correct(at: cluster.time)
         case .kill, .powerLoss, .pause, .split, .flap, .oneWay, .loss, .repetition, .delay,
             .slowDisk, .stalledDisk, .rot, .misdirectedWrite, .wipe, .stalledStore,
-            .transfer, .providerDown, .providerLoss:
+            .transfer, .providerDown, .providerLoss, .monotonicJump:
             break
         }
     }
@@ -193,7 +195,7 @@ struct FaultRun {
                 timings.answersLostPermille += permille
             case .kill, .powerLoss, .powerLossDuring, .pause, .slowDisk, .stalledDisk, .fullDisk,
                 .failedOperation, .failedSync, .rot, .misdirectedWrite, .wipe, .absence,
-                .stalledStore, .clockJump, .clockDrift, .transfer:
+                .stalledStore, .clockJump, .clockDrift, .transfer, .monotonicJump:
                 break
             }
         }
@@ -215,7 +217,7 @@ struct FaultRun {
             case .powerLossDuring, .failedOperation, .failedSync: break
             case .split, .flap, .oneWay, .loss, .repetition, .delay, .fullDisk, .rot,
                 .misdirectedWrite, .absence, .clockJump, .clockDrift, .transfer, .providerDown,
-                .providerLoss:
+                .providerLoss, .monotonicJump:
                 break
             }
         }

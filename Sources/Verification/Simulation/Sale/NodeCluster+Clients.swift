@@ -7,14 +7,18 @@ import Raft
 extension NodeCluster {
     /// Sends a request to a node. The answer appears in `replies`, unless the node stops first.
     @discardableResult
-    package mutating func submit(_ operation: Operation, to id: NodeID) -> RequestID {
-        let (request, event) = request(operation, to: id)
+    package mutating func submit(
+        _ operation: Operation, as attempt: Attempt? = nil, to id: NodeID
+    ) -> RequestID {
+        let (request, event) = request(operation, as: attempt, to: id)
         happen(event)
         return request
     }
 
     /// Creates a request that hasn't reached its node yet.
-    mutating func request(_ operation: Operation, to id: NodeID) -> (RequestID, ScheduledEvent) {
+    mutating func request(
+        _ operation: Operation, as attempt: Attempt? = nil, to id: NodeID
+    ) -> (RequestID, ScheduledEvent) {
         lastRequest += 1
         let request = RequestID(lastRequest)
         history.begins(request, operation, commit: safety.commitIndex, at: time)
@@ -24,7 +28,7 @@ extension NodeCluster {
             request,
             .requested(
                 slot: slot, boot: machines[slot].boot,
-                ClientRequest(id: request, operation: operation))
+                ClientRequest(id: request, operation: operation, attempt: attempt))
         )
     }
 

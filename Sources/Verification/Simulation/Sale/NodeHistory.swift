@@ -21,7 +21,7 @@ package struct NodeHistory {
         /// How long ago that was, by the node's clock. Nil means never.
         package fileprivate(set) var staleness: Milliseconds?
         /// Whether the caller was told that an earlier attempt got no answer.
-        fileprivate(set) var isAfterLostAnswer = false
+        package fileprivate(set) var isAfterLostAnswer = false
     }
 
     /// In order of their start.

@@ -30,6 +30,9 @@ extension NodeEvent {
         case .removed: .ofNode("removed", "")
         case .clockDisagrees(let offset):
             .ofNode("clock disagrees", "the others' is \(offset.seconds) from its own")
+        case .clocksUndecided(let difference):
+            .ofNode("clocks undecided", "they differ by \(difference.seconds)")
+        case .logInDoubt(let stage): .ofNode("log in doubt", "\(stage)")
         case .clockAgrees: .ofNode("clock agrees", "")
         case .logStalled: .ofNode("disk stalls", "")
         case .logRecovered: .ofNode("disk recovers", "")
@@ -165,6 +168,7 @@ extension Refusal {
         case .noProvider: "no provider"
         case .amountChanged: "amount changed"
         case .refundPaid: "refund paid"
+        case .seatsRefused(let isOverLimit): isOverLimit ? "over the limit" : "refused before"
         case .feature(let refusal): "\(refusal)"
         case .eventInvalid(let fault): "event: \(fault)"
         case .tooFewSeats: "too few seats"

@@ -55,12 +55,12 @@ indirect enum OriginSharing: Hashable, Sendable {
     }
 
     private static let answerHeaders = list(
-        "ETag", "Holdfast-Revision", "Holdfast-Staleness-Ms", "Holdfast-Warning",
-        "Idempotent-Replayed", "Location", "RateLimit", "RateLimit-Policy", "Request-Id",
-        "Retry-After")
+        "ETag", "Holdfast-Lost-Attempt", "Holdfast-Revision", "Holdfast-Staleness-Ms",
+        "Holdfast-Warning", "Idempotent-Replayed", "Location", "RateLimit", "RateLimit-Policy",
+        "Request-Id", "Retry-After")
     private static let requestHeaders = list(
-        "Authorization", "Content-Type", "Idempotency-Key", "If-Match", "If-None-Match",
-        "Last-Event-ID", "Prefer", "Queue-Ticket", "X-Request-Id")
+        "Authorization", "Content-Type", "Holdfast-Call", "Idempotency-Key", "If-Match",
+        "If-None-Match", "Last-Event-ID", "Prefer", "Queue-Ticket", "X-Request-Id")
 
     private static func list(_ names: String...) -> HTTPHeaderValue {
         HTTPHeaderValue(names.joined(separator: ", ")) ?? ""

@@ -38,7 +38,8 @@ extension Impairment {
         case .stateDisputed: "The nodes disagree about the data, so there is no leader."
         case .diskFull: "This node's disk is nearly full or rejects writes."
         case .logStalled: "This node can't lead because its disk is too slow for the log."
-        case .clockDiffers: "This node can't lead because its clock differs from the other nodes'."
+        case .clockDiffers:
+            "This node's clock differs from the other nodes'. It leads only if no majority agrees."
         case .filesDamaged:
             "A file on this node is damaged. Read the runbook before you restart the node."
         }

@@ -53,7 +53,7 @@ extension Impairment {
             "Enlarge the disk, or delete files that aren't the node's."
         case .memoryFull: "Give the nodes more memory."
         case .overloaded, .logStalled: "Stop other work on that disk, or use a faster one."
-        case .clockDiffers: "Correct the machine's clock."
+        case .clockDiffers: "Check the machine's clock, and correct it if it is wrong."
         case .logClockAhead: "Follow \"The log's clock is ahead\" in the runbook."
         case .stateDisputed: "Delete nothing, and follow \"Divergence\" in the runbook."
         case .filesDamaged: "Its section is \"Damaged files\"."

@@ -51,13 +51,21 @@ extension Finding {
         let leaderWaits = members.first { $0.id == leader }?.settings?.lacksTimes == true
         let present = members.filter { isHeard($0, within: restartMax) }
         return members.filter { !isHeard($0, within: silenceMin) }
-            .map { silence(of: $0.id, leaderWaits: leaderWaits) }
+            .map { silence(of: $0, leaderWaits: leaderWaits) }
             + SharedSetting.allCases.enumerated().dropFirst().compactMap {
                 difference(in: $1, at: $0, among: present)
             }
     }
 
-    private static func silence(of node: NodeID, leaderWaits: Bool) -> Finding {
+    private static func silence(of member: MemberNews, leaderWaits: Bool) -> Finding {
+        let node = member.id
+        guard !member.mayHaveOnlyCopy else {
+            return Finding(
+                code: HealthCode.memberDown.rawValue,
+                detail: "Node \(node) is silent, and may have the only copy of the last sales "
+                    + "before the outage. Keep its disk, and start it if you can: see \"Sales that "
+                    + "the cluster lacks\" in the runbook.")
+        }
         let wait =
             " Past events and old changes wait to be archived or deleted, because the leader "
             + "doesn't know every member's settings."

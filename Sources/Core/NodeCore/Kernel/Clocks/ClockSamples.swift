@@ -14,8 +14,11 @@ package struct ClockSamples: Sendable {
         case agreed(offset: Milliseconds)
         /// No majority has been heard recently, so nothing can be said.
         case unknown
-        /// No majority is within the allowed distance of this node's clock.
+        /// A majority agrees on a time that is too far from this node's clock.
         case disagreed(offset: Milliseconds)
+        /// A majority is heard, but no majority agrees, so any of these clocks may be the wrong
+        /// one. Of two clocks, the median is the earlier.
+        case undecided(offset: Milliseconds, all: ClosedRange<Milliseconds>)
     }
 
     private struct Sample {
@@ -27,6 +30,7 @@ package struct ClockSamples: Sendable {
 
     private struct Peer {
         var id: NodeID
+        var heardAt: MonotonicTime?
         var samples = Ring<Sample>(capacity: ClockSamples.samplesPerPeer)
         var roundTrip = RoundTrip()
         /// The peer's last member list: when it was sent, by the peer's clock, and when it arrived.
@@ -66,6 +70,7 @@ package struct ClockSamples: Sendable {
     /// Records the clock from a frame. Frames from non-members are ignored.
     package mutating func record(_ clock: WallTime, from peer: NodeID, at now: MonotonicTime) {
         guard let slot = slot(of: peer) else { return }
+        peers[slot].heardAt = now
         let origin = WallTime(clock.rawValue - now.milliseconds(since: .zero).rawValue)
         if let last = peers[slot].samples.last,
             now.milliseconds(since: last.begunAt) < Self.sampleSpan
@@ -123,7 +128,7 @@ package struct ClockSamples: Sendable {
     /// started.
     package func silence(of peer: NodeID, at now: MonotonicTime) -> Milliseconds? {
         guard let slot = slot(of: peer) else { return nil }
-        return peers[slot].samples.last.map { now.milliseconds(since: $0.receivedAt) }
+        return peers[slot].heardAt.map { now.milliseconds(since: $0) }
     }
 
     /// This node's own clock counts towards the majority. While the members change, this needs a
@@ -137,17 +142,32 @@ package struct ClockSamples: Sendable {
             id == own || slot(of: id).map { known[$0] != nil } ?? false
         }
         guard isHeard else { return .unknown }
-        let isShared = voterSets.hasMajority { id in
-            id == own || slot(of: id).flatMap { known[$0] }.map(isNear) ?? false
+        func hasMajority(near center: Milliseconds) -> Bool {
+            voterSets.hasMajority { id in
+                let offset = id == own ? .zero : slot(of: id).flatMap { known[$0] }
+                return offset.map { isNear($0 - center) } ?? false
+            }
         }
-        let median = median(of: known)
-        return isShared ? .agreed(offset: median) : .disagreed(offset: median)
+        let (median, all) = spread(of: known)
+        if hasMajority(near: .zero) { return .agreed(offset: median) }
+        var isOutvoted = peers.indices.contains { known[$0].map(hasMajority) ?? false }
+        if Mutant.twoClocksStopSales.isPlanted { isOutvoted = true }
+        return isOutvoted ? .disagreed(offset: median) : .undecided(offset: median, all: all)
+    }
+
+    /// Samples rely on this node's monotonic clock, so they are worthless if it may have jumped.
+    package mutating func forgetSamples() {
+        for slot in peers.indices {
+            peers[slot] = Peer(id: peers[slot].id, heardAt: peers[slot].heardAt)
+        }
     }
 
     private func slot(of peer: NodeID) -> Int? { peers.firstIndex { $0.id == peer } }
 
-    /// The median of the current voters' offsets, including this node's own.
-    private func median(of known: borrowing InlineArray<22, Milliseconds?>) -> Milliseconds {
+    /// The median and the range of the current voters' offsets, including this node's own.
+    private func spread(
+        of known: borrowing InlineArray<22, Milliseconds?>
+    ) -> (median: Milliseconds, all: ClosedRange<Milliseconds>) {
         var offsets = InlineArray<8, Milliseconds>(repeating: .zero)
         var count = 1
         for slot in peers.indices where voterSets.voters.contains(peers[slot].id) {
@@ -160,7 +180,9 @@ package struct ClockSamples: Sendable {
             offsets[place] = offset
             count += 1
         }
-        return offsets[Mutant.fastestClockFollowed.isPlanted ? count - 1 : (count - 1) / 2]
+        var median = offsets[(count - 1) / 2]
+        if Mutant.fastestClockFollowed.isPlanted { median = offsets[count - 1] }
+        return (median, offsets[0]...offsets[count - 1])
     }
 
     /// Members whose clocks are known to differ too much from this node's.

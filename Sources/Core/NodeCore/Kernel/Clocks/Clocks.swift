@@ -12,6 +12,12 @@ struct Clocks: Sendable {
     private(set) var log: LogClock?
     /// How far the log's clock was ahead of the quorum's at the last tick, or zero.
     private(set) var logLead = Milliseconds.zero
+    /// What to add to this machine's wall clock to get the cluster's time. Zero while they agree.
+    private(set) var correction = Milliseconds.zero
+    /// The last time that a majority agreed on, and when that was.
+    private var majorityTime: (time: WallTime, at: MonotonicTime)?
+    private var undecidedSince = MonotonicTime.zero
+    private var gapEndedAt: MonotonicTime?
     private var retirement: RetirementClock
     private var feed: RetirementClock
 
@@ -27,24 +33,98 @@ struct Clocks: Sendable {
         feed = RetirementClock(age: configuration.feedAge, last: logTime, at: now.monotonic)
     }
 
+    /// A host runs an iteration every 10 ms. After a longer gap than this, either the process was
+    /// paused, or its monotonic clock has jumped. Only the peers' clocks can tell which.
+    static let gapMax = Milliseconds(500)
+    /// Within this time, every member that is up has sent gossip twice.
+    private static let gossipTime = Milliseconds(600)
+
+    /// Forgets everything that relies on the monotonic clock.
+    mutating func skipGap(from before: MonotonicTime, to now: MonotonicTime) {
+        if Mutant.monotonicJumpCounted.isPlanted { return }
+        peers.forgetSamples()
+        log?.skipGap(from: before, to: now)
+        majorityTime = nil
+        gapEndedAt = now
+    }
+
     /// Compares this node's clock with its peers', and adjusts the other clocks to the quorum's.
-    mutating func compare(at now: Instant, _ effects: inout Effects) {
+    /// - Parameter logTime: the stamp of the last applied entry.
+    mutating func compare(at now: Instant, logTime: WallTime, _ effects: inout Effects) {
         let before = agreement
-        agreement = peers.agreement(at: now)
+        agreement = settledAgreement(at: now)
         switch (before, agreement) {
-        case (.disagreed, .disagreed): break
+        case (.disagreed, .disagreed), (.undecided, .undecided): break
         case (_, .disagreed(let offset)): effects.events.append(.clockDisagrees(offset))
-        case (.disagreed, _): effects.events.append(.clockAgrees)
+        case (_, .undecided(_, let all)):
+            undecidedSince = now.monotonic
+            effects.events.append(.clocksUndecided(all.upperBound - all.lowerBound))
+        case (.disagreed, .agreed), (.undecided, .agreed): effects.events.append(.clockAgrees)
         case (_, _): break
         }
-        guard case .agreed(let offset) = agreement else { return }
-        retirement.follow(now.wall + offset, at: now.monotonic)
-        feed.follow(now.wall + offset, at: now.monotonic)
+        guard let time = clusterTime(by: agreement, at: now, logTime: logTime) else { return }
+        correction = time - now.wall
+        switch agreement {
+        case .agreed:
+            correction = .zero
+            majorityTime = (time, now.monotonic)
+            retirement.follow(time, at: now.monotonic)
+            feed.follow(time, at: now.monotonic)
+        case .disagreed:
+            majorityTime = (time, now.monotonic)
+            return
+        case .undecided, .unknown: break
+        }
+        log?.closeGap(toward: time)
         if peers.voterSets.members.count > 1 {
-            log?.aim(at: now.wall + offset, now: now.monotonic)
+            log?.aim(at: time, now: now.monotonic)
+            log?.checkRate(against: time, at: now)
         } else if let step = log?.follow(now.wall, now: now.monotonic) {
             effects.events.append(.clockStepped(step))
         }
+    }
+
+    /// After a pause, the first frames are old, and make the peers' clocks seem to be behind.
+    private func settledAgreement(at now: Instant) -> ClockSamples.Agreement {
+        let found = peers.agreement(at: now)
+        if case .agreed = found { return found }
+        return gapEndedAt.map { now.monotonic < $0 + Self.gossipTime } == true ? .unknown : found
+    }
+
+    /// The best estimate of the true time. Nil if too few clocks are heard.
+    ///
+    /// Suppose that two nodes are left, and their clocks say 12:00 and 13:00. If a majority agreed
+    /// on 12:50 ten minutes ago, it is 13:00. Without such a memory it is 12:00, because a late log
+    /// ends no hold early. But if the log has already reached 12:30, that clock must be wrong.
+    private func clusterTime(
+        by agreement: ClockSamples.Agreement, at now: Instant, logTime: WallTime
+    ) -> WallTime? {
+        switch agreement {
+        case .agreed(let offset), .disagreed(let offset): return now.wall + offset
+        case .unknown: return nil
+        case .undecided(let offset, let all):
+            let (earliest, latest) = (now.wall + all.lowerBound, now.wall + all.upperBound)
+            if Mutant.laterClockFollowed.isPlanted { return latest }
+            guard let (time, at) = majorityTime else {
+                return now.wall + offset + LogClock.leadMax < logTime ? latest : now.wall + offset
+            }
+            return min(max(earliest, time + now.monotonic.milliseconds(since: at)), latest)
+        }
+    }
+
+    /// Whether this node knows the time well enough to begin a leadership. If the clocks are
+    /// undecided and it remembers no majority's time, it first waits for other members' gossip.
+    func mayBeginLeadership(at now: MonotonicTime) -> Bool {
+        switch agreement {
+        case .agreed: true
+        case .undecided: majorityTime != nil || undecidedSince + Self.gossipTime <= now
+        case .disagreed, .unknown: false
+        }
+    }
+
+    /// Members that can't lead because of their clocks.
+    func skewedMembers(at now: Instant) -> [NodeID] {
+        if case .undecided = agreement { [] } else { peers.skewedMembers(at: now) }
     }
 
     /// - Parameter logTime: the stamp of the last applied entry, which is all that a follower has.
@@ -61,12 +141,8 @@ struct Clocks: Sendable {
     /// jumped since the last tick.
     /// - Parameter logTime: the stamp of the last entry in the log.
     mutating func beginLeadership(logTime: WallTime, at now: Instant) {
-        let median =
-            switch peers.agreement(at: now) {
-            case .agreed(let offset), .disagreed(let offset): now.wall + offset
-            case .unknown: now.wall
-            }
-        log = LogClock(lastStamp: logTime, median: median, at: now.monotonic)
+        let time = clusterTime(by: peers.agreement(at: now), at: now, logTime: logTime)
+        log = LogClock(lastStamp: logTime, median: time ?? now.wall, at: now.monotonic)
     }
 
     mutating func endLeadership() { log = nil }

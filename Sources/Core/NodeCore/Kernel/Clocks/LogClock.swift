@@ -10,6 +10,9 @@
 // This is called slewing. The only node of a cluster has nobody to compare with, so it does follow
 // its wall clock forward.
 //
+// The monotonic clock can be wrong, too, for example after a virtual machine has moved. So a gap in
+// it counts only as far as the quorum's wall clocks confirm it, and no entry is made until then.
+//
 // Stamps never go back, even when the leader changes, because a deadline that has passed must stay
 // in the past.
 
@@ -20,6 +23,10 @@ package struct LogClock: Sendable {
     private var nanoseconds: Int64
     private var readAt: MonotonicTime
     private var slewPerMille: Int64 = 0
+    /// Monotonic time that may not have passed.
+    private var gap = Milliseconds.zero
+    /// This machine's wall clock when its monotonic clock was zero, as of the last check.
+    private var wallOrigin = WallTime.zero
 
     /// A log that is further ahead of the wall clock than this has had a wrong time. Slewing takes
     /// a hundred times as long as the lead.
@@ -27,6 +34,12 @@ package struct LogClock: Sendable {
     private static let slewPerMilleMax: Int64 = 10
     /// Smaller differences are network delays, not drift.
     private static let slewDeadband = Milliseconds(5)
+
+    /// A machine's two clocks may drift apart by this much before the log's clock reacts.
+    private static let driftMax = Milliseconds(50)
+
+    /// Whether the stamps may be far behind the true time.
+    package var hasGap: Bool { gap > .zero }
 
     /// Starts a leadership. The clock begins no earlier than the last stamp in the log and the
     /// quorum's median.
@@ -53,6 +66,33 @@ package struct LogClock: Sendable {
         } else {
             slewPerMille = 0
         }
+    }
+
+    /// Leaves the time between two readings of the monotonic clock uncounted.
+    package mutating func skipGap(from before: MonotonicTime, to now: MonotonicTime) {
+        nanoseconds = advanced(to: before)
+        readAt = max(readAt, now)
+        gap = gap + now.milliseconds(since: before)
+    }
+
+    /// Counts as much of the gap as brings this clock to the quorum's time.
+    package mutating func closeGap(toward time: WallTime) {
+        guard hasGap else { return }
+        let lag = time - WallTime(nanoseconds / 1_000_000)
+        nanoseconds += min(max(.zero, lag), gap).rawValue * 1_000_000
+        gap = .zero
+    }
+
+    /// Stands still for a moment if the monotonic clock has gained on both this machine's wall
+    /// clock and the quorum's. Slewing alone would lose against a clock that runs fast.
+    package mutating func checkRate(against time: WallTime, at now: Instant) {
+        let origin = WallTime(now.wall.rawValue - now.monotonic.milliseconds(since: .zero).rawValue)
+        let gain = wallOrigin - origin
+        guard gain < .zero || gain > Self.driftMax else { return }
+        wallOrigin = origin
+        // A much larger gain means that the wall clock was set back.
+        let pause = min(gain, stamp(at: now.monotonic) - time, Self.driftMax + Self.driftMax)
+        if pause > .zero { readAt = readAt + pause }
     }
 
     /// Follows the clock of a cluster's only node. Steps forward immediately, and slews back.

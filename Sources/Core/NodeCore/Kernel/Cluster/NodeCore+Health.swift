@@ -4,7 +4,7 @@
 // but is useless or wrong, so such a leader has to notice that by itself. It steps down in these
 // cases:
 //
-// - Its clock is more than 500 ms away from a quorum's.
+// - Its clock is more than 500 ms away from a time that a majority agrees on.
 // - Its own log has been stuck for 1 s.
 // - The members' state digests differ, and no majority is known to agree with its own.
 // - It has committed nothing for 5 s although entries are waiting.
@@ -53,6 +53,7 @@ extension NodeCore {
         guard headroomOfMajority == .exhausted else { return raft.stepDown(effects: &raftEffects) }
         health.commits = CommitWatch()
         proposals.abandonProposed(at: now.monotonic)
+        calls.unknownThrough = raft.lastPosition.index
     }
 
     mutating func watchState(_ effects: inout Effects) {
@@ -73,7 +74,8 @@ extension NodeCore {
     mutating func updateEligibility() {
         var mustStepDown = health.isLogStalled || health.isStateDisputed
         if case .disagreed = clocks.agreement { mustStepDown = true }
-        raft.eligibility = mustStepDown || clocks.agreement == .unknown ? .votesOnly : .full
+        let mayCampaign = !mustStepDown && clocks.mayBeginLeadership(at: now.monotonic)
+        raft.eligibility = mayCampaign ? .full : .votesOnly
         if mustStepDown, isLeading { raft.stepDown(effects: &raftEffects) }
     }
 }

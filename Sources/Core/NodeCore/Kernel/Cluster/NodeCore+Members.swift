@@ -70,6 +70,9 @@ struct PeerReports: Sendable {
     /// Nil if the peer has sent no report yet.
     fileprivate subscript(peer: NodeID) -> Gossip? { reports.first { $0.peer == peer }?.gossip }
 
+    /// The term of the peer's last entry. Zero if it has reported none.
+    func lastTerm(of peer: NodeID) -> Term { self[peer]?.log?.last.term ?? .zero }
+
     /// Ample if the peer has sent no report yet.
     func space(of peer: NodeID) -> Headroom { self[peer]?.space ?? .ample }
 
@@ -126,6 +129,7 @@ extension NodeCore {
             checkOwnMembership(in: list)
         }
         raft.noteInstance(peer)
+        receive(gossip.log, from: peer.node)
         if raft.membership.names(peer) {
             health.digests.claim(gossip.state, by: peer.node)
             members.reports.record(gossip, from: peer.node, at: now.monotonic)
@@ -146,8 +150,11 @@ extension NodeCore {
         effects.gossip = Gossip(
             state: StateDigest(index: appliedIndex, digest: inventory.digest), space: space.own,
             featureLevel: configuration.featureLevel, memberList: memberList, memory: memory.own,
-            settings: sharedSettings)
+            settings: sharedSettings, log: logReport)
     }
+
+    /// A peer that was away must hear of a forced election before it takes the leader's entries.
+    mutating func gossipSoon() { members.lastGossipAt = nil }
 
     /// - Parameter level: the level of the log's last entry when this node began to lead. That
     ///   entry may not be applied yet, but this node must not write entries of a lower level.
@@ -250,7 +257,7 @@ extension NodeCore {
         guard requested.dueAt <= now.monotonic else { return false }
         let mayWait = now.monotonic < requested.dueAt + configuration.outcomeTimeout
         let request = requested.request
-        guard isLeading else {
+        guard isLeading, !hasOutlastedLeadership(request) else {
             if mayWait, raft.leader == nil { return false }
             answer(request, notLeading, &effects)
             return true

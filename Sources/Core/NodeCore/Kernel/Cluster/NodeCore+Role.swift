@@ -70,6 +70,7 @@ extension NodeCore {
         effects.events.append(.lostLeadership(seenRole.term))
         clocks.endLeadership()
         payments.reset()
+        forgetCalls(&effects)
         dropPastCommands(&effects)
         let deadline = now.monotonic + configuration.outcomeTimeout
         for waiter in proposals.endLeadership(waitingUntil: deadline) {

@@ -10,6 +10,8 @@ package struct MemberNews: Hashable, Sendable {
     package let heardAt: MonotonicTime?
     /// Nil also if the member runs an earlier version.
     package let settings: SharedSettings?
+    /// Whether a leader was elected without the member, although it may have newer entries.
+    package var mayHaveOnlyCopy = false
 
     package init(id: NodeID, heardAt: MonotonicTime?, settings: SharedSettings?) {
         (self.id, self.heardAt, self.settings) = (id, heardAt, settings)
@@ -23,9 +25,12 @@ extension NodeCore {
     package var memberNews: [MemberNews] {
         guard raft.membership.isBootstrapped else { return [] }
         return raft.membership.members.map { member in
-            member.id == raft.id
-                ? MemberNews(id: member.id, heardAt: now.monotonic, settings: sharedSettings)
-                : members.reports.news(of: member.id)
+            guard member.id != raft.id else {
+                return MemberNews(id: member.id, heardAt: now.monotonic, settings: sharedSettings)
+            }
+            var news = members.reports.news(of: member.id)
+            news.mayHaveOnlyCopy = mayHaveOnlyCopy(member.id)
+            return news
         }
     }
 

@@ -82,8 +82,10 @@ extension NodeCore {
         case .diskFull: return space.own != .ample
         case .logStalled: return health.isLogStalled
         case .clockDiffers:
-            if case .disagreed = clocks.agreement { return true }
-            return false
+            switch clocks.agreement {
+            case .disagreed, .undecided: return true
+            case .agreed, .unknown: return false
+            }
         case .filesDamaged: return false
         }
     }

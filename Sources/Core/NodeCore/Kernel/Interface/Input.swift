@@ -110,7 +110,11 @@ package enum NodeEvent: Hashable, Sendable {
     case removed
     /// This node's clock differs too much from a quorum's, so it does not lead.
     case clockDisagrees(Milliseconds)
+    /// The clocks that this node hears differ by this much, and no majority agrees. It may lead.
+    case clocksUndecided(Milliseconds)
     case clockAgrees
+    /// This node's log may have lost its last entries.
+    case logInDoubt(DoubtStage)
     /// The log's clock is this far ahead of a quorum's.
     case logClockAhead(Milliseconds)
     /// This node's log has taken this long to sync a write, so the node does not lead.
@@ -144,6 +148,18 @@ package enum NodeEvent: Hashable, Sendable {
     case providerUnreachable(PaymentDriver.Subject, reason: String)
 }
 
+/// What has become of a node's doubt about the end of its log.
+package enum DoubtStage: Hashable, Sendable {
+    /// It votes only for the newest log of all voters.
+    case waiting
+    /// It has waited long enough, and votes as usual.
+    case waitingEnded
+    /// It has caught up with a leader.
+    case resolved
+    /// The same, but that leader may lack committed entries after this one.
+    case electionForced(lastKept: LogIndex)
+}
+
 /// Why a node must end.
 package enum HaltReason: Hashable, Sendable {
     /// An entry has a command that this version doesn't know. If the node skipped it, its state
@@ -153,6 +169,8 @@ package enum HaltReason: Hashable, Sendable {
     case stateDiverged(LogIndex, own: UInt64, others: UInt64)
     /// This node acknowledged the entry, but no longer has it.
     case entryLost(LogIndex)
+    /// The cluster has other entries from here on, although this node's may have been committed.
+    case entriesMissingInCluster(from: LogIndex)
     /// Nothing is wrong. The node starts again from the snapshot that has arrived.
     case snapshotArrived(LogPosition)
 }

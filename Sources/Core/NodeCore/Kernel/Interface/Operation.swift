@@ -14,9 +14,12 @@ package struct RequestID: Hashable, Sendable {
 package struct ClientRequest: Sendable {
     package var id: RequestID
     package var operation: Operation
-    package init(id: RequestID, operation: Operation) {
+    /// Nil for reads and holds, and if the caller has given its call no id.
+    package var attempt: Attempt?
+    package init(id: RequestID, operation: Operation, attempt: Attempt? = nil) {
         self.id = id
         self.operation = operation
+        self.attempt = attempt
     }
 }
 

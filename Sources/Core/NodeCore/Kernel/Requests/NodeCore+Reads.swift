@@ -58,6 +58,8 @@ extension NodeCore {
             }
         case .plan(let request, let operation):
             submitConfirmed(operation, from: request, &effects)
+        case .attempt(let request):
+            submit(request, isConfirmed: true, &effects)
         case .providerCall(let id):
             if var call = payments.request(of: id, in: inventory, isRestored: isRestored),
                 !answersItself(call, &effects)
@@ -76,6 +78,7 @@ extension NodeCore {
             case .read(let request, _): answer(request, .unavailable(.noLeader), &effects)
             case .answer(let waiter, _, _): answer(waiter, notLeading, &effects)
             case .plan(let request, _): answer(request, notLeading, &effects)
+            case .attempt(let request): answer(request.id, notLeading, &effects)
             case .providerCall(let call): payments.withdraw(call, at: now.monotonic)
             }
         }

@@ -26,7 +26,10 @@ import Wire
 
 extension NodeCore {
     /// Buyers' local reads and operators' requests are accepted however long the queue is.
-    mutating func submit(_ request: ClientRequest, _ effects: inout Effects) {
+    /// - Parameter isConfirmed: whether this node's leadership was confirmed after it arrived.
+    mutating func submit(
+        _ request: ClientRequest, isConfirmed: Bool = false, _ effects: inout Effects
+    ) {
         let depth = queueDepth
         // Below the smallest share, nothing is rejected, so the request's precedence isn't needed.
         let isFull =
@@ -40,6 +43,11 @@ extension NodeCore {
             .write(.by(_, .feature(let command))) where command.traits.user != nil && isCrowded:
             answer(request.id, .unavailable(.overloaded), &effects)
         case .write(let operation):
+            if let attempt = request.attempt,
+                !admit(request, as: attempt, isConfirmed: isConfirmed, &effects)
+            {
+                return
+            }
             submit(operation, from: request.id, &effects)
         case .read(let operation, .linearizable) where Mutant.readNotConfirmed.isPlanted:
             readLocally(operation, for: request.id, &effects)
@@ -48,6 +56,11 @@ extension NodeCore {
         case .read(let operation, .local):
             readLocally(operation, for: request.id, &effects)
         case .administer(let operation):
+            if let attempt = request.attempt, operation.needsLeader,
+                !admit(request, as: attempt, isConfirmed: isConfirmed, &effects)
+            {
+                return
+            }
             administer(operation, for: request.id, &effects)
         }
     }
@@ -108,7 +121,9 @@ extension NodeCore {
     mutating func submitConfirmed(
         _ operation: WriteOperation, from request: RequestID, _ effects: inout Effects
     ) {
-        guard isLeading else { return answer(request, notLeading, &effects) }
+        guard isLeading, !hasOutlastedLeadership(request) else {
+            return answer(request, notLeading, &effects)
+        }
         if awaitsPast(.write(request, operation)) { return }
         let waiter = waiter(for: operation, request)
         switch plan(operation) {
@@ -203,7 +218,7 @@ extension NodeCore {
 
     /// Whether commands are waiting and an entry may be proposed now.
     @inline(__always) var mayPropose: Bool {
-        clocks.log != nil && !proposals.isEmpty && space.ofCluster != .exhausted
+        !proposals.isEmpty && clocks.log?.hasGap == false && space.ofCluster != .exhausted
             && proposals.entriesInFlight < configuration.proposalsInFlightMax
     }
 
@@ -266,6 +281,15 @@ extension NodeCore {
             answer(request, transferLeadership(to: target), &effects)
         case .changeMembers(let change):
             requestChange(change, for: request, &effects)
+        }
+    }
+}
+
+extension AdministrativeOperation {
+    fileprivate var needsLeader: Bool {
+        switch self {
+        case .transferLeadership, .changeMembers: true
+        case .status, .flush, .snapshot: false
         }
     }
 }

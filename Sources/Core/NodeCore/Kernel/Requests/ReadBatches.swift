@@ -11,6 +11,8 @@ package enum ConfirmedWork: Sendable {
     case answer(Waiter, Outcome, Term)
     /// A write that applied state could not decide yet, so it is planned again.
     case plan(RequestID, WriteOperation)
+    /// An attempt whose call may have an answer already.
+    indirect case attempt(ClientRequest)
     /// A call that only a leader may make.
     case providerCall(ProviderCallID)
 }

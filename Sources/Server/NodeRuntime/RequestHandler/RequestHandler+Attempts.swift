@@ -1,0 +1,56 @@
+import API
+import HTTPConnections
+import NodeCore
+import Primitives
+import Raft
+import SystemIO
+
+/// What a request handler needs to know of the cluster. It may be out of date.
+struct ClusterView: Hashable, Sendable {
+    var stamp = LeadershipStamp.none
+    /// `NodeCore.clockCorrection`
+    var clockCorrection = Milliseconds.zero
+}
+
+// The handler's part in making an answer final. `NodeCore+Attempts.swift` explains the whole.
+extension RequestHandler {
+    /// The time for keys, tokens and signatures. A machine with a wrong clock must not reject them.
+    var wallTime: WallTime { loop.instant.wall + cluster.clockCorrection }
+
+    /// A moment at which the attempt's caller was still waiting. Nil if it has given up.
+    func stamp(for incoming: Incoming, from origin: Origin) -> LeadershipStamp? {
+        switch origin {
+        case .client(let place):
+            server?.hasClientClosed(place.connection) == false ? cluster.stamp : nil
+        // Followers of earlier versions send no stamp.
+        case .peer, .subscribers: incoming.head.forwardedStamp ?? cluster.stamp
+        }
+    }
+
+    /// Decodes a request for a new API key. The leader answers all attempts of a call with the key
+    /// that the first one created, so they must all draw the same secret.
+    func decodeNewKey(_ incoming: inout Incoming, _ body: [UInt8], call: CallID) -> Decision {
+        var count: UInt64 = 0
+        return decoder.decode(&incoming, body: body, at: wallTime) {
+            count += 1
+            return [call.high, call.low, count].withUnsafeBytes { keySource.code(of: $0).high }
+        }
+    }
+}
+
+extension Node {
+    /// Within one term, the handlers' view needn't be exact, and each message wakes their threads.
+    private static let viewInterval = Milliseconds(100)
+
+    /// Call this before replies are delivered, so that no reply is of a later term than the view.
+    func shareView(_ core: inout NodeCore) {
+        let isNewTerm = core.raft.leader != nil && core.raft.term != sharedView.stamp.term
+        guard isNewTerm || viewSharedAt + Self.viewInterval <= loop.now else { return }
+        viewSharedAt = loop.now
+        let view = ClusterView(
+            stamp: core.leadershipStamp ?? sharedView.stamp, clockCorrection: core.clockCorrection)
+        guard view != sharedView else { return }
+        sharedView = view
+        for handler in handlers { handler.learn(view) }
+    }
+}

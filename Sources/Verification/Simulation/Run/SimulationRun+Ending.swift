@@ -1,0 +1,245 @@
+import Inventory
+import NodeCore
+import Primitives
+import Raft
+import SaleChecks
+
+// What follows the planned faults: the last losses, the nodes' convergence, and the verdict.
+extension SimulationRun {
+    /// How long the cluster may take to converge after the last fault.
+    private static let convergenceMax = Milliseconds.seconds(60)
+    /// How much longer it may take if a node waits for a member that is down (`LogDoubt.swift`).
+    private static let doubtMax = Milliseconds.seconds(65)
+    private static let serviceMax = Milliseconds.seconds(5)
+    /// How long the last client waits for an answer before it retries.
+    private static let timeout = Milliseconds(900)
+
+    mutating func end() {
+        if cluster.safety.violations.isEmpty { loseMachines() }
+        if cluster.safety.violations.isEmpty { replaceLeader() }
+        if cluster.safety.violations.isEmpty { heal() }
+        if cluster.safety.violations.isEmpty { awaitEnds() }
+        if cluster.safety.violations.isEmpty { judge() }
+        if cluster.safety.violations.isEmpty, scenario.tearsLog { cluster.tearLog(&random) }
+    }
+
+    /// Injects one last fault: machines are lost for good, possibly during a membership change or
+    /// after a total power cut. If the others can elect a leader, they must.
+    private mutating func loseMachines() {
+        faults.endAll(&cluster)
+        for _ in 0..<scenario.losses where cluster.safety.violations.isEmpty {
+            runWithoutClients(for: Milliseconds(300))
+            // Some nodes may not learn of the change.
+            let leader = cluster.leader ?? NodeID(1)
+            let isAlone = random.next(below: 3) == 0
+            let others = isAlone ? cluster.ids.filter { $0 != leader } : [cluster.ids.pick(&random)]
+            let cut = faults.beginUnplanned(.split([[leader], others]), &cluster)
+            // An impatient operator requests the next change before this one is done.
+            let changes = scenario.plan.losesDisks ? 0 : random.next(in: 1...3)
+            for _ in 0..<changes { cluster.changeMembers(&random) }
+            runWithoutClients(for: Milliseconds([0, 1, 3, 10, 30, 100, 2_000].pick(&random)))
+            if random.next(below: 3) == 0 { for id in cluster.ids { cluster.crash(id) } }
+            let count = random.next(in: 1...max(1, scenario.nodes - 2))
+            let gone = (0..<count).map { _ in cluster.ids.pick(&random) }
+            let losses = gone.map { faults.beginUnplanned(.kill(.node($0)), &cluster) }
+            faults.end(cut, &cluster)
+            let wrongClock = beginWrongClock(without: gone)
+            awaitLeader(without: gone)
+            if let wrongClock {
+                cluster.submitEvent(Int(cluster.milliseconds), to: cluster.leader ?? NodeID(1))
+                runWithoutClients(for: Milliseconds(300))
+                faults.end(wrongClock, &cluster)
+            }
+            for loss in losses { faults.end(loss, &cluster) }
+            // Gives absent nodes time to learn of the changes.
+            runWithoutClients(for: Milliseconds(300))
+            cluster.sweep()
+        }
+    }
+
+    /// Sets one clock wrong, and restarts the nodes that are left, so that none remembers the time.
+    /// - Returns: the fault. Nil if the scenario has none.
+    private mutating func beginWrongClock(without gone: [NodeID]) -> Int? {
+        let left = cluster.ids.filter { cluster[$0].isUp }
+        guard scenario.hasWrongClockAtLosses, left.count > 1, cluster.safety.hadRightClocks,
+            left.allSatisfy({ cluster.core($0).raft.voterSets.voters.count == scenario.nodes })
+        else { return nil }
+        let error = Milliseconds([700, 3_600_000, -700, -3_600_000].pick(&random))
+        let fault = faults.beginUnplanned(.clockJump(.node(left.pick(&random)), error), &cluster)
+        for id in left where random.next(below: 3) > 0 {
+            faults.end(faults.beginUnplanned(.kill(.node(id)), &cluster), &cluster)
+        }
+        return fault
+    }
+
+    /// Messages in flight may still leave the remaining nodes unable to elect a leader.
+    private mutating func awaitLeader(without gone: [NodeID]) {
+        let end = convergenceDeadline
+        while cluster.canElect, cluster.safety.violations.isEmpty {
+            guard cluster.time < end else {
+                return cluster.safety.violate(
+                    .service, "nobody leads without nodes \(gone): \(cluster.disagreement)")
+            }
+            runWithoutClients(for: Milliseconds(50))
+            if cluster.isLed { return }
+        }
+    }
+
+    private var convergenceDeadline: UInt64 {
+        let mayWait =
+            cluster.machines.contains { !$0.isUp }
+            && cluster.machines.contains { $0.core?.raft.isInDoubt == true }
+        let span = Self.convergenceMax + (mayWait ? Self.doubtMax : .zero)
+        return cluster.time + UInt64(span.rawValue) * 1_000_000
+    }
+
+    /// An operator removes the leader, and retries until it is gone. `heal` brings it back.
+    private mutating func replaceLeader() {
+        guard scenario.losses > 0, scenario.nodes > 2, !scenario.plan.losesDisks else { return }
+        let end = cluster.time + UInt64(Self.convergenceMax.rawValue) * 1_000_000
+        var leaver: NodeID?
+        while cluster.safety.violations.isEmpty {
+            runWithoutClients(for: Milliseconds(200))
+            guard let leader = cluster.leader, let membership = cluster[leader].process?.voterSets
+            else { continue }
+            if let leaver, !membership.contains(leaver) { return }
+            // A node may be removed only after all are voters again.
+            let isWhole = cluster.isLed && membership.voters.count == scenario.nodes
+            if isWhole { leaver = leaver ?? leader }
+            guard cluster.time < end else {
+                return cluster.safety.violate(
+                    .service, "\(leaver as Any) leads and can't be removed: \(membership)")
+            }
+            if isWhole, let leaver {
+                cluster.change(.remove(leaver))
+            } else {
+                cluster.readmitAbsent()
+            }
+        }
+    }
+
+    /// Holds, ballots and searches must end, and past events must be retired, without any requests.
+    private mutating func awaitEnds() {
+        let patience = scenario.clientLoad.hasWishes ? EntryDraw.beaconTimeout : .zero
+        let end = cluster.time + UInt64((Self.convergenceMax + patience).rawValue) * 1_000_000
+        // A node that is down may return on a version without archiving. An event that was created
+        // while the clock was an hour ahead becomes old an hour later.
+        let isRetiring =
+            scenario.limits.retirement != nil && cluster.machines.allSatisfy(\.isUp)
+            && scenario.clockTolerance < Self.convergenceMax
+        while cluster.safety.violations.isEmpty {
+            let inventory = cluster.safety.sale.inventory
+            let waiting = sales.first { sale in
+                guard inventory.stage(of: sale.event) == .live else { return false }
+                let content = inventory.event(sale.event)?.content
+                let isCancelled = content?.status == .cancelled
+                let mayAwaitDate =
+                    content?.status == .paused && inventory.counts(of: sale.event)?.booked != 0
+                    || cluster.safety.sale.archive.mayStay(sale.event)
+                return isRetiring && !mayAwaitDate || content?.cancelAt != nil
+                    || inventory.counts(of: sale.event).map { $0.held > 0 } ?? false
+                    || isCancelled && inventory.money(of: sale.event)?.sold ?? 0 > 0
+            }
+            let work = cluster.safety.sale.unfinished.first
+            // A late payment for a cancelled show is refunded only now.
+            let isRefunding = scenario.clientLoad.hasTills && !inventory.dueRefunds().isEmpty
+            guard
+                waiting != nil || work != nil || isRefunding
+                    || NodeCluster.hasCancellations(inventory)
+            else { return }
+            guard cluster.time < end else {
+                if let work { return cluster.safety.violate(work.rule, work.what) }
+                let left = waiting.map { "\(inventory.counts(of: $0.event) as Any)" }
+                return cluster.safety.violate(
+                    .convergence,
+                    "event \(waiting?.event.text ?? "that was cancelled") still has "
+                        + (left ?? "orders"))
+            }
+            if bank != nil { cluster.closeTills() }
+            runWithoutClients(for: Milliseconds(100))
+        }
+    }
+
+    /// With no faults and no requests, all nodes must converge, and then serve a request.
+    private mutating func heal() {
+        let end = convergenceDeadline
+        var readmitsAt = cluster.time
+        cluster.bringPaymentProgramBack()
+        while cluster.time < end, cluster.safety.violations.isEmpty {
+            if cluster.time >= readmitsAt {
+                cluster.readmitAbsent()
+                readmitsAt = cluster.time + 1_000_000_000
+            }
+            runWithoutClients(for: Milliseconds(50))
+            repeatNotice(at: cluster.leader ?? NodeID(1))
+            cluster.closeTills()
+            bank?.repeatNotices(&cluster)
+            if reversals.isEmpty, bank?.isHeard != false, cluster.hasConverged { break }
+        }
+        guard cluster.safety.violations.isEmpty else { return }
+        guard cluster.hasConverged else {
+            if let refund = cluster.safety.sale.bouncedRefunds.first {
+                return cluster.safety.violate(.debtsListed, "\(refund.text) counts as done")
+            }
+            return cluster.safety.violate(.convergence, cluster.disagreement)
+        }
+        let answer = answerAfterwards()
+        guard case .outcome(.event)? = answer else {
+            return cluster.safety.violate(.service, "an event was answered \(answer as Any)")
+        }
+    }
+
+    /// Requests a new event, and retries with the same key if the outcome is unknown. A slow sync
+    /// that began before the faults ended may still cost the leader its term.
+    private mutating func answerAfterwards() -> Answer? {
+        let sale = NodeSale(shardCount: scenario.shardCount, key: "the last event")
+        let end = cluster.time + UInt64(Self.serviceMax.rawValue) * 1_000_000
+        var answer: Answer?
+        while cluster.time < end {
+            let request = cluster.submit(
+                NodeSale.newEvent(sale.event, ttlSeconds: 60), to: cluster.leader ?? NodeID(1))
+            let timeout = cluster.time + UInt64(Self.timeout.rawValue) * 1_000_000
+            // Runs at least once, so that a client that is refused immediately waits before it
+            // retries.
+            repeat {
+                runWithoutClients(for: Milliseconds(20))
+            } while cluster.replies[request] == nil && cluster.time < min(end, timeout)
+            answer = cluster.replies[request]?.answer
+            if case .outcome? = answer { break }
+        }
+        return answer
+    }
+
+    /// Clients are idle, but halted processes are still restarted.
+    private mutating func runWithoutClients(for span: Milliseconds) {
+        let end = cluster.time + UInt64(span.rawValue) * 1_000_000
+        while let event = cluster.nextDriverEvent(before: end) {
+            switch event {
+            case .timer(let number):
+                if case .restart(let node) = timers[number] { faults.restart(node, &cluster) }
+            case .replied: break
+            case .ended(let node): awaitRestart(of: node)
+            }
+        }
+    }
+
+    /// Checks the clients' answers and the money.
+    private mutating func judge() {
+        for id in cluster.ids { cluster.checkpoint(id) }
+        cluster.sweep(isOver: true)
+        let answers = AnswerCheck(
+            cluster.history, log: cluster.safety.committed, shardCount: cluster.shardCount,
+            paymentDeadline: scenario.limits.paymentDeadline,
+            stalenessMax: scenario.limits.stalenessMax)
+        let books = cluster.safety.sale.books
+        let violations =
+            answers.violations + ChargeAudit(cluster.provider, answers).violations
+            + LedgerAudit(cluster.provider, cluster.history, answers.inventory, books).violations
+            + (books?.flaws(in: cluster.history, answers.inventory) ?? [])
+            + ShopCheck(cluster.history, answers.inventory).violations
+            + CheckoutCheck(cluster.history, cluster.provider, answers).violations
+            + (scenario.limits.featureLevelAtFirst == .current
+                ? ReportCheck(cluster.history).violations : [])
+        for violation in violations { cluster.safety.violate(violation.rule, violation.what) }
+    }
+}

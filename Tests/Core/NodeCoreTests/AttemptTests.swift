@@ -1,0 +1,91 @@
+import Inventory
+import NodeCore
+import Primitives
+import Raft
+import Simulation
+import Testing
+
+/// Several attempts of one call. Each call hands the same order to another user.
+@Suite struct AttemptTests {
+    private struct Shop {
+        var checkout: Checkout
+
+        init(configure: (inout NodeCoreConfiguration) -> Void = { _ in }) {
+            checkout = Checkout(configure: configure)
+            #expect(checkout.commit().word == "order confirmed")
+        }
+
+        var holder: String? { checkout.inventory.order(checkout.sale.orderID(2))?.user }
+
+        /// An attempt whose caller is waiting now.
+        func attempt(ofCall number: UInt64) throws -> Attempt {
+            let stamp = try #require(checkout.cluster.core(checkout.leader).leadershipStamp)
+            return Attempt(call: CallID(high: 0, low: number), stamp: stamp)
+        }
+
+        mutating func send(
+            to user: String, as attempt: Attempt, at node: NodeID? = nil
+        ) -> RequestID {
+            let handover = GiveOrder(order: checkout.sale.orderID(2), user: user)
+            return checkout.cluster.submit(
+                .write(.giveOrder(handover)), as: attempt, to: node ?? checkout.leader)
+        }
+
+        /// - Returns: the order's holder according to the answer.
+        @discardableResult
+        mutating func give(to user: String, as attempt: Attempt, at node: NodeID? = nil) -> String?
+        {
+            let request = send(to: user, as: attempt, at: node)
+            checkout.cluster.run(for: .seconds(1))
+            return checkout.cluster.replies[request]?.answer.order?.user
+        }
+    }
+
+    @Test func lateAttemptGetsTheFirstAnswerAndChangesNothing() throws {
+        var shop = Shop()
+        let late = try shop.attempt(ofCall: 1)
+        shop.give(to: "bob", as: try shop.attempt(ofCall: 1))
+        shop.give(to: "cy", as: try shop.attempt(ofCall: 2))
+        #expect(shop.give(to: "bob", as: late) == "bob")
+        #expect(shop.holder == "cy")
+    }
+
+    @Test func simultaneousAttemptsAreCarriedOutOnce() throws {
+        var shop = Shop()
+        let calls: [(String, UInt64)] = [("bob", 1), ("cy", 2), ("bob", 1)]
+        let requests = try calls.map { shop.send(to: $0, as: try shop.attempt(ofCall: $1)) }
+        shop.checkout.cluster.run(for: .seconds(1))
+        let answers = requests.map { shop.checkout.cluster.replies[$0]?.answer.order?.user }
+        #expect(answers == ["bob", "cy", "bob"])
+        #expect(shop.holder == "cy")
+    }
+
+    @Test func attemptFromAnEarlierTermIsRejected() throws {
+        var shop = Shop()
+        let late = try shop.attempt(ofCall: 1)
+        shop.checkout.changeLeader()
+        #expect(shop.give(to: "bob", as: late) == nil)
+        #expect(shop.holder == "u")
+        #expect(shop.give(to: "bob", as: try shop.attempt(ofCall: 1)) == "bob")
+    }
+
+    @Test(arguments: [(1, 0), (1_000, 61)])
+    func attemptOlderThanTheLeadersMemoryIsRejected(callsMax: Int, seconds: Int64) throws {
+        var shop = Shop { $0.recentCallsMax = callsMax }
+        let late = try shop.attempt(ofCall: 1)
+        shop.give(to: "bob", as: try shop.attempt(ofCall: 1))
+        shop.give(to: "cy", as: try shop.attempt(ofCall: 2))
+        shop.checkout.cluster.run(for: .seconds(seconds))
+        #expect(shop.give(to: "bob", as: late) == nil)
+        #expect(shop.holder == "cy")
+    }
+
+    /// Its successor may be carrying out another attempt of the call.
+    @Test func leaderWithoutAMajorityReplaysNoAnswer() throws {
+        var shop = Shop()
+        let (old, attempt) = (shop.checkout.leader, try shop.attempt(ofCall: 1))
+        #expect(shop.give(to: "bob", as: attempt) == "bob")
+        shop.checkout.cluster.isolate(old)
+        #expect(shop.give(to: "bob", as: attempt, at: old) == nil)
+    }
+}
