@@ -8,12 +8,16 @@ extension ClusterClient {
     /// Makes an idempotent call at one node after another, until one is able to answer.
     /// - Parameter call: its `url` is only a path.
     package func answerOfAnyNode(to call: Call) throws(CommandFailure) -> Answer {
+        try make(call, by: askEachNode)
+    }
+
+    private func askEachNode(_ call: Call) throws(CommandFailure) -> Answer {
         var attemptsLeft = nodes.count
         while true {
             var attempt = call
             attempt.url = nodes[0] + call.url
             do throws(CommandFailure) {
-                return try answer(to: attempt)
+                return try answerOfLeader(to: attempt)
             } catch {
                 guard error.isOfNode, call.isIdempotent else { throw error }
                 switchToNextNode()

@@ -9,6 +9,11 @@ package final class ClusterClient {
         package var status: Int
         package var bytes: [UInt8]
         package var fields: HTTPFields
+        /// Whether an earlier attempt of the same call may have had an effect.
+        package var isAfterLostAttempt = false
+        var isInProgress: Bool {
+            status == 409 && document?["code"]?.text == "idempotency_in_progress"
+        }
         package var location: String? { fields.text("location") }
         package var document: JSONValue? { try? JSONValue(parsing: bytes) }
     }
@@ -33,6 +38,8 @@ package final class ClusterClient {
         package var returned: Set<Int>
         /// Whether the caller can do without this node's answer, even if it knows no other node.
         var isDispensable = false
+        /// Nil for a read, and until the call begins.
+        var attempts: Attempts?
         var isIdempotent: Bool { method == .get || repetition == .always }
 
         package init(
@@ -186,6 +193,27 @@ package final class ClusterClient {
     /// Sends a call to the node, follows a redirect to the leader, and returns the successful
     /// answer. Retries while there is no leader or another change is in progress.
     package func answer(to call: Call) throws(CommandFailure) -> Answer {
+        try make(call, by: answerOfLeader)
+    }
+
+    /// Begins a call, for which `attempt` may send several requests.
+    func make(
+        _ call: Call, by attempt: (Call) throws(CommandFailure) -> Answer
+    ) throws(CommandFailure) -> Answer {
+        guard call.method != .get else { return try attempt(call) }
+        var call = call
+        let attempts = Attempts()
+        call.attempts = attempts
+        do {
+            var answer = try attempt(call)
+            answer.isAfterLostAttempt = attempts.isAnyLost
+            return answer
+        } catch {
+            throw attempts.qualify(error)
+        }
+    }
+
+    func answerOfLeader(to call: Call) throws(CommandFailure) -> Answer {
         var (target, redirects) = (call.url, 0)
         var end = loop.exactNow + Self.leaderTimeout
         var isTold = false
@@ -197,8 +225,11 @@ package final class ClusterClient {
             attempt.isDispensable =
                 target != call.url && silence(of: target) ?? .zero < Self.electionTimeMax
             switch try exchange(attempt, at: target) {
-            case .answer(let received): answer = received
+            case .answer(let received):
+                answer = received
+                call.attempts?.record(answer)
             case .silence(let failure, let wasSent):
+                if wasSent { call.attempts?.recordLoss() }
                 let triesAgain =
                     target == call.url
                     ? wasSent && call.repetition == .always && !hasAlternative(to: target)
@@ -267,9 +298,8 @@ package final class ClusterClient {
 
     /// Whether the refusal is temporary: there is no leader yet, or another change is in progress.
     private static func isPassing(_ answer: Answer, _ repetition: Call.Repetition) -> Bool {
-        answer.status == 503 || answer.status == 307
+        answer.status == 503 || answer.status == 307 || answer.isInProgress
             || answer.status == 504 && repetition == .always
-            || answer.document?["code"]?.text == "idempotency_in_progress"
     }
 
     private func refusal(_ answer: Answer, of call: Call) -> CommandFailure {
@@ -379,6 +409,9 @@ package final class ClusterClient {
             }
         }
         if credentials == .key, let authorization { headers.add("Authorization", authorization) }
+        if call.method != .get, let id = HTTPHeaderValue((call.attempts ?? Attempts()).id) {
+            headers.add("Holdfast-Call", id)
+        }
         // A command must not report success if a node has ignored one of its options.
         if !call.body.isEmpty { headers.add("Prefer", "handling=strict") }
         let request = HTTPRequest(

@@ -41,7 +41,7 @@ struct OrganizerClient {
         let digest = Hex.encode(SHA256.digest(body).bytes.prefix(16).map(\.self))
         call.headers.append(("Idempotency-Key", key ?? "shell-\(digest)"))
         let answer = try client.answerOfAnyNode(to: call)
-        if answer.fields.text("idempotent-replayed") != nil {
+        if answer.fields.text("idempotent-replayed") != nil, !answer.isAfterLostAttempt {
             writeToStandardError(
                 "This already exists, so nothing was created. To create another, use --key WORD.\n")
         }

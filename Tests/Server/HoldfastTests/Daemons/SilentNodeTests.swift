@@ -1,4 +1,5 @@
 import CommandSupport
+import HTTPConnections
 import HTTPProtocol
 import Primitives
 import SystemIO
@@ -45,6 +46,28 @@ struct SilentNodeTests {
         #expect(failure == nil)
         #expect(silent.requests.count == 1 && silent.probeCount > 0)
         #expect(shell.requests == ["PUT /a", "PUT /a", "PUT /a"])
+    }
+
+    @Test func attemptsOfOneWriteShareAnIDAndTheNextWriteHasAnother() throws {
+        let failure = try call([silentURL, liveURL]) { client in
+            for _ in 1...2 {
+                _ = try client.answerOfAnyNode(
+                    to: .init(method: .put, url: "/a", repetition: .always))
+            }
+        }
+        let ids = (silent.requests + shell.node.requests).map {
+            $0.head.fields.text("holdfast-call")
+        }
+        #expect(failure == nil && ids.count == 3 && !ids.contains(nil))
+        #expect(ids[0] == ids[1] && ids[1] != ids[2])
+    }
+
+    @Test func refusalAfterALostAttemptDoesNotClaimThatNothingWasDone() throws {
+        shell.node.answer = { _ in .json(.conflict, #"{"detail":"No. Nothing was done."}"#) }
+        let failure = try call([silentURL, liveURL]) {
+            _ = try $0.answerOfAnyNode(to: .init(method: .put, url: "/a", repetition: .always))
+        }
+        #expect(failure == "No.\nAn attempt got no answer, so the change may have been made.")
     }
 
     @Test func aKeyThatARemovedNodeRefusesIsTriedAtTheNextNode() throws {
