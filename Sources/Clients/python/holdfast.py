@@ -16,9 +16,11 @@ import itertools
 import json
 import logging
 import math
+import os
 import queue
 import re
 import socket
+import struct
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -31,6 +33,7 @@ PAUSE_SECONDS_MIN, PAUSE_SECONDS_MAX = 0.1, 2.0
 # When an answer is late, how long a probe may go unanswered, and how often a node is probed.
 LATE_SECONDS, SILENT_SECONDS, PROBE_EVERY_SECONDS = 0.25, 0.5, 1.0
 PROBE_SECONDS_MAX = 2.0
+CLOSE_SECONDS_MAX = 1.0
 GROUPS_FRESH_SECONDS = 5.0
 WEBHOOK_AGE_SECONDS_MAX = 300
 
@@ -441,7 +444,8 @@ class Problem(HoldfastError):
     def __init__(self, answer: Answer, after_lost_answer: bool) -> None:
         self.code, self.status = answer.code, answer.status
         self.body: dict[str, Any] = answer.json if answer.code else {}
-        # An earlier attempt of this call got no answer, and may still take effect.
+        # An earlier attempt, by this client or an edge, got no answer. It may have had an effect,
+        # and if the call is a hold, it may still have one.
         self.after_lost_answer = after_lost_answer
         super().__init__(f"{self.status} {self.code}: {self.body.get('detail', 'no details')}")
 
@@ -775,6 +779,7 @@ class Client:
             headers.setdefault("prefer", "handling=strict")
         if self._api_key:
             headers["authorization"] = f"Bearer {self._api_key}"
+        headers = _as_new_call(method, headers)
         clock, pause = self._clock, PAUSE_SECONDS_MIN
         may_leave = _is_read_or_keyed(method, headers, body)
         not_before: dict[str, float] = {}
@@ -794,6 +799,8 @@ class Client:
             attempt = _Attempt(node, method, path, content, headers)
             answer = self._await(attempt, seconds, others, may_leave)
             leader, rest, is_only_this_node = "", pause, False
+            if isinstance(answer, Answer) and answer.headers.get("holdfast-lost-attempt") == "true":
+                may_be_done = True
             if isinstance(answer, _Failure):
                 may_be_done, reason = may_be_done or answer.was_sent, f"{node}: {answer.reason}"
                 if answer.reason == _SILENT:
@@ -808,6 +815,8 @@ class Client:
                 refusal, reason = answer, f"{node}: {answer.status} {answer.code}"
                 rest = max(pause, answer.retry_after)
                 is_only_this_node = answer.status == 503 and answer.code != "overloaded"
+                if answer.code == "idempotency_in_progress":  # The leader remembers this answer.
+                    headers = _as_new_call(method, headers)
             elif answer.status >= 500 and answer.status not in (501, 505):
                 may_be_done, reason = True, f"{node}: {answer.status} {answer.code}"
                 # The node may have lost its leader. That is no reason to spare the others.
@@ -876,6 +885,7 @@ class _Attempt:
         self._lock = threading.Lock()
         # Set just before the request is sent.
         self._link: socket.socket | None = None
+        self._is_closed = threading.Event()
 
     def make(self, connect_seconds: float) -> "Answer | _Failure":
         def work() -> None:
@@ -886,10 +896,15 @@ class _Attempt:
                 self.give_up(repr(error))
             except Exception as mistake:
                 self._outcomes.put(mistake)
+            finally:
+                self._is_closed.set()
 
         # On another thread, because nothing portable interrupts a socket that is connecting.
         _spawn(work)
         outcome = self._outcomes.get()
+        if self._link:
+            # While the connection is open, a node takes the attempt for one that is still wanted.
+            self._is_closed.wait(CLOSE_SECONDS_MAX)
         if isinstance(outcome, Exception):
             raise outcome
         return outcome
@@ -901,8 +916,11 @@ class _Attempt:
             self.is_over.set()
             self._outcomes.put(_Failure(reason, was_sent=self._link is not None))
             if self._link:
-                # Not `link.shutdown`, which would take TLS away under the thread that uses it.
                 with contextlib.suppress(OSError):
+                    # Otherwise the kernel would go on sending the request after the close.
+                    self._link.setsockopt(
+                        socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+                    # Not `link.shutdown`, which would take TLS away under the thread that uses it.
                     socket.socket.shutdown(self._link, socket.SHUT_RDWR)
 
     def _exchange(self, connect_seconds: float) -> "Answer | _Failure":
@@ -1080,6 +1098,12 @@ def _with(path: str, name: str, value: object) -> str:
 class _Failure:
     reason: str
     was_sent: bool
+
+
+def _as_new_call(method: str, headers: dict[str, str]) -> dict[str, str]:
+    """Gives a write an id. The leader carries out only one of the attempts that share an id."""
+    is_read = method in ("GET", "HEAD")
+    return headers if is_read else headers | {"holdfast-call": os.urandom(16).hex()}
 
 
 def _is_read_or_keyed(method: str, headers: dict[str, str], body: object) -> bool:

@@ -411,7 +411,10 @@ export class Problem extends HoldfastError {
   override name = "Problem";
   readonly status: number;
   readonly body: Fields;
-  /** An earlier attempt of this call got no answer, and may still take effect. */
+  /**
+   * An earlier attempt, by this client or an edge, got no answer. It may have had an effect, and if
+   * the call is a hold, it may still have one.
+   */
   readonly afterLostAnswer: boolean;
 
   constructor(answer: Answer, afterLostAnswer: boolean) {
@@ -884,11 +887,13 @@ export class Client {
     let [node = this.#first] = preferred([this.#first, ...nodes]);
     let [mayBeDone, reason] = [false, "none"];
     let refusal: Answer | undefined;
+    let callId = newCallId();
     while (clock.now() < end) {
       const seconds = Math.min(end - clock.now(), answerSecondsMax + waitSeconds);
       // A call leaves each node only once, so it also ends if a node is merely far away.
       const others = leftEarly.has(node) ? [] : nodes;
-      const answer = await this.#send(node, path, request, { seconds, others, mayLeave });
+      const attempt = withCallId(request, callId, node);
+      const answer = await this.#send(node, path, attempt, { seconds, others, mayLeave });
       let [leader, rest, isOnlyThisNode] = ["", pause, false];
       if ("wasSent" in answer) {
         [mayBeDone, reason] = [mayBeDone || answer.wasSent, `${node}: ${answer.reason}`];
@@ -897,6 +902,7 @@ export class Client {
       } else {
         const [status, code] = [answer.status, codeOf(answer)];
         [rest, reason] = [Math.max(pause, retryAfter(answer)), `${node}: ${status} ${code}`];
+        if (answer.headers.get("holdfast-lost-attempt") === "true") mayBeDone = true;
         if (status === 307) {
           leader = this.#redirect(node, answer.headers.get("location") ?? "");
           reason = `${node}: 307 to ${leader || "an address that is not among the nodes"}`;
@@ -904,6 +910,8 @@ export class Client {
         } else if (status === 429 || code === "idempotency_in_progress" || status === 503 && code) {
           refusal = answer;
           isOnlyThisNode = status === 503 && code !== "overloaded";
+          // The leader remembers this answer.
+          if (code === "idempotency_in_progress") callId = newCallId();
         } else if (status >= 500 && status !== 501 && status !== 505) {
           mayBeDone = true; // Also after a proxy's 503, which promises nothing.
           // The node may have lost its leader. That is no reason to spare the others.
@@ -1014,6 +1022,22 @@ export class Client {
       cancelAlarm();
     }
   }
+}
+
+function newCallId(): string {
+  const bytes = crypto.getRandomValues(new Uint8Array(16));
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
+/** Gives a write its id. The leader carries out only one of the attempts that share an id. */
+function withCallId(request: RequestInit, id: string, node: string): RequestInit {
+  /* global globalThis */
+  // A browser wouldn't send the request at all, if the node's CORS rules are those of 0.4.0.
+  const pageOrigin = (globalThis as { location?: { origin: string } }).location?.origin ?? node;
+  if (["GET", "HEAD"].includes(request.method ?? "") || pageOrigin !== node) return request;
+  const headers = new Headers(request.headers);
+  headers.set("holdfast-call", id);
+  return { ...request, headers };
 }
 
 /** Whether another node may be asked while this request may still be under way. */

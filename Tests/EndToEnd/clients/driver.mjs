@@ -1,5 +1,6 @@
 // Makes the calls that arrive on standard input with the compiled holdfast.ts, whose folder is the
 // argument. remote.py has the protocol.
+/* global globalThis */
 import { createInterface } from "node:readline";
 
 const holdfast = await import(`${process.argv[2]}/holdfast.js`);
@@ -67,6 +68,10 @@ async function perform(name, call, values) {
     } catch (error) {
       throw Object.assign(error, { pages });
     }
+  }
+  if (call === "moveToPage") {
+    globalThis.location = values[0] ? new URL(values[0]) : undefined;
+    return null;
   }
   if (call === "sellBasket") return sellBasket(client, ...values);
   const result = (await (call in client ? client : holdfast)[call](...values)) ?? null;

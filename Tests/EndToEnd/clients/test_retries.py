@@ -6,10 +6,12 @@ import functools
 import json
 import socket
 
+import holdfast
 import pytest
+from calls import all_writes
 from ports import free_port
 from remote import Client, expect
-from wire import Server, answer
+from wire import Server, Unanswered, answer
 
 API_KEY = "the-api-key"
 HOLD = {"hold_id": "hold_1", "status": "held"}
@@ -18,6 +20,7 @@ HELD, BOOKED, DROP = answer(201, HOLD), answer(200, CONFIRMED), b""
 WAIT = answer(202, PENDING, Retry_After=1)
 HOLDING = ("hold", "evt_1", "key-1", {"user_id": "u-1", "seat_ids": ["A-1"]})
 BUYING = ("buy", "hold_1", "key-1", {"payment_token": "tok_visa"})
+CANCELLING = ("cancel", "ord_1")
 
 
 class Hang(bytes):
@@ -38,6 +41,7 @@ class Stage:
     def __init__(self, stack, driver, proxy_port, tls):
         self.urls, self.driver, self.is_time_still = {}, driver, True
         self.client, self.script, self.asked, self.requests = None, [], "", []
+        self.unanswered = Unanswered()
         for name in "SABCT":
             server = Server(functools.partial(self.serve, name), tls if name == "T" else None,
                             proxy_port if name == "S" else None)
@@ -51,11 +55,13 @@ class Stage:
         if request.path == "/groups":
             connection.sendall(problem(404, "not_found"))
             return
+        self.unanswered.count_overlaps()
         self.asked += name
         self.requests.append(request)
         reply = self.script.pop(0) if len(self.script) > 1 else self.script[0]
         connection.sendall(reply)
         if isinstance(reply, Hang):
+            self.unanswered.add(connection)
             if self.is_time_still:
                 self.client.ring()
             connection.recv(1)
@@ -74,11 +80,17 @@ class Stage:
     def again(self, *script, call=HOLDING):
         """Makes a call with the same client. `asked` in the reply names the nodes in order."""
         self.script, self.asked, self.requests = list(script), "", []
+        self.unanswered = Unanswered()
         reply = self.client.attempt(*call)
+        self.unanswered.count_overlaps()
+        assert not self.unanswered.overlap_count, "an abandoned attempt's connection stayed open"
         sent = {(one.method, one.path, one.body, one.headers.get("idempotency-key"),
                  one.headers.get("authorization")) for one in self.requests}
         assert len(sent) <= 1 or call[0] == "changes", f"the attempts differ: {sent}"
         return reply | {"asked": self.asked, "waits": [round(wait, 3) for wait in reply["waits"]]}
+
+    def call_ids(self):
+        return [one.headers.get("holdfast-call", "") for one in self.requests]
 
 
 @pytest.fixture(scope="module")
@@ -109,6 +121,75 @@ def test_each_call_sends_its_key_every_time(stage):
         assert (last.method, last.path, json.loads(last.body or "null")) == (method, path, body)
         assert last.headers.get("idempotency-key") == header, last
         assert last.headers["authorization"] == f"Bearer {API_KEY}", last
+
+
+def test_all_attempts_of_every_write_have_one_id_and_never_overlap(stage):
+    used = set()
+    for method, path in all_writes():
+        script = [Hang(), UNKNOWN, NO_LEADER, problem(429, "rate_limited"), stage.to("A"), BOOKED]
+        expect(stage.play(*script, call=("call", method, path, {"body": {}})), error=None)
+        first, *others = stage.call_ids()
+        assert len(first) >= 32 and others == [first] * 5 and first not in used, (method, path)
+        used.add(first)
+
+
+def test_a_request_that_is_repeated_after_an_answer_has_a_new_id(stage):
+    in_progress = problem(409, "idempotency_in_progress")
+    expect(stage.play(DROP, in_progress, DROP, WAIT, BOOKED, call=BUYING), result=CONFIRMED)
+    ids = stage.call_ids()
+    stage.again(BOOKED, call=BUYING)
+    ids += stage.call_ids()
+    assert [ids.index(one) for one in ids] == [0, 0, 2, 2, 4, 5]
+
+
+def test_an_attempt_that_the_edge_lost_counts_as_lost(stage):
+    lost, taken = {"Holdfast_Lost_Attempt": "true"}, problem(409, "seats_unavailable")
+    expect(stage.play(problem(409, "seats_unavailable", **lost)), after_lost_answer=True)
+    for status, code in [(503, "no_leader"), (429, "rate_limited"), (307, "")]:
+        first = problem(status, code, **lost)
+        expect(stage.play(first, taken), error="Problem", after_lost_answer=True)
+        expect(stage.play(first, NO_LEADER, call=CANCELLING, timeout=3), error="OutcomeUnknown")
+
+
+@pytest.mark.parametrize("driver", ["typescript"], indirect=True)
+def test_a_browser_sends_the_id_only_to_its_pages_origin(stage):
+    page = Client(stage.driver, [stage.urls["A"]], None)
+    page.do("moveToPage", stage.urls["A"])
+    try:
+        stage.play(UNKNOWN, BOOKED, call=CANCELLING)
+    finally:
+        page.do("moveToPage", None)
+    assert [bool(one) for one in stage.call_ids()] == [True, False]
+
+
+def test_python_drops_the_unsent_rest_of_an_abandoned_attempt():
+    """The node's tiny buffer keeps most of the request in the client's kernel."""
+    with socket.socket() as node:
+        node.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1)
+        node.bind(("127.0.0.1", free_port()))
+        node.listen()
+
+        class Impatient(holdfast.Clock):
+            time, connection = 0, None
+
+            def now(self):
+                return self.time
+
+            def alarm(self, seconds, action):
+                def ring():
+                    self.connection, self.time = node.accept()[0], seconds
+                    while b"xxx" not in self.connection.recv(1_000, socket.MSG_PEEK):
+                        pass
+                    action()
+
+                return super().alarm(0, ring)
+
+        clock, url = Impatient(), f"http://127.0.0.1:{node.getsockname()[1]}"
+        with pytest.raises(holdfast.OutcomeUnknown):
+            holdfast.Client([url], timeout=10, clock=clock).call("PUT", "/shop", "x" * 10_000)
+        with clock.connection, pytest.raises(ConnectionError):
+            while clock.connection.recv(10_000):
+                pass
 
 
 def test_refusals_are_final(stage):

@@ -1,10 +1,12 @@
 """Ways to ask a cluster and to check its answers."""
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
+from cluster import ROOT
 from holdfast import Client, Problem
 
 Json = dict[str, Any]
@@ -41,3 +43,11 @@ def rows(client: Client, path: str) -> list[Json]:
         page = read(client, f"{path}?limit=10&cursor={page['next_cursor']}")
         found += page["data"]
     return found
+
+
+def all_writes() -> list[tuple[str, str]]:
+    """The method and a path of each write, from the page that is generated from the routes."""
+    page = (ROOT / "Sources/Documentation/Reference/API/Calls.md").read_text()
+    routes = re.findall(r"^\| `(?!GET)([A-Z]+) (\S+)`", page, re.MULTILINE)
+    assert ("PATCH", "/orders/{id}") in routes
+    return [(method, re.sub("{.*?}", "x", path)) for method, path in routes]

@@ -4,6 +4,9 @@ import collections
 import contextlib
 import http.client
 import json
+import os
+import select
+import socket
 import socketserver
 import threading
 
@@ -39,6 +42,24 @@ class Server(socketserver.ThreadingTCPServer):
     def __exit__(self, *_):
         self.shutdown()
         self.server_close()
+
+
+class Unanswered:
+    """The connections of attempts that a server has left without an answer."""
+
+    def __init__(self):
+        self.copies, self.overlap_count = [], 0
+
+    def add(self, connection):
+        self.copies.append(socket.socket(fileno=os.dup(connection.fileno())))
+
+    def count_overlaps(self):
+        """Call this when an attempt arrives. It counts the earlier ones that are still open."""
+        while self.copies:
+            with self.copies.pop() as copy:
+                poll = select.poll()
+                poll.register(copy, select.POLLRDHUP)
+                self.overlap_count += not poll.poll(0)
 
 
 def answer(status, body=b"", content_type="application/json", **headers):
