@@ -165,6 +165,46 @@ func aRequestToWaitDoesNotSettleALostAnswer(_ status: Int, _ code: String) async
     #expect(script.requests.count == 3)
 }
 
+@Test func aRequestThatIsRepeatedAfterAnAnswerHasANewID() async throws {
+    let wait = answer(409, #"{"code": "idempotency_in_progress", "status": 409, "detail": ""}"#)
+    let script = Script([nil, wait, answer(504), answer(204), answer(204)])
+    let client = script.client()
+    for _ in 1...2 { try await client.release("hold_1") }
+    let ids = script.requests.map { $0.value(forHTTPHeaderField: "Holdfast-Call") }
+    #expect(ids.map(ids.firstIndex) == [0, 0, 2, 2, 4])
+}
+
+/// An answer as it arrives from an edge.
+private func refusal(_ status: Int, afterLostAttempt: Bool = false) throws -> WebAnswer {
+    let head = HTTPURLResponse(
+        url: try #require(URL(string: "http://a:1")), statusCode: status, httpVersion: nil,
+        headerFields: afterLostAttempt ? ["Holdfast-Lost-Attempt": "true"] : [:])
+    let body = #"{"code": "any", "status": \#(status), "detail": ""}"#
+    return WebAnswer(try #require(head), Data(body.utf8))
+}
+
+@Test func aRefusedHoldSaysWhetherTheClientOrTheEdgeHasLostAnAttempt() async throws {
+    let taken = try refusal(409)
+    for (answers, isLost) in [
+        ([taken], false), ([try refusal(503), taken], false), ([nil, taken], true),
+        ([try refusal(409, afterLostAttempt: true)], true),
+        ([try refusal(503, afterLostAttempt: true), taken], true),
+    ] as [([WebAnswer?], Bool)] {
+        let problem = await #expect(throws: Problem.self) {
+            try await Script(answers).client().hold(["A-1"], of: "evt_1", for: "u", key: "k")
+        }
+        #expect(problem?.afterLostAnswer == isLost)
+    }
+}
+
+@Test func anEdgesLostAttemptOrItsOwnErrorPageLeavesTheOutcomeUnknown() async throws {
+    let lost = try [429, 503].map { try refusal($0, afterLostAttempt: true) }
+    for first in lost + [answer(503, "<h1>")] {
+        let client = Script([first, try refusal(503)]).client(timeLimit: .milliseconds(50))
+        await #expect(throws: NoAnswer.self) { try await client.release("hold_1") }
+    }
+}
+
 @Test func eventsOfGroupsAreMergedUpToTheFirstPageEnd() async throws {
     func page(_ days: [Int], next: String) -> String {
         let events = days.map {

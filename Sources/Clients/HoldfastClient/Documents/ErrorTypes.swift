@@ -2,7 +2,7 @@
 
 public import Foundation
 
-/// Why a request was refused. Nothing was done.
+/// Why a request was refused.
 public struct Problem: Error, Decodable, Hashable, Sendable {
     /// For programs, such as `seats_unavailable`.
     public let code: String
@@ -21,6 +21,9 @@ public struct Problem: Error, Decodable, Hashable, Sendable {
     /// The hold's present price, if the code is `amount_changed`.
     public let amount: Int64?
     public let currency: String?
+    /// An earlier attempt, by this client or an edge, got no answer. It may have had an effect, and
+    /// if the call is a hold, it may still have one.
+    public internal(set) var afterLostAnswer = false
 
     /// A seat that isn't available.
     public struct Conflict: Decodable, Hashable, Sendable {

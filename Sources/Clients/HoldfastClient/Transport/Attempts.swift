@@ -27,6 +27,9 @@ struct Attempts {
     private static let redirectsMax = 5
     private static let pauseMin = Duration.milliseconds(100)
     private static let pauseMax = Duration.seconds(2)
+    /// An abandoned attempt's connection must be closed before the next attempt. Foundation closes
+    /// it on its own queue just after the transfer has ended, and doesn't say when (Swift 6.3).
+    private static let closingTime = Duration.milliseconds(20)
 
     private let nodes: [URL]
     private let isSilent: (URL) -> Bool
@@ -61,7 +64,7 @@ struct Attempts {
             step.pause = max(step.pause, retryAfter ?? .zero)
             return step
         case .unknown: return later()
-        case .silent: return Step(node: another(), pause: .zero)
+        case .silent: return Step(node: another(), pause: Self.closingTime)
         }
     }
 

@@ -11,6 +11,8 @@ struct Call {
     var query: [String: String]
     private let body: Data?
     private let idempotencyKey: String?
+    /// The leader carries out only one of the attempts that share an id. Reads have none.
+    private var id: String?
 
     /// - Parameter path: the path's segments, unescaped.
     init(
@@ -37,12 +39,21 @@ struct Call {
         return call
     }
 
+    private var isRead: Bool { ["GET", "HEAD"].contains(method) }
+
+    func withNewID() -> Call {
+        var call = self
+        // One UUID has only 122 random bits.
+        call.id = isRead ? nil : UUID().uuidString + UUID().uuidString
+        return call
+    }
+
     /// For logs, which must not have the ids of holds and orders, because those are secrets.
     var route: String { "\(method) " + path.map { $0.contains("_") ? "/{id}" : "/\($0)" }.joined() }
 
     /// Whether another node may be asked while this request may still be under way.
     var isReadOrKeyed: Bool {
-        if ["GET", "HEAD"].contains(method) || idempotencyKey != nil { return true }
+        if isRead || idempotencyKey != nil { return true }
         let fields = body.flatMap { try? JSONSerialization.jsonObject(with: $0) as? [String: Any] }
         return ["client_reservation_id", "idempotency_key", "scan_id"].contains {
             fields?[$0] is String
@@ -69,6 +80,7 @@ struct Call {
         if body != nil { request.setValue("application/json", forHTTPHeaderField: "Content-Type") }
         if isStrict { request.setValue("handling=strict", forHTTPHeaderField: "Prefer") }
         if let key { request.setValue("Bearer \(key)", forHTTPHeaderField: "Authorization") }
+        if let id { request.setValue(id, forHTTPHeaderField: "Holdfast-Call") }
         if let idempotencyKey {
             // Foundation would drop such a header without a word.
             guard !idempotencyKey.utf8.contains(where: { $0 < 0x20 }) else {
@@ -103,6 +115,7 @@ extension HoldfastClient {
 
     /// The body of the cluster's final answer.
     func answer(to call: Call) async throws -> Data {
+        var call = call.withNewID()
         let end = time.now() + timeLimit
         var attempts = Attempts(nodes: nodes) { silence?.covers($0) ?? false }
         var node = attempts.first
@@ -114,19 +127,22 @@ extension HoldfastClient {
             let (answer, wasLeft) = try await attempt(call, at: node, against: others)
             if wasLeft { leftEarly.insert(node.base) }
             var outcome = answer?.outcome ?? (wasLeft ? .silent : .unknown)
+            if answer?.mayHideAnEffect == true { mayHaveTakenEffect = true }
             // "Not now" says nothing about an earlier attempt, so it can't be the final answer.
             if mayHaveTakenEffect, let answer, answer.asksToWait {
                 outcome = .unavailable(retryAfter: answer.retryAfter)
+                // The leader remembers a 409.
+                if answer.status == 409 { call = call.withNewID() }
             }
             if outcome == .unknown || outcome == .silent { mayHaveTakenEffect = true }
             guard let step = attempts.next(after: outcome) else {
                 guard let answer else { throw NoAnswer() }
                 if let warning = answer.warning { onWarning("Holdfast: \(call.route): \(warning)") }
-                return try answer.content
+                return try answer.content(afterLostAnswer: mayHaveTakenEffect)
             }
             guard time.now() + step.pause < end else {
                 guard let answer, !mayHaveTakenEffect else { throw NoAnswer() }
-                return try answer.content
+                return try answer.content(afterLostAnswer: false)
             }
             try await time.wait(step.pause)
             node = step.node

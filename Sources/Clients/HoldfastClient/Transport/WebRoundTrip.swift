@@ -16,6 +16,8 @@ struct WebAnswer: Sendable {
     var retryAfter: Duration?
     var body = Data()
     var warning: String?
+    /// The edge has made an earlier attempt, which may have had an effect.
+    var isAfterLostAttempt = false
 
     var outcome: Attempts.Outcome {
         switch status {
@@ -28,18 +30,23 @@ struct WebAnswer: Sendable {
 
     /// Whether the node refuses the request only for the moment.
     var asksToWait: Bool {
-        guard status == 409 else { return status == 429 }
-        let problem = try? decoded(body) as Problem
-        return problem?.code == "idempotency_in_progress"
+        status == 429 || status == 409 && problem?.code == "idempotency_in_progress"
     }
 
+    /// Whether the request may have taken effect, whatever the status says. A proxy's own 503
+    /// promises nothing.
+    var mayHideAnEffect: Bool { isAfterLostAttempt || status == 503 && problem == nil }
+
+    private var problem: Problem? { try? decoded(body) as Problem }
+
     /// The body. Throws if the body is a problem document.
-    var content: Data {
-        get throws {
-            if 200..<300 ~= status { return body }
-            if let problem = try? decoded(body) as Problem { throw problem }
-            throw Problem(code: "", status: status, detail: "The response isn't from Holdfast.")
-        }
+    func content(afterLostAnswer: Bool) throws -> Data {
+        if 200..<300 ~= status { return body }
+        var problem =
+            problem
+            ?? Problem(code: "", status: status, detail: "The response isn't from Holdfast.")
+        problem.afterLostAnswer = afterLostAnswer
+        throw problem
     }
 }
 
@@ -50,7 +57,8 @@ extension WebAnswer {
         self.init(
             status: head.statusCode, location: location.flatMap(URL.init(string:))?.origin,
             retryAfter: seconds.map { .seconds($0) }, body: body,
-            warning: head.value(forHTTPHeaderField: "Holdfast-Warning"))
+            warning: head.value(forHTTPHeaderField: "Holdfast-Warning"),
+            isAfterLostAttempt: head.value(forHTTPHeaderField: "Holdfast-Lost-Attempt") == "true")
     }
 }
 
@@ -79,17 +87,28 @@ final class WebRoundTrip: NSObject, URLSessionDataDelegate {
 
     private init(_ answers: AsyncStream<WebAnswer>.Continuation) { self.answers = answers }
 
-    /// Sends the request, without following redirects. Returns nil once its task is cancelled.
+    /// Sends the request, without following redirects. Returns nil if its task is cancelled.
+    ///
+    /// It returns only when Foundation has ended the transfer. While the connection is open, a node
+    /// takes the attempt for one that is still wanted.
     static func send(_ request: URLRequest) async throws -> WebAnswer? {
         let (answers, continuation) = AsyncStream.makeStream(of: WebAnswer.self)
+        let configuration = URLSessionConfiguration.ephemeral
+        configuration.urlCache = nil
         let session = URLSession(
-            configuration: .ephemeral, delegate: WebRoundTrip(continuation), delegateQueue: nil)
+            configuration: configuration, delegate: WebRoundTrip(continuation), delegateQueue: nil)
         let task = session.dataTask(with: request)
         task.resume()
         session.finishTasksAndInvalidate()
-        for await answer in answers { return answer }
-        if Task.isCancelled { task.cancel() }
-        return nil
+        // A task of its own, because a stream ends at once for a task that is cancelled.
+        let last = Task { await answers.reduce(nil) { $1 } as WebAnswer? }
+        return await withTaskCancellationHandler {
+            await last.value
+        } onCancel: {
+            // Foundation traps if a cancellation overtakes the end of the transfer (Swift 6.3).
+            // That can't happen on this queue, unless a cache delays the cancellation.
+            session.delegateQueue.addOperation { task.cancel() }
+        }
     }
 
     func urlSession(_: URLSession, dataTask _: URLSessionDataTask, didReceive data: Data) {

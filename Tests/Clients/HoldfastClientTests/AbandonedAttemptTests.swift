@@ -1,0 +1,105 @@
+import Foundation
+import Synchronization
+import Testing
+
+@testable import HoldfastClient
+
+#if canImport(FoundationNetworking)
+    import FoundationNetworking
+#endif
+
+/// A node that is frozen: its kernel takes a request, and nobody answers.
+private final class FrozenNode: Sendable {
+    let url: URL
+    private let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue) | O_NONBLOCK, 0)
+
+    init() throws {
+        var address = sockaddr_in()
+        address.sin_family = sa_family_t(AF_INET)
+        address.sin_addr.s_addr = INADDR_LOOPBACK.bigEndian
+        var length = socklen_t(MemoryLayout<sockaddr_in>.size)
+        let isListening = withUnsafeMutablePointer(to: &address) { [listener] in
+            $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+                bind(listener, $0, length) == 0 && listen(listener, 1) == 0
+                    && getsockname(listener, $0, &length) == 0
+            }
+        }
+        try #require(isListening)
+        url = try #require(URL(string: "http://127.0.0.1:\(address.sin_port.bigEndian)"))
+    }
+
+    deinit { close(listener) }
+
+    func stopListening() { shutdown(listener, Int32(SHUT_RD)) }
+
+    /// Makes an attempt, and abandons it once it has arrived. Returns when the client has closed.
+    func abandon(_ request: URLRequest) async throws {
+        let trip = Task { try await WebRoundTrip.send(request) }
+        try await wait(for: POLLIN, on: listener)
+        let connection = accept(listener, nil, nil)
+        defer { close(connection) }
+        try await wait(for: POLLIN, on: connection)
+        trip.cancel()
+        _ = try await trip.value
+        // POLLRDHUP, which Glibc's Swift module leaves out.
+        try await wait(for: 0x2000, on: connection)
+    }
+
+    private func wait(for event: Int32, on descriptor: Int32) async throws {
+        var request = pollfd(fd: descriptor, events: Int16(event), revents: 0)
+        while poll(&request, 1, 0) < 1 { try await Task.sleep(for: .milliseconds(1)) }
+    }
+}
+
+/// The method and a path of each write, from the page that is generated from the routes.
+private func allWrites() throws -> [(method: String, path: [String])] {
+    let page = URL(filePath: #filePath)
+        .appending(path: "../../../../Sources/Documentation/Reference/API/Calls.md").standardized
+    return try String(contentsOf: page, encoding: .utf8).matches(of: /\n\| `(?!GET)(\w+) (\S+)`/)
+        .map { (String($0.1), $0.2.split(separator: "/").map(String.init)) }
+}
+
+@Test(.timeLimit(.minutes(2)))
+func allAttemptsOfEveryWriteHaveOneIDAndAbandonedOnesAreClosed() async throws {
+    let (node, writes) = (try FrozenNode(), try allWrites())
+    #expect(writes.contains { $0 == ("PATCH", ["orders", "{id}"]) })
+    var used: Set<String> = []
+    for (method, path) in writes {
+        let ids = Mutex([String]())
+        let client = HoldfastClient(
+            nodes: [node.url], key: nil, timeLimit: .seconds(600),
+            time: ClientClock(now: { .now }, wait: { _ in })
+        ) { request in
+            let count = ids.withLock { ids in
+                ids.append(request.value(forHTTPHeaderField: "Holdfast-Call") ?? "")
+                return ids.count
+            }
+            if count > 1 { return WebAnswer(status: [504, 503, 429, 204][count - 2]) }
+            try await node.abandon(request)
+            return nil
+        }
+        _ = try await client.call(method, path, body: Data("{}".utf8))
+        let sent = ids.withLock { $0 }
+        #expect(sent[0].count >= 32 && sent == Array(repeating: sent[0], count: 5), "\(path)")
+        #expect(used.insert(sent[0]).inserted)
+    }
+}
+
+@Test(arguments: [Attempts.Outcome.silent, .unknown])
+private func foundationGetsTimeToCloseAnAbandonedAttempt(_ outcome: Attempts.Outcome) throws {
+    var attempts = Attempts(nodes: ["http://a:1", "http://b:2"].compactMap { URL(string: $0) })
+    let step = attempts.next(after: outcome)
+    #expect(try #require(step).pause > .zero)
+}
+
+/// Nothing listens at the port, so each attempt ends by itself at about the time of `cancel`.
+@Test(.timeLimit(.minutes(2))) func anAttemptMayBeAbandonedJustAsItEnds() async throws {
+    let node = try FrozenNode()
+    node.stopListening()
+    for step in 0..<500 {
+        let trip = Task { try await WebRoundTrip.send(URLRequest(url: node.url)) }
+        try await Task.sleep(for: .microseconds(step))
+        trip.cancel()
+        #expect(try await trip.value == nil)
+    }
+}
