@@ -1,6 +1,6 @@
 // A purchase, from the hold to the order. Each step is written down before it is sent, so that it
 // can be sent again, unchanged, after a reload: the server then tells what became of it.
-import { call, newKey, NoAnswer, pause, Refusal } from "../common/api.js";
+import { call, newCallID, newKey, NoAnswer, pause, Refusal } from "../common/api.js";
 import { commitAt } from "../common/commit.js";
 import { areReadsOpen } from "../common/settings.js";
 import { learnTime } from "./clock.js";
@@ -159,8 +159,10 @@ export const prove = (purchase, { token, signature }) =>
  * `payment_refused` when none would do, 409 `amount_changed` when the hold has another price now.
  */
 export async function finish(purchase, tell, signal) {
-  const send = (body) =>
-    ask("POST", `/reservations/${purchase.hold}/commit`, { body, patienceMs: commitPatienceMs });
+  // The commit remains one call until it has an answer, although the buyer is told meanwhile.
+  let callID = newCallID();
+  const send = (body) => ask("POST", `/reservations/${purchase.hold}/commit`,
+    { body, callID, patienceMs: commitPatienceMs });
   while (!signal.aborted) {
     // The key follows from the hold and its ended payments: two tabs pay once.
     const number = purchase.declined ?? 0;
@@ -186,6 +188,7 @@ export async function finish(purchase, tell, signal) {
       if (isUnanswered(error)) progress = { state: "unknown" };
       else if (!(error instanceof Refusal) || !goesOn(purchase, number, error)) throw error;
     }
+    if (progress?.state !== "unknown") callID = newCallID();
     if (progress) await tell(progress);
     await pause(progress?.action ? 2_000 : 1_000);
   }

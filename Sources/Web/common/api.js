@@ -14,6 +14,8 @@ export class Refusal extends Error {
     this.retryAfterMs = Number(headers.get("Retry-After")) * 1_000 || 1_000;
     /** The `calls` of the limit that is used up, such as `unpaid_seats`. */
     this.limit = headers.get("RateLimit")?.match(/^"(\w+)-by-/)?.[1];
+    /** The edge has made an earlier attempt, which may have had an effect. */
+    this.isAfterLostAttempt = headers.get("Holdfast-Lost-Attempt") === "true";
   }
 }
 
@@ -63,16 +65,33 @@ async function watch(asked, isWaiting, onSilence) {
   }
 }
 
+const isReading = (method = "GET") => ["GET", "HEAD"].includes(method);
+
+/**
+ * Sends an attempt of a write. Nodes of 0.4.0 don't allow `Holdfast-Call` from another origin, and
+ * a browser reports that like a lost answer. So a read finds out first.
+ */
+async function fetchWrite(origin, path, options, callID) {
+  const named = { "Holdfast-Call": callID }, { signal } = options;
+  const isNamed = callID && (!origin || await fetch(`${origin}/groups`, {
+    headers: named, cache: "no-store", signal,
+  }).then(() => true, () => false));
+  return fetch(origin + path, { ...options, headers: { ...options.headers, ...isNamed && named } });
+}
+
 /**
  * `fetch` at a node that answers, as far as one knows. A read, or a write that `hasKey`, fails if
  * its node is silent.
  */
-export async function fetchAnywhere(path, options, hasKey = false) {
-  const asked = place;
-  const isRead = ["GET", "HEAD"].includes(options.method ?? "GET");
+export async function fetchAnywhere(path, options, hasKey = false, callID = "") {
+  const asked = place, isRead = isReading(options.method), attempt = new AbortController();
   const key = isRead && everyCall.openReads?.test(path) ? "" : everyCall.key;
   const headers = { ...(key && { Authorization: `Bearer ${key}` }), ...options.headers };
-  const response = fetch(places[asked] + path, { ...options, headers });
+  // The buyers' oldest browsers lack `AbortSignal.any`.
+  if (options.signal?.aborted) attempt.abort();
+  if (!isRead) options.signal?.addEventListener("abort", () => attempt.abort());
+  const response = isRead ? fetch(places[asked] + path, { ...options, headers })
+    : fetchWrite(places[asked], path, { ...options, headers, signal: attempt.signal }, callID);
   let isWaiting = true;
   try {
     return await new Promise((resolve, reject) => {
@@ -81,6 +100,8 @@ export async function fetchAnywhere(path, options, hasKey = false) {
       watch(asked, () => isWaiting, () => {
         if (!isWaiting || !(isRead || hasKey)) return;
         reject(new NoAnswer(path));
+        // While its connection is open, the node would carry out a write when it comes back.
+        attempt.abort();
         // If the node comes back, nobody reads its answer, which may be an endless stream.
         response.then(({ body }) => body?.cancel()).catch(() => {});
       });
@@ -99,14 +120,17 @@ const pausesMs = [100, 200, 500, 1_000, 2_000];
  * Makes a call, and makes it again as long as nobody can say what became of it, for `patienceMs` at
  * most. So give every write its key before the first try, as the API asks for: in the body, or as
  * `idempotencyKey`. Returns `{status, body, headers, sentAt}`; throws a `Refusal`, or `NoAnswer`.
+ *
+ * The leader carries out only one of the attempts that share a `callID`. Pass it yourself only to
+ * go on with a call that has no answer yet.
  * @param {string} method
  * @param {string} path
  * @param {{body?: unknown, key?: string, idempotencyKey?: string, headers?: object,
- *   signal?: AbortSignal, patienceMs?: number}} [options]
+ *   signal?: AbortSignal, patienceMs?: number, callID?: string}} [options]
  * @returns {Promise<{status: number, body: any, headers: Headers, sentAt: number}>}
  */
 export async function call(method, path, {
-  body, key, idempotencyKey, headers, signal, patienceMs = 20_000,
+  body, key, idempotencyKey, headers, signal, patienceMs = 20_000, callID = newCallID(),
 } = {}) {
   const sent = { ...headers };
   if (body !== undefined) {
@@ -119,27 +143,41 @@ export async function call(method, path, {
   const hasKey = "Idempotency-Key" in sent
     || ["client_reservation_id", "idempotency_key", "scan_id"].some((name) => body?.[name]);
   const until = performance.now() + patienceMs;
+  // Nodes ignore the id of a hold, because a hold that nobody wants expires.
+  const isHold = /^\/events\/[^/]+\/reservations/.test(path);
+  let mayBeDone = false;
   for (let round = 0; ; round += 1) {
     const { response, sentAt } = takeFirstCall(path) ?? {
       sentAt: performance.now(),
       response: fetchAnywhere(path, {
         method, headers: sent, body: body === undefined ? undefined : JSON.stringify(body), signal,
         cache: "no-cache",
-      }, hasKey),
+      }, hasKey, isHold ? "" : callID),
     };
-    let failure = new NoAnswer(path);
+    let failure = new NoAnswer(path), pauseMs = pausesMs[Math.min(round, pausesMs.length - 1)];
     try {
       const answer = await read(await response);
       signal?.throwIfAborted();
       return { ...answer, sentAt };
     } catch (error) {
       if (signal?.aborted) throw error;
-      if (error.status === 503) failure = error;
-      // 502 is from a proxy that has lost its node.
-      else if (error instanceof Refusal && ![502, 504].includes(error.status)) throw error;
+      // 502 is from a proxy that has lost its node, and a proxy's own 503 promises nothing.
+      const isLost = !(error instanceof Refusal) || [502, 504].includes(error.status);
+      mayBeDone ||= !isReading(method)
+        && (isLost || error.isAfterLostAttempt || error.status === 503 && !error.code);
+      const isInProgress = error.code === "idempotency_in_progress";
+      if (mayBeDone && (error.status === 429 || isInProgress)) {
+        // "Not now" says nothing about the lost attempt, so it can't be the call's answer.
+        pauseMs = error.retryAfterMs;
+        if (performance.now() + pauseMs > until) throw failure;
+        // The leader remembers this answer.
+        if (isInProgress) callID = newCallID();
+      } else if (error.status === 503) {
+        if (!mayBeDone) failure = error;
+      } else if (!isLost) throw error;
     }
     if (performance.now() > until) throw failure;
-    await pause(pausesMs[Math.min(round, pausesMs.length - 1)]);
+    await pause(pauseMs);
   }
 }
 
@@ -163,7 +201,11 @@ export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 /** A key that nobody can guess: in an open sale whoever knows it is answered with the hold. */
 export function newKey() {
   // Browsers have randomUUID only on pages that come by HTTPS or from the same machine.
-  if (crypto.randomUUID) return crypto.randomUUID();
+  return crypto.randomUUID ? crypto.randomUUID() : newCallID();
+}
+
+/** 128 random bits. */
+export function newCallID() {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }

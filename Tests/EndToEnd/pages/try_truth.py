@@ -79,8 +79,11 @@ def test_a_payment_without_an_answer_is_called_unknown_and_made_once(browser, cl
     with open_event(browser, cluster, event, refusals=[NO_NETWORK]) as page:
         reserve(page, 1)
         page.route("**/commit", lambda route: route.abort())
-        pay_with(page, "Test card with a slow bank")
+        with page.expect_request("**/commit") as first:
+            pay_with(page, "Test card with a slow bank")
         page.get_by_text("We don’t know yet whether your payment went through").wait_for()
+        later = page.wait_for_event("request", lambda request: request.url.endswith("/commit"))
+        assert later.headers["holdfast-call"] == first.value.headers["holdfast-call"]
         check_looks(page, "a payment without an answer")
         page.reload()
         page.get_by_text("keep this page open").wait_for()
