@@ -147,7 +147,10 @@ def finish_payment(key: str, hold_id: str, card: str, payment_id: str | None,
             is_paid = charge(card, hold["amount"], hold["currency"], payment_id)
             order = cashier.report_payment(payment_id, "succeeded" if is_paid else "failed")
     except holdfast.Problem as problem:
-        if problem.code and problem.status not in (401, 403):  # Otherwise, try again later.
+        # Any other refusal of a report says nothing about the payment, which may even be booked.
+        is_final = (problem.status in (404, 409, 410) if payment_id
+                    else problem.status not in (401, 403))
+        if problem.code and is_final:  # Otherwise, try again later.
             if payment_id and is_paid:
                 pay_back(payment_id, hold["amount"], f"refused-{payment_id}")
             sql(close, key)

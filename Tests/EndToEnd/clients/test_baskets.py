@@ -305,6 +305,25 @@ def test_a_basket_is_finished_after_a_group_was_killed(shop):
     check_end(shop, "sold", shop.sell()["result"])
 
 
+def test_money_that_the_limit_per_buyer_has_refused_is_never_booked(shop):
+    def reach_limit(shop):
+        part = shop.saved["parts"][1]
+        shop.site.ask("POST", f"/payments/{part['payment_id']}", {"status": "failed"})
+        lose_hold(shop)
+        others.append((shop.saved, shop.site.hold(shop.events[1], "S-A-6")))
+
+    others = []
+    shop.begin({}, {"max_seats_per_user": 1})
+    shop.before = {"booking": reach_limit}
+    undone = {"step": "undone", "failure": "seats_unavailable", "unbooked": PRICE}
+    expect(shop.sell()["result"], **undone)
+    # A worker with the outdated sale reports the payment again, when the seat could be booked.
+    [(shop.saved, other)] = others
+    shop.site.ask("DELETE", f"/reservations/{other}")
+    expect(shop.sell()["result"], unbooked=PRICE)
+    assert [order["status"] for order in shop.orders()] == ["cancelled", "failed"]
+
+
 def test_a_worker_with_an_outdated_sale_does_not_undo_it(shop):
     shop.sell()
     shop.saved = None

@@ -4,6 +4,7 @@ import importlib.util
 import re
 import uuid
 
+import holdfast
 import pytest
 from cluster import ROOT, wait_until
 from two_groups import PRICE, SELLER_KEY
@@ -109,6 +110,21 @@ def test_an_interrupted_charge_goes_back_if_the_guest_then_pays_cash(checkout, s
         "paid": {"method": "cash", "reference": "R", "amount": PRICE, "currency": "EUR"}})
     checkout.deliver({"type": "order.confirmed", "order": order})
     assert checkout.money() == ([PRICE], [PRICE])
+
+
+@pytest.mark.parametrize(("status", "code"), [(408, "request_timeout"), (421, "wrong_group")])
+def test_booked_money_stays_if_a_repeated_report_is_refused_unread(checkout, status, code):
+    report = checkout.cashier.report_payment
+
+    def lose_answer(*arguments):
+        report(*arguments)
+        raise holdfast.Problem(holdfast.Answer(status, {}, b"", {"code": code}), True)
+
+    checkout.cashier.report_payment = lose_answer
+    checkout.pay()
+    checkout.cashier.report_payment = report
+    assert "is confirmed" in checkout.pay().text
+    assert checkout.money() == ([PRICE], [])
 
 
 def test_a_refund_is_paid_although_its_order_was_reissued(checkout, site):
