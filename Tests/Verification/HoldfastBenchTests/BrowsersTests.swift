@@ -58,6 +58,16 @@ struct BrowsersTests {
         #expect(commit.body["idempotency_key"]?.text == "pay-hold_1-0")
     }
 
+    @Test func eachCommitButNoHoldNamesANewCall() {
+        var bytes: [UInt8] = []
+        let load = holds()
+        _ = load.next(on: 0, to: &bytes)
+        for _ in 1...2 { load.browsers?.appendCommit(of: "hold_1", buyer: 0, to: &bytes) }
+        let lines = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline)
+        let ids = lines.filter { $0.hasPrefix("Holdfast-Call: ") }
+        #expect(ids.count == 2 && Set(ids).count == 2)
+    }
+
     @Test func aHoldsAmountIsNotConfusedWithThatOfASeat() {
         let body = Array(
             #"{"hold_id":"hold_1","a":"\"{","amount":90,"seats":[{"amount":45}]}"#.utf8)

@@ -113,7 +113,9 @@ struct Browsers {
         bytes.append("\r\n")
     }
 
-    func appendPost(_ path: String, buyer: Int, body: [UInt8], to bytes: inout [UInt8]) {
+    func appendPost(
+        _ path: String, buyer: Int, body: [UInt8], callID: String? = nil, to bytes: inout [UInt8]
+    ) {
         bytes.append("POST ")
         bytes.append(contentsOf: path.utf8)
         bytes.append(" HTTP/1.1\r\nHost: tickets.example.com\r\nContent-Length: ")
@@ -122,17 +124,20 @@ struct Browsers {
         appendToken(of: buyer, to: &bytes)
         bytes.append("\r\nContent-Type: application/json\r\nPrefer: handling=strict\r\n")
         bytes.append("Accept: */*\r\nOrigin: https://tickets.example.com\r\n")
+        if let callID { bytes.append(contentsOf: "Holdfast-Call: \(callID)\r\n".utf8) }
         if namesAddresses { Self.appendAddress(of: buyer, to: &bytes) }
         bytes.append(Self.commonFields)
         bytes.append("\r\n")
         bytes.append(contentsOf: body)
     }
 
-    /// Appends a payment by card.
+    /// Appends a payment by card. Each one is a new call, also if it repeats a pending payment.
     func appendCommit(of holdID: String, buyer: Int, to bytes: inout [UInt8]) {
         let body = #"{"payment_token":"\#(paymentToken)","idempotency_key":"pay-\#(holdID)-0"}"#
+        let halves = (0..<2).map { _ in String(UInt64.random(in: 1 << 60 ... .max), radix: 16) }
         appendPost(
-            "/reservations/\(holdID)/commit", buyer: buyer, body: Array(body.utf8), to: &bytes)
+            "/reservations/\(holdID)/commit", buyer: buyer, body: Array(body.utf8),
+            callID: halves.joined(), to: &bytes)
     }
 
     /// Appends the idempotency key of a buyer's hold.
