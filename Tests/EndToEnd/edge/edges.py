@@ -7,7 +7,7 @@ import subprocess
 
 from client import Client
 from cluster import ROOT, wait_until
-from commands import require, running
+from commands import PROGRAMS, require, run, running
 from ports import free_port
 
 EDGE = ROOT / "cluster-configs/edge"
@@ -58,3 +58,19 @@ def haproxy(folder, groups):
     rules = rules.replace(":::80 v4v6", f"127.0.0.1:{port}").replace("abns@", f"abns@{port}-")
     (config := folder / "haproxy.cfg").write_text(rules + groups)
     return serving(folder, port, "haproxy", "-db", "-f", config)
+
+
+def in_front_of(ports, edge, folder, blames=True):
+    """Runs "nginx" or "haproxy". The ports are group 0, and nothing listens for group 1.
+
+    If nginx `blames` a node for a failure, the node stays out for the rest of the test."""
+    addresses = [f"127.0.0.1:{port}" for port in [*ports, *(free_port() for _ in ports)]]
+    options = ["--groups", 2, *(f"--node={address}" for address in addresses)]
+    run(PROGRAMS / "holdfast", "new-cluster", *options, "--dir", folder / "new")
+    if edge == "nginx":
+        groups = (folder / "new/edge/holdfast-groups.conf").read_text()
+        blame = "fail_timeout=1h" if blames else "max_fails=0"
+        return nginx(folder, groups.replace("fail_timeout=10s", blame), addresses[0])
+    groups = (folder / "new/edge/haproxy-groups.cfg").read_text()
+    # A health check mustn't time out on a busy machine.
+    return haproxy(folder, groups.replace("from nodes", "from nodes\n    timeout check 1h"))

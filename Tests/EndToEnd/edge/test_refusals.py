@@ -8,8 +8,7 @@ import time
 import pytest
 from client import STRANGER, Client
 from cluster import wait_until
-from commands import PROGRAMS, run
-from edges import haproxy, nginx
+from edges import in_front_of
 from ports import free_port
 
 OK, FAILING = b'{"status":"ok"}', b'{"status":"failing"}'
@@ -54,20 +53,8 @@ def nodes():
 
 @pytest.fixture(params=["nginx", "haproxy"])
 def client(request, nodes, tmp_path):
-    """An outside client. The nodes are group 0, and nothing listens for group 1."""
-    ports = [node.server_port for node in nodes] + [free_port() for _ in nodes]
-    options = ["--groups", 2, *(f"--node=127.0.0.1:{port}" for port in ports)]
-    run(PROGRAMS / "holdfast", "new-cluster", *options, "--dir", tmp_path / "new")
-    if request.param == "nginx":
-        groups = (tmp_path / "new/edge/holdfast-groups.conf").read_text()
-        # A node that was blamed stays out for the rest of the test.
-        groups = groups.replace("fail_timeout=10s", "fail_timeout=1h")
-        edge = nginx(tmp_path, groups, f"127.0.0.1:{ports[0]}")
-    else:
-        groups = (tmp_path / "new/edge/haproxy-groups.cfg").read_text()
-        # A health check mustn't time out on a busy machine.
-        edge = haproxy(tmp_path, groups.replace("from nodes", "from nodes\n    timeout check 1h"))
-    with edge as port:
+    """An outside client."""
+    with in_front_of([node.server_port for node in nodes], request.param, tmp_path) as port:
         for node in nodes:
             node.calls.clear()
         yield Client(port, STRANGER, tls=False)
