@@ -1,4 +1,4 @@
-"""One scenario of `chaos`, whose judge checks the whole history of a sale."""
+"""Two scenarios of `chaos`. One judges the whole history of a sale, and one judges calls."""
 
 import os
 
@@ -16,3 +16,9 @@ def test_a_sale_stays_linearizable_while_leaders_are_killed(tmp_path):
                    "--dir", tmp_path / "cluster",
                    env=os.environ | {"HOLDFAST_SIM_BINARY": str(PROGRAMS / "holdfast-sim"),
                                      "HOLDFAST_SETTINGS": SETTINGS})
+
+
+def test_answers_through_nginx_are_final_while_nodes_are_frozen_and_cut(tmp_path):
+    with reserve_base_port() as port:
+        run_script(ROOT / "chaos/through-nginx", "--seconds", 15, "--base-port", port,
+                   "--dir", tmp_path / "cluster")
