@@ -126,7 +126,7 @@ import TestSupport
             Regression(mutant: .readNotConfirmed, seed: 1),
             Regression(mutant: .unknownToldAsRefused, seed: 8),
             Regression(mutant: .lostAttemptForgotten, seed: 42),
-            Regression(mutant: .closedAttemptServed, seed: 74),
+            Regression(mutant: .closedAttemptServed, seed: 202),
             Regression(mutant: .answeredCallRepeated, seed: 35),
             Regression(mutant: .oldTermAttemptServed, seed: 106),
             Regression(mutant: .forgottenAttemptServed, seed: 714),
