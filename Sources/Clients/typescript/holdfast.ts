@@ -892,8 +892,7 @@ export class Client {
       const seconds = Math.min(end - clock.now(), answerSecondsMax + waitSeconds);
       // A call leaves each node only once, so it also ends if a node is merely far away.
       const others = leftEarly.has(node) ? [] : nodes;
-      const attempt = withCallId(request, callId, node);
-      const answer = await this.#send(node, path, attempt, { seconds, others, mayLeave });
+      const answer = await this.#send(node, path, request, callId, { seconds, others, mayLeave });
       let [leader, rest, isOnlyThisNode] = ["", pause, false];
       if ("wasSent" in answer) {
         [mayBeDone, reason] = [mayBeDone || answer.wasSent, `${node}: ${answer.reason}`];
@@ -987,7 +986,7 @@ export class Client {
 
   /** Sends a request once. It may end early if its node is silent while one of `others` isn't. */
   async #send(
-    node: string, path: string, init: RequestInit,
+    node: string, path: string, init: RequestInit, callId: string,
     { seconds, others, mayLeave }: { seconds: number; others: string[]; mayLeave: boolean },
   ): Promise<Answer | { reason: string; wasSent: boolean }> {
     const url = node + path;
@@ -1001,7 +1000,8 @@ export class Client {
     });
     const cancelAlarm = this.#clock.alarm(seconds, () => control.abort());
     try {
-      const response = await fetch(url, { ...init, signal: control.signal });
+      const attempt = await withCallId({ ...init, signal: control.signal }, callId, node);
+      const response = await fetch(url, attempt);
       const { status, headers } = response;
       const content = new Uint8Array(await response.arrayBuffer());
       // Browsers hide redirects behind status 0.
@@ -1030,11 +1030,16 @@ function newCallId(): string {
 }
 
 /** Gives a write its id. The leader carries out only one of the attempts that share an id. */
-function withCallId(request: RequestInit, id: string, node: string): RequestInit {
+async function withCallId(request: RequestInit, id: string, node: string): Promise<RequestInit> {
+  if (["GET", "HEAD"].includes(request.method ?? "")) return request;
   /* global globalThis */
-  // A browser wouldn't send the request at all, if the node's CORS rules are those of 0.4.0.
   const pageOrigin = (globalThis as { location?: { origin: string } }).location?.origin ?? node;
-  if (["GET", "HEAD"].includes(request.method ?? "") || pageOrigin !== node) return request;
+  // Nodes of 0.4.0 don't allow the header from another origin, and a browser reports that like a
+  // lost answer. So a read finds out first.
+  const probe = { headers: { "holdfast-call": id }, signal: request.signal ?? null };
+  const isAllowed = pageOrigin === node
+    || await fetch(`${node}/groups`, { ...probe, cache: "no-store" }).then(() => true, () => false);
+  if (!isAllowed) return request;
   const headers = new Headers(request.headers);
   headers.set("holdfast-call", id);
   return { ...request, headers };

@@ -41,7 +41,7 @@ class Stage:
     def __init__(self, stack, driver, proxy_port, tls):
         self.urls, self.driver, self.is_time_still = {}, driver, True
         self.client, self.script, self.asked, self.requests = None, [], "", []
-        self.unanswered = Unanswered()
+        self.unanswered, self.allows_call_id = Unanswered(), True
         for name in "SABCT":
             server = Server(functools.partial(self.serve, name), tls if name == "T" else None,
                             proxy_port if name == "S" else None)
@@ -53,7 +53,9 @@ class Stage:
 
     def serve(self, name, request, connection):
         if request.path == "/groups":
-            connection.sendall(problem(404, "not_found"))
+            # To a script, a browser's refusal to send a header looks like a dropped connection.
+            if self.allows_call_id or "holdfast-call" not in request.headers:
+                connection.sendall(problem(404, "not_found"))
             return
         self.unanswered.count_overlaps()
         self.asked += name
@@ -152,14 +154,17 @@ def test_an_attempt_that_the_edge_lost_counts_as_lost(stage):
 
 
 @pytest.mark.parametrize("driver", ["typescript"], indirect=True)
-def test_a_browser_sends_the_id_only_to_its_pages_origin(stage):
+@pytest.mark.parametrize("is_allowed", [True, False])
+def test_a_browser_sends_the_id_to_another_origin_if_that_allows_it(stage, is_allowed):
     page = Client(stage.driver, [stage.urls["A"]], None)
     page.do("moveToPage", stage.urls["A"])
+    stage.allows_call_id = is_allowed
     try:
         stage.play(UNKNOWN, BOOKED, call=CANCELLING)
     finally:
+        stage.allows_call_id = True
         page.do("moveToPage", None)
-    assert [bool(one) for one in stage.call_ids()] == [True, False]
+    assert [bool(one) for one in stage.call_ids()] == [True, is_allowed]
 
 
 def test_python_drops_the_unsent_rest_of_an_abandoned_attempt():
