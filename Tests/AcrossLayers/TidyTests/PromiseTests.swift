@@ -15,7 +15,7 @@ import Testing
         .drop { !$0.hasPrefix("| caught by |") }.prefix { $0.hasPrefix("|") }
     #expect(catches.count > 10)
     // The page's command runs these layers.
-    let layers = ["Inventory", "NodeCore"]
+    let layers = ["Raft", "Inventory", "NodeCore"]
     #expect(page.has("scripts/test \(layers.joined(separator: " ")) "))
     let tests = Tree.swift.filter { file in
         layers.contains { file.path.contains("/\($0)Tests/") }

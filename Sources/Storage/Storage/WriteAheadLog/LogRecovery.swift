@@ -5,7 +5,7 @@
 //    gap.
 // 2. `scan` reads their records, and finds where the log ends (`LogScan`).
 // 3. `makeDurable` makes sure that the disk has everything that was just read. It removes the
-//    traces of a bad last record, so `recordDoubt` comes just before it.
+//    traces of a bad last record, so it first leaves a marker of the doubt.
 //
 // The last step is needed because being readable doesn't make a record durable. If the last process
 // was killed, or its sync failed, the record may exist only in the kernel's cache. Raft treats the
@@ -124,18 +124,20 @@ struct LogRecovery<D: Disk> {
         return nil
     }
 
-    /// Leaves a marker if the log may have lost its last records. `makeDurable` syncs its name.
-    /// - Returns: whether this start or an earlier one has left the marker.
-    mutating func recordDoubt(of scan: LogScan) throws(WALError) -> Bool {
-        let names = try onDisk { () throws(DiskError) in try disk.list(directory: directory) }
-        if names.contains(LogScan.doubtFileName) { return true }
-        guard scan.isEndInDoubt else { return false }
+    /// Whether this start or an earlier one has found that the log may have lost its last records.
+    mutating func hasDoubtMarker() throws(WALError) -> Bool {
+        try onDisk { () throws(DiskError) in try disk.list(directory: directory) }
+            .contains(LogScan.doubtFileName)
+    }
+
+    /// `removeLeftovers` syncs the marker's name.
+    private mutating func recordDoubt() throws(WALError) {
+        if try hasDoubtMarker() { return }
         try retryable { () throws(DiskError) in
             let file = try disk.open(directory + "/" + LogScan.doubtFileName, mode: .create)
             defer { disk.close(file) }
             try disk.sync(file)
         }
-        return true
     }
 
     /// Makes the newest segment durable, and leaves no old record after its end, where it could
@@ -150,14 +152,17 @@ struct LogRecovery<D: Disk> {
     mutating func makeDurable(_ newest: Newest, of scan: inout LogScan) throws(WALError) -> Int {
         let end = scan.segments[scan.segments.count - 1].end
         let (oldest, syncedEnd) = (scan.segments[0].number, scan.syncedEnd)
+        let isEndInDoubt = scan.isEndInDoubt
         guard scan.isKnownSynced, newest.isBlank(from: end) else {
             // This comes before any change, because it finds damage if `syncedEnd` is inside a
             // record.
             scan = newest.before
             try scan.scan(newest.bytes, of: newest.header, file: newest.file, upTo: syncedEnd)
+            if isEndInDoubt { try recordDoubt() }
             try removeLeftovers(before: oldest)
             return try moveBatch(from: syncedEnd, upTo: end, of: newest, &scan)
         }
+        if isEndInDoubt { try recordDoubt() }
         try removeLeftovers(before: oldest)
         // Marks hold nothing that was reported, so they may be written in place.
         let (start, marks) = (scan.closingMarks, newest.bytes[scan.closingMarks..<end])

@@ -70,8 +70,8 @@ extension WriteAheadLog {
             if let old, scan.metadata.base.index > old.durable {
                 throw .damaged(found[0].header.number, offset: 0, .previousSegmentMissing)
             }
-            let isEndInDoubt = try recovery.recordDoubt(of: scan)
             let fileEnd = try recovery.makeDurable(newest, of: &scan)
+            let isEndInDoubt = try recovery.hasDoubtMarker()
             var log = WriteAheadLog(
                 disk: recovery.disk, directory: directory, identity: identity, options: options,
                 metadata: scan.metadata, segments: scan.segments, lastChecksum: scan.lastChecksum,

@@ -213,7 +213,7 @@ package struct Scenario: Sendable {
         scenario.timings.checkpointInterval = Milliseconds(500)
         scenario.clientLoad = ClientLoad()
         scenario.plan = FaultPlan()
-        scenario.losses = 0
+        (scenario.losses, scenario.tearsLog) = (0, false)
         return scenario
     }
 }
