@@ -59,6 +59,8 @@ class Node(http.server.BaseHTTPRequestHandler):
         step = 200
         if self.command != "GET":
             step = self.server.script.next_step(self.headers["Holdfast-Call"], self.connection)
+        if self.request_version == "HTTP/1.1" and not self.headers["Host"]:
+            step = 400
         if step in (BREAK, HANG):
             has_closed(self.connection, PATIENCE_SECONDS if step == HANG else 0)
             self.close_connection = True
@@ -228,3 +230,19 @@ def test_a_caller_that_closes_its_half_is_served(port, script, method, path):
         with send(port, method, path) as connection:
             connection.shutdown(socket.SHUT_WR)
             assert connection.recv(12) == b"HTTP/1.1 200"
+
+
+@only("haproxy")
+@pytest.mark.parametrize("call", ["GET /events?{}", f"POST {CANCEL}"])
+@pytest.mark.parametrize(
+    "rest",
+    # Java's client asks for this upgrade by default.
+    ["HTTP/1.1\r\nHost: edge\r\nConnection: Upgrade\r\nUpgrade: h2c", "HTTP/1.0"],
+    ids=["upgrade", "no host"],
+)
+def test_requests_that_http2_cannot_carry_are_served(port, script, call, rest):
+    script.play(200)
+    head = f"{call.format(len(rest))} {rest}\r\nHoldfast-Call: 1\r\nContent-Length: 0\r\n\r\n"
+    with socket.create_connection(("127.0.0.1", port), PATIENCE_SECONDS) as connection:
+        connection.sendall(head.encode())
+        assert connection.recv(12).endswith(b" 200")

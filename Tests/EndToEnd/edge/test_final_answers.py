@@ -179,7 +179,8 @@ def test_a_write_has_one_id_and_its_abandoned_attempts_do_nothing(cluster, port,
         request = request_of(call, cluster.key)
         lose_the_first_answer(port, relays, request, lambda _: (204, {}))
         assert {status_after_close(node, request) for node in ports} == {408}
-        return  # Safe to skip: these routes change nothing that a read could show.
+        # Safe to skip: these routes have no story to replay.
+        return
     authors = [author for author in STORIES if STORIES[author] == route]
     assert authors, "give the route a story in support/writes.py"
     for author in authors:
@@ -198,7 +199,8 @@ def test_a_write_has_one_id_and_its_abandoned_attempts_do_nothing(cluster, port,
         if sequel := story.sequel(fields):
             sequel.make(stage.client)
         if route == HOLD_ROUTE:
-            continue  # Safe to skip: a late attempt may make a hold.
+            # Safe to skip: a late attempt may make a hold.
+            continue
 
         after = story.look()
         assert {status_after_close(node, request) for node in ports} == {408}
