@@ -3,6 +3,7 @@ import HTTPConnections
 import NodeCore
 import Primitives
 import Raft
+import Synchronization
 import SystemIO
 
 /// What a request handler needs to know of the cluster. It may be out of date.
@@ -30,10 +31,31 @@ extension RequestHandler {
     /// Decodes a request for a new API key. The leader answers all attempts of a call with the key
     /// that the first one created, so they must all draw the same secret.
     func decodeNewKey(_ incoming: inout Incoming, _ body: [UInt8], call: CallID) -> Decision {
-        var count: UInt64 = 0
+        let source = keySecrets.source(for: call, at: loop.now)
+        var count: UInt8 = 0
         return decoder.decode(&incoming, body: body, at: wallTime) {
             count += 1
-            return [call.high, call.low, count].withUnsafeBytes { keySource.code(of: $0).high }
+            return [count].withUnsafeBytes { source.code(of: $0).high }
+        }
+    }
+}
+
+/// The sources of the secrets that recent calls have drawn for new API keys.
+final class KeySecrets: Sendable {
+    private let sources = Mutex<[CallID: (source: HMACSHA256, usedAt: MonotonicTime)]>([:])
+
+    /// A little longer than the leader remembers the answer. After that, a caller who reuses the
+    /// id must not bring a revoked key back.
+    private static let lifetime = Milliseconds.seconds(75)
+
+    func source(for call: CallID, at now: MonotonicTime) -> HMACSHA256 {
+        var random = SecureRandom()
+        let key = Digest256(high: random.nextUInt128(), low: random.nextUInt128())
+        return sources.withLock { sources in
+            sources = sources.filter { now < $1.usedAt + Self.lifetime }
+            let source = sources[call]?.source ?? HMACSHA256(key: key.bytes)
+            sources[call] = (source, now)
+            return source
         }
     }
 }

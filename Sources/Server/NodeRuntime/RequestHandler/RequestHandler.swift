@@ -49,7 +49,7 @@ package final class RequestHandler {
     var isWakeupScheduled = false
     var keys = HandlerKeys()
     let tokens: TokenVerifier
-    let keySource: HMACSHA256
+    let keySecrets: KeySecrets
     private(set) var cluster = ClusterView()
     let bodies: BackgroundWorkers<DecodedBody>
     let documents: BackgroundWorkers<[UInt8]>
@@ -113,7 +113,7 @@ package final class RequestHandler {
         (description, pages) = (shared.fixed.description, shared.fixed.pages)
         (metrics, logger, health) = (shared.metrics, shared.logger, shared.health)
         (limiter, memory, streams) = (shared.limiter, shared.memory, shared.streams)
-        keySource = shared.keySource
+        keySecrets = shared.keySecrets
         self.node = node
         pending = PendingRequests(handler: number)
         forwardTimeout = max(.seconds(10), configuration.core.purchaseTimeout + .seconds(5))

@@ -15,8 +15,7 @@ struct SharedResources: Sendable {
     let streams: StreamBudget
     let connections: ConnectionAllowance
     let logger: Logger?
-    /// Has a secret that only this process knows.
-    let keySource: HMACSHA256
+    let keySecrets = KeySecrets()
 
     init(
         _ configuration: NodeConfiguration, fixed: FixedDocuments, metrics: NodeMetrics,
@@ -25,9 +24,6 @@ struct SharedResources: Sendable {
         self.fixed = fixed
         self.metrics = metrics
         self.logger = logger
-        var random = SecureRandom()
-        keySource = HMACSHA256(
-            key: Digest256(high: random.nextUInt128(), low: random.nextUInt128()).bytes)
         limiter = CallLimiter(configuration.callRules, metrics)
         memory = mailboxes?.memory ?? MemoryBudget()
         health = mailboxes?.health ?? SharedHealth()

@@ -20,6 +20,8 @@ extension Incoming {
         let high = hash.value
         head.pathAndQuery.withUnsafeBytes { hash.combine($0) }
         head.fields.first("authorization")?.withUnsafeBytes { hash.combine($0) }
+        head.fields.first("idempotency-key")?.withUnsafeBytes { hash.combine($0) }
+        head.fields.first("if-match")?.withUnsafeBytes { hash.combine($0) }
         hash.combine(body)
         return CallID(high: high, low: hash.value)
     }

@@ -174,13 +174,14 @@ extension NodeCore {
 
 extension Answer {
     /// Whether it answers the call. The other answers make a caller try again with the same id.
-    fileprivate var isFinal: Bool {
+    package var isFinal: Bool {
         if case .notLeader = self { return false }
         if case .unavailable = self { return false }
         if case .outcomeUnknown = self { return false }
         if case .transferFailed(.notLeader) = self { return false }
         if case .membershipChangeFailed(.notLeader) = self { return false }
-        // It becomes a 429, which only the handler can explain.
+        // These become a 503 and a 429.
+        if case .outcome(.refused(.feature(.wishes(.searchRuns)))) = self { return false }
         if case .outcome(.refused(.feature(.wishes(.beyondQuota)))) = self { return false }
         return true
     }
