@@ -42,6 +42,8 @@ struct EntryFacts {
     var cancelled: Set<EventID> = []
     /// Events that a command may have put back on sale.
     var reopened: Set<EventID> = []
+    /// Events whose waiting room a command switches off. A later command may open it again.
+    var roomsSwitchedOff: Set<EventID> = []
     /// Whether a command blocks or unblocks seats.
     var blocksSeats = false
     /// Whether events remember when they were moved.
@@ -80,6 +82,8 @@ extension EntryFacts {
             case .shard(_, .expireDue(let step)): window = step.replayWindow
             case .shard(_, .archiveEvent(let step)):
                 archiveAges[step.event] = .seconds(Int64(step.ageMinSeconds))
+            case .shard(_, .feature(.waitingRoom(.set(let change)))) where change.state == .off:
+                roomsSwitchedOff.insert(change.event)
             case .shard(_, .setBlocked): blocksSeats = true
             case .shard(_, .amendEvent(let change)) where change.status == .cancelled:
                 cancelled.insert(change.event)

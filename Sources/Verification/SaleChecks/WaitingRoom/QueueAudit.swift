@@ -130,7 +130,7 @@ struct QueueAudit {
         }
         for hold in holds
         where Self.needsTurn(hold.row, after: hold.former, words, terms)
-            && lacksAdmission(hold.row, former, at: clock)
+            && lacksAdmission(hold.row, former, words, at: clock)
         {
             violations.append(Violation(.holdNeedsAdmission, "\(hold.row) at \(clock.rawValue)"))
         }
@@ -235,11 +235,12 @@ struct QueueAudit {
     }
 
     private func lacksAdmission(
-        _ hold: HoldRow, _ former: [UInt32: Room], at clock: WallTime
+        _ hold: HoldRow, _ former: [UInt32: Room], _ words: EntryFacts, at clock: WallTime
     ) -> Bool {
         // A room may have been opened or closed in the same entry, either before or after the hold.
         guard let room = rooms[hold.eventNumber], let before = former[hold.eventNumber],
-            room.row.state != .off, before.row.state != .off
+            before.row.state != .off, room.row.state != .off,
+            !words.roomsSwitchedOff.contains(room.event.content.event)
         else { return false }
         let user = QueuePlaceRow.digest(ofUser: hold.user)
         return !room.admits(user, at: clock) && !before.admits(user, at: clock)
