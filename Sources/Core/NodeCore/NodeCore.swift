@@ -135,12 +135,10 @@ package struct NodeCore: Sendable {
                 clocks.peers.received(response, with: clock, from: peer.node, at: now.monotonic)
             }
             if case .heartbeat(let heartbeat) = message { calls.record(heartbeat) }
-            if !lacksSpace(for: message), !awaitsGossip(from: peer.node, before: message) {
-                raft.receive(message, from: peer, effects: &raftEffects)
-            }
+            deliver(message, from: peer, &effects)
         case .gossip(let gossip, let peer, let clock):
             receiveGossip(gossip, from: peer, clock)
-            keepOnlyCopy(&effects)
+            deliverWithheldMessage(&effects)
         case .connected(let peer, let bootstrapNode):
             raft.noteConnection(with: peer, bootstrapNode: bootstrapNode)
         case .linkOpened(let peer):
@@ -352,6 +350,7 @@ extension NodeCore {
 
     private mutating func emitRaftEffects(_ effects: inout Effects) {
         guard !raftEffects.isEmpty else { return }
+        announceForcedElection(&effects)
         for outcome in raftEffects.reads { giveUp(reads.resolve(outcome), &effects) }
         for write in raftEffects.writes { health.log.issued(write.id, at: now.monotonic) }
         for outbound in raftEffects.messages {

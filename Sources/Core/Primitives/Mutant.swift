@@ -49,6 +49,8 @@
     case doubtIgnored = "doubt-ignored"
     /// A node drops entries that the others were elected without, although they may be sales.
     case onlyCopyDropped = "only-copy-dropped"
+    /// The only node with a sale can't lead because of its clock, although the others wait for it.
+    case wrongClockBarsOnlyCopy = "wrong-clock-bars-only-copy"
 
     /// Held seats are given to the next buyer who asks.
     case heldSeatsGiven = "held-seats-given"
@@ -239,6 +241,8 @@
     case twoClocksStopSales = "two-clocks-stop-sales"
     /// Of two clocks that differ, the log follows the later one.
     case laterClockFollowed = "later-clock-followed"
+    /// Of two clocks that run at different rates, the log follows the faster one.
+    case fasterClockFollowed = "faster-clock-followed"
     /// A payment that took too long is given up without cancelling it at the provider.
     case cancelNotAsked = "cancel-not-asked"
     /// A payment counts as declined when the provider's response is lost.

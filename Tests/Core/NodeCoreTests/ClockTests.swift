@@ -147,6 +147,20 @@ import Testing
         #expect(checkout.cluster.safety.violations == [])
     }
 
+    @Test func logThatFollowedASlowClockCatchesUpWithTheMajority() throws {
+        var cluster = NodeCluster(nodes: 3)
+        let sale = cluster.openSale(ttlSeconds: 30)
+        for id in cluster.ids { cluster.crash(id, .killed) }
+        cluster.run(for: .seconds(45))
+        cluster[NodeID(1)].skew = .seconds(-40)
+        for id in cluster.ids.prefix(2) { cluster.start(id) }
+        try #require(cluster.elect() != nil)
+        cluster[NodeID(1)].skew = .zero
+        cluster.run(for: .seconds(3))
+        let hold = try #require(cluster.answer(to: sale.hold([0], key: "k", number: 1))?.hold)
+        #expect(hold.expiresAt - cluster.wall(NodeID(2)) > .seconds(29))
+    }
+
     @Test(arguments: [Milliseconds.zero, .seconds(3_600)])
     func jumpOfTheLeadersMonotonicClockEndsNoHold(wallJump: Milliseconds) throws {
         var checkout = Checkout()

@@ -29,7 +29,7 @@ struct Bench {
             hardState: HardState(
                 term: term.map { Term($0) } ?? terms.last.term, vote: vote.map { NodeID($0) }),
             terms: terms, tail: Array(log.suffix(tailEntriesMax)), committed: LogIndex(committed))
-        restored.isEndInDoubt = isEndInDoubt
+        restored.marks.isEndInDoubt = isEndInDoubt
         raft = Raft(configuration, restored: restored, random: PRNG(seed: 1))
     }
 

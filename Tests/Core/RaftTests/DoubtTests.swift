@@ -28,8 +28,14 @@ struct DoubtTests {
         #expect(bench.tick(99).isEmpty)
         bench.tick()
         #expect(votes(&bench, for: at(1, 2)))
-        var election: ForcedElection?
-        bench.perform { election = $0.endDoubt(effects: &$1) }
-        #expect(election == ForcedElection(term: Term(2), lastKept: at(1, 2)))
+        let stored = bench.writes.last?.marks?.forcedElection
+        #expect(stored == ForcedElection(term: Term(2), lastKept: at(1, 2)))
+    }
+
+    /// The winner's log may be longer, with entries of an older term.
+    @Test func entriesAfterTheCommonPartMayHaveBeenMissed() throws {
+        var bench = try Bench(terms: [1, 1, 3])
+        bench.perform { $0.record(ForcedElection(term: Term(4), lastKept: at(2, 9)), effects: &$1) }
+        #expect(bench.raft.firstEntryMissedByElection == LogIndex(3))
     }
 }

@@ -32,12 +32,12 @@ struct DoubtTests {
     }
 
     private func isInDoubt(_ disk: SimulatedDisk) throws -> Bool {
-        try Fixture.open(disk, committed: LogIndex(60)).restored.isEndInDoubt
+        try Fixture.open(disk, committed: LogIndex(60)).restored.marks.isEndInDoubt
     }
 
     @Test func wholeLogIsNotInDoubt() throws {
         #expect(try !isInDoubt(recycledLog().disk))
-        #expect(try !Fixture.open(Fixture.disk()).restored.isEndInDoubt)
+        #expect(try !Fixture.open(Fixture.disk()).restored.marks.isEndInDoubt)
     }
 
     @Test func anyDamageToTheLastBatchRaisesDoubt() throws {
@@ -57,10 +57,14 @@ struct DoubtTests {
         var random = PRNG(seed: 1)
         disk.crash(random: &random)
         var (log, restored) = try Fixture.open(disk, committed: LogIndex(60))
-        #expect(restored.isEndInDoubt)
+        #expect(restored.marks.isEndInDoubt)
         var write = Fixture.write(1)
-        write.endsDoubt = true
-        try log.commit(write)
-        #expect(try !isInDoubt(log.disk))
+        let election = ForcedElection(term: Term(6), lastKept: restored.last)
+        for marks in [DoubtMarks(forcedElection: election), DoubtMarks()] {
+            write.marks = marks
+            try log.commit(write)
+            #expect(try Fixture.open(log.disk, committed: LogIndex(60)).restored.marks == marks)
+            write.id = write.id.next
+        }
     }
 }

@@ -9,9 +9,9 @@
 // new as all of theirs. A has entry 20, so its log is the newest. If all machines return, this
 // takes no longer than any election. The doubt ends when the node has caught up with a leader.
 //
-// A may never return, so B stops waiting after a minute. If B then votes without having heard all
-// logs, the members tell each other of that *forced election*. If A comes back, it sees that the
-// cluster went on without some of its entries, and ends instead of dropping them.
+// A may never return, so B stops waiting after a minute. If B then votes for a log that may not be
+// the newest, that is a *forced election*. The members store it and tell each other. If A comes
+// back and the leader wants to replace its entries, A ends instead of dropping them.
 
 package import Primitives
 
@@ -21,8 +21,6 @@ struct LogDoubt: Sendable {
     fileprivate var ticksLeft: Int
     /// The last entry that each member has reported.
     fileprivate var ends: [NodeID: LogPosition] = [:]
-    /// The latest term in which this node has voted for a log that may not be the newest.
-    fileprivate var forcedTerm: Term?
 
     init(_ configuration: RaftConfiguration) { ticksLeft = configuration.doubtTicks }
 }
@@ -30,10 +28,20 @@ struct LogDoubt: Sendable {
 /// An election whose winner may have lacked committed entries.
 package struct ForcedElection: Hashable, Sendable {
     package var term: Term
-    /// The last entry of an earlier term that the cluster has kept.
+    /// The candidate's last entry.
     package var lastKept: LogPosition
     package init(term: Term, lastKept: LogPosition) {
         (self.term, self.lastKept) = (term, lastKept)
+    }
+}
+
+/// What a node stores beside its log.
+package struct DoubtMarks: Hashable, Sendable {
+    /// Whether the log may have lost entries at its end that this node had acknowledged.
+    package var isEndInDoubt: Bool
+    package var forcedElection: ForcedElection?
+    package init(isEndInDoubt: Bool = false, forcedElection: ForcedElection? = nil) {
+        (self.isEndInDoubt, self.forcedElection) = (isEndInDoubt, forcedElection)
     }
 }
 
@@ -62,8 +70,7 @@ extension Raft {
     /// Called when this node votes in the current term, for itself or for another.
     mutating func recordVote(for last: LogPosition) {
         guard isInDoubt, !awaitsAllLogs, !isNewestOfAll(last) else { return }
-        let term = term
-        doubt?.forcedTerm = term
+        learn(ForcedElection(term: term, lastKept: last))
     }
 
     private func isNewestOfAll(_ last: LogPosition) -> Bool {
@@ -74,26 +81,41 @@ extension Raft {
     }
 
     /// Call this once the log has everything that a leader had committed after this node's start.
-    /// - Returns: the election that this node has forced, if any.
-    package mutating func endDoubt(effects: inout RaftEffects) -> ForcedElection? {
-        guard let ended = doubt.take() else { return nil }
-        writeTracker.stageEndOfDoubt()
+    package mutating func endDoubt(effects: inout RaftEffects) {
+        doubt = nil
+        writeTracker.stage(doubtMarks)
         issueWrite(&effects)
-        guard let term = ended.forcedTerm, let kept = lastEntry(before: term) else { return nil }
-        return ForcedElection(term: term, lastKept: kept)
     }
 
-    /// Whether this node has entries that the winner of that election lacked.
-    package func hasEntries(missedBy election: ForcedElection) -> Bool {
-        lastEntry(before: election.term).map { $0 > election.lastKept } ?? false
+    /// Takes a member's news of a forced election. Nil means that it no longer concerns anybody.
+    package mutating func record(_ election: ForcedElection?, effects: inout RaftEffects) {
+        learn(election)
+        issueWrite(&effects)
     }
 
-    /// Nil if the log no longer has an entry of an earlier term.
-    private func lastEntry(before term: Term) -> LogPosition? {
-        guard term > .zero else { return nil }
-        let limit = LogPosition(term: Term(term.rawValue - 1), index: log.last.index)
-        let last = log.newest(atMost: limit)
-        return last.term < term ? last : nil
+    /// Two elections are merged into one that covers the entries which either may have missed.
+    private mutating func learn(_ election: ForcedElection?) {
+        var merged = election
+        if let known = forcedElection, let election {
+            merged = ForcedElection(
+                term: max(known.term, election.term),
+                lastKept: min(known.lastKept, election.lastKept))
+        }
+        guard merged != forcedElection else { return }
+        forcedElection = merged
+        writeTracker.stage(doubtMarks)
+    }
+
+    private var doubtMarks: DoubtMarks {
+        DoubtMarks(isEndInDoubt: isInDoubt, forcedElection: forcedElection)
+    }
+
+    /// The first entry that a forced election may have gone on without. Nil if this node has none.
+    package var firstEntryMissedByElection: LogIndex? {
+        guard let election = forcedElection, log.last.term < election.term,
+            log.last > election.lastKept
+        else { return nil }
+        return log.newest(atMost: election.lastKept).index.next
     }
 
     /// Whether the leader's message may make this node drop entries.

@@ -20,8 +20,8 @@ package struct LogWrite: Hashable, Sendable {
     package var truncateFrom: LogIndex?
     /// Consecutive. The first follows the log's last entry after the truncation.
     package var entries: [Entry]
-    /// With this write, the log has everything again that it may have lost (`LogDoubt.swift`).
-    package var endsDoubt = false
+    /// Nil if they are unchanged.
+    package var marks: DoubtMarks?
 
     package init(
         id: WriteID, hardState: HardState?, truncateFrom: LogIndex?, entries: [Entry]
@@ -52,8 +52,7 @@ package struct RestoredLog: Sendable {
     /// The members at `committed`, according to the state machine. Nil if the tail reaches back to
     /// the first entry, because the entries then name the members.
     package var membership: ClusterMembership?
-    /// Whether the log may have lost entries at its end that this node had acknowledged.
-    package var isEndInDoubt = false
+    package var marks = DoubtMarks()
 
     /// The newest entry, or `terms.base` if there is none.
     package var last: LogPosition { terms.last }

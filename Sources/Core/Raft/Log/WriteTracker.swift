@@ -67,9 +67,9 @@ struct WriteTracker: Sendable {
         staged = write
     }
 
-    mutating func stageEndOfDoubt() {
+    mutating func stage(_ marks: DoubtMarks) {
         var write = takeStaged()
-        write.endsDoubt = true
+        write.marks = marks
         staged = write
     }
 

@@ -5,21 +5,27 @@ package import Raft
 /// Part of the gossip from protocol 9.
 package struct LogReport: Hashable, Sendable {
     package var last: LogPosition
+    /// Whether the node votes only for the newest log.
+    package var awaitsAllLogs: Bool
     /// Passed on until every voter is known to have the log of that election's winner.
     package var forcedElection: ForcedElection?
 
     /// Comes first, and is neither a `Headroom` nor the tag of `SharedSettings`.
     static let tag = UInt8.max - 1
 
-    package init(last: LogPosition, forcedElection: ForcedElection? = nil) {
-        (self.last, self.forcedElection) = (last, forcedElection)
+    package init(
+        last: LogPosition, awaitsAllLogs: Bool = false, forcedElection: ForcedElection? = nil
+    ) {
+        (self.last, self.awaitsAllLogs, self.forcedElection) = (last, awaitsAllLogs, forcedElection)
     }
 
-    /// The tag, the last entry, and the election's term. Unless that is zero, its entry follows.
+    /// The tag, the last entry, the flag and the election's term. Unless that is zero, its entry
+    /// follows.
     func encode(into writer: inout ByteWriter) {
         writer.u8(Self.tag)
         writer.u64(last.term.rawValue)
         writer.u64(last.index.rawValue)
+        writer.u8(awaitsAllLogs ? 1 : 0)
         writer.u64(forcedElection?.term.rawValue ?? 0)
         guard let kept = forcedElection?.lastKept else { return }
         writer.u64(kept.term.rawValue)
@@ -28,12 +34,14 @@ package struct LogReport: Hashable, Sendable {
 
     /// Reads what follows the tag. Nil if a field has a value that no sender writes.
     static func decode(from reader: inout ByteReader) throws(ByteReaderError) -> LogReport? {
-        guard let last = try position(from: &reader), let term = Term(encoded: try reader.u64())
+        guard let last = try position(from: &reader), case let flag = try reader.u8(), flag <= 1,
+            let term = Term(encoded: try reader.u64())
         else { return nil }
-        guard term > .zero else { return LogReport(last: last) }
-        return try position(from: &reader).map {
-            LogReport(last: last, forcedElection: ForcedElection(term: term, lastKept: $0))
-        }
+        var report = LogReport(last: last, awaitsAllLogs: flag == 1)
+        guard term > .zero else { return report }
+        guard let kept = try position(from: &reader) else { return nil }
+        report.forcedElection = ForcedElection(term: term, lastKept: kept)
+        return report
     }
 
     private static func position(

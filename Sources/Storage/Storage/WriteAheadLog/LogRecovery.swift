@@ -124,20 +124,16 @@ struct LogRecovery<D: Disk> {
         return nil
     }
 
-    /// Whether this start or an earlier one has found that the log may have lost its last records.
-    mutating func hasDoubtMarker() throws(WALError) -> Bool {
-        try onDisk { () throws(DiskError) in try disk.list(directory: directory) }
-            .contains(LogScan.doubtFileName)
+    /// The marks that this start or an earlier one has stored.
+    mutating func marks() throws(WALError) -> DoubtMarks {
+        DoubtMarks(
+            names: try onDisk { () throws(DiskError) in try disk.list(directory: directory) })
     }
 
-    /// `removeLeftovers` syncs the marker's name.
     private mutating func recordDoubt() throws(WALError) {
-        if try hasDoubtMarker() { return }
-        try retryable { () throws(DiskError) in
-            let file = try disk.open(directory + "/" + LogScan.doubtFileName, mode: .create)
-            defer { disk.close(file) }
-            try disk.sync(file)
-        }
+        var marks = try marks()
+        marks.isEndInDoubt = true
+        try retryable { () throws(DiskError) in try marks.store(in: directory, on: &disk) }
     }
 
     /// Makes the newest segment durable, and leaves no old record after its end, where it could

@@ -28,8 +28,6 @@ import Raft
 struct LogScan {
     /// Follows a segment's last record. The next batch overwrites it.
     static let terminator = [UInt8](repeating: 0, count: 8)
-    /// While this empty file is in the log's directory, the log may have lost its last records.
-    static let doubtFileName = "doubt"
 
     private(set) var metadata: LogMetadata
     private(set) var segments: [Segment] = []

@@ -71,13 +71,13 @@ extension WriteAheadLog {
                 throw .damaged(found[0].header.number, offset: 0, .previousSegmentMissing)
             }
             let fileEnd = try recovery.makeDurable(newest, of: &scan)
-            let isEndInDoubt = try recovery.hasDoubtMarker()
+            let marks = try recovery.marks()
             var log = WriteAheadLog(
                 disk: recovery.disk, directory: directory, identity: identity, options: options,
                 metadata: scan.metadata, segments: scan.segments, lastChecksum: scan.lastChecksum,
                 fileEnd: fileEnd)
             var restored = try log.restored(committed: committed)
-            restored.isEndInDoubt = isEndInDoubt
+            restored.marks = marks
             return (log, restored)
         } catch {
             for segment in found { recovery.disk.close(segment.file) }

@@ -51,8 +51,8 @@ package struct WriteAheadLog<D: Disk> {
     var segmentEnd: Int
     private var pending: [LogWrite] = []
     private var lastWrite = WriteID.zero
-    /// Whether a write that isn't synced yet ends the doubt about the log's end.
-    private var endsDoubt = false
+    /// Marks that are stored once the buffered records are synced.
+    private var newMarks: DoubtMarks?
     private var failure: DiskError?
 
     /// A log whose last segment is durable up to its end, in a file of `fileEnd` bytes.
@@ -107,10 +107,8 @@ package struct WriteAheadLog<D: Disk> {
             for write in log.pending { try log.encode(write) }
             log.pending.removeAll(keepingCapacity: true)
             try log.flush()
+            try log.storeMarks()
         }
-        // If the marker stays, the next start only waits for the other members once more.
-        if endsDoubt { try? disk.remove(path(LogScan.doubtFileName)) }
-        endsDoubt = false
         return DurabilityReport(syncedUpTo: lastWrite)
     }
 
@@ -177,6 +175,17 @@ package struct WriteAheadLog<D: Disk> {
         synced = current.end
     }
 
+    /// A full disk must not stop the log for their sake, so the next sync tries again.
+    private mutating func storeMarks() throws(WALError) {
+        guard let marks = newMarks else { return }
+        do {
+            try marks.store(in: directory, on: &disk)
+            newMarks = nil
+        } catch {
+            guard error.isTransient else { throw .disk(error) }
+        }
+    }
+
     /// Writes zeros after the records, to be synced with them. If the disk refuses, the file grows
     /// with each batch until its records reach `fileEnd`, where this is tried again.
     private mutating func preallocate(behind current: Segment) {
@@ -191,7 +200,7 @@ package struct WriteAheadLog<D: Disk> {
         if let state = write.hardState { try encode(state) }
         if let index = write.truncateFrom { try encodeTruncation(from: index) }
         for entry in write.entries { try encode(entry) }
-        if write.endsDoubt { endsDoubt = true }
+        if let marks = write.marks { newMarks = marks }
     }
 
     private mutating func encode(_ state: HardState) throws(WALError) {

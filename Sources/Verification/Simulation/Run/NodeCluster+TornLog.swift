@@ -32,20 +32,47 @@ extension NodeCluster {
         guard self[torn].isUp else { return }
         if random.next(below: 2) == 0 || self[torn].log.durable.holds(entry) {
             run(for: .seconds(20))
+            // A machine's clock may be wrong after a power cut.
+            if safety.hadRightClocks { self[leader].skew = .seconds([0, 2, -2].pick(&random)) }
             start(leader)
-            if elect(within: .seconds(20)) == nil { safety.violate(.service, disagreement) }
+            if !findsLeader(withinSeconds: 20) { safety.violate(.service, disagreement) }
         } else {
-            returnTooLate(leader, with: entry)
+            returnTooLate(leader, with: entry, Lateness.allCases.pick(&random))
         }
     }
 
+    /// Starts a node again if it ends to install a snapshot.
+    private mutating func findsLeader(withinSeconds seconds: Int) -> Bool {
+        for _ in 0..<seconds {
+            if elect(within: .seconds(1)) != nil { return true }
+            for id in ids where !self[id].isUp {
+                if case .snapshotArrived? = self[id].halted { start(id) }
+            }
+        }
+        return false
+    }
+
+    private enum Lateness: CaseIterable {
+        case down
+        /// The others restart before the node returns.
+        case downDuringRestart
+        /// The node runs and hears the others, but they don't hear it.
+        case mute
+    }
+
     /// The others rightly lose the entry, so what the usual checks find here doesn't count.
-    private mutating func returnTooLate(_ id: NodeID, with entry: LogPosition) {
-        let before = safety
-        let isLed = elect(within: .seconds(90)) != nil
+    private mutating func returnTooLate(_ id: NodeID, with entry: LogPosition, _ how: Lateness) {
+        let (before, others) = (safety, ids.filter { $0 != id })
+        if how == .mute {
+            for other in others { cut(from: id, to: other) }
+            start(id)
+        }
+        let isLed = findsLeader(withinSeconds: 90)
         run(for: .seconds(2))
-        start(id)
-        run(for: .seconds(5))
+        for other in others where how == .downDuringRestart { crash(other, .killed) }
+        for node in ids where !self[node].isUp && (node != id || how != .mute) { start(node) }
+        healNetwork()
+        run(for: .seconds(15))
         safety = before
         if !isLed { safety.violate(.service, "nobody leads without node \(id)") }
         guard case .entriesMissingInCluster? = self[id].halted, self[id].log.durable.holds(entry)

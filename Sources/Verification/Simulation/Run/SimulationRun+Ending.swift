@@ -46,6 +46,7 @@ extension SimulationRun {
             let wrongClock = beginWrongClock(without: gone)
             awaitLeader(without: gone)
             if let wrongClock {
+                runWithoutClients(for: .seconds(5))
                 cluster.submitEvent(Int(cluster.milliseconds), to: cluster.leader ?? NodeID(1))
                 runWithoutClients(for: Milliseconds(300))
                 faults.end(wrongClock, &cluster)
@@ -57,7 +58,7 @@ extension SimulationRun {
         }
     }
 
-    /// Sets one clock wrong, and restarts the nodes that are left, so that none remembers the time.
+    /// Makes one clock run fast. Or sets it wrong and restarts nodes, so that they forget the time.
     /// - Returns: the fault. Nil if the scenario has none.
     private mutating func beginWrongClock(without gone: [NodeID]) -> Int? {
         let left = cluster.ids.filter { cluster[$0].isUp }
@@ -65,6 +66,11 @@ extension SimulationRun {
             left.allSatisfy({ cluster.core($0).raft.voterSets.voters.count == scenario.nodes })
         else { return nil }
         let error = Milliseconds([700, 3_600_000, -700, -3_600_000].pick(&random))
+        if random.next(below: 3) == 0 {
+            // Until then, the clocks of the lost nodes still count.
+            runWithoutClients(for: .seconds(11))
+            return faults.beginUnplanned(.clockDrift(.leader, ppm: 1_000_000), &cluster)
+        }
         let fault = faults.beginUnplanned(.clockJump(.node(left.pick(&random)), error), &cluster)
         for id in left where random.next(below: 3) > 0 {
             faults.end(faults.beginUnplanned(.kill(.node(id)), &cluster), &cluster)

@@ -16,6 +16,10 @@ struct Clocks: Sendable {
     private(set) var correction = Milliseconds.zero
     /// The last time that a majority agreed on, and when that was.
     private var majorityTime: (time: WallTime, at: MonotonicTime)?
+    /// Measures this node's monotonic clock against the earliest clock that it hears.
+    private var rate = ClockRate()
+    /// Whether the log's time may be a guess, made while no majority agreed.
+    private var hasGuessed = false
     private var undecidedSince = MonotonicTime.zero
     private var gapEndedAt: MonotonicTime?
     private var retirement: RetirementClock
@@ -62,6 +66,7 @@ struct Clocks: Sendable {
         case (.disagreed, .agreed), (.undecided, .agreed): effects.events.append(.clockAgrees)
         case (_, _): break
         }
+        followSlowerClock(at: now)
         guard let time = clusterTime(by: agreement, at: now, logTime: logTime) else { return }
         correction = time - now.wall
         switch agreement {
@@ -70,18 +75,30 @@ struct Clocks: Sendable {
             majorityTime = (time, now.monotonic)
             retirement.follow(time, at: now.monotonic)
             feed.follow(time, at: now.monotonic)
-        case .disagreed:
-            majorityTime = (time, now.monotonic)
-            return
-        case .undecided, .unknown: break
+            if hasGuessed { log?.catchUp(with: time, at: now.monotonic) }
+            hasGuessed = false
+        case .disagreed: majorityTime = (time, now.monotonic)
+        case .undecided: hasGuessed = true
+        case .unknown: break
         }
         log?.closeGap(toward: time)
         if peers.voterSets.members.count > 1 {
             log?.aim(at: time, now: now.monotonic)
-            log?.checkRate(against: time, at: now)
+            if !hasGuessed { log?.checkRate(against: time, at: now) }
         } else if let step = log?.follow(now.wall, now: now.monotonic) {
             effects.events.append(.clockStepped(step))
         }
+    }
+
+    /// If two clocks run at different rates and neither has a majority, time passes at the slower
+    /// rate, so that no hold ends early.
+    private mutating func followSlowerClock(at now: Instant) {
+        guard case .undecided(_, let all) = agreement else { return rate = ClockRate() }
+        if Mutant.fasterClockFollowed.isPlanted { return }
+        let earliest = now.wall + all.lowerBound
+        let gain = rate.gain(on: earliest, at: now.monotonic)
+        majorityTime = majorityTime.map { ($0.time + Milliseconds(-gain.rawValue), $0.at) }
+        log?.pause(for: gain, toward: earliest, at: now.monotonic)
     }
 
     /// After a pause, the first frames are old, and make the peers' clocks seem to be behind.

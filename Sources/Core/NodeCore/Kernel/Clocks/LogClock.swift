@@ -25,8 +25,8 @@ package struct LogClock: Sendable {
     private var slewPerMille: Int64 = 0
     /// Monotonic time that may not have passed.
     private var gap = Milliseconds.zero
-    /// This machine's wall clock when its monotonic clock was zero, as of the last check.
-    private var wallOrigin = WallTime.zero
+    /// Measures this machine's monotonic clock against its wall clock.
+    private var rate = ClockRate()
 
     /// A log that is further ahead of the wall clock than this has had a wrong time. Slewing takes
     /// a hundred times as long as the lead.
@@ -34,9 +34,6 @@ package struct LogClock: Sendable {
     private static let slewPerMilleMax: Int64 = 10
     /// Smaller differences are network delays, not drift.
     private static let slewDeadband = Milliseconds(5)
-
-    /// A machine's two clocks may drift apart by this much before the log's clock reacts.
-    private static let driftMax = Milliseconds(50)
 
     /// Whether the stamps may be far behind the true time.
     package var hasGap: Bool { gap > .zero }
@@ -86,13 +83,21 @@ package struct LogClock: Sendable {
     /// Stands still for a moment if the monotonic clock has gained on both this machine's wall
     /// clock and the quorum's. Slewing alone would lose against a clock that runs fast.
     package mutating func checkRate(against time: WallTime, at now: Instant) {
-        let origin = WallTime(now.wall.rawValue - now.monotonic.milliseconds(since: .zero).rawValue)
-        let gain = wallOrigin - origin
-        guard gain < .zero || gain > Self.driftMax else { return }
-        wallOrigin = origin
-        // A much larger gain means that the wall clock was set back.
-        let pause = min(gain, stamp(at: now.monotonic) - time, Self.driftMax + Self.driftMax)
-        if pause > .zero { readAt = readAt + pause }
+        pause(for: rate.gain(on: now.wall, at: now.monotonic), toward: time, at: now.monotonic)
+    }
+
+    /// Stands still for the span, but doesn't fall behind `time` through that.
+    mutating func pause(for span: Milliseconds, toward time: WallTime, at now: MonotonicTime) {
+        let pause = min(span, stamp(at: now) - time)
+        guard pause > .zero else { return }
+        nanoseconds = advanced(to: now)
+        readAt = max(readAt, now) + pause
+    }
+
+    /// Steps forward, as a new leader would. Slewing would take a hundred times as long as the lag.
+    mutating func catchUp(with time: WallTime, at now: MonotonicTime) {
+        nanoseconds = max(advanced(to: now), time.rawValue * 1_000_000)
+        readAt = max(readAt, now)
     }
 
     /// Follows the clock of a cluster's only node. Steps forward immediately, and slews back.
@@ -110,5 +115,24 @@ package struct LogClock: Sendable {
         guard now > readAt else { return nanoseconds }
         let elapsed = Int64(now.nanoseconds - readAt.nanoseconds)
         return nanoseconds + elapsed + elapsed / 1_000 * slewPerMille
+    }
+}
+
+/// Measures how much faster the monotonic clock runs than a wall clock.
+struct ClockRate: Sendable {
+    /// The wall clock when the monotonic clock was zero, as of the last gain.
+    private var origin = WallTime.zero
+
+    /// Smaller differences may be noise.
+    private static let gainMin = Milliseconds(50)
+
+    /// What the monotonic clock has gained since the last call that returned more than zero.
+    mutating func gain(on wall: WallTime, at now: MonotonicTime) -> Milliseconds {
+        let present = WallTime(wall.rawValue - now.milliseconds(since: .zero).rawValue)
+        let gain = origin - present
+        guard gain < .zero || gain > Self.gainMin else { return .zero }
+        origin = present
+        // A larger gain means that the wall clock was set back.
+        return gain > .zero && gain <= Clocks.gapMax ? gain : .zero
     }
 }

@@ -1,61 +1,108 @@
 // Carries what Raft needs to protect sales from a damaged log (`LogDoubt.swift`): where each
 // member's log ends, and the news of a forced election.
 //
-// A returning node may have the only copy of a sale without knowing it, because only its SQLite
-// files record what is committed, and they lag by seconds. So the node drops no entries until it
-// has had the leader's gossip, which tells it of a forced election.
+// A node may have the only copy of a sale without knowing it, because it learns late what is
+// committed, and only its SQLite files record that. So the node drops no entries until it has
+// gossip from the leader's own term, which tells it of a forced election. The leader knows of that
+// election, because a node gossips before its forced vote is on the disk.
 
 import Primitives
 import Raft
 import Wire
 
 struct DoubtState: Sendable {
-    /// The latest one, until all voters have reported entries of its term or a later one.
-    fileprivate var forcedElection: ForcedElection?
-    /// The nodes whose gossip has arrived since this node's start.
-    fileprivate var heard: [NodeID] = []
+    /// The latest gossip of every node that was heard since this node's start.
+    fileprivate var reports: [NodeID: LogReport?] = [:]
     /// Whether the node was in doubt and waited for the others at the last tick.
     fileprivate var wasWaiting = false
+    /// The latest message that waits for its sender's gossip.
+    fileprivate var withheld: (message: Message, sender: NodeInstance)?
+    fileprivate var announcedElection: ForcedElection?
 }
 
 extension NodeCore {
     var logReport: LogReport {
-        LogReport(last: raft.electoralLast, forcedElection: doubt.forcedElection)
+        LogReport(
+            last: raft.electoralLast, awaitsAllLogs: raft.awaitsAllLogs,
+            forcedElection: raft.forcedElection)
     }
 
     /// - Parameter report: nil from an earlier version. Nobody waits for such a member's log.
     mutating func receive(_ report: LogReport?, from peer: NodeID) {
-        if !doubt.heard.contains(peer) { doubt.heard.append(peer) }
+        doubt.reports.updateValue(report, forKey: peer)
         raft.record(logEnd: report?.last ?? .zero, of: peer)
-        guard let election = report?.forcedElection,
-            election.term > doubt.forcedElection?.term ?? .zero
-        else { return }
-        doubt.forcedElection = election
+        guard let election = report?.forcedElection, concernsAnyVoter(election) else { return }
+        raft.record(election, effects: &raftEffects)
     }
 
-    /// Ends this node if it has entries that a forced election went on without.
-    mutating func keepOnlyCopy(_ effects: inout Effects) {
-        if Mutant.onlyCopyDropped.isPlanted { return }
-        guard let election = doubt.forcedElection, raft.hasEntries(missedBy: election) else {
-            return
+    /// Passes the message to Raft, unless it may drop the only copy of a sale, or doesn't fit.
+    @inline(__always) mutating func deliver(
+        _ message: Message, from peer: NodeInstance, _ effects: inout Effects
+    ) {
+        if raft.mayDropEntries(for: message), keepsEntries(from: peer.node, message.term, &effects)
+        {
+            doubt.withheld = (message, peer)
+        } else if !lacksSpace(for: message) {
+            raft.receive(message, from: peer, effects: &raftEffects)
         }
-        halt(.entriesMissingInCluster(from: election.lastKept.index.next), &effects)
     }
 
-    /// Whether to ignore a message, which its sender will repeat.
-    @inline(__always) mutating func awaitsGossip(from peer: NodeID, before message: Message) -> Bool
-    {
-        !doubt.heard.contains(peer) && raft.mayDropEntries(for: message)
+    /// Call this when gossip has arrived.
+    mutating func deliverWithheldMessage(_ effects: inout Effects) {
+        guard let (message, peer) = doubt.withheld.take() else { return }
+        deliver(message, from: peer, &effects)
+    }
+
+    /// Whether this node must keep the entries that the leader of `term` wants to replace.
+    private mutating func keepsEntries(
+        from leader: NodeID, _ term: Term, _ effects: inout Effects
+    ) -> Bool {
+        if Mutant.onlyCopyDropped.isPlanted { return false }
+        if let index = raft.firstEntryMissedByElection {
+            halt(.entriesMissingInCluster(from: index), &effects)
+            return true
+        }
+        guard let report = doubt.reports[leader] else { return true }
+        return report.map { $0.last.term < term } ?? false
     }
 
     /// Whether a member may have entries that the cluster lacks.
     func mayHaveOnlyCopy(_ member: NodeID) -> Bool {
-        doubt.forcedElection.map { members.reports.lastTerm(of: member) < $0.term } ?? false
+        raft.forcedElection.map { lastTerm(of: member) < $0.term } ?? false
+    }
+
+    private func concernsAnyVoter(_ election: ForcedElection) -> Bool {
+        ([raft.id] + raft.otherVoters).contains { lastTerm(of: $0) < election.term }
+    }
+
+    private func lastTerm(of member: NodeID) -> Term {
+        member == raft.id ? raft.lastPosition.term : doubt.reports[member]??.last.term ?? .zero
+    }
+
+    /// Whether a member in doubt would vote for this node's log, but not for its own.
+    var isLogAwaited: Bool {
+        raft.otherVoters.contains { voter in
+            guard let report = doubt.reports[voter] ?? nil, report.awaitsAllLogs else {
+                return false
+            }
+            let silence = clocks.peers.silence(of: voter, at: now.monotonic) ?? .zero
+            return silence < .seconds(2) && report.last < raft.electoralLast
+        }
+    }
+
+    /// Call this before Raft's writes and messages are passed on.
+    @inline(__always) mutating func announceForcedElection(_ effects: inout Effects) {
+        guard raft.forcedElection != doubt.announcedElection else { return }
+        doubt.announcedElection = raft.forcedElection
+        guard let election = raft.forcedElection else { return }
+        effects.events.append(.logInDoubt(.electionForced(lastKept: election.lastKept.index)))
+        gossipSoon()
+        gossip(&effects)
     }
 
     mutating func watchDoubt(_ effects: inout Effects) {
-        if doubt.forcedElection != nil, !raft.otherVoters.contains(where: mayHaveOnlyCopy) {
-            doubt.forcedElection = nil
+        if let election = raft.forcedElection, !concernsAnyVoter(election) {
+            raft.record(nil, effects: &raftEffects)
         }
         guard raft.isInDoubt else { return }
         if raft.awaitsAllLogs != doubt.wasWaiting {
@@ -64,12 +111,7 @@ extension NodeCore {
         }
         // A read index has been applied, so the log has all that was committed before the start.
         guard reads.freshAsOf != nil else { return }
-        if let election = raft.endDoubt(effects: &raftEffects) {
-            doubt.forcedElection = election
-            gossipSoon()
-            effects.events.append(.logInDoubt(.electionForced(lastKept: election.lastKept.index)))
-        } else {
-            effects.events.append(.logInDoubt(.resolved))
-        }
+        raft.endDoubt(effects: &raftEffects)
+        effects.events.append(.logInDoubt(.resolved))
     }
 }

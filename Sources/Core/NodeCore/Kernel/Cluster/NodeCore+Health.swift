@@ -73,8 +73,14 @@ extension NodeCore {
     /// heard from a quorum at all, which ends a leadership anyway.
     mutating func updateEligibility() {
         var mustStepDown = health.isLogStalled || health.isStateDisputed
-        if case .disagreed = clocks.agreement { mustStepDown = true }
-        let mayCampaign = !mustStepDown && clocks.mayBeginLeadership(at: now.monotonic)
+        var knowsTime = clocks.mayBeginLeadership(at: now.monotonic)
+        if case .disagreed = clocks.agreement {
+            // It leads by the majority's time, until the member in doubt has its entries.
+            knowsTime = isLogAwaited
+            if Mutant.wrongClockBarsOnlyCopy.isPlanted { knowsTime = false }
+            if !knowsTime { mustStepDown = true }
+        }
+        let mayCampaign = !mustStepDown && knowsTime
         raft.eligibility = mayCampaign ? .full : .votesOnly
         if mustStepDown, isLeading { raft.stepDown(effects: &raftEffects) }
     }

@@ -70,9 +70,6 @@ struct PeerReports: Sendable {
     /// Nil if the peer has sent no report yet.
     fileprivate subscript(peer: NodeID) -> Gossip? { reports.first { $0.peer == peer }?.gossip }
 
-    /// The term of the peer's last entry. Zero if it has reported none.
-    func lastTerm(of peer: NodeID) -> Term { self[peer]?.log?.last.term ?? .zero }
-
     /// Ample if the peer has sent no report yet.
     func space(of peer: NodeID) -> Headroom { self[peer]?.space ?? .ample }
 
@@ -153,7 +150,7 @@ extension NodeCore {
             settings: sharedSettings, log: logReport)
     }
 
-    /// A peer that was away must hear of a forced election before it takes the leader's entries.
+    /// A peer may be waiting for news of this node's log.
     mutating func gossipSoon() { members.lastGossipAt = nil }
 
     /// - Parameter level: the level of the log's last entry when this node began to lead. That

@@ -156,7 +156,7 @@ package enum DoubtStage: Hashable, Sendable {
     case waitingEnded
     /// It has caught up with a leader.
     case resolved
-    /// The same, but that leader may lack committed entries after this one.
+    /// Some node has voted for a candidate that may lack committed entries after this one.
     case electionForced(lastKept: LogIndex)
 }
 

@@ -1,0 +1,48 @@
+import Primitives
+import Raft
+
+// The marks are empty files in the log's directory. A name can't be torn, and earlier versions
+// ignore it. For example, `forced.6.5.67` is an election in term 6 whose candidate's last entry was
+// 67, of term 5.
+extension DoubtMarks {
+    private static let doubtName = "doubt"
+    private static let forcedName = "forced"
+
+    /// - Parameter names: the files in the log's directory.
+    init(names: [String]) {
+        self.init(
+            isEndInDoubt: names.contains(Self.doubtName),
+            forcedElection: names.compactMap(Self.election).max { $0.term < $1.term })
+    }
+
+    private var names: [String] {
+        let forced = forcedElection.map {
+            [$0.term.rawValue, $0.lastKept.term.rawValue, $0.lastKept.index.rawValue]
+                .reduce(Self.forcedName) { "\($0).\($1)" }
+        }
+        return [isEndInDoubt ? Self.doubtName : nil, forced].compactMap(\.self)
+    }
+
+    private static func election(named name: String) -> ForcedElection? {
+        let words = name.split(separator: ".")
+        let numbers = words.dropFirst().compactMap { UInt64($0) }
+        guard words.first == forcedName[...], numbers.count == 3 else { return nil }
+        return ForcedElection(
+            term: Term(numbers[0]),
+            lastKept: LogPosition(term: Term(numbers[1]), index: LogIndex(numbers[2])))
+    }
+
+    /// Makes these the directory's marks, durably.
+    func store(in directory: String, on disk: inout some Disk) throws(DiskError) {
+        let present = try disk.list(directory: directory)
+        for name in names where !present.contains(name) {
+            let file = try disk.open("\(directory)/\(name)", mode: .create)
+            defer { disk.close(file) }
+            try disk.sync(file)
+        }
+        try disk.sync(directory: directory)
+        for name in present where !names.contains(name) && Self(names: [name]) != Self() {
+            try disk.remove("\(directory)/\(name)")
+        }
+    }
+}
