@@ -1,4 +1,5 @@
 import HTTPProtocol
+import Inventory
 import NodeCore
 import Primitives
 import Raft
@@ -152,6 +153,21 @@ private let callers: [String?] = [
     client.configuration.keys = [APIKey(name: "other", digest: related, role: .admin)]
     client.key = "x"
     #expect(try client.refusal("POST", "/venues")?.status == 401)
+}
+
+@Test(arguments: [("a.b.c", true), ("a.b.d", false)])
+func keyThatLooksLikeATokenIsAKey(text: String, isAdmitted: Bool) throws {
+    var configuration = Client.configuration
+    configuration.tokenSecrets = [TokenSecret(id: "a", secret: [1])]
+    configuration.keys = [
+        APIKey(name: "dots", digest: SHA256.digest(Array("a.b.c".utf8)), role: .admin)
+    ]
+    let head = try Client.head("POST", "/venues", headers: [("Authorization", "Bearer \(text)")])
+    let keys = KnownKeys(Keyring(), TokenVerifier(configuration.tokenSecrets), at: Sample.now)
+    switch RequestDecoder(configuration).admit(head, random: { 1 }, keys: { keys }) {
+    case .admitted: #expect(isAdmitted)
+    case .refused(let response): #expect(!isAdmitted && response.status.rawValue == 401)
+    }
 }
 
 @Test func authenticationProblemsSayHowToSendAKey() throws {

@@ -185,14 +185,13 @@ package final class RequestDecoder: Sendable {
                     || (route.hasID || route.isAboutCluster) && issued.issued?.organization != nil
             else { return Credential() }
             found = issued
-        } else if !configuration.tokenSecrets.isEmpty, let keys = keys(),
-            let token = keys.tokens.remembered(text)
-        {
-            return try permit(token.credential(at: keys.now), toCall: route)
+        } else if let token = try signedToken(text, keys) {
+            return try permit(token, toCall: route)
         } else if !text.isEmpty, let key = configuration.key(text: text) {
             found = Credential(caller: .holder(of: key.name), role: key.role)
-        } else if let token = try tokenCredential(text, keys) {
-            return try permit(token, toCall: route)
+        } else if configuration.openSales, Session.isToken(text) {
+            let buyer = Buyer(user: Session.user(of: text), isSigned: false)
+            return try permit(Credential(buyer: buyer), toCall: route)
         } else {
             found = try issuedCredential(text, of: head, keys())
             if found.isUnconfirmed { return found }
@@ -213,15 +212,21 @@ package final class RequestDecoder: Sendable {
         return token
     }
 
-    /// Nil if the text is not a token.
-    private func tokenCredential(
+    /// Nil if the text is not a token. Tokens are tried before keys, because looking a token up
+    /// among the keys would cost a hold 8 % more.
+    private func signedToken(
         _ text: ArraySlice<UInt8>, _ keys: () -> KnownKeys?
     ) throws(Problem) -> Credential? {
-        if configuration.openSales, Session.isToken(text) {
-            return Credential(buyer: Buyer(user: Session.user(of: text), isSigned: false))
-        }
         guard !configuration.tokenSecrets.isEmpty, let keys = keys() else { return nil }
-        return try keys.tokens.verify(text)?.credential(at: keys.now)
+        do {
+            var token = keys.tokens.remembered(text)
+            if token == nil { token = try keys.tokens.verify(text) }
+            return try token?.credential(at: keys.now)
+        } catch {
+            // A key may have two dots, too.
+            guard configuration.key(text: text) != nil else { throw error }
+            return nil
+        }
     }
 
     private func issuedCredential(

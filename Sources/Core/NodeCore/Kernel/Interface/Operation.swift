@@ -8,6 +8,12 @@ package import Raft
 package struct RequestID: Hashable, Sendable {
     package var rawValue: UInt64
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
+
+    // swift-format-ignore: NoLeadingUnderscores
+    /// `Dictionary` calls this in place of SipHash, which only numbers from outside need.
+    package func _rawHashValue(seed: Int) -> Int {
+        Int(truncatingIfNeeded: mix64(rawValue ^ UInt64(truncatingIfNeeded: seed)))
+    }
 }
 
 /// A client's request, already parsed and checked for size, but not yet decided.

@@ -26,6 +26,14 @@ package import Raft
 package struct CallID: Hashable, Sendable {
     package var high, low: UInt64
     package init(high: UInt64, low: UInt64) { (self.high, self.low) = (high, low) }
+
+    // swift-format-ignore: NoLeadingUnderscores
+    /// `Dictionary` calls this in place of SipHash, which costs 1 % of a purchase. Its random seed
+    /// still keeps callers from choosing ids that collide.
+    package func _rawHashValue(seed: Int) -> Int {
+        let seed = UInt64(truncatingIfNeeded: seed)
+        return Int(truncatingIfNeeded: mix64(mix64(high ^ seed) ^ low))
+    }
 }
 
 /// A moment in a leadership, which the leader can compare with its own heartbeats.
@@ -106,22 +114,23 @@ extension NodeCore {
         }
         var state = calls.states[attempt.call]
         if Mutant.answeredCallRepeated.isPlanted, case .answered? = state { state = nil }
-        switch (state, request.operation) {
-        case (.open(let waiting)?, _) where waiting.count < RecentCalls.waitingMax:
+        switch state {
+        case .open(let waiting)? where waiting.count < RecentCalls.waitingMax:
             calls.states[attempt.call] = .open(waiting: waiting + [request])
-        case (.open?, _):
+        case .open?:
             answer(request.id, .unavailable(.overloaded), &effects)
         // A deposed leader must not answer, because its successor may be carrying out an attempt.
         // Writes are confirmed by their entry or their refusal.
-        case (.answered?, _) where !isConfirmed, (nil, .administer) where !isConfirmed:
+        case .answered? where !isConfirmed,
+            nil where !isConfirmed && request.operation.isAdministrative:
             reads.append(.attempt(request))
-        case (.answered(let first)?, _):
+        case .answered(let first)?:
             answer(request.id, first.replayed, &effects)
-        case (nil, _) where appliedIndex < calls.unknownThrough:
+        case nil where appliedIndex < calls.unknownThrough:
             answer(request.id, .unavailable(.storageFull), &effects)
-        case (nil, let operation):
+        case nil:
             calls.states[attempt.call] = .open(waiting: [])
-            calls.running[request.id] = (attempt, operation.isPurchase)
+            calls.running[request.id] = (attempt, request.operation.isPurchase)
             return true
         }
         return false
@@ -204,6 +213,8 @@ extension Answer {
 }
 
 extension Operation {
+    fileprivate var isAdministrative: Bool { if case .administer = self { true } else { false } }
+
     fileprivate var isPurchase: Bool {
         if case .write(.by(_, let write)) = self { return Self.write(write).isPurchase }
         if case .write(.remembered(_, let write)) = self { return Self.write(write).isPurchase }
