@@ -23,6 +23,15 @@ struct CallIDTests {
         #expect(try id(call, ("X-Request-Id", "r")) == ids[0])
     }
 
+    @Test func keysThatAnEdgeMakesUpDoNotSplitACall() throws {
+        let ids = try ["a", "b"].map { key in
+            let headers = [("Holdfast-Call", "1"), ("Idempotency-Key", key)]
+            return try Client().incoming("PATCH", sampleTarget(of: .amendHold), headers: headers)
+                .callID(body: [])
+        }
+        #expect(ids[0] != nil && ids[0] == ids[1])
+    }
+
     /// A caller repeats these with the same id, and would get the remembered answer for a minute.
     @Test(arguments: [WishRefusal.searchRuns, .beyondQuota, .ballotRuns, .closed, .full])
     func refusalIsRememberedUnlessItIsA503Or429(refusal: WishRefusal) throws {

@@ -30,8 +30,15 @@ extension RequestHandler {
 
     /// Decodes a request for a new API key. The leader answers all attempts of a call with the key
     /// that the first one created, so they must all draw the same secret.
-    func decodeNewKey(_ incoming: inout Incoming, _ body: [UInt8], call: CallID) -> Decision {
-        let source = keySecrets.source(for: call, at: loop.now)
+    ///
+    /// A later leader doesn't know that answer. It gets another secret, because the key may have
+    /// been revoked since.
+    func decodeNewKey(
+        _ incoming: inout Incoming, _ body: [UInt8], call: CallID, from origin: Origin
+    ) -> Decision {
+        let term = stamp(for: incoming, from: origin)?.term ?? .zero
+        let callInTerm = CallID(high: call.high ^ term.rawValue, low: call.low)
+        let source = keySecrets.source(for: callInTerm, at: loop.now)
         var count: UInt8 = 0
         return decoder.decode(&incoming, body: body, at: wallTime) {
             count += 1

@@ -168,7 +168,7 @@ package final class RequestHandler {
         }
         let decision =
             if incoming.endpoint == .issueKey, let call = incoming.callID(body: body) {
-                decodeNewKey(&incoming, body, call: call)
+                decodeNewKey(&incoming, body, call: call, from: origin)
             } else {
                 decoder.decode(&incoming, body: body, at: now, random: { random.nextUInt128() })
             }

@@ -19,8 +19,12 @@ extension Incoming {
         id.withUnsafeBytes { hash.combine($0) }
         let high = hash.value
         head.pathAndQuery.withUnsafeBytes { hash.combine($0) }
-        head.fields.first("authorization")?.withUnsafeBytes { hash.combine($0) }
-        head.fields.first("idempotency-key")?.withUnsafeBytes { hash.combine($0) }
+        // Keys are shorter than this, and a token ends with its signature.
+        head.fields.first("authorization")?.suffix(64).withUnsafeBytes { hash.combine($0) }
+        // An edge makes up a key for each request that changes a hold and has none.
+        if endpoint != .amendHold {
+            head.fields.first("idempotency-key")?.withUnsafeBytes { hash.combine($0) }
+        }
         head.fields.first("if-match")?.withUnsafeBytes { hash.combine($0) }
         hash.combine(body)
         return CallID(high: high, low: hash.value)
