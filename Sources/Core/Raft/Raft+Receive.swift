@@ -61,7 +61,11 @@ extension Raft {
             .readResponse, .timeoutNow, .snapshotOffer:
             break
         }
-        hardState = HardState(term: message.term, vote: nil)
+        follow(term: message.term, effects: &effects)
+    }
+
+    mutating func follow(term: Term, effects: inout RaftEffects) {
+        hardState = HardState(term: term, vote: nil)
         writeTracker.stage(hardState)
         awaitingSync.removeAll()
         becomeFollower(of: nil, effects: &effects)

@@ -50,8 +50,8 @@ package struct Raft: Sendable {
     var unnamed: [UnnamedInstance] = []
     /// Nil unless the log may have lost entries that this node had acknowledged.
     var doubt: LogDoubt?
-    /// Kept until every voter has an entry of its term or a later one.
-    package internal(set) var forcedElection: ForcedElection?
+    /// Oldest first. Each is kept until every voter has an entry of its term or a later one.
+    package internal(set) var forcedElections: [ForcedElection]
     var writeTracker: WriteTracker
     var awaitingSync = MessagesAwaitingSync()
     var random: PRNG
@@ -77,7 +77,7 @@ package struct Raft: Sendable {
             restored.membership.map { PlacedMembership(index: restored.committed, membership: $0) }
                 ?? PlacedMembership(index: .zero, membership: configuration.bootstrap))
         doubt = restored.marks.isEndInDoubt ? LogDoubt(configuration) : nil
-        forcedElection = restored.marks.forcedElection
+        forcedElections = restored.marks.forcedElections
         writeTracker = WriteTracker(durableIndex: restored.last.index)
         for entry in restored.tail where entry.index > memberships.newest.index {
             adoptMembership(entry)

@@ -19,14 +19,16 @@ private let settings = SharedSettings(
 
 private let logReport = LogReport(
     last: LogPosition(term: Term(1), index: LogIndex(2)), awaitsAllLogs: true,
-    forcedElection: ForcedElection(
-        term: Term(4), lastKept: LogPosition(term: Term(3), index: LogIndex(5))))
+    forcedElections: [
+        ForcedElection(term: Term(4), lastKept: LogPosition(term: Term(3), index: LogIndex(5)))
+    ])
 
 @Test func logReportOfProtocolNineIsUnchanged() {
     var writer = ByteWriter()
     logReport.encode(into: &writer)
     let numbers = [1, 2, 4, 3, 5].map { "0\($0)00000000000000" }
-    #expect(Hex.encode(writer.bytes) == (["fe"] + numbers[..<2] + ["01"] + numbers[2...]).joined())
+    let expected = "fe" + numbers[..<2].joined() + "0101" + numbers[2...].joined()
+    #expect(Hex.encode(writer.bytes) == expected)
 }
 
 @Test(

@@ -59,8 +59,8 @@ struct DoubtTests {
         var (log, restored) = try Fixture.open(disk, committed: LogIndex(60))
         #expect(restored.marks.isEndInDoubt)
         var write = Fixture.write(1)
-        let election = ForcedElection(term: Term(6), lastKept: restored.last)
-        for marks in [DoubtMarks(forcedElection: election), DoubtMarks()] {
+        let elections = [6, 10].map { ForcedElection(term: Term($0), lastKept: restored.last) }
+        for marks in [DoubtMarks(forcedElections: elections), DoubtMarks()] {
             write.marks = marks
             try log.commit(write)
             #expect(try Fixture.open(log.disk, committed: LogIndex(60)).restored.marks == marks)

@@ -22,6 +22,10 @@ struct LogDoubt: Sendable {
     /// The last entry that each member has reported.
     fileprivate var ends: [NodeID: LogPosition] = [:]
 
+    /// The lost records may include terms. A forced election must not reuse one of them, because
+    /// its entries could then not be told from the lost ones. So the node skips this many.
+    fileprivate static let skippedTerms: UInt64 = 1_000
+
     init(_ configuration: RaftConfiguration) { ticksLeft = configuration.doubtTicks }
 }
 
@@ -33,15 +37,19 @@ package struct ForcedElection: Hashable, Sendable {
     package init(term: Term, lastKept: LogPosition) {
         (self.term, self.lastKept) = (term, lastKept)
     }
+
+    /// A node remembers the latest ones, up to this number.
+    package static let countMax = 8
 }
 
 /// What a node stores beside its log.
 package struct DoubtMarks: Hashable, Sendable {
     /// Whether the log may have lost entries at its end that this node had acknowledged.
     package var isEndInDoubt: Bool
-    package var forcedElection: ForcedElection?
-    package init(isEndInDoubt: Bool = false, forcedElection: ForcedElection? = nil) {
-        (self.isEndInDoubt, self.forcedElection) = (isEndInDoubt, forcedElection)
+    /// Oldest first.
+    package var forcedElections: [ForcedElection]
+    package init(isEndInDoubt: Bool = false, forcedElections: [ForcedElection] = []) {
+        (self.isEndInDoubt, self.forcedElections) = (isEndInDoubt, forcedElections)
     }
 }
 
@@ -57,8 +65,11 @@ extension Raft {
         doubt?.ends[member] = logEnd
     }
 
-    mutating func tickDoubt() {
-        if awaitsAllLogs { doubt?.ticksLeft -= 1 }
+    mutating func tickDoubt(_ effects: inout RaftEffects) {
+        guard awaitsAllLogs else { return }
+        doubt?.ticksLeft -= 1
+        guard !awaitsAllLogs, leader == nil else { return }
+        follow(term: Term(term.rawValue + LogDoubt.skippedTerms), effects: &effects)
     }
 
     /// Whether the doubt, if any, lets this node vote for a log that ends at `last`.
@@ -70,7 +81,7 @@ extension Raft {
     /// Called when this node votes in the current term, for itself or for another.
     mutating func recordVote(for last: LogPosition) {
         guard isInDoubt, !awaitsAllLogs, !isNewestOfAll(last) else { return }
-        learn(ForcedElection(term: term, lastKept: last))
+        store(forcedElections + [ForcedElection(term: term, lastKept: last)])
     }
 
     private func isNewestOfAll(_ last: LogPosition) -> Bool {
@@ -87,35 +98,28 @@ extension Raft {
         issueWrite(&effects)
     }
 
-    /// Takes a member's news of a forced election. Nil means that it no longer concerns anybody.
-    package mutating func record(_ election: ForcedElection?, effects: inout RaftEffects) {
-        learn(election)
+    /// Replaces the forced elections that this node remembers.
+    package mutating func remember(_ elections: [ForcedElection], effects: inout RaftEffects) {
+        store(elections)
         issueWrite(&effects)
     }
 
-    /// Two elections are merged into one that covers the entries which either may have missed.
-    private mutating func learn(_ election: ForcedElection?) {
-        var merged = election
-        if let known = forcedElection, let election {
-            merged = ForcedElection(
-                term: max(known.term, election.term),
-                lastKept: min(known.lastKept, election.lastKept))
-        }
-        guard merged != forcedElection else { return }
-        forcedElection = merged
+    private mutating func store(_ elections: [ForcedElection]) {
+        let sorted = Set(elections).sorted { ($0.term, $0.lastKept) < ($1.term, $1.lastKept) }
+        let latest = Array(sorted.suffix(ForcedElection.countMax))
+        guard latest != forcedElections else { return }
+        forcedElections = latest
         writeTracker.stage(doubtMarks)
     }
 
     private var doubtMarks: DoubtMarks {
-        DoubtMarks(isEndInDoubt: isInDoubt, forcedElection: forcedElection)
+        DoubtMarks(isEndInDoubt: isInDoubt, forcedElections: forcedElections)
     }
 
     /// The first entry that a forced election may have gone on without. Nil if this node has none.
     package var firstEntryMissedByElection: LogIndex? {
-        guard let election = forcedElection, log.last.term < election.term,
-            log.last > election.lastKept
-        else { return nil }
-        return log.newest(atMost: election.lastKept).index.next
+        forcedElections.first { log.last.term < $0.term && log.last > $0.lastKept }
+            .map { log.newest(atMost: $0.lastKept).index.next }
     }
 
     /// Whether the leader's message may make this node drop entries.

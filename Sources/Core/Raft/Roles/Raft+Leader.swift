@@ -69,7 +69,7 @@ extension Raft {
     package mutating func tick(effects: inout RaftEffects) {
         defer { issueWrite(&effects) }
         guard case .leader = state else {
-            tickDoubt()
+            tickDoubt(&effects)
             // A candidate whose own vote is still waiting for the disk has not asked anybody yet.
             // Another term would have to wait for the disk, too, so a node with a slow disk could
             // never win.

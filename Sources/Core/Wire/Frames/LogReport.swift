@@ -7,40 +7,44 @@ package struct LogReport: Hashable, Sendable {
     package var last: LogPosition
     /// Whether the node votes only for the newest log.
     package var awaitsAllLogs: Bool
-    /// Passed on until every voter is known to have the log of that election's winner.
-    package var forcedElection: ForcedElection?
+    /// Passed on until every voter is known to have the log of an election's winner.
+    package var forcedElections: [ForcedElection]
 
     /// Comes first, and is neither a `Headroom` nor the tag of `SharedSettings`.
     static let tag = UInt8.max - 1
 
     package init(
-        last: LogPosition, awaitsAllLogs: Bool = false, forcedElection: ForcedElection? = nil
+        last: LogPosition, awaitsAllLogs: Bool = false, forcedElections: [ForcedElection] = []
     ) {
-        (self.last, self.awaitsAllLogs, self.forcedElection) = (last, awaitsAllLogs, forcedElection)
+        (self.last, self.awaitsAllLogs) = (last, awaitsAllLogs)
+        self.forcedElections = forcedElections
     }
 
-    /// The tag, the last entry, the flag and the election's term. Unless that is zero, its entry
-    /// follows.
+    /// The tag, the last entry, the flag, the number of elections, and each one's term and entry.
     func encode(into writer: inout ByteWriter) {
         writer.u8(Self.tag)
         writer.u64(last.term.rawValue)
         writer.u64(last.index.rawValue)
         writer.u8(awaitsAllLogs ? 1 : 0)
-        writer.u64(forcedElection?.term.rawValue ?? 0)
-        guard let kept = forcedElection?.lastKept else { return }
-        writer.u64(kept.term.rawValue)
-        writer.u64(kept.index.rawValue)
+        writer.u8(UInt8(forcedElections.count))
+        for election in forcedElections {
+            writer.u64(election.term.rawValue)
+            writer.u64(election.lastKept.term.rawValue)
+            writer.u64(election.lastKept.index.rawValue)
+        }
     }
 
     /// Reads what follows the tag. Nil if a field has a value that no sender writes.
     static func decode(from reader: inout ByteReader) throws(ByteReaderError) -> LogReport? {
         guard let last = try position(from: &reader), case let flag = try reader.u8(), flag <= 1,
-            let term = Term(encoded: try reader.u64())
+            case let count = try reader.u8(), count <= ForcedElection.countMax
         else { return nil }
         var report = LogReport(last: last, awaitsAllLogs: flag == 1)
-        guard term > .zero else { return report }
-        guard let kept = try position(from: &reader) else { return nil }
-        report.forcedElection = ForcedElection(term: term, lastKept: kept)
+        for _ in 0..<count {
+            guard let term = Term(encoded: try reader.u64()), let kept = try position(from: &reader)
+            else { return nil }
+            report.forcedElections.append(ForcedElection(term: term, lastKept: kept))
+        }
         return report
     }
 

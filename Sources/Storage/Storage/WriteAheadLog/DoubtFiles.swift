@@ -10,17 +10,18 @@ extension DoubtMarks {
 
     /// - Parameter names: the files in the log's directory.
     init(names: [String]) {
+        let elections = names.compactMap(Self.election).sorted { $0.term < $1.term }
         self.init(
             isEndInDoubt: names.contains(Self.doubtName),
-            forcedElection: names.compactMap(Self.election).max { $0.term < $1.term })
+            forcedElections: Array(elections.suffix(ForcedElection.countMax)))
     }
 
     private var names: [String] {
-        let forced = forcedElection.map {
+        let forced = forcedElections.map {
             [$0.term.rawValue, $0.lastKept.term.rawValue, $0.lastKept.index.rawValue]
                 .reduce(Self.forcedName) { "\($0).\($1)" }
         }
-        return [isEndInDoubt ? Self.doubtName : nil, forced].compactMap(\.self)
+        return forced + (isEndInDoubt ? [Self.doubtName] : [])
     }
 
     private static func election(named name: String) -> ForcedElection? {

@@ -24,15 +24,17 @@ extension NodeCore {
     var logReport: LogReport {
         LogReport(
             last: raft.electoralLast, awaitsAllLogs: raft.awaitsAllLogs,
-            forcedElection: raft.forcedElection)
+            forcedElections: raft.forcedElections)
     }
 
     /// - Parameter report: nil from an earlier version. Nobody waits for such a member's log.
     mutating func receive(_ report: LogReport?, from peer: NodeID) {
         doubt.reports.updateValue(report, forKey: peer)
         raft.record(logEnd: report?.last ?? .zero, of: peer)
-        guard let election = report?.forcedElection, concernsAnyVoter(election) else { return }
-        raft.record(election, effects: &raftEffects)
+        guard let news = report?.forcedElections.filter(concernsAnyVoter), !news.isEmpty else {
+            return
+        }
+        raft.remember(raft.forcedElections + news, effects: &raftEffects)
     }
 
     /// Passes the message to Raft, unless it may drop the only copy of a sale, or doesn't fit.
@@ -68,7 +70,7 @@ extension NodeCore {
 
     /// Whether a member may have entries that the cluster lacks.
     func mayHaveOnlyCopy(_ member: NodeID) -> Bool {
-        raft.forcedElection.map { lastTerm(of: member) < $0.term } ?? false
+        raft.forcedElections.contains { lastTerm(of: member) < $0.term }
     }
 
     private func concernsAnyVoter(_ election: ForcedElection) -> Bool {
@@ -92,17 +94,17 @@ extension NodeCore {
 
     /// Call this before Raft's writes and messages are passed on.
     @inline(__always) mutating func announceForcedElection(_ effects: inout Effects) {
-        guard raft.forcedElection != doubt.announcedElection else { return }
-        doubt.announcedElection = raft.forcedElection
-        guard let election = raft.forcedElection else { return }
+        guard raft.forcedElections.last != doubt.announcedElection else { return }
+        doubt.announcedElection = raft.forcedElections.last
+        guard let election = doubt.announcedElection else { return }
         effects.events.append(.logInDoubt(.electionForced(lastKept: election.lastKept.index)))
         gossipSoon()
         gossip(&effects)
     }
 
     mutating func watchDoubt(_ effects: inout Effects) {
-        if let election = raft.forcedElection, !concernsAnyVoter(election) {
-            raft.record(nil, effects: &raftEffects)
+        if !raft.forcedElections.isEmpty {
+            raft.remember(raft.forcedElections.filter(concernsAnyVoter), effects: &raftEffects)
         }
         guard raft.isInDoubt else { return }
         if raft.awaitsAllLogs != doubt.wasWaiting {
