@@ -100,6 +100,8 @@ class Sale:
             # That can only happen to the request that is under way at that moment.
             if status == 504 and self.leader_dies.is_set() and number not in self.repeaters:
                 self.repeaters.add(number)
+                # The first request may have used the hold's only extension.
+                wanted = wanted | {422} if method == "PATCH" else wanted
                 status, _, answer = client.call(method, path, body)
             with self.lock:
                 self.answers[method] += 1
