@@ -12,8 +12,8 @@ import Telemetry
 enum CommandLineProgram {
     static var commands: [Subcommand] {
         [
-            NewClusterCommand.command, NewNodeCommand.command, InitCommand.command,
-            CheckCommand.command,
+            NewClusterCommand.command, NewNodeCommand.command, NewKeyCommand.command,
+            InitCommand.command, CheckCommand.command,
             CheckShopCommand.command, ServeCommand.command, BackupCommand.command,
             OffsiteCommand.command,
             RestoreCommand.command,

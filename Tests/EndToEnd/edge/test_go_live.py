@@ -38,7 +38,8 @@ class Site:
         self.port, hooks = free_port(), free_port()
         self.nodes = [f"http://127.0.0.1:{base_port + number}" for number in (1, 2, 3)]
         options = [word for url in self.nodes for word in ("--node", url.removeprefix("http://"))]
-        options += ["--origin", ORIGIN, "--inside", OWN, "--webhooks", f"http://127.0.0.1:{hooks}"]
+        self.hooks = f"http://127.0.0.1:{hooks}"
+        options += ["--origin", ORIGIN, "--inside", OWN, "--webhooks", self.hooks]
         self.output = run(HOLDFAST, "new-cluster", *PUBLIC, *options, "--dir", self.dir)
         self.receiver = Receiver(("127.0.0.1", hooks), self.secret("hook-secret"))
         self.admin = holdfast.Client(self.nodes, self.secret("admin-key"), timeout=PATIENCE_SECONDS)
@@ -265,6 +266,18 @@ def test_only_a_cluster_with_webhooks_watches_them(tmp_path):
     assert new_cluster(tmp_path / "with", *beside, *WEBHOOKS) == ["backup", "webhooks"]
 
 
+def test_webhooks_have_standbys_and_are_sent_one_at_a_time_unless_you_ask(tmp_path):
+    def options(name, *words):
+        new_cluster(tmp_path / name, *words, *WEBHOOKS)
+        settings = next((tmp_path / name).rglob("holdfast-webhooks/settings")).read_text()
+        return settings.split("/cursor")[1].strip('"\n').split()
+
+    two = ["--node", "10.0.0.1", "--node", "10.0.0.2"]
+    assert options("two", *two) == ["--standby"]
+    assert options("asked", *two, "--at-once", 50) == ["--standby", "--at-once", "50"]
+    assert options("shop", "--shop", "example.org", "--payments", "own") == []
+
+
 def test_the_webhooks_of_two_groups_can_share_a_machine(tmp_path):
     hosts = ["--node", "10.0.0.1", "--node", "10.0.0.2", "--groups", 2]
     steps = run(HOLDFAST, "new-cluster", *hosts, *PUBLIC, *WEBHOOKS, "--dir", tmp_path / "new")
@@ -286,6 +299,9 @@ def test_the_webhooks_of_two_groups_can_share_a_machine(tmp_path):
         ["--webhooks", "shop.example.org"],
         ["--webhooks", f"{ORIGIN}/$HOME"],
         ["--webhooks", f"{ORIGIN}/it's"],
+        ["--at-once", "5"],
+        [*WEBHOOKS, "--at-once", "0"],
+        [*WEBHOOKS, "--at-once", "1001"],
     ],
     ids=" ".join,
 )

@@ -1,6 +1,7 @@
 """Replaces members under a sale, by the lines of Runbook/Maintenance.md.
 
-All machines are folders on this one, and the test plays systemd."""
+All machines are folders on this one, and the test plays systemd and `holdfast-install`.
+package/test_three_machines.py has the real ones."""
 
 import concurrent.futures
 import contextlib
@@ -21,14 +22,13 @@ RUNBOOK = (ROOT / "Sources/Documentation/Operations/Runbook/Maintenance.md").rea
 UNIT = (ROOT / "cluster-configs/systemd/holdfast.service").read_text()
 CONFIRMED = "order.confirmed"
 STAND_INS = """set -e
-ssh() { shift; "$@"; }
-scp() { local to=${*: -1}; cp "${@:1:$#-1}" "${to#root@*:}"; }
+holdfast-install() { :; }
 systemctl() { echo "systemctl $*"; }
 """
 
 
 def recipe(heading):
-    return re.search(rf"(?s)## {heading}\n.*?```sh\n(.*?)```", RUNBOOK)[1]
+    return re.search(rf"(?s)## {heading}\n.*?```sh\n(.*?) *```", RUNBOOK)[1]
 
 
 class Machines(Site):
@@ -38,12 +38,11 @@ class Machines(Site):
         # Only an nginx with a master process can reload.
         nginx = folder / "nginx.conf"
         nginx.write_text(nginx.read_text().replace("master_process off", "user root"))
-        (folder / "admin-key").symlink_to(self.dir / "admin-key")
         (folder / "etc").mkdir()
         for name in ("backup", "webhooks"):
             (folder / f"etc/holdfast-{name}").symlink_to(self.dir / f"{name}/holdfast-{name}")
         for node in (1, 2, 3):
-            (folder / f"machine-{node}").symlink_to(self.dir / f"node-{node}/holdfast")
+            run("cp", "-r", self.dir / f"node-{node}/holdfast", folder / f"machine-{node}")
             run(HOLDFAST, "init", "--new-cluster", "--config", folder / f"machine-{node}/node.json")
 
     def address(self, node):
@@ -66,7 +65,6 @@ class Machines(Site):
             "NODE:8101": self.address(old),
             "NEW:8101": self.address(new),
             "new-node NEW": f"new-node {self.address(new)}",
-            "root@NEW:/etc/holdfast/": f"root@NEW:machine-{new}/",
             "/etc/holdfast/": f"machine-{old}/",
             "/etc/": "etc/",
         }
@@ -74,14 +72,16 @@ class Machines(Site):
         path = {"PATH": f"{PROGRAMS}:{os.environ['PATH']}"}
         return run("bash", "-c", STAND_INS + lines, cwd=self.folder, env=os.environ | path)
 
-    def replace(self, old, new):
-        write, start, replace = recipe("Add, remove, replace a member").splitlines()
-        (self.folder / f"machine-{new}").mkdir()
-        self.type(write, old, new)
-        assert self.type(start, old, new) == "systemctl enable --now holdfast\n"
+    def replace(self, old, new, by_hand):
+        """`by_hand` leaves `--dir` out, and changes the lists with the runbook's other lines."""
+        *write, replace, _ = recipe("Add, remove, replace a member").splitlines()
+        self.type("\n".join(write), old, new)
+        run("cp", "-r", self.dir / f"node-{new}/holdfast", self.folder / f"machine-{new}")
         self.start(f"node-{new}")
-        output = self.type(replace, old, new)
-        patterns = self.type(recipe("Update the lists of addresses"), old, new).split()[2:]
+        output = self.type(replace.removesuffix("--dir tickets") if by_hand else replace, old, new)
+        patterns = ["*"]
+        if by_hand:
+            patterns = self.type(recipe("Update the lists of addresses"), old, new).split()[2:]
         for name in ("backup", "webhooks"):
             if any(fnmatch.fnmatch(f"holdfast-{name}.service", each) for each in patterns):
                 self.start(name)
@@ -131,9 +131,10 @@ def test_the_edge_the_backup_and_the_webhooks_outlive_all_three_first_nodes(tmp_
 
         for old in (1, 2, 3):
             await_more_orders()
-            output = site.replace(old, old + 3)
+            output = site.replace(old, old + 3, by_hand=old == 1)
             urls = [f"http://{site.address(node)}" for node in range(old + 1, old + 4)]
-            assert f"/etc/holdfast-backup/settings\n      {','.join(urls)}\n" in output
+            backups_list = f"/etc/holdfast-backup/settings\n      {','.join(urls)}\n"
+            assert (backups_list if old == 1 else "Run `holdfast-install tickets`") in output
             assert set(site.command("backup")[2].split(",")) == set(urls)
         await_more_orders()
         is_over.set()
@@ -149,3 +150,9 @@ def test_the_edge_the_backup_and_the_webhooks_outlive_all_three_first_nodes(tmp_
         wait_until(lambda: announced() == set(orders), "a webhook for each order")
         end = log_length(urls)
         wait_until(lambda: site.backed_up_index() >= end, "the backup")
+
+        site.await_failures({})
+        folders = sorted(folder.name for folder in site.dir.glob("node-*"))
+        assert folders == ["node-4", "node-5", "node-6"]
+        for file in [*site.dir.glob("node-*/*/node.json"), *site.dir.glob("*/*/settings")]:
+            assert set(re.findall(r"http://[\d.:]+", file.read_text())) - {site.hooks} == set(urls)

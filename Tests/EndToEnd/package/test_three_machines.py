@@ -1,15 +1,17 @@
-"""Types GoLive.md on three empty Debians, and sells as a shop with its own checkout.
+"""Types GoLive.md on three empty Debians, and sells as a shop with its own checkout. Meanwhile each
+machine loses power, and the runbook's lines replace a machine and a key.
 
 HOLDFAST_PACKAGE names a package that is already built, or its folder. The machines and the shop's
 server share a network that leads nowhere else."""
 
 import contextlib
 import json
-import os
 import re
 import shutil
 import subprocess
 import sys
+import textwrap
+import time
 from pathlib import Path
 
 import pytest
@@ -18,95 +20,250 @@ from commands import run, running
 from debian_machine import PARTS, boot, install_packages, make_debian
 from test_one_machine import find_package
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(2400)]
 
 GUIDE = (ROOT / "Sources/Documentation/Operations/GoLive.md").read_text()
-APT, *STEPS, CHECK = re.findall(r"(?s)```sh\n(.*?)```", GUIDE)
+RUNBOOK = (ROOT / "Sources/Documentation/Operations/Runbook/Maintenance.md").read_text()
+APT, WRITE, INSTALL, CHECK = re.findall(r"(?s)```sh\n(.*?)```", GUIDE)
 ALL_IS_WELL = re.search(r"(?s)```text\n(.*?)```", GUIDE)[1]
-HOSTS = "127.0.0.1 localhost\n10.0.0.9 shop.example.org\n" + "".join(
-    f"10.0.0.{number} tickets.example.org\n" for number in (1, 2, 3)
-)
+PURCHASE_SECONDS_MAX = 6
+AUTHORITIES = "etc/ssl/certs/ca-certificates.crt"
+CONFIG = "/etc/holdfast/node.json"
 # What the page expects you to have: a certificate that everybody trusts, and SSH.
-PREPARE = """apt install --no-install-recommends openssh-server openssh-client openssl
+PREPARE = f"""apt install --no-install-recommends openssh-server openssh-client openssl
 ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
 cp .ssh/id_ed25519.pub .ssh/authorized_keys
 echo "10.0.0.* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >.ssh/known_hosts
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=own \
-    -addext subjectAltName=DNS:tickets.example.org,DNS:shop.example.org \
+    -days 90 -addext subjectAltName=DNS:tickets.example.org,DNS:shop.example.org \
     -out certificate.pem -keyout key.pem
-cat certificate.pem >>/etc/ssl/certs/ca-certificates.crt"""
+cat certificate.pem >>/{AUTHORITIES}"""
+# A folder of each machine stands in for the bucket.
+REMOTE = "/var/lib/holdfast-offsite/remote"
 
 
-@pytest.fixture
-def machines(tmp_path):
-    """After the page's commands for apt."""
-    roots = [tmp_path / f"machine-{number}" for number in (1, 2, 3)]
-    roots[0].mkdir()
-    make_debian(roots[0])
-    shutil.copy(find_package(), roots[0] / "root")
-    install_packages(roots[0], f"{APT}mkdir -p -m 700 .ssh\n{PREPARE}")
-    (roots[0] / "etc/hosts").write_text(HOSTS)
-    for root in roots[1:]:
-        run("cp", "-a", roots[0], root)
-        run("rm", root / "root/certificate.pem", root / "root/key.pem")
-    with contextlib.ExitStack() as stack:
-        yield [stack.enter_context(boot(root)) for root in roots]
+def recipes(heading, **words):
+    section = re.search(rf"(?s)## {heading}\n(.*?)\n## ", RUNBOOK)[1]
+    section = re.sub(rf"\b({'|'.join(words)})\b", lambda found: str(words[found[0]]), section)
+    return [textwrap.dedent(block) for block in re.findall(r"(?s)```sh\n(.*?) *```", section)]
 
 
-@pytest.fixture
-def shop_network(machines):
-    """Has the switch, at 10.0.0.9. Returns the words before a program that is to run there."""
-    with running("unshare", "--net", "--mount", "sleep", "infinity") as holder:
+class Network(contextlib.ExitStack):
+    """A switch, with the shop's server at 10.0.0.9 and machine K at 10.0.0.K."""
+
+    def __init__(self, folder):
+        super().__init__()
+        self.roots = {number: folder / f"machine-{number}" for number in (1, 2, 3, 4)}
+        self.hosts, self.machines, self.power = folder / "hosts", {}, {}
+
+    def install(self):
+        """Types the page's commands for apt. Only the first machine has the certificate."""
+        first, *others = self.roots.values()
+        first.mkdir()
+        make_debian(first)
+        shutil.copy(find_package(), first / "root")
+        install_packages(first, f"{APT}mkdir -p -m 700 .ssh\n{PREPARE}")
+        for root in others:
+            run("cp", "-a", first, root)
+            run("rm", root / "root/certificate.pem", root / "root/key.pem")
+        self.set_domain(1, 2, 3)
+        holder = self.enter_context(running("unshare", "--net", "--mount", "sleep", "infinity"))
         wait_until(lambda: Path(f"/proc/{holder.pid}/comm").read_text() == "sleep\n")
-        enter = ["nsenter", "--target", holder.pid, "--net", "--mount"]
-        run(*enter, "mount", "--bind", machines[0].root / "etc/hosts", "/etc/hosts")
-        switch = ["link add switch up type bridge", "address add 10.0.0.9/24 dev switch"]
-        for number, machine in enumerate(machines, 1):
-            peer = f"peer name eth0 netns {machine.first_process}"
-            switch += [f"link add port-{number} type veth {peer}"]
-            switch += [f"link set port-{number} master switch up"]
-        run(*enter, "ip", "-batch", "-", input="\n".join(switch))
-        for number, machine in enumerate(machines, 1):
-            lines = f"address add 10.0.0.{number}/24 dev eth0\nlink set eth0 up"
-            run(*machine.network, "ip", "-batch", "-", input=lines)
-            machine.run("systemctl start ssh nginx")
-        yield enter
+        # The words before a program that is to run on the shop's server.
+        self.shop = ["nsenter", "--target", holder.pid, "--net", "--mount"]
+        run(*self.shop, "mount", "--bind", self.hosts, "/etc/hosts")
+        run(*self.shop, "mount", "--bind", first / AUTHORITIES, f"/{AUTHORITIES}")
+        self.configure("link add switch up type bridge", "address add 10.0.0.9/24 dev switch")
+
+    def configure(self, *lines):
+        run(*self.shop, "ip", "-batch", "-", input="\n".join(lines))
+
+    def set_domain(self, *numbers):
+        text = "127.0.0.1 localhost\n10.0.0.9 shop.example.org\n"
+        text += "".join(f"10.0.0.{number} tickets.example.org\n" for number in numbers)
+        for file in [self.hosts, *(root / "etc/hosts" for root in self.roots.values())]:
+            # The shop may read the file at any time, and the text keeps its length.
+            file.touch()
+            with file.open("r+") as hosts:
+                hosts.write(text)
+
+    def switch_on(self, number):
+        self.power[number] = self.enter_context(contextlib.ExitStack())
+        machine = self.machines[number] = self.power[number].enter_context(boot(self.roots[number]))
+        address = f"02:00:00:00:00:0{number}"
+        self.configure(
+            f"link add port-{number} type veth "
+            f"peer name eth0 address {address} netns {machine.first_process}",
+            f"link set port-{number} master switch up",
+            # As behind a router, nothing tells the shop that a machine is gone.
+            f"neighbour replace 10.0.0.{number} lladdr {address} dev switch nud permanent",
+        )
+        lines = f"address add 10.0.0.{number}/24 dev eth0\nlink set eth0 up"
+        run(*machine.network, "ip", "-batch", "-", input=lines)
+        enabled = "ls /etc/systemd/system/multi-user.target.wants"
+        machine.run(f"systemctl start $({enabled} | grep -E '^(ssh|nginx|holdfast)')")
+        return machine
+
+    def cut_power(self, number):
+        """The cable goes first, so that the kernel can't close the machine's connections."""
+        self.configure(f"link delete port-{number}")
+        self.power.pop(number).close()
+        del self.machines[number]
 
 
-def kill_leader(machines):
-    status = machines[0].run("holdfast cluster status --url http://10.0.0.1:8101")
-    leader = machines[int(re.search(r"node (\d) leads", status)[1]) - 1]
-    leader.run("systemctl kill --signal KILL holdfast")
-    return leader
+class Shop:
+    def __init__(self, process):
+        self.process, self.purchases = process, 0
+
+    def ask(self, line=""):
+        print(line, file=self.process.stdin, flush=True)
+        facts = json.loads(self.process.stdout.readline())
+        assert facts["failures"] == []
+        return facts
+
+    def await_sales_and_webhooks(self, occasion):
+        """Waits for the webhooks of 50 more purchases. Returns the slowest since the last call."""
+        count, start = len(self.ask()["sold"]) + 50, time.monotonic()
+
+        def find_all_announced():
+            time.sleep(1)
+            facts = self.ask()
+            sold = facts["sold"][:count]
+            return len(sold) == count and set(sold) <= set(facts["announced"]) and facts
+
+        seconds = wait_until(find_all_announced, f"webhooks {occasion}")["seconds"]
+        seconds, self.purchases = seconds[self.purchases :], len(seconds)
+        print(
+            f"{occasion}: {len(seconds)} purchases, the slowest in {max(seconds):.1f} s. "
+            f"The webhooks had caught up after {time.monotonic() - start:.0f} s"
+        )
+        return max(seconds)
 
 
-def test_three_machines_go_live_by_the_page_and_sell_while_the_leader_dies(machines, shop_network):
-    first, home = machines[0], machines[0].root / "root"
-    output = "".join(first.run(step) for step in STEPS)
-    assert "payment" not in output
+@pytest.fixture
+def network(tmp_path):
+    with Network(tmp_path) as network:
+        network.install()
+        yield network
+
+
+@contextlib.contextmanager
+def open_shop(network):
+    paths = [ROOT / "Tests/EndToEnd/support", ROOT / "Sources/Clients/python"]
+    command = [*network.shop, "env", "-i", f"PYTHONPATH={':'.join(map(str, paths))}"]
+    command += [sys.executable, PARTS / "shop_server.py", network.roots[1] / "root"]
+    with running(*command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        assert json.loads(process.stdout.readline()) == {"code": "no_provider", "hold": "held"}
+        yield Shop(process)
+
+
+def check(machine):
+    assert re.sub(r"node \d leads", "node 1 leads", machine.run(CHECK)) == ALL_IS_WELL
+
+
+def cut_power_in_turn(network, shop):
+    """Each machine leads when it dies, which is the worst case. Returns the slowest purchase."""
+    slowest = []
+    for number in (1, 2, 3):
+        transfer = f"holdfast cluster transfer {number} --url http://10.0.0.{number}:8101"
+        transfer += " --key-file /var/lib/holdfast-site/admin-key"
+        wait_until(lambda: network.machines[number].attempt(transfer).returncode == 0)  # noqa: B023
+        network.cut_power(number)
+        slowest.append(shop.await_sales_and_webhooks(f"without machine {number}"))
+        network.switch_on(number).run(
+            f"curl -fsS --retry 60 --retry-delay 1 --retry-all-errors 10.0.0.{number}:8101/readyz"
+        )
+        slowest.append(shop.await_sales_and_webhooks(f"with machine {number} again"))
+    return max(slowest)
+
+
+def replace_first_machine(network):
+    """The machine is lost with `tickets` and the certificate. Edits in /etc must outlive that."""
+    second = network.machines[2]
+    for machine in network.machines.values():
+        machine.run(f"""sed -i 's/^}}$/    "history_days": 900,\\n}}/' {CONFIG}""")
+    remote = f"[offsite]\\ntype = alias\\nremote = {REMOTE}\\n"
+    second.run(f"umask 027; printf '{remote}' >/etc/holdfast-backup/rclone.conf")
+    network.cut_power(1)
+    new = network.switch_on(4)
+    words = {"OLD_ID": 1, "NEW_ID": 4, "NEW": "10.0.0.4", "NODE": "10.0.0.2"}
+    output = second.run(recipes("Add, remove, replace a member", **words)[0])
+    assert "node 4 now votes" in output and "All machines match tickets" in output
+    network.set_domain(4, 2, 3)
+    for number, machine in network.machines.items():
+        assert "history_days" in machine.run(f"cat {CONFIG}")
+        machine.run(f"cmp {CONFIG} /var/lib/holdfast-site/node-{number}/holdfast/node.json")
+        assert not machine.attempt("grep -rlFw 10.0.0.1 /etc/holdfast* /etc/nginx").stdout
+    copy = f"ls {REMOTE}/machines/node-4/now"
+    wait_until(lambda: new.attempt(copy).returncode == 0, "the new machine's copy off site")
+
+
+def replace_key_of_webhooks(machine):
+    old = machine.run("cat /etc/holdfast-webhooks/key").strip()
+    call = f"curl -so /dev/null -w %{{http_code}} -H 'Authorization: Bearer {old}' "
+    call += "10.0.0.3:8101/changes"
+    machine.run("cp -a tickets outdated")
+    renew, revoke, _ = recipes("Change the keys", NAME="webhooks")
+    for lines, status in [(renew, "200"), (revoke, "401")]:
+        machine.run(lines)
+        assert machine.run(call) == status
+    refused = machine.attempt("holdfast-install outdated")
+    assert refused.returncode == 1 and "has a newer folder" in refused.stdout
+    assert machine.run(call) == "401"
+
+
+def try_conflicting_edits(machine):
+    in_folder = "tickets/node-2/holdfast/node.json"
+    machine.run(f"sed -i 's/: 900,/: 901,/' {CONFIG}; sed -i 's/: 900,/: 902,/' {in_folder}")
+    refused = machine.attempt("holdfast-install tickets")
+    assert refused.returncode == 1 and "can't be merged" in refused.stdout
+    machine.run(f"grep ': 901,' {CONFIG}; sed -i 's/: 90[12],/: 900,/' {CONFIG} {in_folder}")
+
+
+def renew_certificate(network):
+    second, home = network.machines[2], network.roots[2] / "root"
+    shutil.copy(network.roots[1] / "root/certificate.pem", home)
+    second.run("openssl genpkey -algorithm ed25519 -out key.pem")
+    assert "keeps its former certificate" in second.attempt(INSTALL).stdout
+    second.run("nginx -t")
+    shutil.copy(network.roots[1] / "root/key.pem", home)
+    assert second.run(INSTALL).count("The edge on this machine answers") == 3
+    assert "Restarting" not in second.run("holdfast-install tickets")
+
+
+def test_a_shop_sells_while_each_machine_loses_power_and_one_is_replaced(network):
+    first, *_ = [network.switch_on(number) for number in (1, 2, 3)]
+    assert "payment" not in first.run(WRITE + INSTALL)
     assert "FAILED  webhooks" in first.attempt(CHECK).stdout, "the shop isn't running yet"
 
-    paths = [ROOT / "Tests/EndToEnd/support", ROOT / "Sources/Clients/python"]
-    environment = os.environ | {"PYTHONPATH": ":".join(map(str, paths))}
-    environment["SSL_CERT_FILE"] = str(home / "certificate.pem")
-    command = [*shop_network, sys.executable, PARTS / "shop_server.py", home]
-    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
-    with running(*command, env=environment, **pipes) as shop:
-        assert json.loads(shop.stdout.readline()) == {"code": "no_provider", "hold": "held"}
-        assert json.loads(shop.stdout.readline()) == {"selling": True}
-        leader = kill_leader(machines)
-        print(file=shop.stdin, flush=True)
-        orders = json.loads(shop.stdout.readline())
-        assert len(set(orders["sold"])) == 800
-        assert orders["sold"] == orders["listed"] == orders["announced"]
-        assert re.sub(r"node \d leads", "node 1 leads", first.run(CHECK)) == ALL_IS_WELL
+    with open_shop(network) as shop:
+        shop.await_sales_and_webhooks("at the start")
+        check(first)
+        slowest = cut_power_in_turn(network, shop)
+        replace_first_machine(network)
+        second = network.machines[2]
+        shop.await_sales_and_webhooks("during the replacement")
+        check(second)
+        replace_key_of_webhooks(second)
+        try_conflicting_edits(second)
+        renew_certificate(network)
+        shop.await_sales_and_webhooks("during the new key and certificate")
+        facts = shop.ask("close")
+        assert sorted(facts["sold"]) == facts["listed"]
+        wait_until(lambda: shop.ask()["announced"] == facts["listed"], "a webhook for each order")
+        check(second)
 
-    assert leader.run("systemctl show -P NRestarts holdfast") == "1\n"
-    for machine in machines:
+    status = json.loads(second.run("curl -fsS 10.0.0.2:8101/cluster/status"))
+    for machine in network.machines.values():
+
+        def backed_up_index(machine=machine):
+            report = machine.attempt("holdfast verify --json /var/lib/holdfast-backup").stdout
+            return max(map(int, re.findall(r'"last_index":(\d+)', report)), default=0)
+
+        wait_until(lambda: backed_up_index() >= status["commit_index"], "each machine's backup")
         assert '"status":429' not in machine.run("cat /var/log/nginx/holdfast.log")
         assert machine.attempt("systemctl is-active holdfast-payments").returncode
         assert "payment" not in machine.run("journalctl -u 'holdfast*' -p warning")
-        assert not machine.run("find /etc/holdfast*/ /etc/nginx/key.pem -type f -perm -o=r")
-    machines[2].run("holdfast verify /var/lib/holdfast-backup")
-    # As after a renewal of the certificate.
-    first.run(STEPS[2])
+        secrets = "/etc/holdfast*/ /etc/nginx/holdfast-*/key.pem /var/lib/holdfast-site/"
+        assert not machine.run(f"find {secrets} -type f -perm -o=r")
+    assert slowest <= PURCHASE_SECONDS_MAX

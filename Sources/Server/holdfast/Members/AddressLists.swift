@@ -1,10 +1,13 @@
 import CommandSupport
+import SystemIO
 
 /// Tells the operator which lists of the nodes' addresses are outdated after a change of members.
 /// Programs don't learn addresses from the cluster, because an operator's key could then send other
 /// keys anywhere.
 struct AddressLists {
     let members: [ClusterStatus.Member]
+    /// The folder that has been updated.
+    let folder: SiteFolder?
 
     var text: String {
         let urls = members.map(\.url)
@@ -13,19 +16,32 @@ struct AddressLists {
         func options(_ name: String) -> String {
             urls.map { "\(name) \($0)" }.joined(separator: " ")
         }
-        let lists = [
+        let inFolder = [
             ("the edge, nginx", "/etc/nginx/sites-available/holdfast", addresses),
-            ("the edge, HAProxy", "/etc/haproxy/haproxy.cfg", addresses),
             ("each payment program", "/etc/holdfast-payments/settings", options("--node")),
             ("the backup", "/etc/holdfast-backup/settings", commas),
             ("the copy off site, holdfast-offsite", "the backup's file", commas),
-            ("mail", "/etc/holdfast-mail/settings", options("--url")),
             ("webhooks", "/etc/holdfast-webhooks/settings", options("--url")),
+        ]
+        let others = [
+            ("the edge, HAProxy", "/etc/haproxy/haproxy.cfg", addresses),
+            ("mail", "/etc/holdfast-mail/settings", options("--url")),
             ("Prometheus", "/etc/prometheus/prometheus.yml", addresses),
             ("your shop's clients", "their own settings, unless they use the edge", commas),
         ]
+        var lists = inFolder + others
+        var heading =
+            "Change these lists of the nodes' addresses, and restart the programs that read them:"
+        // `holdfast-install` handles only a cluster of one group that has an edge.
+        if let path = folder?.path, FileSystem.exists("\(path)/edge/domain") {
+            lists = others
+            heading = """
+                \(path) has the new members. Run `holdfast-install \(path)`, and update the domain's
+                addresses. If you have any of these programs, change its list and restart it:
+                """
+        }
         return """
-            Change these lists of the nodes' addresses, and restart the programs that read them:
+            \(heading)
             \(lists.map { "  \($0), in \($1)\n      \($2)\n" }.joined())\
             With groups, nginx has its list in holdfast-groups.conf, HAProxy in haproxy-groups.cfg,
             and the backup and webhooks of group N in settings@N. For commands, see "Update the

@@ -19,6 +19,8 @@ enum ClusterCommand {
         OPTIONS
           --url URL          any member's address, http://127.0.0.1:8101 by default
           --key-file FILE    file with an operator's or administrator's key; `status` needs none
+          --dir DIR          `add`, `remove`, `replace`: also write the change into the folder of
+                             `holdfast new-cluster`, for `holdfast-install` and `check-shop`
           --json             `status`: print the API's response
           --wait SECONDS     how long to wait for a node that is starting, and for a new node that
                              makes no progress. The default is 30, and 10 for `status`
@@ -49,9 +51,11 @@ enum ClusterCommand {
     private static func change(
         _ name: String, _ words: [String], _ run: @escaping (MemberChanges, [String]) throws -> Void
     ) -> Subcommand.Verb {
-        Subcommand.Verb(name, words, options: ["--wait"]) { arguments in
+        let options: Set = name == "transfer" ? ["--wait"] : ["--wait", "--dir"]
+        return Subcommand.Verb(name, words, options: options) { arguments in
+            let folder = arguments.value("--dir").map(SiteFolder.init)
             let patience = try Patience(arguments, seconds: 30)
-            try run(MemberChanges(patience, arguments.url), arguments.words)
+            try run(MemberChanges(patience, arguments.url, folder), arguments.words)
         }
     }
 

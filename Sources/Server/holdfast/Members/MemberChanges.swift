@@ -8,12 +8,15 @@ struct MemberChanges {
     private let patience: Patience
     /// The URL of any member.
     private let url: String
+    /// `--dir`.
+    private let folder: SiteFolder?
 
     private var client: ClusterClient { patience.client }
 
-    init(_ patience: Patience, _ url: String) {
+    init(_ patience: Patience, _ url: String, _ folder: SiteFolder?) {
         self.patience = patience
         self.url = url
+        self.folder = folder
     }
 
     func add(_ newURL: String, replacing replaced: String?) throws(CommandFailure) {
@@ -21,23 +24,24 @@ struct MemberChanges {
         let asked = try patience.status(of: url)
         try node.check(against: asked, at: url, client)
         let cluster = look(orAt: node) ?? asked
-        if let replaced {
-            try checkID(of: node, in: cluster, replacing: replaced)
-            if let status = try finishedReplacement(of: replaced, by: node, in: cluster) {
-                return sayAdded(node.id, replacing: replaced, to: status)
-            }
+        if let replaced { try checkID(of: node, in: cluster, replacing: replaced) }
+        // A wrong folder must be refused before anything changes.
+        _ = try siteMembers(of: cluster, adding: node.id, removing: replaced)
+        if let replaced, let status = try finishedReplacement(of: replaced, by: node, in: cluster) {
+            return try reportAdded(node.id, replacing: replaced, to: status)
         }
         var catchUp = CatchUp(of: node, patience)
         try introduce(node, to: cluster, replacing: replaced)
+        let status: ClusterStatus
         do throws(CommandFailure) {
-            let status = try catchUp.awaitVote(replacing: replaced) { look(orAt: node) }
-            sayAdded(node.id, replacing: replaced, to: status)
+            status = try catchUp.awaitVote(replacing: replaced) { look(orAt: node) }
         } catch {
             // A member that has lost its data is a learner too, and must stay a member.
             let isNew = cluster.member(node.id) == nil || replaced != nil
             let members = withdraw(node, isNew: isNew, replacing: replaced)
             throw CommandFailure("\(error.reason). \(members)")
         }
+        try reportAdded(node.id, replacing: replaced, to: status)
     }
 
     /// The cluster's status. The member at `url` may be the one that is replaced, and then it knows
@@ -125,22 +129,47 @@ struct MemberChanges {
         }
     }
 
-    private func sayAdded(_ id: String, replacing replaced: String?, to cluster: ClusterStatus) {
-        writeToStandardOutput(AddressLists(members: cluster.members).text)
+    /// Nil without `--dir`.
+    private func siteMembers(
+        of cluster: ClusterStatus, adding added: String? = nil, removing removed: String?
+    ) throws(CommandFailure) -> SiteMembers? {
+        guard let folder else { return nil }
+        let ids = cluster.members.map(\.id).filter { $0 != removed } + [added].compactMap { $0 }
+        return try SiteMembers(ids, ofCluster: cluster.cluster, in: folder)
+    }
+
+    /// Updates the folder, and prints the lists that are left to the operator.
+    private func record(_ cluster: ClusterStatus, without removed: String?) throws(CommandFailure) {
+        do {
+            try siteMembers(of: cluster, removing: removed)?.write()
+        } catch {
+            throw CommandFailure(
+                "the members have changed, but the folder hasn't: \(error). Repeat this command")
+        }
+        let members = cluster.members.filter { $0.id != removed }
+        writeToStandardOutput(AddressLists(members: members, folder: folder).text)
+    }
+
+    private func reportAdded(
+        _ id: String, replacing replaced: String?, to cluster: ClusterStatus
+    ) throws(CommandFailure) {
+        try record(cluster, without: replaced)
         say("node \(id) now votes")
         if let replaced { say("node \(replaced) was removed; stop its process") }
     }
 
     func remove(_ id: String) throws(CommandFailure) {
         _ = try patience.status(of: url)
-        let members = try client.clusterStatus(at: url).members
-        let wasMember = members.contains { $0.id == id }
+        let cluster = try client.clusterStatus(at: url)
+        let wasMember = cluster.member(id) != nil
+        _ = try siteMembers(of: cluster, removing: id)
         do throws(CommandFailure) {
             let call = ClusterClient.Call(
                 method: .delete, url: "\(url)/cluster/members/\(id)", returned: [404])
             let answer = try client.answer(to: call)
             // The node was already removed, or its id was mistyped.
             if answer.status == 404, !wasMember {
+                if folder != nil { try record(cluster, without: id) }
                 return writeToStandardError("holdfast cluster: \(answer.detail)\n")
             }
         } catch {
@@ -149,7 +178,7 @@ struct MemberChanges {
                 status.leader != nil, status.member(id) == nil
             else { throw error }
         }
-        writeToStandardOutput(AddressLists(members: members.filter { $0.id != id }).text)
+        try record(cluster, without: id)
         say("node \(id) was removed; stop its process")
     }
 

@@ -7,7 +7,8 @@ extension NewCluster {
             """
         guard !nodes.isEmpty else { return head + kubernetesSteps(in: directory) }
         if let shop { return head + shop.nextSteps(in: directory, payments: payments) }
-        let steps = head + startingSteps(in: directory) + (site?.nextSteps(in: directory) ?? "")
+        let byHand = startingSteps(in: directory) + (site?.nextSteps(in: directory) ?? "")
+        let steps = head + (isInstallable ? installerSteps(directory) : byHand)
         guard payments != .own else {
             return steps + (site == nil ? "" : "Then run: holdfast check-shop \(directory)\n")
         }
@@ -21,6 +22,16 @@ extension NewCluster {
         (isLocal ? localSteps(directory) : steps(directory)) + webhookSteps(directory)
     }
 
+    private func installerSteps(_ directory: String) -> String {
+        let start = """
+            Install the package and nginx on each machine. Then start them all, as root, over SSH:
+              holdfast-install \(directory) --certificate FILE --certificate-key FILE
+
+            """
+        return start + (payments.isCompany ? companySteps : "")
+            + (webhooks == nil ? "" : "Give your shop the file hook-secret.\n")
+    }
+
     private func webhookSteps(_ directory: String) -> String {
         guard webhooks != nil else { return "" }
         guard !isLocal else {
@@ -30,13 +41,12 @@ extension NewCluster {
 
                 """
         }
-        let host = "root@\(nodes[0].host)"
-        return """
-            Give your shop the file hook-secret, and start the webhooks:
-              scp \(directory)/webhooks/holdfast-webhooks/* \(host):/etc/holdfast-webhooks/
-              ssh \(host) systemctl enable --now holdfast-webhooks\(serviceSuffix)
-
-            """
+        let starts = nodes.map { node in
+            node.copyCommand(of: "holdfast-webhooks", from: "\(directory)/webhooks")
+                + "  ssh root@\(node.host) systemctl enable --now "
+                + "holdfast-webhooks\(serviceSuffix)\n"
+        }
+        return "Give your shop the file hook-secret, and start the webhooks:\n" + starts.joined()
     }
 
     private func localSteps(_ directory: String) -> String {
@@ -78,27 +88,32 @@ extension NewCluster {
             guard hasProvider else { break }
             text += "And on \(nodes[0].host): systemctl enable --now holdfast-payments\n"
         case .stripe, .razorpay:
-            if payments == .stripe, returnURL == nil {
-                text += """
-                    Add --return-url with your shop's public address to ARGUMENTS in
-                    /etc/holdfast-payments/settings, because banks send buyers back there.
-
-                    """
-            }
-            if payments == .stripe, model != nil, publishableKey == nil {
-                text += "If group 0's ARGUMENTS have --publishable-key, add that too.\n"
-            }
-            text += """
-                Then write the provider's API key to /etc/holdfast-payments/key, and its webhook
-                secret to /etc/holdfast-payments/provider-secret, and run
-                  systemctl enable --now holdfast-payments
-
-                """
+            text += companySteps
         }
         return text + """
             To keep a backup, install the package on another machine, BACKUP_HOST, and run
               scp \(directory)/backup/holdfast-backup/* root@BACKUP_HOST:/etc/holdfast-backup/
               ssh root@BACKUP_HOST systemctl enable --now holdfast-backup\(serviceSuffix)
+
+            """
+    }
+
+    private var companySteps: String {
+        var text = ""
+        if payments == .stripe, returnURL == nil {
+            text += """
+                Add --return-url with your shop's public address to ARGUMENTS in
+                /etc/holdfast-payments/settings, because banks send buyers back there.
+
+                """
+        }
+        if payments == .stripe, model != nil, publishableKey == nil {
+            text += "If group 0's ARGUMENTS have --publishable-key, add that too.\n"
+        }
+        return text + """
+            Then write the provider's API key to /etc/holdfast-payments/key, and its webhook
+            secret to /etc/holdfast-payments/provider-secret, and run
+              systemctl enable --now holdfast-payments
 
             """
     }

@@ -154,13 +154,19 @@ struct NewCluster {
         }
     }
 
+    /// Whether `holdfast-install` can set up all machines, each with the same programs.
+    var isInstallable: Bool { site != nil && shop == nil && !isLocal && groupCount == 1 }
+
+    /// Whether each node's machine runs the webhooks, and one of them sends.
+    var hasStandbys: Bool { nodes.count > 1 && !isLocal }
+
     /// Lets the backups and webhooks of several groups share a machine.
     var serviceSuffix: String { isLocal || group == 0 ? "" : "@\(group)" }
 
     /// The files of the programs that follow the cluster.
     var daemonFiles: [File] { backupFiles + (webhooks?.files(for: self) ?? []) }
 
-    /// The files for `/etc` on the machine that keeps the backup.
+    /// The files for `/etc` on each machine that keeps a backup.
     private var backupFiles: [File] {
         let folder = isLocal ? "backup/holdfast-backup" : "/etc/holdfast-backup"
         let target = isLocal ? "\(folder)/data" : "/var/lib/holdfast-backup\(serviceSuffix)"
@@ -279,12 +285,12 @@ struct NewCluster {
         ]
         if shop?.mailServer != nil { holders.append(("mail", mailKey, "seller")) }
         if let webhooks { holders.append(("webhooks", webhooks.key, "seller")) }
-        return holders.map { name, key, role in
-            """
-                    { "name": "\(name)", "sha256": "\(Self.digest(key))", "role": "\(role)" },
+        return holders.map { Self.keyEntry(name: $0, key: $1, role: $2) + ",\n" }.joined()
+    }
 
-            """
-        }.joined()
+    /// An element of `api_keys`.
+    static func keyEntry(name: String, key: String, role: String) -> String {
+        #"        { "name": "\#(name)", "sha256": "\#(digest(key))", "role": "\#(role)" }"#
     }
 
     private static func list(_ texts: [String]) -> String {

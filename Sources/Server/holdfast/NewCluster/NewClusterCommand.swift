@@ -39,8 +39,8 @@ enum NewClusterCommand {
                              overlay has the default
           --publishable-key KEY  for Stripe: pk_live_…, with which the pages show Stripe's form
           --return-url URL   for Stripe: your shop's public address, to which banks send buyers back
-          --domain DOMAIN    the cluster's public name. DIR/edge gets an nginx site for it, which
-                             `holdfast-install` sets up with HTTPS
+          --domain DOMAIN    the cluster's public name. DIR/edge gets an nginx site for it, and
+                             `holdfast-install DIR` sets up all machines, with HTTPS
           --inside ADDRESS   with --domain or --shop: the address or network of your shop's servers,
                              as the edge sees it. The edge never limits them. Repeat for each
           --origin URL       a site that may show the seat map, such as https://shop.example.org.
@@ -48,6 +48,8 @@ enum NewClusterCommand {
           --webhooks URL     your shop's receiver. DIR/webhooks gets the files of the service
                              holdfast-webhooks, and DIR/hook-secret is for your shop. /health then
                              fails unless the webhooks and the backup run
+          --at-once N        with --webhooks: how many deliveries your receiver can take at the
+                             same time. The default is 1
           --edge ADDRESS     your proxy in front of the nodes, such as nginx. Nodes trust the
                              client address that it reports. Repeat for each proxy that doesn't run
                              on a --node
@@ -68,7 +70,7 @@ enum NewClusterCommand {
     static let syntax = CommandSyntax(
         options: [
             "--return-url", "--publishable-key", "--shop", "--smtp", "--from", "--groups",
-            "--domain", "--webhooks",
+            "--domain", "--webhooks", "--at-once",
         ],
         repeatable: [
             "--node", "--dir", "--payments", "--edge", "--beside", "--inside", "--origin",

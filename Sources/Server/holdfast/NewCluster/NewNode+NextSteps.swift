@@ -1,16 +1,27 @@
 import API
 import NodeDirectory
+import SystemIO
 
 /// What to type next.
 extension NewNode {
-    func nextSteps(in folder: String) -> String {
-        """
-        \(folder) has the new node's files, with the cluster's secrets, so keep it safe.
-        \(isLocal ? localSteps(folder) : steps(folder))\
-        Then add the node, or use `replace ID` instead of `add` to remove member ID as well:
-          holdfast cluster add \(node.url) --url \(model.httpURL) --key-file admin-key
+    func nextSteps(in folder: String, of directory: String) -> String {
+        // Only the folder of a cluster has the administrator's key.
+        let key = "\(directory)/admin-key"
+        let isSite = FileSystem.exists(key) && SiteFolder(directory).nodeIDs.count > 1
+        let options = isSite ? "\(key) --dir \(directory)" : "admin-key"
+        let installation = """
+            Once the package and nginx are installed on its machine:
+              holdfast-install \(directory) --new-node \(node.id)
 
-        """
+            """
+        let isInstalled = FileSystem.exists("\(directory)/installations")
+        return """
+            \(folder) has the new node's files, with the cluster's secrets, so keep it safe.
+            \(isInstalled ? installation : isLocal ? localSteps(folder) : steps(folder))\
+            Then add the node, or use `replace ID` instead of `add` to remove member ID as well:
+              holdfast cluster add \(node.url) --url \(model.httpURL) --key-file \(options)
+
+            """
     }
 
     var warnings: [String] {

@@ -40,7 +40,7 @@ enum NewNodeCommand {
             // The node's group reads them once they are in /etc. Until then the folder hides them.
             FileSystem.restrictNewFiles()
             for file in new.files { try folder.write(file.bytes, to: file.path) }
-            writeToStandardOutput(new.nextSteps(in: folder.path))
+            writeToStandardOutput(new.nextSteps(in: folder.path, of: directory))
             for warning in new.warnings { writeToStandardError("warning: \(warning).\n") }
             return ExitCode.success
         }

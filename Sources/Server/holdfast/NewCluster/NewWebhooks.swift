@@ -8,13 +8,25 @@ struct NewWebhooks {
     typealias File = NewCluster.File
 
     let receiver: String
+    /// Nil unless the operator asks for it, because a receiver must be ready for it.
+    private let deliveriesAtOnce: Int?
     /// Its own key, so that its reads don't use up the quota of the shop's.
     let key = NewCluster.random(24)
     let secret = "whsec_" + Base64.encode(SecureRandom.bytes(count: 32))
 
     /// Nil without `--webhooks`.
     init?(_ arguments: ParsedArguments) throws(CommandFailure) {
-        guard let receiver = arguments.value("--webhooks") else { return nil }
+        guard let receiver = arguments.value("--webhooks") else {
+            guard !arguments.hasAny(["--at-once"]) else {
+                throw .misused("--at-once needs --webhooks")
+            }
+            return nil
+        }
+        do {
+            deliveriesAtOnce = try arguments.integer("--at-once", in: 1...1_000)
+        } catch {
+            throw .misused("\(error)")
+        }
         // The URL is written between quotes, and systemd splits it at blanks and other quotes.
         guard HTTPURL(receiver) != nil, NewShop.isPlain(receiver),
             !receiver.contains(where: " '".contains)
@@ -22,15 +34,19 @@ struct NewWebhooks {
         self.receiver = receiver
     }
 
-    /// The files for `/etc` on the machine that sends the webhooks.
+    /// The files for `/etc` on each machine that may send the webhooks.
     func files(for cluster: NewCluster) -> [File] {
         let (written, suffix) = ("webhooks/holdfast-webhooks", cluster.serviceSuffix)
         let folder = cluster.isLocal ? written : "/etc/holdfast-webhooks"
         let state = cluster.isLocal ? written : "/var/lib/holdfast-webhooks\(suffix)"
+        let options =
+            (cluster.hasStandbys ? " --standby" : "")
+            + (deliveriesAtOnce.map { " --at-once \($0)" } ?? "")
         let settings = """
             # Arguments of `holdfast webhooks`; see `holdfast webhooks --help`.
             ARGUMENTS="--to \(receiver)\(cluster.nodes.map { " --url \($0.url)" }.joined()) \
-            --key-file \(folder)/key --secret-file \(folder)/secret --cursor-file \(state)/cursor"
+            --key-file \(folder)/key --secret-file \(folder)/secret --cursor-file \(state)/cursor\
+            \(options)"
 
             """
         let secrets = [

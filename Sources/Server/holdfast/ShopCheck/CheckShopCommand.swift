@@ -7,7 +7,7 @@ enum CheckShopCommand {
         USAGE: holdfast check-shop DIR [--webhooks-settings FILE]
 
         DIR is the folder that `holdfast new-cluster --payments own --domain …` wrote, for a cluster
-        of one group. Run the command as root, on the machine that sends the webhooks.
+        of one group. Run the command as root, on a machine that runs the webhooks.
 
         It checks the nodes, the edge, the embedded map, the shop's two keys, the webhooks and the
         backup, and that only your shop can book a seat. Each check prints "ok", or "FAILED" with

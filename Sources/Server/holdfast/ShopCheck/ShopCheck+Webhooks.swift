@@ -7,6 +7,10 @@ import SystemIO
 /// the first change. So this check reads the service's own files, and calls the receiver.
 extension ShopCheck {
     private static let service = "holdfast-webhooks"
+    /// A standby whose report is older has stopped.
+    private static let reportAgeMax = Milliseconds.seconds(20)
+    /// Long enough for a standby to begin sending after a start.
+    private static let takeoverTime = Milliseconds.seconds(30)
 
     func webhooks(_ settingsFile: String) throws -> String {
         let arguments = words(in: settingsFile) { $0.isWhitespace || $0 == "\"" }
@@ -33,20 +37,40 @@ extension ShopCheck {
                     + "\(settingsFile)."
             )
         }
-        let before = cursor(in: cursorFile)
-        return try patiently {
+        let isStandby = arguments.contains("--standby")
+        let before = isStandby ? try? cursorOfSender(as: daemon) : cursor(in: cursorFile)
+        return try patiently(for: isStandby ? Self.takeoverTime : Self.patience) {
             guard isLocked(cursorFile + ".lock") else {
                 throw CommandFailure(
                     "their program isn't running. Start the service \(Self.service). "
                         + Self.seeLog(of: Self.service))
             }
-            guard let cursor = cursor(in: cursorFile),
+            guard let cursor = isStandby ? try cursorOfSender(as: daemon) : cursor(in: cursorFile),
                 before != nil && cursor != before || isLatest(cursor)
             else {
                 throw CommandFailure(
                     "their program doesn't deliver the changes. \(Self.seeLog(of: Self.service))")
             }
             return "their program follows the changes, and your receiver verifies their signature"
+        }
+    }
+
+    /// The standbys report to the nodes, which show the reports only to their key.
+    /// - Returns: an empty cursor before the first delivery.
+    private func cursorOfSender(as daemon: ClusterClient) throws -> String? {
+        let reports = nodeURLs.lazy.compactMap { try? get("\($0)/health", as: daemon).document }
+            .map { $0.list("webhook_senders") }.first { !$0.isEmpty }
+        let running = (reports ?? []).filter {
+            ["sending", "waiting", "stalled"].contains($0["state"]?.text)
+                && $0["age_ms"]?.integer ?? .max <= Self.reportAgeMax.rawValue
+        }
+        guard running.count >= min(nodeURLs.count, 2) else {
+            throw CommandFailure(
+                "no other machine would take their program over. Run `holdfast-install "
+                    + "\(directory)`, or start the service \(Self.service) on each machine.")
+        }
+        return running.first { $0["state"]?.text == "sending" }.map { sender in
+            sender["cursor"]?.text.flatMap { $0.hasPrefix("msg_") ? nil : $0 } ?? ""
         }
     }
 

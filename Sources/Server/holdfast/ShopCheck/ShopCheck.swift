@@ -18,15 +18,16 @@ struct ShopCheck {
     let stranger: ClusterClient
 
     /// Longer than an election, and than the pause between two calls of a daemon.
-    private static let patience = Milliseconds.seconds(12)
+    static let patience = Milliseconds.seconds(12)
 
     init(directory: String) throws(CommandFailure) {
         guard !FileSystem.exists("\(directory)/group-0") else {
             throw CommandFailure("\(directory) has several groups, and only one can be checked")
         }
-        let group = try RunningGroup(configuration: Self.configuration(in: directory))
+        let configuration = SiteFolder(directory).firstConfiguration
+        let group = try RunningGroup(configuration: configuration)
         guard !group.addresses.isEmpty else {
-            throw CommandFailure("\(Self.configuration(in: directory)) has no members")
+            throw CommandFailure("\(configuration) has no members")
         }
         self.directory = directory
         nodeURLs = group.addresses.map { "http://\($0)" }
@@ -35,10 +36,6 @@ struct ShopCheck {
         buyer = try ClusterClient(keyFile: "\(directory)/shop-key")
         seller = try ClusterClient(keyFile: "\(directory)/seller-key")
         stranger = try ClusterClient(keyFile: nil)
-    }
-
-    private static func configuration(in directory: String) -> String {
-        "\(directory)/node-1/holdfast/node.json"
     }
 
     // MARK: the cluster
@@ -54,9 +51,7 @@ struct ShopCheck {
                         + "--new-cluster` on each. Otherwise, see \"No leader\" in the runbook.")
             }
             guard Set(leader.members.map(\.id)) == Set(statuses.map(\.node)) else {
-                throw CommandFailure(
-                    "the members have changed. Correct `members` in "
-                        + "\(Self.configuration(in: directory)).")
+                throw CommandFailure("the members have changed. \(updateMembers)")
             }
             for (url, status) in zip(nodeURLs, statuses) {
                 if let impairment = status.impairments.first {
@@ -141,20 +136,25 @@ struct ShopCheck {
             let isNode = nodeURLs.contains { call.url.hasPrefix($0 + "/") }
             let fix =
                 isNode
-                ? "Start the node. \(Self.seeLog())"
+                ? "Start the node. \(Self.seeLog()) Was it removed? \(updateMembers)"
                 : "Check the domain's addresses, the certificate and its chain, and nginx."
             throw CommandFailure("\(error). \(fix)")
         }
     }
 
     /// Repeats a check that may fail for a moment, such as right after a start.
-    func patiently(_ check: () throws -> String) throws -> String {
-        let end = SystemClock.monotonicNow() + Self.patience
+    func patiently(for time: Milliseconds = patience, _ check: () throws -> String) throws -> String
+    {
+        let end = SystemClock.monotonicNow() + time
         while SystemClock.monotonicNow() < end {
             if let finding = try? check() { return finding }
             admin.wait(Milliseconds(500))
         }
         return try check()
+    }
+
+    private var updateMembers: String {
+        "Repeat your last `holdfast cluster` command with --dir \(directory)."
     }
 
     static func set(_ setting: String) -> String {

@@ -1,0 +1,114 @@
+import CommandSupport
+import HTTPProtocol
+import SystemIO
+
+/// Writes a cluster's members into its folder. Only their ids come from the cluster. Their
+/// addresses come from the nodes' own files, because an operator's key could otherwise send other
+/// keys anywhere.
+struct SiteMembers {
+    /// An element of `members`.
+    private struct Member {
+        let id: Int
+        let raftAddress: String
+        let url: String
+        /// Without brackets.
+        let host: String
+
+        init?(_ entry: JSONValue) {
+            guard
+                let id = entry["node_id"].flatMap({ $0.integer ?? $0.text.flatMap { Int64($0) } }),
+                let raftAddress = entry["raft_address"]?.text, let url = entry["http_url"]?.text,
+                let host = HTTPURL(url)?.host
+            else { return nil }
+            (self.id, self.raftAddress, self.url, self.host) = (Int(id), raftAddress, url, host)
+        }
+    }
+
+    private let folder: SiteFolder
+    private var configurations: [ConfigurationText] = []
+    private var members: [Member] = []
+    /// The members that any file lists, also former ones.
+    private var listed: [Member] = []
+
+    /// Changes nothing yet. Throws if the folder can't describe these members.
+    init(_ ids: [String], ofCluster cluster: String, in folder: SiteFolder) throws(CommandFailure) {
+        self.folder = folder
+        for id in Set(ids.compactMap { Int($0) }).sorted() {
+            let path = folder.configuration(of: id)
+            guard FileSystem.exists(path) else {
+                throw CommandFailure(
+                    "\(path) is missing. Copy it there, with the other files in that node's "
+                        + "/etc/holdfast. With groups, --dir must be the group's folder")
+            }
+            let configuration = try ConfigurationText(path: path)
+            let entries = configuration.settings.list("members").compactMap(Member.init)
+            guard let member = entries.first(where: { $0.id == id }) else {
+                throw CommandFailure("`members` in \(path) lacks node \(id) itself")
+            }
+            configurations.append(configuration)
+            members.append(member)
+            listed += entries
+        }
+        // After a restore, only the files of newer members may have the new id.
+        guard configurations.contains(where: { $0.settings["cluster_id"]?.text == cluster }) else {
+            throw CommandFailure(
+                "\(folder.path) is not the folder of cluster \(cluster). After a restore, correct "
+                    + "its `cluster_id`")
+        }
+    }
+
+    /// The configurations come last, because a repetition needs the former addresses in them.
+    func write() throws {
+        let former = listed.filter { old in !members.contains { $0.url == old.url } }
+        let addresses = AddressChange(from: former.map(\.url), to: members.map(\.url))
+        let programs =
+            ["backup/holdfast-backup", "webhooks/holdfast-webhooks"]
+            + members.map { "node-\($0.id)/holdfast-payments" }
+        for path in programs.flatMap(folder.files)
+        where path.split(separator: "/").last?.hasPrefix("settings") == true {
+            try rewrite(path, addresses.applied(toArguments:))
+        }
+        for path in folder.files(in: "edge/etc/nginx/sites-available") {
+            try rewrite(path, addresses.applied(toUpstreams:))
+        }
+        try retireFolders()
+        for var configuration in configurations {
+            let entries = members.map {
+                let entry = NewCluster.Node.entry(
+                    id: $0.id, raftAddress: $0.raftAddress, url: $0.url)
+                return "\n" + entry.dropLast(",\n".count)
+            }
+            configuration.edit("members", removing: { _ in true }, adding: entries)
+            trustMembers(in: &configuration, insteadOf: former)
+            try SiteFolder.write(configuration.bytes, to: configuration.path)
+        }
+    }
+
+    /// Each member's machine may run an edge. A former member's address may go to a stranger.
+    private func trustMembers(in configuration: inout ConfigurationText, insteadOf former: [Member])
+    {
+        let hosts = Set(members.map(\.host).filter(NewCluster.isAddress))
+        let gone = Set(former.map(\.host)).subtracting(hosts).subtracting(["127.0.0.1"])
+        let trusted = configuration.settings.list("trusted_proxies").compactMap(\.text)
+        configuration.edit(
+            "trusted_proxies", removing: { gone.contains($0.text ?? "") },
+            adding: hosts.subtracting(trusted).sorted().map { " \"\($0)\"" })
+    }
+
+    /// Keeps the folders of nodes that have yet to join, unless one would be the first.
+    private func retireFolders() throws {
+        var disk = PosixDisk()
+        for id in folder.nodeIDs where !members.contains(where: { $0.id == id }) {
+            guard listed.contains(where: { $0.id == id }) || members.allSatisfy({ $0.id > id })
+            else { continue }
+            var target = "\(folder.path)/removed-node-\(id)"
+            while FileSystem.exists(target) { target += "-again" }
+            try disk.rename("\(folder.path)/node-\(id)", to: target)
+        }
+    }
+
+    private func rewrite(_ path: String, _ change: (String) -> String) throws {
+        let text = String(decoding: try readFile(path), as: UTF8.self)
+        try SiteFolder.write(Array(change(text).utf8), to: path)
+    }
+}
