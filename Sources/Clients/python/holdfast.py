@@ -8,10 +8,12 @@ Each call repeats its request, unchanged, until a node answers or the time is up
 you make the call, so that you can make it again after `OutcomeUnknown` or a crash.
 """
 
+import atexit
 import base64
 import contextlib
 import hmac
 import http.client
+import ipaddress
 import itertools
 import json
 import logging
@@ -20,12 +22,13 @@ import os
 import queue
 import re
 import socket
+import ssl
 import struct
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Literal, NotRequired, Protocol, TypedDict, TypeVar, Unpack, cast
+from typing import Any, Literal, NamedTuple, NotRequired, Protocol, TypedDict, TypeVar, Unpack, cast
 from urllib.parse import parse_qsl, quote, urlsplit
 
 ANSWER_SECONDS_MAX = 10.0
@@ -33,7 +36,9 @@ PAUSE_SECONDS_MIN, PAUSE_SECONDS_MAX = 0.1, 2.0
 # When an answer is late, how long a probe may go unanswered, and how often a node is probed.
 LATE_SECONDS, SILENT_SECONDS, PROBE_EVERY_SECONDS = 0.25, 0.5, 1.0
 PROBE_SECONDS_MAX = 2.0
-CLOSE_SECONDS_MAX = 1.0
+ADDRESSES_FRESH_SECONDS = 5.0
+# Firewalls and NAT routers forget idle connections silently.
+IDLE_SECONDS_MAX, IDLE_CONNECTIONS_MAX = 20.0, 128
 GROUPS_FRESH_SECONDS = 5.0
 WEBHOOK_AGE_SECONDS_MAX = 300
 
@@ -482,14 +487,14 @@ class Clock:
 
     def alarm(self, seconds: float, action: Callable[[], None]) -> Callable[[], None]:
         """Returns a function that cancels the alarm."""
-        timer = threading.Timer(seconds, action)
-        timer.daemon = True
-        timer.start()
-        return timer.cancel
+        return _process().alarms.add(seconds, action)
 
 
 class Client:
     """Threads can share a client. `timeout` is the seconds for one call with all its retries.
+
+    Each address of a name in `nodes` counts as a node. All clients of a process share their
+    connections, so a new client costs next to nothing.
 
     `api_key` may be a buyer's token. Fields that the cluster ignores are warnings of the logger
     `holdfast`. With `strict`, the cluster refuses them instead.
@@ -497,13 +502,13 @@ class Client:
 
     def __init__(self, nodes: Sequence[str], api_key: str | None = None, *,
                  timeout: float = 30, strict: bool = False, clock: Clock | None = None) -> None:
-        self._nodes = [_origin(node) for node in nodes]
-        if not nodes or not all(self._nodes) or any(urlsplit(n).path.strip("/") for n in nodes):
+        self._origins = [_origin(node) for node in nodes]
+        if not nodes or not all(self._origins) or any(urlsplit(n).path.strip("/") for n in nodes):
             raise ValueError("nodes must be a list of addresses such as http://127.0.0.1:8101")
         if api_key is not None and not re.fullmatch("[!-~]+", api_key):
             raise ValueError("api_key must be visible ASCII characters, without a line break")
         self._api_key, self._timeout, self._clock = api_key, timeout, clock or Clock()
-        self._first, self._strict = self._nodes[0], strict
+        self._first, self._strict = self._origins[0], strict
         self._silence = _Silence() if clock else _SHARED_SILENCE
 
     # Before a hold
@@ -780,34 +785,38 @@ class Client:
         if self._api_key:
             headers["authorization"] = f"Bearer {self._api_key}"
         headers = _as_new_call(method, headers)
-        clock, pause = self._clock, PAUSE_SECONDS_MIN
-        may_leave = _is_read_or_keyed(method, headers, body)
-        not_before: dict[str, float] = {}
-        left_early: set[str] = set()
+        clock, pause, names = self._clock, PAUSE_SECONDS_MIN, _process().names
+        may_leave = _is_read_or_keyed(method, path, headers, body)
+        not_before: dict[_Node, float] = {}
+        left_early: set[_Node] = set()
 
-        def is_avoided(node: str) -> bool:
+        def is_avoided(node: _Node) -> bool:
             # A call that gets nowhere at the other nodes tries the silent ones too.
             return self._silence.covers(node) and pause < PAUSE_SECONDS_MAX
 
-        node = min([self._first, *self._nodes], key=is_avoided)
-        turn = self._nodes.index(node)
+        nodes = names.nodes(self._origins, end - clock.now())
+        node = min(nodes, key=lambda one: (is_avoided(one), one.origin != self._first))
+        turn = nodes.index(node)
         may_be_done, refusal, reason = False, None, "none"
         while (left := end - clock.now()) > 0:
             seconds = min(left, ANSWER_SECONDS_MAX + wait_seconds)
             # A call leaves each node only once, so it also ends if a node is merely far away.
-            others = [] if node in left_early else [one for one in self._nodes if one != node]
-            attempt = _Attempt(node, method, path, content, headers)
-            answer = self._await(attempt, seconds, others, may_leave)
+            others = [] if node in left_early else [one for one in nodes if one != node]
+            attempt = _Attempt(node, method, path, content, headers, may_leave)
+            answer = self._await(attempt, seconds, others)
             leader, rest, is_only_this_node = "", pause, False
             if isinstance(answer, Answer) and answer.headers.get("holdfast-lost-attempt") == "true":
                 may_be_done = True
             if isinstance(answer, _Failure):
                 may_be_done, reason = may_be_done or answer.was_sent, f"{node}: {answer.reason}"
+                # A name may have addresses that never work, such as IPv6 ones without a route.
+                is_only_this_node = not answer.was_sent and any(
+                    other.origin == node.origin for other in others)
                 if answer.reason == _SILENT:
                     left_early.add(node)
                     is_only_this_node = True
             elif answer.status == 307:
-                leader = self._redirect(node, answer.headers.get("location", ""))
+                leader = self._redirect(node.origin, answer.headers.get("location", ""))
                 reason = f"{node}: 307 to {leader or 'an address that is not among the nodes'}"
                 is_only_this_node = True
             elif answer.status == 429 or answer.code == "idempotency_in_progress" or (
@@ -822,20 +831,26 @@ class Client:
                 # The node may have lost its leader. That is no reason to spare the others.
                 not_before[node] = clock.now() + answer.retry_after
             else:
-                self._first = node if node in self._nodes else self._first
+                self._first = node.origin if node in nodes else self._first
                 _log_warning(method, path, answer)
                 if answer.status < 300 or answer.status == 304:
                     return answer
                 raise Problem(answer, may_be_done)
+            if isinstance(answer, _Failure) or answer.status >= 500:
+                names.demote(node)
+            # Nodes keep their turns, even though the addresses of a name have changed places.
+            latest = names.nodes(self._origins, end - clock.now())
+            nodes = nodes if set(latest) == set(nodes) else latest
+            leaders = names.nodes([leader], end - clock.now()) if leader else []
             now = clock.now()
-            for resting in [node] if is_only_this_node else [node, *self._nodes]:
+            for resting in [node] if is_only_this_node else [node, *nodes]:
                 not_before[resting] = max(not_before.get(resting, now), now + rest)
             # The leader, or else the node that can be asked soonest. Equals take turns.
-            turn = self._nodes.index(node) if node in self._nodes else turn
-            in_turn = self._nodes[turn + 1:] + self._nodes[:turn + 1]
-            self._first = min(in_turn, key=lambda other: (
+            turn = nodes.index(node) if node in nodes else turn
+            soonest = min(nodes[turn + 1:] + nodes[:turn + 1], key=lambda other: (
                 is_avoided(other), max(now, not_before.get(other, now))))
-            node = leader if leader and not is_avoided(leader) else self._first
+            self._first = soonest.origin
+            node = next((one for one in leaders if not is_avoided(one)), soonest)
             start = not_before.get(node, now)
             if start >= end:
                 break
@@ -850,71 +865,102 @@ class Client:
         """The API key goes only to listed nodes, and no redirect leads from HTTPS to HTTP."""
         target = _origin(location)
         is_downgrade = node.startswith("https:") and target.startswith("http:")
-        return target if target in self._nodes or not (self._api_key or is_downgrade) else ""
+        return target if target in self._origins or not (self._api_key or is_downgrade) else ""
 
-    def _await(self, attempt: "_Attempt", seconds: float, others: list[str],
-               may_leave: bool) -> "Answer | _Failure":
+    def _await(self, attempt: "_Attempt", seconds: float,
+               others: list["_Node"]) -> "Answer | _Failure":
         """Makes the attempt. It ends early if its node is silent while one of `others` isn't."""
         def watch() -> None:
             # The answer may be late because the leader is silent. That is good to know for a retry.
             for other in others:
-                self._silence.check(other, [one for one in self._nodes if one != other])
-            while not attempt.is_over.is_set():
+                self._silence.check(other, [attempt.node, *(one for one in others if one != other)])
+            while not attempt.is_over:
                 self._silence.check(attempt.node, others)
                 if self._silence.covers(attempt.node):
-                    attempt.give_up(_SILENT, unless_sent=not may_leave)
-                attempt.is_over.wait(PAUSE_SECONDS_MIN / 2)
+                    attempt.give_up(_SILENT)
+                time.sleep(PAUSE_SECONDS_MIN / 2)
 
-        with contextlib.ExitStack() as stack:
-            stack.callback(attempt.give_up, "the call has ended")
-            if others:
-                stack.callback(self._clock.alarm(LATE_SECONDS, lambda: _spawn(watch)))
-            # A socket's timeout starts again with every byte, so it can't limit an answer.
-            stack.callback(self._clock.alarm(seconds, lambda: attempt.give_up("no answer in time")))
-            return attempt.make(seconds)
+        cancels = [self._clock.alarm(LATE_SECONDS, lambda: _spawn(watch))] if others else []
+        # A socket's timeout starts again with every byte, so it can't limit an answer.
+        cancels.append(self._clock.alarm(seconds, lambda: attempt.give_up("no answer in time")))
+        try:
+            return attempt.make(max(seconds, ANSWER_SECONDS_MAX))
+        finally:
+            for cancel in cancels:
+                cancel()
+
+
+class _Node(NamedTuple):
+    """One address of a listed name. The certificate must still be valid for the name."""
+
+    origin: str
+    address: str  # Empty if the origin has an IP address, or if its name isn't resolved yet.
+
+    def __str__(self) -> str:
+        return f"{self.origin} at {self.address}" if self.address else self.origin
 
 
 class _Attempt:
-    """Sends a request once. Unlike urllib, http.client follows no redirects or proxies."""
+    """Sends a request once. Unlike urllib, http.client follows no redirects or proxies.
 
-    def __init__(self, node: str, method: str, path: str, content: bytes | None,
-                 headers: dict[str, str]) -> None:
-        self.node, self.is_over = node, threading.Event()
+    If a kept connection breaks, the attempt is lost like any other, because nobody can tell whether
+    the node has read the request.
+    """
+
+    def __init__(self, node: _Node, method: str, path: str, content: bytes | None,
+                 headers: dict[str, str], may_leave: bool) -> None:
+        self.node, self.is_over, self._may_leave = node, False, may_leave
         self._method, self._path, self._content, self._headers = method, path, content, headers
-        self._outcomes: queue.SimpleQueue[Answer | _Failure | Exception] = queue.SimpleQueue()
         self._lock = threading.Lock()
+        # Gets a new connection, or the reason why there is none.
+        self._arrivals: queue.SimpleQueue[http.client.HTTPConnection | str] = queue.SimpleQueue()
         # Set just before the request is sent.
         self._link: socket.socket | None = None
-        self._is_closed = threading.Event()
+        self._reason = ""
 
-    def make(self, connect_seconds: float) -> "Answer | _Failure":
-        def work() -> None:
-            try:
-                self._outcomes.put(self._exchange(connect_seconds))
-            except (OSError, http.client.HTTPException, json.JSONDecodeError,
-                    UnicodeDecodeError) as error:
-                self.give_up(repr(error))
-            except Exception as mistake:
-                self._outcomes.put(mistake)
-            finally:
-                self._is_closed.set()
+    def make(self, socket_seconds: float) -> "Answer | _Failure":
+        pool, connection, is_reusable = _process().pool, None, False
+        try:
+            # A request that can't leave a silent node must not be sent to a machine that has
+            # already died. So it takes only a connection that has just answered.
+            idle_seconds = IDLE_SECONDS_MAX if self._may_leave else LATE_SECONDS
+            found = pool.take(self.node, idle_seconds) or self._await_connection(socket_seconds)
+            if isinstance(found, str):
+                return _Failure(found, was_sent=False)
+            connection = found
+            with self._lock:
+                if self.is_over:
+                    return _Failure(self._reason, was_sent=False)
+                self._link = connection.sock
+            connection.sock.settimeout(socket_seconds)
+            answer = self._exchange(connection)
+            with self._lock:
+                if self.is_over:  # The answer may have been cut short.
+                    return _Failure(self._reason, was_sent=True)
+                self.is_over = True
+            # After a 1xx, the real answer is still to come. After a 504, the attempt may be too.
+            is_reusable = bool(connection.sock) and (
+                200 <= answer.status < 500 or answer.status == 503 and bool(answer.code))
+            return answer
+        except (OSError, http.client.HTTPException, json.JSONDecodeError,
+                UnicodeDecodeError) as error:
+            self.give_up(repr(error))
+            pool.close(self.node)  # Its other connections have probably died too.
+            return _Failure(self._reason, was_sent=self._link is not None)
+        finally:
+            self.give_up("the call has ended")
+            if connection and is_reusable:
+                pool.keep(self.node, connection)
+            elif connection:
+                # While the connection is open, a node takes the attempt for one that is wanted.
+                connection.close()
 
-        # On another thread, because nothing portable interrupts a socket that is connecting.
-        _spawn(work)
-        outcome = self._outcomes.get()
-        if self._link:
-            # While the connection is open, a node takes the attempt for one that is still wanted.
-            self._is_closed.wait(CLOSE_SECONDS_MAX)
-        if isinstance(outcome, Exception):
-            raise outcome
-        return outcome
-
-    def give_up(self, reason: str, *, unless_sent: bool = False) -> None:
+    def give_up(self, reason: str) -> None:
         with self._lock:
-            if unless_sent and self._link:
+            if self.is_over or reason == _SILENT and self._link and not self._may_leave:
                 return
-            self.is_over.set()
-            self._outcomes.put(_Failure(reason, was_sent=self._link is not None))
+            self.is_over, self._reason = True, reason
+            self._arrivals.put(reason)
             if self._link:
                 with contextlib.suppress(OSError):
                     # Otherwise the kernel would go on sending the request after the close.
@@ -923,22 +969,32 @@ class _Attempt:
                     # Not `link.shutdown`, which would take TLS away under the thread that uses it.
                     socket.socket.shutdown(self._link, socket.SHUT_RDWR)
 
-    def _exchange(self, connect_seconds: float) -> "Answer | _Failure":
-        with contextlib.closing(_connection(self.node, connect_seconds)) as connection:
-            connection.connect()
-            connection.sock.settimeout(None)
+    def _await_connection(self, seconds: float) -> http.client.HTTPConnection | str:
+        def connect() -> None:
+            try:
+                connection = _process().pool.connect(self.node, seconds)
+            except Exception as error:
+                self._arrivals.put(repr(error))
+                return
             with self._lock:
-                if self.is_over.is_set():
-                    return _Failure("connected too late", was_sent=False)
-                self._link = connection.sock
-            connection.request(self._method, self._path, self._content, {
-                name: value.encode() for name, value in self._headers.items()})
-            with connection.getresponse() as response:
-                has_length, received = response.length is not None, response.read()
+                if self.is_over:
+                    connection.close()
+                else:
+                    self._arrivals.put(connection)
+
+        # On another thread, because nothing portable interrupts a socket that is connecting.
+        _spawn(connect)
+        return self._arrivals.get()
+
+    def _exchange(self, connection: http.client.HTTPConnection) -> Answer:
+        connection.request(self._method, self._path, self._content, {
+            name: value.encode() for name, value in self._headers.items()})
+        with connection.getresponse() as response:
+            has_length, received = response.length is not None, response.read()
         fields = {name.lower(): value for name, value in response.getheaders()}
         # http.client takes the end of the connection for the end of the headers.
         if not (has_length or received or response.chunked):
-            return _Failure("the answer is incomplete", was_sent=True)
+            raise http.client.HTTPException("the answer is incomplete")
         is_due = (response.status in (200, 201, 202)
                   and self._headers["accept"] == "application/json")
         is_json = self._method != "HEAD" and (is_due or "json" in fields.get("content-type", ""))
@@ -946,21 +1002,217 @@ class _Attempt:
         return Answer(response.status, fields, received, document)
 
 
+class _Pool:
+    """Makes connections, and keeps those that are idle."""
+
+    def __init__(self) -> None:
+        self._lock, self._tls_lock = threading.Lock(), threading.Lock()
+        # With the time of its last answer, oldest first.
+        self.idle: list[tuple[_Node, http.client.HTTPConnection, float]] = []
+        self._contexts: dict[object, ssl.SSLContext] = {}
+
+    def connect(self, node: _Node, seconds: float) -> http.client.HTTPConnection:
+        scheme, host = node.origin.split("://")
+        tls = self._tls_context() if scheme == "https" else None
+        connection = (http.client.HTTPSConnection(host, context=tls) if tls
+                      else http.client.HTTPConnection(host))
+        link = socket.create_connection((node.address or connection.host, connection.port), seconds)
+        link.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        connection.sock = tls.wrap_socket(link, server_hostname=connection.host) if tls else link
+        return connection
+
+    def take(self, node: _Node, idle_seconds: float) -> http.client.HTTPConnection | None:
+        """The connection that has answered last, unless the node has closed it since."""
+        while True:
+            with self._lock:
+                found = next((one for one in reversed(self.idle) if one[0] == node), None)
+                if not found or found[2] < time.monotonic() - idle_seconds:
+                    return None
+                self.idle.remove(found)
+            connection = found[1]
+            try:
+                connection.sock.setblocking(False)
+                connection.sock.recv(1)
+            except (BlockingIOError, ssl.SSLWantReadError):
+                return connection
+            except OSError:
+                pass
+            connection.close()
+
+    def keep(self, node: _Node, connection: http.client.HTTPConnection) -> None:
+        with self._lock:
+            now = time.monotonic()
+            self.idle.append((node, connection, now))
+            while len(self.idle) > IDLE_CONNECTIONS_MAX or self.idle[0][2] < now - IDLE_SECONDS_MAX:
+                self.idle.pop(0)[1].close()
+
+    def close(self, node: _Node) -> None:
+        with self._lock:
+            for found in [one for one in self.idle if one[0] == node]:
+                self.idle.remove(found)
+                found[1].close()
+
+    def _tls_context(self) -> ssl.SSLContext:
+        """Reading the system's certificate authorities takes as long as hundreds of calls."""
+        # A program may replace this function to change what http.client trusts (PEP 476).
+        create = ssl._create_default_https_context
+        trust = (create, os.environ.get("SSL_CERT_FILE"), os.environ.get("SSL_CERT_DIR"))
+        with self._tls_lock:
+            if trust not in self._contexts:
+                self._contexts[trust] = create()
+                self._contexts[trust].set_alpn_protocols(["http/1.1"])
+            return self._contexts[trust]
+
+
+class _Name:
+    """The addresses of one origin. An address that has failed goes to the end."""
+
+    def __init__(self, origin: str) -> None:
+        self.origin, self.host = origin, urlsplit(origin).hostname or ""
+        self.nodes, self.began_at, self.fresh_until = [_Node(origin, "")], 0.0, -math.inf
+        self.is_settled = threading.Event()
+        with contextlib.suppress(ValueError):
+            ipaddress.ip_address(self.host)
+            self.fresh_until = math.inf
+            self.is_settled.set()
+
+
+class _Names:
+    """Resolves names on other threads, because nothing interrupts a lookup."""
+
+    def __init__(self) -> None:
+        self._lock = threading.Lock()
+        self._names: dict[str, _Name] = {}
+
+    def nodes(self, origins: list[str], seconds_max: float) -> list[_Node]:
+        with self._lock:
+            names = [self._refreshed(origin) for origin in origins]
+        for name in names:
+            if not name.is_settled.is_set():
+                # A slow name server holds a call up only if the call has nowhere else to go.
+                is_needed = not origins[1:] and not name.nodes[0].address
+                until = name.began_at + (ANSWER_SECONDS_MAX if is_needed else LATE_SECONDS)
+                name.is_settled.wait(min(until - time.monotonic(), seconds_max))
+        return [node for name in names for node in name.nodes]
+
+    def demote(self, node: _Node) -> None:
+        with self._lock:
+            name = self._names.get(node.origin)
+            if name and node.address:
+                name.nodes = sorted(name.nodes, key=lambda one: one == node)
+                if name.is_settled.is_set():  # The name may have moved.
+                    name.fresh_until = min(name.fresh_until, name.began_at + PROBE_EVERY_SECONDS)
+
+    def _refreshed(self, origin: str) -> _Name:
+        name = self._names.get(origin) or self._names.setdefault(origin, _Name(origin))
+        if (now := time.monotonic()) >= name.fresh_until:
+            _spawn(self._look_up, name)
+            name.began_at, name.fresh_until = now, math.inf
+            name.is_settled.clear()
+        return name
+
+    def _look_up(self, name: _Name) -> None:
+        found: list[_Node] = []
+        try:
+            with contextlib.suppress(OSError, UnicodeError):
+                entries = socket.getaddrinfo(name.host, urlsplit(name.origin).port,
+                                             type=socket.SOCK_STREAM)
+                found = [_Node(name.origin, str(entry[4][0])) for entry in entries]
+        finally:
+            with self._lock:
+                # Known addresses keep their order, and outlast a name server's failure.
+                known = [node for node in name.nodes if node in found]
+                name.nodes = list(dict.fromkeys(known + found)) or name.nodes
+                name.fresh_until = time.monotonic() + ADDRESSES_FRESH_SECONDS
+                name.is_settled.set()
+
+
+class _Alarms:
+    """One thread waits for all alarms, because starting a thread costs as much as a call."""
+
+    def __init__(self) -> None:
+        self._changed = threading.Condition()
+        self._alarms: dict[object, tuple[float, Callable[[], None]]] = {}
+        # Infinite while there is no thread.
+        self._wakes_at = math.inf
+
+    def add(self, seconds: float, action: Callable[[], None]) -> Callable[[], None]:
+        key, due = object(), time.monotonic() + seconds
+
+        def cancel() -> None:
+            with self._changed:
+                self._alarms.pop(key, None)
+
+        with self._changed:
+            if self._wakes_at == math.inf:
+                _spawn(self._run)
+            self._alarms[key] = (due, action)
+            if due < self._wakes_at:
+                self._wakes_at = due
+                self._changed.notify()
+        return cancel
+
+    def _run(self) -> None:
+        with self._changed:
+            while self._wakes_at < math.inf:
+                self._changed.wait(self._wakes_at - time.monotonic())
+                now = time.monotonic()
+                if now < self._wakes_at:
+                    continue
+                for key, (due, action) in list(self._alarms.items()):
+                    # If the process is out of threads, the alarm stays, and rings a little later.
+                    with contextlib.suppress(RuntimeError):
+                        if due <= now:
+                            _spawn(action)
+                            del self._alarms[key]
+                dues = (max(due, now + 0.001) for due, _ in self._alarms.values())
+                self._wakes_at = min(dues, default=math.inf)
+
+
+class _Process:
+    """What all clients of a process share, so that a program can make a client for each buyer."""
+
+    def __init__(self) -> None:
+        self.pool, self.names, self.alarms = _Pool(), _Names(), _Alarms()
+
+
+_PROCESSES: dict[int, _Process] = {}
+
+
+def _process() -> _Process:
+    """A forked child begins anew. It lacks its parent's threads, and would read its answers."""
+    # By its id, because a server that forks in C, such as uWSGI, runs no handlers.
+    return _PROCESSES.get(os.getpid()) or _PROCESSES.setdefault(os.getpid(), _Process())
+
+
+def _close_connections() -> None:
+    """Takes no lock, because a fork may have copied one that is held. It sends nothing either."""
+    while _PROCESSES:
+        for _, connection, _ in _PROCESSES.popitem()[1].pool.idle:
+            connection.close()
+
+
+atexit.register(_close_connections)
+if hasattr(os, "register_at_fork"):
+    # A child's copy would keep a connection open after the parent has given its attempt up.
+    os.register_at_fork(after_in_child=_close_connections)
+
+
 class _Silence:
     """Tells a silent node from a slow one, which still answers a probe. No caller waits for one."""
 
     def __init__(self) -> None:
-        self._silent: set[str] = set()
-        self._checked_at: dict[str, float] = {}
-        self._heard_at: dict[str, float] = {}
+        self._silent: set[_Node] = set()
+        self._checked_at: dict[_Node, float] = {}
+        self._heard_at: dict[_Node, float] = {}
 
-    def covers(self, node: str) -> bool:
+    def covers(self, node: _Node) -> bool:
         """Whether the node is silent. If so, this also begins to find out whether it is back."""
         if node in self._silent:
             self.check(node, [])
         return node in self._silent
 
-    def check(self, node: str, others: list[str]) -> None:
+    def check(self, node: _Node, others: list[_Node]) -> None:
         """The node is silent if a later probe of another node overtakes its own.
 
         So a slow network, or a pause of this process, silences nobody.
@@ -973,7 +1225,7 @@ class _Silence:
         def is_unheard() -> bool:
             return self._heard_at.get(node, -math.inf) < began
 
-        def compare(other: str) -> None:
+        def compare(other: _Node) -> None:
             time.sleep(SILENT_SECONDS)
             if is_unheard() and self._probe(other) and is_unheard():
                 self._silent.add(node)
@@ -982,12 +1234,12 @@ class _Silence:
         for other in others:
             _spawn(compare, other)
 
-    def _probe(self, node: str) -> bool:
+    def _probe(self, node: _Node) -> bool:
         """Any status will do, because an edge hides this path."""
         try:
-            with contextlib.closing(_connection(node, PROBE_SECONDS_MAX)) as connection:
-                connection.request("GET", "/healthz")
-                connection.getresponse().close()
+            with contextlib.closing(_process().pool.connect(node, PROBE_SECONDS_MAX)) as link:
+                link.request("GET", "/healthz")
+                link.getresponse().close()
         except (OSError, http.client.HTTPException):
             return False
         self._heard_at[node] = time.monotonic()
@@ -1106,17 +1358,13 @@ def _as_new_call(method: str, headers: dict[str, str]) -> dict[str, str]:
     return headers if is_read else headers | {"holdfast-call": os.urandom(16).hex()}
 
 
-def _is_read_or_keyed(method: str, headers: dict[str, str], body: object) -> bool:
+def _is_read_or_keyed(method: str, path: str, headers: dict[str, str], body: object) -> bool:
     """Whether another node may be asked while this request may still be under way."""
     fields = body if isinstance(body, Mapping) else {}
-    return method in ("GET", "HEAD") or "idempotency-key" in headers or any(
+    # Repeating a report changes nothing, so the payment's id serves as its key.
+    is_report = re.fullmatch("/payments/[^/]+", path) is not None
+    return method in ("GET", "HEAD") or is_report or "idempotency-key" in headers or any(
         fields.get(name) for name in ("client_reservation_id", "idempotency_key", "scan_id"))
-
-
-def _connection(node: str, seconds: float) -> http.client.HTTPConnection:
-    scheme, host = node.split("://")
-    kind = http.client.HTTPSConnection if scheme == "https" else http.client.HTTPConnection
-    return kind(host, timeout=seconds)
 
 
 def _spawn(work: Callable[..., object], *arguments: object) -> None:

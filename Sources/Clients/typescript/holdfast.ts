@@ -878,7 +878,7 @@ export class Client {
     const [clock, nodes] = [this.#clock, this.#nodes];
     const notBefore = new Map<string, number>();
     const leftEarly = new Set<string>();
-    const mayLeave = isReadOrKeyed(request, options.body);
+    const mayLeave = isReadOrKeyed(request, path, options.body);
     let [turn, pause] = [0, pauseSecondsMin];
     // A call that gets nowhere at the other nodes tries the silent ones too.
     const isAvoided = (one: string) => this.#silence.covers(one) && pause < pauseSecondsMax;
@@ -1046,7 +1046,11 @@ async function withCallId(request: RequestInit, id: string, node: string): Promi
 }
 
 /** Whether another node may be asked while this request may still be under way. */
-function isReadOrKeyed({ method = "", headers }: RequestInit, body: unknown): boolean {
+function isReadOrKeyed(
+  { method = "", headers }: RequestInit, path: string, body: unknown,
+): boolean {
+  // Repeating a report changes nothing, so the payment's id serves as its key.
+  if (/^\/payments\/[^/]+$/.test(path)) return true;
   const fields = (body ?? {}) as Fields;
   return ["GET", "HEAD"].includes(method) || new Headers(headers).has("idempotency-key")
     || ["client_reservation_id", "idempotency_key", "scan_id"].some((name) => fields[name]);

@@ -27,6 +27,7 @@ def new_client(driver, machines):
     READ,
     ("hold", "evt_1", "k", {"user_id": "u", "seat_ids": ["A-1"]}),
     ("buy", "hold_1", "k", {"payment_token": "tok_visa"}),
+    ("reportPayment", "pay_1", "succeeded"),
     ("change", "hold_1", "k", {"extend_seconds": 60}),
     ("admit", "evt_1", "k", {"code": "c"}),
 ], ids=lambda call: call[0])

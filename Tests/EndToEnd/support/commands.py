@@ -74,11 +74,11 @@ def require(program, package):
     return path
 
 
-def make_certificate(folder):
-    """Writes certificate.pem and key.pem for 127.0.0.1. Returns a server's TLS context."""
+def make_certificate(folder, subject="IP:127.0.0.1"):
+    """Writes certificate.pem and key.pem. Returns a server's TLS context."""
     require("openssl", "openssl")
     run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
-        "-nodes", "-subj", "/CN=node", "-addext", "subjectAltName=IP:127.0.0.1",
+        "-nodes", "-subj", "/CN=node", "-addext", f"subjectAltName={subject}",
         "-keyout", folder / "key.pem", "-out", folder / "certificate.pem")
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(folder / "certificate.pem", folder / "key.pem")

@@ -5,6 +5,7 @@ import ctypes
 import http.server
 import json
 import socket
+import socketserver
 import struct
 import threading
 
@@ -19,18 +20,33 @@ DROP_ALL = ctypes.create_string_buffer(struct.pack("HBBI", 0x06, 0, 0, 0))
 class Machine(http.server.ThreadingHTTPServer):
     """Answers with its `name`. `calls` has the paths that arrived, and `probes` counts the rest.
 
-    `before_answer(path)` may wait, and may return a status and headers."""
+    `before_answer(path)` may wait, and may return a status and headers. If it raises `OSError`, the
+    connection closes without an answer. `connections` has the one that carried each call."""
 
     request_queue_size = 64
 
-    def __init__(self, name):
-        super().__init__(("127.0.0.1", free_port()), Node)
-        self.name, self.url = name, f"http://127.0.0.1:{self.server_port}"
+    def __init__(self, name, address="127.0.0.1", port=None, tls=None):
+        super().__init__((address, port or free_port()), Node)
+        self.name, self.tls = name, tls
+        self.url = f"{'https' if tls else 'http'}://{address}:{self.server_port}"
+        self.connections, self.call_ids = [], []
         self.calls, self.probes, self.sockets = [], 0, [self.socket]
         self.before_answer = lambda path: None
         self.is_up = threading.Event()
         self.is_up.set()
         threading.Thread(target=self.serve_forever, args=[0.02], daemon=True).start()
+
+    def server_bind(self):
+        """The base class would ask a name server for the address's name."""
+        socketserver.TCPServer.server_bind(self)
+        self.server_port = self.server_address[1]
+
+    def finish_request(self, connection, address):
+        with contextlib.suppress(OSError):
+            if self.tls:
+                connection = self.tls.wrap_socket(connection, server_side=True)
+            with connection:
+                super().finish_request(connection, address)
 
     def fall_silent(self):
         self.is_up.clear()
@@ -53,6 +69,7 @@ class Machine(http.server.ThreadingHTTPServer):
 
 class Node(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
 
     def handle(self):
         self.server.sockets.append(self.connection)
@@ -66,10 +83,13 @@ class Node(http.server.BaseHTTPRequestHandler):
             machine.probes += 1
         else:
             machine.calls.append(self.path)
+            machine.connections.append(self.connection)
+            machine.call_ids.append(self.headers.get("Holdfast-Call"))
             scripted = machine.before_answer(self.path)
         machine.is_up.wait()
         status, headers = scripted or (200, {})
-        body = json.dumps({"node": machine.name}).encode()
+        problem = {"code": "no_leader"} if status == 503 else {}
+        body = json.dumps({"node": machine.name, "path": self.path, **problem}).encode()
         self.send_response(status)
         for name, value in {"Content-Type": "application/json", **headers}.items():
             self.send_header(name, value)
@@ -77,7 +97,7 @@ class Node(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(body)
 
-    do_GET = do_OPTIONS = do_POST = do_PATCH = answer
+    do_GET = do_OPTIONS = do_POST = do_PUT = do_PATCH = answer
 
     def log_message(self, *_):
         pass
