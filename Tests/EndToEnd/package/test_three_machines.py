@@ -193,6 +193,7 @@ def replace_first_machine(network):
     for number, machine in network.machines.items():
         assert "history_days" in machine.run(f"cat {CONFIG}")
         machine.run(f"cmp {CONFIG} /var/lib/holdfast-site/node-{number}/holdfast/node.json")
+        machine.run("systemctl is-active holdfast-offsite")
         assert not machine.attempt("grep -rlFw 10.0.0.1 /etc/holdfast* /etc/nginx").stdout
     copy = f"ls {REMOTE}/machines/node-4/now"
     wait_until(lambda: new.attempt(copy).returncode == 0, "the new machine's copy off site")
