@@ -14,6 +14,9 @@ struct Curl: Sendable {
         case noSignal = 99
         case connectOnly = 141
         case connectTimeoutMilliseconds = 156
+        case certificateFolder = 10_097
+        case contextCallback = 20_108
+        case contextCallbackData = 10_109
     }
 
     typealias Handle = OpaquePointer
@@ -37,6 +40,8 @@ struct Curl: Sendable {
     let close: @convention(c) (Handle) -> Void
     let send: Transfer
     let receive: Transfer
+    /// Nil if libcurl uses another TLS library than OpenSSL.
+    let stores: CertificateStore.Functions?
     private let setOption: holdfast_variadic
     private let getInfo: holdfast_variadic
 
@@ -56,6 +61,7 @@ struct Curl: Sendable {
         close = function("curl_easy_cleanup")
         send = function("curl_easy_send")
         receive = function("curl_easy_recv")
+        stores = CertificateStore.Functions(in: library)
         setOption = function("curl_easy_setopt")
         getInfo = function("curl_easy_getinfo")
     }

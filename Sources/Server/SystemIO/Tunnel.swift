@@ -73,14 +73,29 @@ package enum Tunnel {
             authorities()
             return curl.perform(handle)
         }
-        var code: Int32
-        if let file = secure_getenv("SSL_CERT_FILE"), file.pointee != 0 {
-            code = connect { curl.set(.certificateFile, of: handle, toText: file) }
-        } else {
-            // Parsing the system's file of all authorities takes about 50 ms. Debian's libcurl also
-            // has a folder of them, from which it reads only the one that it needs.
-            code = connect { curl.set(.certificateFile, of: handle, to: 0) }
-            if code == Curl.unverifiedPeer { code = connect {} }
+        func connectLoading(_ authorities: () -> Void) -> Int32 {
+            let store = CertificateStore(curl)
+            let code = connect {
+                authorities()
+                store?.attach(to: handle, of: curl)
+            }
+            if code == 0 { store?.keep() }
+            return code
+        }
+        var code = Curl.unverifiedPeer
+        if let store = CertificateStore.current {
+            code = withExtendedLifetime(store) { connect { store.attach(to: handle, of: curl) } }
+        }
+        // The server's authority may have been installed since the store was loaded.
+        if code == Curl.unverifiedPeer {
+            if let file = secure_getenv("SSL_CERT_FILE"), file.pointee != 0 {
+                code = connectLoading { curl.set(.certificateFile, of: handle, toText: file) }
+            } else {
+                // Besides the file of all authorities, Debian's libcurl has a folder of them, from
+                // which it reads only the one that it needs.
+                code = connectLoading { curl.set(.certificateFile, of: handle, to: 0) }
+                if code == Curl.unverifiedPeer { code = connectLoading {} }
+            }
         }
         guard code == 0 else {
             _ = write(reason, strlen(reason), to: local)
