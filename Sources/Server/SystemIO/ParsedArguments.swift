@@ -21,7 +21,7 @@ package struct CommandSyntax {
 }
 
 /// A command's parsed arguments, by name.
-package struct ParsedArguments {
+package struct ParsedArguments: Sendable {
     package let words: [String]
     private let values: [String: [String]]
     private let flags: Set<String>

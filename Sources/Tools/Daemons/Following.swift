@@ -1,6 +1,7 @@
 import CommandSupport
 import Glibc
 import Primitives
+import Synchronization
 import SystemIO
 
 // What the programs that follow a cluster have in common.
@@ -15,6 +16,19 @@ func exitOnStopSignals() {
     for stop in StopSignal.allCases where stop != .hangUp {
         signal(stop.number) { _ in exitAtOnce(ExitCode.success) }
     }
+}
+
+private let hasStopSignal = Atomic(false)
+
+/// For a daemon that finishes its current work first.
+/// - Returns: a function that says whether SIGTERM or SIGINT has arrived.
+func recordStopSignals() -> () -> Bool {
+    // A handler must not be the first to use the variable, because that takes a lock.
+    hasStopSignal.store(false, ordering: .relaxed)
+    for stop in StopSignal.allCases where stop != .hangUp {
+        signal(stop.number) { _ in hasStopSignal.store(true, ordering: .relaxed) }
+    }
+    return { hasStopSignal.load(ordering: .relaxed) }
 }
 
 extension CommandFailure {

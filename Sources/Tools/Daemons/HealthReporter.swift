@@ -20,7 +20,7 @@ final class HealthReporter: Sendable {
     private let group: UInt8?
     private let keyFile: String?
     /// Nil until the daemon has done some of its work, and after its end.
-    private let latest = Mutex<(state: State, at: MonotonicTime)?>(nil)
+    private let latest = Mutex<(state: State, oldestChange: WallTime?, at: MonotonicTime)?>(nil)
 
     private static let interval = Milliseconds.seconds(10)
     /// A daemon that hasn't been well for this long is stuck.
@@ -38,9 +38,12 @@ final class HealthReporter: Sendable {
 
     /// Call this in each iteration of the work.
     /// - Parameter incident: says what to do. Nil if all is well.
-    func note(_ incident: String?) {
+    func note(_ incident: String?) { note(incident, oldestChange: nil) }
+
+    /// - Parameter oldestChange: the time of the oldest change that waits for its webhook.
+    func note(_ incident: String?, oldestChange: WallTime?) {
         latest.withLock {
-            $0 = (incident.map { .failing($0) } ?? .well, SystemClock.monotonicNow())
+            $0 = (incident.map { .failing($0) } ?? .well, oldestChange, SystemClock.monotonicNow())
         }
     }
 
@@ -78,33 +81,43 @@ final class HealthReporter: Sendable {
         while true {
             client.wait(Milliseconds(500))
             let now = SystemClock.monotonicNow()
-            guard case (var state, let notedAt)? = latest.withLock({ $0 }) else { continue }
+            guard case (var state, let oldestChange, let notedAt)? = latest.withLock({ $0 }) else {
+                continue
+            }
             if state == .well, let incident = list?.incident { state = .failing(incident) }
             if state == .well, now > notedAt + Self.iterationMax {
                 state = .failing("`holdfast \(program.rawValue)` makes no progress. See its log.")
             }
             guard state != sent.state || now >= sent.at + Self.interval else { continue }
-            send(state, with: client)
+            send(state, oldestChange: oldestChange, with: client)
             sent = (state, now)
         }
     }
 
     /// One node is enough if it is in touch with the others, because it tells them. Older ones
     /// answer 404.
-    private func send(_ state: State, with client: ClusterClient) {
-        let body = jsonBody {
-            $0.field("program", program.rawValue)
-            $0.field("name", name)
-            if case .failing(let incident) = state { $0.field("problem", incident) }
-        }
+    private func send(_ state: State, oldestChange: WallTime? = nil, with client: ClusterClient) {
         let query = group.map { "?group=\($0)" } ?? ""
-        for _ in nodes {
-            let node = client.nodes[0]
+        func post(to node: String, oldestChange: WallTime?) -> Int? {
+            let body = jsonBody {
+                $0.field("program", program.rawValue)
+                $0.field("name", name)
+                if case .failing(let incident) = state { $0.field("problem", incident) }
+                if let oldestChange { $0.field("oldest_change_at", oldestChange.text) }
+            }
             let call = ClusterClient.Call(
                 method: .post, url: "\(node)/health/reports\(query)", body: body,
                 repetition: .always)
-            let isTaken = (try? client.send(call, with: .key))?.status == 204
-            if isTaken, nodes.count == 1 || !client.isUnready(node, query: query) { return }
+            return (try? client.send(call, with: .key))?.status
+        }
+        for _ in nodes {
+            let node = client.nodes[0]
+            var status = post(to: node, oldestChange: oldestChange)
+            // A node of an earlier release refuses a field that it doesn't know.
+            if oldestChange != nil, status == 400 || status == 422 {
+                status = post(to: node, oldestChange: nil)
+            }
+            if status == 204, nodes.count == 1 || !client.isUnready(node, query: query) { return }
             client.switchToNextNode()
         }
     }

@@ -62,6 +62,7 @@ export const words = {
     payments_failing: "Zahlungen funktionieren nicht",
     mail_failing: "Käufer bekommen keine E-Mails",
     webhooks_failing: "Der Shop bekommt keine Webhooks",
+    webhooks_behind: "Der Shop bekommt seine Webhooks verspätet",
     backup_stale: "Die Sicherung ist nicht aktuell",
     offsite_stale: "Die externe Kopie der Sicherung ist nicht aktuell",
     refunds_blocked: "Erstattungen können nicht ausgezahlt werden",

@@ -59,6 +59,7 @@ export const words = {
     payments_failing: "Payments don't work",
     mail_failing: "Buyers get no mail",
     webhooks_failing: "The shop gets no webhooks",
+    webhooks_behind: "The shop gets its webhooks late",
     backup_stale: "The backup isn't up to date",
     offsite_stale: "The copy off site isn't up to date",
     refunds_blocked: "Refunds can't be paid",

@@ -27,6 +27,7 @@ const known = {
   payments_failing: ["provider", "Provider unreachable"],
   mail_failing: ["program", "Problems"],
   webhooks_failing: ["program", "Problems"],
+  webhooks_behind: ["program", "Problems"],
   backup_stale: ["program", "Backups"],
   offsite_stale: ["program", "Carry it off site"],
   unbalanced: ["keep", "Money that does not balance"],

@@ -211,8 +211,8 @@ package final class RequestHandler {
             health.use { $0.post(report, isFirstHand: true, at: loop.instant) }
             finish(incoming.reportTaken, incoming, origin, since: start)
         case .health(nil):
-            let incidents = health.use { $0 }.incidents(at: loop.now)
-            finish(incoming.health(incidents), incoming, origin, since: start)
+            let board = health.use { $0 }
+            finish(incoming.health(board, at: loop.now), incoming, origin, since: start)
         case .kill:
             respond(
                 to: PendingRequest(incoming: incoming, origin: origin, body: [], startedAt: start),

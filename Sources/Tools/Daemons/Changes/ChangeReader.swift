@@ -10,7 +10,7 @@ final class ChangeReader {
     /// Tests replace this, to record pauses and to skip them.
     var shorten = { (pause: Milliseconds) in pause }
 
-    private let client: ClusterClient
+    let client: ClusterClient
     private let keyFile: String
     /// The first node is the one in use.
     var nodes: [String] { client.nodes }
@@ -45,32 +45,31 @@ final class ChangeReader {
 
     /// - Parameter waits: whether an empty page may wait for the next change.
     /// - Returns: nil if the cluster can't continue from the cursor.
-    func page(after file: CursorFile, waits: Bool = true) throws(CommandFailure) -> ChangePage? {
-        let query =
-            switch file.cursor {
-            case .oldest, .first: ""
-            case .latest: "?after=latest"
-            case .after(let cursor):
-                "?after=\(percentEncoded(cursor))&wait_seconds=\(waits ? 5 : 0)"
+    func page(
+        after cursor: ChangeCursor, waits: Bool = true, limit: Int? = nil
+    ) throws(CommandFailure) -> ChangePage? {
+        let query: [String] =
+            switch cursor {
+            case .oldest, .first: []
+            case .latest: ["after=latest"]
+            case .after(let end), .between(_, let end):
+                ["after=\(percentEncoded(end))", "wait_seconds=\(waits ? 5 : 0)"]
             }
-        let page = try page(query)
-        if case .first(let id) = file.cursor, page?.changes.first?.id != id { return nil }
+        let page = try page(query + (limit.map { ["limit=\($0)"] } ?? []))
+        if case .first(let id) = cursor, page?.changes.first?.id != id { return nil }
         return page
     }
 
-    /// The cursor for the moment that was restored. Nil if the cluster wasn't restored since the
-    /// file's cursor, or has forgotten the changes after that moment.
-    func restoredMoment(before file: CursorFile) throws(CommandFailure) -> String? {
-        let after = if case .after(let cursor) = file.cursor { cursor } else { "latest" }
-        return try page("?after=\(percentEncoded(after))&rewind=restore")?.next
+    /// The cursor for the moment that was restored. Nil if the cluster wasn't restored since this
+    /// cursor, or has forgotten the changes after that moment.
+    func restoredMoment(before cursor: ChangeCursor) throws(CommandFailure) -> String? {
+        try page(["after=\(percentEncoded(cursor.end ?? "latest"))", "rewind=restore"])?.next
     }
 
-    private func page(_ query: String) throws(CommandFailure) -> ChangePage? {
-        let choice = group.map { "\(query.isEmpty ? "?" : "&")group=\($0)" } ?? ""
-        return try read("/changes\(query)\(choice)", "a list of changes", unless: ["changes_gone"])
-        {
-            ChangePage($0)
-        }
+    private func page(_ parameters: [String]) throws(CommandFailure) -> ChangePage? {
+        let query = (parameters + (group.map { ["group=\($0)"] } ?? [])).joined(separator: "&")
+        let path = query.isEmpty ? "/changes" : "/changes?\(query)"
+        return try read(path, "a list of changes", unless: ["changes_gone"]) { ChangePage($0) }
     }
 
     /// The thing as it is now. Nil if the cluster no longer has it.

@@ -11,6 +11,19 @@ enum ChangeCursor: Equatable {
     /// No cursor precedes it, so only the id can show whether the cluster has since dropped it.
     case first(String)
     case after(String)
+    /// Like `after` the second cursor, for a standby that began at the first one because of
+    /// `--from latest`. Another standby may still have earlier changes to deliver.
+    case between(String, String)
+
+    var start: String? { if case .between(let start, _) = self { start } else { nil } }
+
+    /// The cursor of `GET /changes` at which to continue.
+    var end: String? {
+        switch self {
+        case .oldest, .latest, .first: nil
+        case .after(let end), .between(_, let end): end
+        }
+    }
 
     /// The file's contents. A cursor with a wrong digit could be valid and skip changes, so the
     /// line ends with a checksum.
@@ -21,15 +34,18 @@ enum ChangeCursor: Equatable {
             case .latest: "from latest"
             case .first(let id): "first \(id)"
             case .after(let cursor): "after \(cursor)"
+            case .between(let start, let end): "after \(end) since \(start)"
             }
         return "\(words) \(Hex.encode(CRC32C.checksum(Array(words.utf8))))\n"
     }
 
     /// Nil if the line is damaged.
     init?(line: String) {
-        guard let word = line.split(separator: " ").dropFirst().first.map(String.init),
-            let cursor = [Self.first(word), .after(word)].first(where: { $0.line == line })
-        else { return nil }
+        let words = line.split(separator: " ").map(String.init)
+        guard words.count >= 3 else { return nil }
+        let (word, start) = (words[1], words[words.count - 2])
+        let forms = [Self.first(word), .after(word), .between(start, word)]
+        guard let cursor = forms.first(where: { $0.line == line }) else { return nil }
         self = cursor
     }
 }

@@ -75,7 +75,7 @@ struct MailDaemon {
         // The cursor may have been lost with the machine.
         if file.cursor == .latest { _ = try rewindToRestore() }
         while true {
-            guard let page = try reader.page(after: file, waits: outbox.isEmpty) else {
+            guard let page = try reader.page(after: file.cursor, waits: outbox.isEmpty) else {
                 guard try rewindToRestore() else { throw file.gap }
                 report("continuing at the moment that the cluster was restored to", as: .warning)
                 continue
@@ -108,7 +108,7 @@ struct MailDaemon {
     }
 
     private func rewindToRestore() throws -> Bool {
-        guard let cursor = try reader.restoredMoment(before: file) else { return false }
+        guard let cursor = try reader.restoredMoment(before: file.cursor) else { return false }
         try file.save(.after(cursor))
         return true
     }

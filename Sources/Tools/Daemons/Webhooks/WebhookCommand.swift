@@ -8,11 +8,11 @@ package enum WebhookCommand {
     private static let help = """
         USAGE: holdfast webhooks --to URL --secret-file FILE --key-file FILE [--url URL]...
                                  [--cursor-file FILE] [--from oldest|latest] [--group N]
-                                 [--after-restore stop|continue]
+                                 [--after-restore stop|continue] [--at-once N] [--standby]
 
         Follows GET /changes and posts each change, signed as https://www.standardwebhooks.com
-        describes. It repeats a change until the receiver answers with 2xx, and only then sends the
-        next one. A change can arrive twice, always with the same webhook-id.
+        describes. It repeats a change until the receiver answers with 2xx. A change can arrive
+        twice, always with the same webhook-id.
 
         OPTIONS
           --to URL            the receiver's address, http or https
@@ -29,8 +29,12 @@ package enum WebhookCommand {
                               or `latest`
           --after-restore DO  what to do if a restore has lost changes that were delivered: `stop`,
                               the default, or `continue` with the message cluster.restored
+          --at-once N         how many deliveries may be under way, 1 to 1000; 1 by default. The
+                              changes of an order stay in order, and so do those of events
+          --standby           for copies on several machines, with the same receiver and key. One of
+                              them sends, and another takes over within a minute if it fails
 
-        After SIGTERM or SIGINT, it finishes the current request to the receiver and exits with 0.
+        After SIGTERM or SIGINT, it finishes the current requests to the receiver and exits with 0.
 
         """
 
@@ -40,17 +44,54 @@ package enum WebhookCommand {
             CommandSyntax(
                 options: [
                     "--to", "--secret-file", "--key-file", "--cursor-file", "--from", "--group",
-                    "--after-restore",
+                    "--after-restore", "--at-once",
                 ],
-                repeatable: ["--url"]), run)
+                repeatable: ["--url"], flags: ["--standby"]), run)
     }
 
     private static func run(_ arguments: ParsedArguments) throws -> Int32 {
         let daemon = try WebhookDaemon(arguments)
-        // The daemon blocks the signals between posting a change and saving the cursor.
         exitOnStopSignals()
         daemon.reader.reportOtherGroups()
-        try daemon.health.accompany { try daemon.run() }
+        // An exit between a response and the saved cursor would repeat the change.
+        let isStopRequested = recordStopSignals()
+        try daemon.health.accompany { try daemon.run(until: isStopRequested) }
         return ExitCode.success
+    }
+}
+
+/// The options that aren't the `ChangeReader`'s.
+struct WebhookOptions {
+    let receiver: String
+    let url: HTTPURL
+    let secretFile: String
+    let cursorFile: String?
+    let start: ChangeCursor
+    let continuesAfterRestore: Bool
+    let atOnce: Int
+    let isStandby: Bool
+
+    /// Whether the receiver has nothing beyond the cursor. Otherwise, any restore may have lost
+    /// changes that were delivered.
+    var isCursorExact: Bool { atOnce == 1 && !isStandby }
+
+    init(_ arguments: ParsedArguments) throws {
+        receiver = try arguments.needed("--to")
+        secretFile = try arguments.needed("--secret-file")
+        cursorFile = arguments.value("--cursor-file")
+        guard let url = HTTPURL(receiver) else {
+            throw UsageError("--to: must be an http or https URL without a user name or fragment")
+        }
+        let starts: [String: ChangeCursor] = ["oldest": .oldest, "latest": .latest]
+        guard let start = starts[arguments.value("--from") ?? "oldest"] else {
+            throw UsageError("--from: must be oldest or latest")
+        }
+        let choice = arguments.value("--after-restore") ?? "stop"
+        guard ["stop", "continue"].contains(choice) else {
+            throw UsageError("--after-restore: must be stop or continue")
+        }
+        (self.url, self.start, continuesAfterRestore) = (url, start, choice == "continue")
+        atOnce = try arguments.integer("--at-once", in: 1...1_000) ?? 1
+        isStandby = arguments.has("--standby")
     }
 }

@@ -1,124 +1,233 @@
 import API
 import CommandSupport
+import Glibc
 import HTTPConnections
 import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Reads changes, posts them one by one, and saves the cursor after each.
+/// Carries out the `Dispatcher`'s decisions. Its thread posts the changes and saves the cursor. The
+/// calls to the nodes have threads of their own.
 final class WebhookDaemon {
     let reader: ChangeReader
+    let health: HealthReporter
+    private var dispatcher: Dispatcher
     private let loop: EventLoop
     private let sender: WebhookSender
     private let secretFile: String
     private let file: CursorFile
-    private let continuesAfterRestore: Bool
-    let health: HealthReporter
+    private let feed: BackgroundCalls<ChangeCursor, Dispatcher.Reading>
+    /// Nil without `--standby`.
+    private let board: BackgroundCalls<StandbyReport, Dispatcher.BoardView?>?
+    private let shorten: @Sendable (Milliseconds) -> Milliseconds
+    /// A save takes two syncs, so it would limit the rate of `--at-once`.
+    private let saveInterval: Milliseconds
+    private var nextSaveAt = MonotonicTime.zero
+    private var nextReportAt = MonotonicTime.zero
 
-    /// A receiver that restarts is away for less than this.
-    private static let patience = Milliseconds.seconds(60)
+    /// How often pauses and signals are checked.
+    private static let tick = Milliseconds(50)
+    /// How long the last report may delay the exit.
+    private static let lastReportTimeout = Milliseconds.seconds(3)
 
-    init(_ arguments: ParsedArguments) throws {
-        let receiver = try arguments.needed("--to")
-        secretFile = try arguments.needed("--secret-file")
-        guard let url = HTTPURL(receiver) else {
-            throw UsageError("--to: must be an http or https URL without a user name or fragment")
-        }
-        let starts: [String: ChangeCursor] = ["oldest": .oldest, "latest": .latest]
-        guard let start = starts[arguments.value("--from") ?? "oldest"] else {
-            throw UsageError("--from: must be oldest or latest")
-        }
-        let choice = arguments.value("--after-restore") ?? "stop"
-        guard ["stop", "continue"].contains(choice) else {
-            throw UsageError("--after-restore: must be stop or continue")
-        }
-        continuesAfterRestore = choice == "continue"
+    /// - Parameter shorten: tests pass this, to record pauses and to skip them.
+    init(
+        _ arguments: ParsedArguments,
+        shorten: @escaping @Sendable (Milliseconds) -> Milliseconds = { $0 }
+    ) throws {
+        let options = try WebhookOptions(arguments)
+        (secretFile, self.shorten) = (options.secretFile, shorten)
+        saveInterval = options.atOnce > 1 ? Milliseconds(100) : .zero
         reader = try ChangeReader(arguments)
-        _ = try WebhookSigner(try readFile(secretFile), path: secretFile)
-        try Tunnel.requireLibrary(for: reader.nodes + [receiver])
+        _ = try WebhookSigner(try readFile(options.secretFile), path: options.secretFile)
+        try Tunnel.requireLibrary(for: reader.nodes + [options.receiver])
         loop = try EventLoop(wakeup: try Wakeup())
         sender = WebhookSender(
-            loop: loop, receivers: [ServerURL(url)], timeout: WebhookReply.timeout,
-            connectionsMax: 1, waitingMax: 1,
+            loop: loop, receivers: [ServerURL(options.url)], timeout: WebhookReply.timeout,
+            connectionsMax: options.atOnce, waitingMax: options.atOnce,
             limits: .foreign(bodyBytesMax: ChangeReader.answerBytesMax))
-        let feed = reader.group.flatMap { $0 == 0 ? nil : "\(receiver) \($0)" } ?? receiver
-        let path = try arguments.value("--cursor-file") ?? CursorFile.defaultPath(for: feed)
-        file = try CursorFile(path, else: start) {
-            "Compare your shop with the cluster's orders, delete \($0), and start again. All "
-                + "changes that the cluster still has are then sent with the same webhook-id as "
-                + "before. After a restore, `--after-restore continue` goes on instead."
+        file = try Self.cursorFile(options, group: reader.group)
+        let election = options.isStandby ? Self.election(for: options.receiver) : nil
+        dispatcher = Dispatcher(from: file.cursor, atOnce: options.atOnce, election: election)
+        health = reader.reporter(
+            for: .webhooks, election?.name ?? "\(file.path) \(options.receiver)")
+        feed = try BackgroundCalls(name: "holdfast-feed", wakeup: loop.wakeup) {
+            try Self.makeFeedCaller(arguments, shorten: shorten)
         }
-        health = reader.reporter(for: .webhooks, "\(file.path) \(receiver)")
+        board = try election.map { [wakeup = loop.wakeup] _ in
+            try BackgroundCalls(name: "holdfast-board", wakeup: wakeup) {
+                try StandbyBoard(arguments).exchange
+            }
+        }
         // The rest of the URL may contain a token.
-        let origin = file.cursor == start ? "the \(start) change" : "the saved cursor"
-        report("posting to \(url.authority.text), starting at \(origin); cursor file: \(file.path)")
+        let host = options.url.authority.text
+        let origin = file.cursor == options.start ? "the \(file.cursor) change" : "the saved cursor"
+        let task = election.map { "standing by as \($0.name) for \(host)" }
+        report(
+            "\(task ?? "posting to \(host), starting at \(origin)"); cursor file: \(file.path)")
     }
 
-    /// Runs until an error needs an operator's attention.
-    func run() throws -> Never {
-        while true {
-            guard let page = try reader.page(after: file) else {
-                guard continuesAfterRestore, let cursor = try reader.restoredMoment(before: file)
-                else { throw file.gap }
-                try deliver(.restore(to: cursor, at: SystemClock.wallNow()))
-                continue
-            }
-            if file.cursor == .oldest, let first = page.changes.first {
-                try file.save(.first(first.id))
-            }
-            for change in page.changes { try deliver(change) }
-            try file.save(.after(page.next))
-            health.note(nil)
-            reader.rest(after: page)
+    private static func cursorFile(_ options: WebhookOptions, group: UInt8?) throws -> CursorFile {
+        let feed = group.flatMap { $0 == 0 ? nil : "\(options.receiver) \($0)" } ?? options.receiver
+        let path = try options.cursorFile ?? CursorFile.defaultPath(for: feed)
+        let machines = options.isStandby ? " on each machine" : ""
+        return try CursorFile(path, else: options.start) {
+            "Compare your shop with the cluster's orders, delete \($0)\(machines), and start "
+                + "again. All changes that the cluster still has are then sent with the same "
+                + "webhook-id as before. After a restore, `--after-restore continue` goes on "
+                + "instead."
         }
     }
 
-    private func deliver(_ message: ChangePage.Change) throws {
+    /// The name is new for each start, because cloned machines have the same host name and files.
+    private static func election(for receiver: String) -> Election {
+        var buffer = [CChar](repeating: 0, count: 256)
+        _ = gethostname(&buffer, buffer.count - 1)
+        let host = buffer.prefix { $0 > 0x20 && $0 < 0x7F }.prefix(64).map { UInt8($0) }
+        let suffix = Hex.encode(SecureRandom.bytes(count: 4))
+        return Election(
+            name: "\(String(decoding: host, as: UTF8.self))-\(suffix)",
+            receiver: Hex.encode(SHA256.first128(Array(receiver.utf8))),
+            startedAt: SystemClock.monotonicNow())
+    }
+
+    private static func makeFeedCaller(
+        _ arguments: ParsedArguments, shorten: @escaping (Milliseconds) -> Milliseconds
+    ) throws -> (ChangeCursor) throws -> Dispatcher.Reading {
+        let (options, reader) = (try WebhookOptions(arguments), try ChangeReader(arguments))
+        reader.shorten = shorten
+        var previous: ChangePage?
+        return { cursor in
+            if let page = previous.take() { reader.rest(after: page) }
+            if let page = try reader.page(after: cursor, limit: options.atOnce > 1 ? 500 : nil),
+                options.isCursorExact || cursor.sharesHistory(with: .after(page.next))
+            {
+                previous = page
+                return .page(page)
+            }
+            guard options.continuesAfterRestore,
+                let moment = try reader.restoredMoment(before: cursor)
+            else { return .gone }
+            return .restored(moment, at: SystemClock.wallNow())
+        }
+    }
+
+    /// Runs until it is asked to stop, or until an error needs an operator's attention.
+    func run(until isStopRequested: () -> Bool) throws {
+        defer { sendLastReport() }
+        var failure: (any Error)?
+        while !dispatcher.isFinished {
+            beginCalls()
+            loop.iterate(waitingAtMost: Self.tick)
+            do { try takeReplies() } catch { failure = failure ?? error }
+            if failure != nil || isStopRequested() { dispatcher.end(.leaving) }
+            if loop.now >= nextSaveAt { try save() }
+        }
+        try save()
+        switch dispatcher.ending {
+        case .leaving?, nil: if let failure { throw failure }
+        case .gap?: throw file.gap
+        case .refused(let id)?:
+            throw CommandFailure(
+                "the receiver answered 410, so it wants no more webhooks. If you start again, "
+                    + "delivery continues with \(id).")
+        case .stopped(let name)?:
+            throw CommandFailure(
+                "the standby \(name) has stopped all senders, because of a 410 or a restore. See "
+                    + "its log.")
+        }
+    }
+
+    private func beginCalls() {
+        for attempt in dispatcher.beginAttempts(at: loop.now) { post(attempt) }
+        if let cursor = dispatcher.wantedRead { feed.begin(cursor) }
+        guard let board, board.pending == nil, loop.now >= nextReportAt,
+            dispatcher.cursor != .latest, let own = dispatcher.standbyReport(at: loop.now)
+        else { return }
+        board.begin(own)
+        nextReportAt = loop.now + Election.reportInterval
+    }
+
+    private func takeReplies() throws {
+        if let (cursor, reading) = try feed.takeReply() {
+            dispatcher.didRead(reading, after: cursor)
+            noteHealth()
+        }
+        guard let (_, view) = try board?.takeReply() else { return }
+        let wasSending = dispatcher.isSending
+        dispatcher.didSeeBoard(view, at: loop.now)
+        if dispatcher.isSending != wasSending {
+            report(wasSending ? "standing by, because another standby sends" : "taking over")
+        }
+        if !dispatcher.isSending, view != nil { noteHealth() }
+    }
+
+    private func noteHealth() {
+        health.note(dispatcher.incident, oldestChange: dispatcher.oldestChangeTime)
+    }
+
+    private func save() throws {
+        guard dispatcher.cursor != file.cursor else { return }
+        try file.save(dispatcher.cursor)
+        // Timeouts count from the loop's last iteration, which may now be long ago.
+        loop.iterate(waitingAtMost: .zero)
+        nextSaveAt = loop.now + saveInterval
+    }
+
+    private func post(_ attempt: DeliveryQueue.Attempt) {
+        let change = attempt.change
         let body = jsonBody { payload in
-            payload.field("type", message.type)
-            payload.field("timestamp", message.document["at"])
-            payload.field("data", message.document)
+            payload.field("type", change.type)
+            payload.field("timestamp", change.document["at"])
+            payload.field("data", change.document)
         }
-        let lateAt = SystemClock.monotonicNow() + Self.patience
-        var end: Result<Void, any Error>?
-        let delivery = WebhookSender.Message(body: body) { [secretFile] in
-            // A stop between the response and the saved cursor would repeat the change.
-            StopSignal.block()
+        let message = WebhookSender.Message(body: body) { [secretFile] in
             // The file is read for each attempt, so that a new secret needs no restart.
             let signer = try WebhookSigner(try readFile(secretFile), path: secretFile)
             return try HeaderBlock(
-                signer.headers(id: message.id, body: body, at: SystemClock.wallNow()) + [
+                signer.headers(id: change.id, body: body, at: SystemClock.wallNow()) + [
                     ("Accept", "*/*")
                 ])
-        } judge: { [self] result, failures in
-            defer { StopSignal.unblock() }
-            switch WebhookReply.verdict(on: result, after: failures) {
-            case .accepted:
-                health.note(nil)
-                end = Result {
-                    try file.save(.after(message.cursor))
-                    report("delivered \(message.id) \(message.type)")
-                }
-            case .stop:
-                end = .failure(
-                    CommandFailure(
-                        "the receiver answered 410, so it wants no more webhooks. If you start "
-                            + "again, delivery continues with \(message.id)."))
-            case .retry(let reason, let span):
-                report(
-                    "attempt \(failures + 1) of \(message.id) failed: \(reason); retrying in "
-                        + "\(span.rawValue / 1_000) s", as: .warning)
-                if loop.now + span > lateAt {
-                    health.note("Webhooks are not delivered: \(reason). Repair the receiver.")
-                }
-                return reader.shorten(span)
-            }
+        } judge: { [unowned self] result, _ in
+            didEnd(attempt, with: result)
+            // The dispatcher repeats it, unless another standby has taken over by then.
             return nil
         }
-        // Timeouts count from the loop's last iteration, which may be long ago.
-        loop.iterate(waitingAtMost: .zero)
-        sender.deliver(delivery)
-        loop.run { end != nil }
-        try end?.get()
+        sender.deliver(message)
+    }
+
+    private func didEnd(
+        _ attempt: DeliveryQueue.Attempt, with result: Result<ClientResponse, HTTPClientError>
+    ) {
+        var verdict = WebhookReply.verdict(on: result, after: attempt.failures)
+        switch verdict {
+        case .accepted: report("delivered \(attempt.change.id) \(attempt.change.type)")
+        case .stop: break
+        case .retry(let reason, let span):
+            report(
+                "attempt \(attempt.failures + 1) of \(attempt.change.id) failed: \(reason); "
+                    + "retrying in \(span.rawValue / 1_000) s", as: .warning)
+            verdict = .retry(reason, after: shorten(span))
+        }
+        let isAnswered = (try? result.get()) != nil
+        dispatcher.didEnd(attempt, with: verdict, isAnswered: isAnswered, at: loop.now)
+        noteHealth()
+    }
+
+    /// Gives the other standbys the last cursor, and spares them the wait for a silent sender.
+    private func sendLastReport() {
+        dispatcher.end(.leaving)
+        guard let board, let own = dispatcher.standbyReport(at: loop.now) else { return }
+        let deadline = loop.exactNow + Self.lastReportTimeout
+        var isPosted = false
+        while loop.exactNow < deadline {
+            _ = try? board.takeReply()
+            if board.pending == nil {
+                if isPosted { return }
+                board.begin(own)
+                isPosted = true
+            }
+            loop.iterate(waitingAtMost: Self.tick)
+        }
     }
 }

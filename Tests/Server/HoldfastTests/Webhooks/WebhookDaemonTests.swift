@@ -2,6 +2,7 @@ import CommandSupport
 import HTTPConnections
 import HTTPProtocol
 import Primitives
+import Synchronization
 import SystemIO
 import TestSupport
 import Testing
@@ -37,19 +38,21 @@ struct WebhookDaemonTests {
                 "--cursor-file", shell.directory.file("cursor"),
             ] + options
         return try shell.run {
-            var pauses: [Int64] = []
-            do {
+            let pauses = Pauses()
+            let ending = Result {
                 let syntax = WebhookCommand.command.verbs[0].syntax
-                let daemon = try WebhookDaemon(try ParsedArguments(words, syntax))
-                daemon.reader.shorten = { pause in
-                    pauses.append(pause.rawValue)
+                let daemon = try WebhookDaemon(try ParsedArguments(words, syntax)) { pause in
+                    pauses.all.withLock { $0.append(pause.rawValue) }
                     return .zero
                 }
-                try daemon.run()
-            } catch {
-                return ("\(error)", pauses)
+                try daemon.run { false }
             }
+            return ("\(ending)", pauses.all.withLock { $0 })
         }
+    }
+
+    private final class Pauses: Sendable {
+        let all = Mutex<[Int64]>([])
     }
 
     /// The types that were posted, and the cursors that were read from.

@@ -73,7 +73,7 @@ struct WebhookRuleTests {
         #expect(span == .seconds(seconds))
     }
 
-    @Test(arguments: [ChangeCursor.after("8014abc"), .first("msg_1")])
+    @Test(arguments: [ChangeCursor.after("8014abc"), .first("msg_1"), .between("80a", "80b")])
     func anyDamageToTheCursorIsNoticed(cursor: ChangeCursor) {
         #expect(ChangeCursor(line: cursor.line) == cursor)
         let bytes = Array(cursor.line.utf8)

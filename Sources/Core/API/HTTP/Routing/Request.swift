@@ -15,7 +15,7 @@ package enum Decision: Sendable {
     case description
     /// Answer with the `WebPages`.
     case page
-    /// Post a report to the `HealthBoard`, or else answer with `Incoming.health(_:)`.
+    /// Post a report to the `HealthBoard`, or else answer with `Incoming.health(_:at:)`.
     case health(HealthReport?)
     /// End the process, as a crash would.
     case kill

@@ -6,6 +6,7 @@ package import Wire
 package struct HealthBoard: Sendable {
     private struct Posting {
         var report: HealthReport
+        let identity: HealthReport.Source
         /// When `report.age` was right.
         let postedAt: MonotonicTime
         let madeAt: WallTime
@@ -41,14 +42,18 @@ package struct HealthBoard: Sendable {
     /// Keeps the report, unless its source has made a newer one.
     package mutating func post(_ report: HealthReport, isFirstHand: Bool, at now: Instant) {
         var report = report
-        if let place = postings.firstIndex(where: { $0.report.source == report.source }) {
+        let identity = StandbyReport.identity(of: report.source)
+        if let place = postings.firstIndex(where: { $0.identity == identity }) {
             guard report.age <= postings[place].age(at: now.monotonic) else { return }
             let former = postings.remove(at: place)
-            // A program doesn't say since when it has had its incident.
-            if WatchedProgram(rawValue: report.source.program) != nil, !report.incidents.isEmpty,
-                former.isCurrent(at: now.monotonic), let known = former.report.incidents.first
+            // A program doesn't say since when it has had its incidents.
+            if WatchedProgram(rawValue: report.source.program) != nil,
+                former.isCurrent(at: now.monotonic)
             {
-                report.incidents[0].since = min(report.incidents[0].since, known.since)
+                for (index, incident) in report.incidents.enumerated() {
+                    let known = former.report.incidents.first { $0.code == incident.code }
+                    report.incidents[index].since = min(incident.since, (known ?? incident).since)
+                }
             }
         }
         let copies = postings.indices.filter {
@@ -59,7 +64,8 @@ package struct HealthBoard: Sendable {
         if copies.count >= Self.copiesMax { postings.remove(at: copies[0]) }
         postings.append(
             Posting(
-                report: report, postedAt: now.monotonic, madeAt: now.wall + (.zero - report.age),
+                report: report, identity: identity, postedAt: now.monotonic,
+                madeAt: now.wall + (.zero - report.age),
                 isFirstHand: isFirstHand))
     }
 
@@ -70,6 +76,12 @@ package struct HealthBoard: Sendable {
         postings.filter { $0.isFirstHand && $0.postedAt >= time }.map {
             HealthReport(from: $0.report.source, age: $0.age(at: now), $0.report.incidents)
         }
+    }
+
+    /// The reports that were made with the caller's key. Old ones are included, because their
+    /// cursors are still true.
+    package func standbys(of caller: Caller, at now: MonotonicTime) -> [StandbyReport] {
+        postings.compactMap { StandbyReport($0.report.source, age: $0.age(at: now), for: caller) }
     }
 
     /// The oldest first. An incident that several nodes have found is listed once.

@@ -6,6 +6,7 @@ package enum HealthCode: String, CaseIterable, Sendable {
     case offsiteStale = "offsite_stale"
     case mailFailing = "mail_failing"
     case webhooksFailing = "webhooks_failing"
+    case webhooksBehind = "webhooks_behind"
     case paymentsFailing = "payments_failing"
     case refundsBlocked = "refunds_blocked"
     case showInPast = "show_in_past"

@@ -1,6 +1,6 @@
 package import HTTPProtocol
-import Primitives
-package import Wire
+package import Primitives
+import Wire
 
 extension RouteGroup {
     static let health = RouteGroup(
@@ -18,15 +18,19 @@ extension RouteGroup {
                 let body = try request.body(ReportBody())
                 return .health(try body.report(by: request.incoming, at: request.now))
             },
-        ], documents: [.health, .healthIncident, .healthReport])
+        ], documents: [.health, .healthIncident, .webhookSender, .healthReport])
 }
 
 private struct ReportBody: RequestBody {
     var program = WatchedProgram.mail
     var name = ""
     var incident: String?
+    /// The time of the oldest change that the receiver of webhooks hasn't accepted.
+    var oldestChange: WallTime?
+    var standby: StandbyBody?
 
     private static let incidentBytesMax = 600
+    private static let webhookDelayMax = Milliseconds.seconds(300)
 
     mutating func visitFields(_ fields: inout BodyReader) {
         let programs = [WatchedProgram.backup, .mail, .webhooks, .offsite].map { ($0.rawValue, $0) }
@@ -34,6 +38,8 @@ private struct ReportBody: RequestBody {
         fields.required("program", &program, .choice(programs, rule))
         fields.required("name", &name, .id)
         fields.nullable("problem", &incident, .word)
+        fields.optional("oldest_change_at", &oldestChange, .time)
+        fields.optional("standby", &standby, .object(StandbyBody()))
     }
 
     func report(by incoming: Incoming, at now: WallTime) throws(Problem) -> HealthReport {
@@ -42,23 +48,77 @@ private struct ReportBody: RequestBody {
         guard program == .backup || program == .offsite ? isOperator : incoming.isBySeller else {
             throw Problem(.forbidden, "The API key's role doesn't permit this program's report.")
         }
+        guard program == .webhooks || standby == nil && oldestChange == nil else {
+            throw .invalid("program", "must be webhooks if there is a standby or oldest_change_at")
+        }
+        if let standby {
+            return StandbyReport(
+                name: name, receiver: standby.receiver, state: standby.state,
+                cursor: standby.cursor, start: standby.start
+            ).healthReport(by: incoming.caller, of: organization)
+        }
+        var found: [(code: HealthCode, detail: String)] = []
         let detail = String(
             decoding: (incident ?? "").utf8.prefix(Self.incidentBytesMax), as: UTF8.self)
-        let found = Incident(
-            code: program.code.rawValue, organization: organization, detail: detail, since: now)
+        if !detail.isEmpty { found.append((program.code, detail)) }
+        if let oldestChange, oldestChange + Self.webhookDelayMax <= now {
+            let advice =
+                "Webhooks are more than five minutes behind. Repair the receiver, make it faster, "
+                + "or raise --at-once."
+            found.append((.webhooksBehind, advice))
+        }
         return HealthReport(
             from: .init(program: program.rawValue, organization: organization, name: name),
-            detail.isEmpty ? [] : [found])
+            found.map {
+                Incident(
+                    code: $0.code.rawValue, organization: organization, detail: $0.detail,
+                    since: now)
+            })
     }
 }
 
+private struct StandbyBody: RequestBody {
+    var receiver = ""
+    var state = StandbyReport.State.waiting
+    var cursor: String?
+    var start: String?
+
+    mutating func visitFields(_ fields: inout BodyReader) {
+        let states = StandbyReport.State.allCases.map { ($0.rawValue, $0) }
+        let rule = "must be waiting, sending, stalled, stopped or left"
+        fields.required("receiver", &receiver, .id)
+        fields.required("state", &state, .choice(states, rule))
+        fields.nullable("cursor", &cursor, .id)
+        fields.nullable("start", &start, .id)
+    }
+}
+
+private struct HealthView {
+    let incidents: [Incident]
+    let showsIncidents: Bool
+    let standbys: [StandbyReport]
+}
+
 extension NamedSchema {
-    fileprivate static let health = ResponseBody<(incidents: [Incident], areShown: Bool)>(
-        "Health"
-    ) { health, fields in
+    fileprivate static let health = ResponseBody<HealthView>("Health") { health, fields in
         let status = health?.incidents.isEmpty == true ? "ok" : "failing"
         fields.always("status", status, as: .oneOf(["ok", "failing"]))
-        fields.when(health?.areShown) { $0.list("problems", health?.incidents, .healthIncident) }
+        fields.when(health?.showsIncidents) {
+            $0.list("problems", health?.incidents, .healthIncident)
+        }
+        fields.when(health?.standbys.isEmpty == false) {
+            $0.list("webhook_senders", health?.standbys, .webhookSender)
+        }
+    }
+
+    fileprivate static let webhookSender = ResponseBody<StandbyReport>("WebhookSender") {
+        report, fields in
+        fields.always("name", report?.name)
+        fields.always("receiver", report?.receiver)
+        fields.always("state", report?.state.rawValue, as: .oneOf(StandbyReport.State.self))
+        fields.always("age_ms", report?.age.rawValue)
+        fields.maybe("cursor", report?.cursor)
+        fields.maybe("start", report?.start)
     }
 
     fileprivate static let healthIncident = ResponseBody<Incident>("HealthProblem") {
@@ -77,9 +137,12 @@ extension Incoming {
     package var reportTaken: HTTPResponse { response(.noContent) { _ in } }
 
     /// The answer to `GET /health`.
-    package func health(_ all: [Incident]) -> HTTPResponse {
-        let incidents = all.filter { organization == nil || $0.organization == organization }
-        let areShown = isByOrganizer || role?.permits(.monitoring) == true
-        return report(.health, (incidents, areShown), incidents.isEmpty ? .ok : .serviceUnavailable)
+    package func health(_ board: HealthBoard, at now: MonotonicTime) -> HTTPResponse {
+        let view = HealthView(
+            incidents: board.incidents(at: now).filter {
+                organization == nil || $0.organization == organization
+            }, showsIncidents: isByOrganizer || role?.permits(.monitoring) == true,
+            standbys: caller == .anonymous ? [] : board.standbys(of: caller, at: now))
+        return report(.health, view, view.incidents.isEmpty ? .ok : .serviceUnavailable)
     }
 }

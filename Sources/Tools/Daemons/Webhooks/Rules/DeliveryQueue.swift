@@ -1,0 +1,145 @@
+import HTTPProtocol
+import Primitives
+
+/// The changes that were read and aren't delivered yet. It decides which of them may be under way
+/// at the same time, and how far the cursor may move.
+///
+/// A change waits for the earlier ones that name one of its orders. A change that names no order
+/// is a barrier: it waits for all earlier changes, and all later ones wait for it.
+struct DeliveryQueue {
+    struct Attempt {
+        /// Counts the changes in the feed's order, and is never used again.
+        let number: Int
+        let change: ChangePage.Change
+        /// The number of earlier attempts.
+        let failures: Int
+    }
+
+    private struct Entry {
+        /// Nil once the receiver has accepted it.
+        var change: ChangePage.Change?
+        /// Where to continue when this change and all earlier ones are accepted.
+        var cursor: String?
+        var failures = 0
+        /// How many earlier changes this one waits for.
+        var blockerCount = 0
+        /// The later changes that wait for this one.
+        var followers: [Int] = []
+    }
+
+    private let atOnce: Int
+    /// From the oldest change that isn't accepted.
+    private var entries: [Int: Entry] = [:]
+    private var numbers = 0..<0
+    private var pendingCount = 0
+    private var latestByOrder: [String: Int] = [:]
+    private var latestBarrier = -1
+    /// The changes that wait only for a free slot, in ascending order.
+    private var ready: [Int] = []
+    /// A change keeps its slot during a pause, so that a failing receiver gets no new changes.
+    private var paused: [(number: Int, until: MonotonicTime)] = []
+    private var underWay: Set<Int> = []
+
+    /// How many changes may overtake one that keeps failing. A crash would repeat them.
+    private static let entriesMax = 10_000
+    /// Enough to keep the slots busy while the next page is read.
+    private static let readAheadCount = 500
+
+    init(atOnce: Int) { self.atOnce = atOnce }
+
+    var isEmpty: Bool { numbers.isEmpty }
+    var hasAttemptsUnderWay: Bool { !underWay.isEmpty }
+    var oldest: ChangePage.Change? { entries[numbers.lowerBound]?.change }
+
+    var wantsChanges: Bool {
+        guard atOnce > 1 else { return isEmpty }
+        return pendingCount < atOnce + Self.readAheadCount && numbers.count < Self.entriesMax
+    }
+
+    /// False for an attempt whose change was dropped.
+    func contains(_ number: Int) -> Bool { numbers.contains(number) }
+
+    mutating func append(_ change: ChangePage.Change, cursor: String?) {
+        let (number, orders) = (numbers.upperBound, change.relatedOrders)
+        var earlier = [latestBarrier] + orders.compactMap { latestByOrder[$0] }
+        if orders.isEmpty {
+            earlier += max(latestBarrier, numbers.lowerBound)..<number
+            latestBarrier = number
+        }
+        for order in orders { latestByOrder[order] = number }
+        let blockers = Set(earlier).filter { entries[$0]?.change != nil }
+        for blocker in blockers { entries[blocker]?.followers.append(number) }
+        entries[number] = Entry(change: change, cursor: cursor, blockerCount: blockers.count)
+        numbers = numbers.lowerBound..<number + 1
+        pendingCount += 1
+        if blockers.isEmpty { ready.append(number) }
+    }
+
+    /// Records that the feed has nothing between the last change and this cursor.
+    mutating func extend(to cursor: String) { entries[numbers.upperBound - 1]?.cursor = cursor }
+
+    /// Drops all changes. Attempts that are under way still end before new ones begin.
+    mutating func removeAll() {
+        (entries, latestByOrder, ready, paused, pendingCount) = ([:], [:], [], [], 0)
+        numbers = numbers.upperBound..<numbers.upperBound
+    }
+
+    /// The attempts to begin now. Each must end with `accept` or `pause`.
+    mutating func beginAttempts(at now: MonotonicTime) -> [Attempt] {
+        guard underWay.allSatisfy(numbers.contains) else { return [] }
+        let freeCount = min(atOnce - underWay.count - paused.count, ready.count)
+        let due = paused.filter { $0.until <= now }.map(\.number) + ready.prefix(freeCount)
+        paused.removeAll { $0.until <= now }
+        ready.removeFirst(freeCount)
+        underWay.formUnion(due)
+        return due.compactMap { number in
+            guard let entry = entries[number], let change = entry.change else { return nil }
+            return Attempt(number: number, change: change, failures: entry.failures)
+        }
+    }
+
+    mutating func pause(_ number: Int, until time: MonotonicTime) {
+        underWay.remove(number)
+        guard numbers.contains(number) else { return }
+        entries[number]?.failures += 1
+        paused.append((number, time))
+    }
+
+    /// - Returns: the cursor up to which everything is now accepted, if it has moved.
+    mutating func accept(_ number: Int) -> String? {
+        underWay.remove(number)
+        guard let entry = entries[number], let change = entry.change else { return nil }
+        entries[number]?.change = nil
+        pendingCount -= 1
+        for order in change.relatedOrders where latestByOrder[order] == number {
+            latestByOrder[order] = nil
+        }
+        for follower in entry.followers {
+            entries[follower]?.blockerCount -= 1
+            guard entries[follower]?.blockerCount == 0 else { continue }
+            ready.insert(follower, at: ready.firstIndex { $0 > follower } ?? ready.count)
+        }
+        var cursor: String?
+        while let first = entries[numbers.lowerBound], first.change == nil {
+            cursor = first.cursor ?? cursor
+            entries[numbers.removeFirst()] = nil
+        }
+        return cursor
+    }
+}
+
+extension ChangePage.Change {
+    /// The ids that tie this change to others: its order, and the orders before and after it in an
+    /// exchange. All orders of a longer chain of exchanges show the first one's payments.
+    fileprivate var relatedOrders: [String] {
+        guard let order = document["order"], order["order_id"]?.text != nil else { return [] }
+        var ids = [
+            order["order_id"], order["moved_to"], order["exchange"]?["order_id"],
+            document["moved_to"], document["refunded_order_id"],
+        ]
+        if case .array(let payments)? = order["payments"] {
+            ids += payments.map { $0["payment_id"] }
+        }
+        return ids.compactMap { $0?.text }
+    }
+}

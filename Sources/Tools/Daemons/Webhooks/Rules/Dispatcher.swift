@@ -1,0 +1,180 @@
+import API
+import HTTPProtocol
+import Primitives
+
+/// All decisions of `holdfast webhooks`: what to read, what to post, which cursor to save, and when
+/// to stop. `WebhookDaemon` carries them out.
+///
+/// No change is skipped, because `cursor` moves only past changes that the receiver has accepted,
+/// from this sender or from a trusted one.
+struct Dispatcher {
+    /// The cluster's answer to a read.
+    enum Reading {
+        case page(ChangePage)
+        /// The cluster was restored to this cursor, and the operator wants to go on.
+        case restored(String, at: WallTime)
+        case gone
+    }
+
+    /// The health board, as one node has shown it.
+    struct BoardView {
+        var reports: [StandbyReport]
+        /// The reported cursors that would change this sender's, if the cluster can continue there.
+        var cursors: [ChangeCursor]
+        /// The reports' ages were measured after this time.
+        var askedAt: MonotonicTime
+    }
+
+    enum Ending: Equatable {
+        /// A signal, or an error that concerns only this sender.
+        case leaving
+        /// The receiver has answered 410 to this message.
+        case refused(id: String)
+        case gap
+        case stopped(by: String)
+    }
+
+    /// The cursor to save.
+    private(set) var cursor: ChangeCursor
+    private(set) var ending: Ending?
+    /// Where the queue ends.
+    private var readCursor: ChangeCursor
+    private var queue: DeliveryQueue
+    /// Nil without `--standby`.
+    private var election: Election?
+    /// A change that has failed, and isn't accepted yet.
+    private var failing: (id: String, since: MonotonicTime, incident: String?)?
+    /// The first of the latest attempts that all got no response.
+    private var unansweredSince: MonotonicTime?
+
+    /// A receiver that restarts is away for less than this.
+    private static let patience = Milliseconds.seconds(60)
+    /// After this time without a response, the fault may be this machine's.
+    private static let unansweredMax = Milliseconds.seconds(10)
+
+    init(from cursor: ChangeCursor, atOnce: Int, election: Election?) {
+        (self.cursor, readCursor, self.election) = (cursor, cursor, election)
+        queue = DeliveryQueue(atOnce: atOnce)
+    }
+
+    var isSending: Bool { election?.isSending ?? true }
+    var isFinished: Bool { ending != nil && !queue.hasAttemptsUnderWay }
+    /// For `/health`.
+    var incident: String? { failing?.incident }
+    var oldestChangeTime: WallTime? {
+        queue.oldest?.document["at"]?.text.flatMap { WallTime(rfc3339: $0.utf8) }
+    }
+
+    /// Begins no more attempts. The first reason counts.
+    mutating func end(_ reason: Ending) { ending = ending ?? reason }
+
+    // MARK: reading
+
+    /// Where to read next. Nil if there is no need.
+    var wantedRead: ChangeCursor? {
+        guard ending == nil else { return nil }
+        // `--from latest` means the time of the start, and not that of a later takeover.
+        guard isSending else { return cursor == .latest ? .latest : nil }
+        // Nothing is read until `cluster.restored` is accepted, because of further restores.
+        let isRestoring = readCursor.end == nil || !readCursor.sharesHistory(with: cursor)
+        return (isRestoring ? queue.isEmpty : queue.wantsChanges) ? readCursor : nil
+    }
+
+    mutating func didRead(_ reading: Reading, after origin: ChangeCursor) {
+        guard origin == readCursor, isSending || origin == .latest else { return }
+        switch reading {
+        case .page(let page):
+            if origin == .oldest, let first = page.changes.first { cursor = .first(first.id) }
+            if origin == .latest, election != nil { cursor = .between(page.next, page.next) }
+            for change in page.changes { queue.append(change, cursor: change.cursor) }
+            queue.extend(to: page.next)
+            if queue.isEmpty { cursor = cursor.advanced(to: page.next) }
+            readCursor = .after(page.next)
+        case .restored(let moment, let time):
+            let resumption = cursor.resumption(afterRestoreTo: moment)
+            restart(at: resumption.map(ChangeCursor.after) ?? .oldest)
+            queue.append(.restore(to: moment, at: time), cursor: resumption)
+            failing = nil
+        case .gone: end(.gap)
+        }
+    }
+
+    private mutating func restart(at origin: ChangeCursor) {
+        queue.removeAll()
+        readCursor = origin
+    }
+
+    // MARK: posting
+
+    mutating func beginAttempts(at now: MonotonicTime) -> [DeliveryQueue.Attempt] {
+        ending == nil ? queue.beginAttempts(at: now) : []
+    }
+
+    mutating func didEnd(
+        _ attempt: DeliveryQueue.Attempt, with verdict: WebhookReply.Verdict, isAnswered: Bool,
+        at now: MonotonicTime
+    ) {
+        unansweredSince = isAnswered ? nil : unansweredSince ?? now
+        switch verdict {
+        case .accepted:
+            if let end = queue.accept(attempt.number) { cursor = cursor.advanced(to: end) }
+            if failing?.id == attempt.change.id { failing = nil }
+        case .stop:
+            queue.pause(attempt.number, until: now)
+            end(.refused(id: attempt.change.id))
+        case .retry(let reason, let span):
+            let isDropped = !queue.contains(attempt.number)
+            queue.pause(attempt.number, until: now + span)
+            guard !isDropped else { return }
+            failing = failing ?? (attempt.change.id, now, nil)
+            if let since = failing?.since, now + span > since + Self.patience {
+                failing?.incident = "Webhooks are not delivered: \(reason). Repair the receiver."
+            }
+        }
+    }
+
+    // MARK: standing by
+
+    /// Nil without `--standby`.
+    func standbyReport(at now: MonotonicTime) -> StandbyReport? {
+        guard let election else { return nil }
+        let state: StandbyReport.State =
+            switch isFinished ? ending : nil {
+            case .refused?, .gap?: .stopped
+            // If this counted as another stop, senders that restart would stop each other for ever.
+            case .leaving?, .stopped?: .left
+            case nil: isSending ? (isStalled(at: now) ? .stalled : .sending) : .waiting
+            }
+        return StandbyReport(
+            name: election.name, receiver: election.receiver, state: state, cursor: cursor.reported,
+            start: cursor.start)
+    }
+
+    private func isStalled(at now: MonotonicTime) -> Bool {
+        unansweredSince.map { now >= $0 + Self.unansweredMax } ?? false
+    }
+
+    /// - Parameter view: nil if no node has shown the board.
+    mutating func didSeeBoard(_ view: BoardView?, at now: MonotonicTime) {
+        guard var election, ending == nil, cursor != .latest else { return }
+        defer { self.election = election }
+        guard let view else { return election.didMissBoard() }
+        adopt(cursor.merged(with: view.cursors))
+        let peers = election.peers(among: view.reports, cursor: cursor)
+        if let stopper = election.stopper(among: peers, at: view.askedAt) {
+            return end(.stopped(by: stopper.name))
+        }
+        election.observe(
+            peers, hasCursor: cursor.reported != nil, isStalled: isStalled(at: now),
+            at: view.askedAt)
+        if !election.isSending { restart(at: cursor) }
+    }
+
+    private mutating func adopt(_ merged: ChangeCursor) {
+        if merged.reported != cursor.reported {
+            restart(at: merged)
+            (failing, unansweredSince) = (nil, nil)
+        }
+        cursor = merged
+    }
+}

@@ -1,0 +1,87 @@
+import API
+import Primitives
+
+/// Decides from the others' reports whether this standby sends.
+///
+/// It needs no consensus, because delivery is at least once. If two standbys send, the receiver
+/// gets repeats until one of them sees the other's report.
+struct Election {
+    let name: String
+    /// A digest of the receiver's URL.
+    let receiver: String
+    private let startedAt: MonotonicTime
+    private(set) var isSending = false
+    /// Since when each view of the board has shown no sender.
+    private var vacantSince: MonotonicTime?
+
+    static let reportInterval = Milliseconds.seconds(3)
+    /// Leaves time for a report to try a silent node first.
+    private static let reportLifetime = Milliseconds.seconds(20)
+    /// Longer than a report takes to reach all nodes, because a node that has just started has an
+    /// empty board.
+    private static let turn = Milliseconds.seconds(8)
+    /// With this limit, a takeover takes less than a minute.
+    private static let rankMax = 2
+
+    init(name: String, receiver: String, startedAt: MonotonicTime) {
+        (self.name, self.receiver, self.startedAt) = (name, receiver, startedAt)
+    }
+
+    /// The reports of the other standbys that have the same receiver and history.
+    func peers(among reports: [StandbyReport], cursor: ChangeCursor) -> [StandbyReport] {
+        reports.filter {
+            $0.name != name && $0.receiver == receiver
+                && cursor.sharesHistory(with: ChangeCursor($0))
+        }
+    }
+
+    /// The peer that has stopped all senders. A stop before this program's start doesn't count,
+    /// because a restart is how you try again.
+    func stopper(among peers: [StandbyReport], at now: MonotonicTime) -> StandbyReport? {
+        peers.first { $0.state == .stopped && $0.age < now.milliseconds(since: startedAt) }
+    }
+
+    /// No node has shown the board. A sender goes on, and a waiting standby starts its wait anew.
+    mutating func didMissBoard() { vacantSince = nil }
+
+    mutating func observe(
+        _ peers: [StandbyReport], hasCursor: Bool, isStalled: Bool, at now: MonotonicTime
+    ) {
+        let running = peers.filter { $0.age <= Self.reportLifetime }
+        let senders = running.filter { $0.state == .sending }
+        if isSending {
+            isSending = !senders.contains { isStalled || $0.name < name }
+            return
+        }
+        guard senders.isEmpty else { return vacantSince = nil }
+        // A standby without a cursor would replay the whole feed, so it comes last.
+        let rank = running.count {
+            $0.state == .waiting && ($0.cursor == nil ? 1 : 0, $0.name) < (hasCursor ? 0 : 1, name)
+        }
+        let since = vacantSince ?? now
+        let turns = Int64(1 + min(rank, Self.rankMax))
+        isSending = now >= since + Milliseconds(Self.turn.rawValue * turns)
+        vacantSince = isSending ? nil : since
+    }
+}
+
+extension ChangeCursor {
+    /// What the report says that the receiver has accepted.
+    init(_ report: StandbyReport) {
+        switch (report.start, report.cursor) {
+        case (_, nil): self = .oldest
+        case (_, let id?) where id.hasPrefix("msg_"): self = .first(id)
+        case (nil, let end?): self = .after(end)
+        case (let start?, let end?): self = .between(start, end)
+        }
+    }
+
+    /// The reported cursors that would change this one.
+    func candidates(in reports: [StandbyReport], for receiver: String) -> [ChangeCursor] {
+        reports.filter { $0.receiver == receiver }.map { ChangeCursor($0) }
+            .filter { merged(with: [$0]) != self }
+    }
+
+    /// The `cursor` of a report.
+    var reported: String? { if case .first(let id) = self { id } else { end } }
+}

@@ -1,0 +1,111 @@
+import API
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// Posts a standby's report to the nodes' health board, and reads the others' reports there.
+final class StandbyBoard {
+    private enum Answer {
+        case reports([StandbyReport])
+        /// From a node of an earlier release.
+        case unsupported
+        case unavailable
+    }
+
+    private let reader: ChangeReader
+    private var lastWarning: String?
+
+    private var client: ClusterClient { reader.client }
+    private var query: String { reader.group.map { "?group=\($0)" } ?? "" }
+
+    init(_ arguments: ParsedArguments) throws { reader = try ChangeReader(arguments) }
+
+    /// Nil if no node shows the board.
+    func exchange(_ own: StandbyReport) throws -> Dispatcher.BoardView? {
+        var isUnsupported = false
+        for _ in reader.nodes {
+            let askedAt = SystemClock.monotonicNow()
+            switch try ask(client.nodes[0], posting: own) {
+            case .reports(let reports):
+                warn(nil)
+                let cursors = try ChangeCursor(own).candidates(in: reports, for: own.receiver)
+                    .filter { try canContinue(from: $0) }
+                return Dispatcher.BoardView(reports: reports, cursors: cursors, askedAt: askedAt)
+            case .unsupported: isUnsupported = true
+            case .unavailable: break
+            }
+            client.switchToNextNode()
+        }
+        guard isUnsupported else {
+            warn("no node shows the other standbys")
+            return nil
+        }
+        warn("the nodes are too old for --standby, so every standby sends. Upgrade them")
+        return Dispatcher.BoardView(reports: [], cursors: [], askedAt: SystemClock.monotonicNow())
+    }
+
+    private func warn(_ warning: String?) {
+        if let warning, warning != lastWarning { report(warning, as: .warning) }
+        lastWarning = warning
+    }
+
+    /// The board also has cursors from before a restore, and those of forgotten changes.
+    private func canContinue(from cursor: ChangeCursor) throws -> Bool {
+        let page = try reader.page(after: cursor, waits: false, limit: 1)
+        return page.map { cursor.sharesHistory(with: .after($0.next)) } ?? false
+    }
+
+    private func ask(_ node: String, posting own: StandbyReport) throws -> Answer {
+        let post = ClusterClient.Call(
+            method: .post, url: "\(node)/health/reports\(query)", body: own.body,
+            repetition: .always)
+        switch (try? client.send(post, with: .key))?.status {
+        case 204?: break
+        case 400?, 404?, 422?: return .unsupported
+        case 401?, 403?:
+            // This throws if the members refuse the key too.
+            _ = try reader.page(after: .latest)
+            return .unavailable
+        default: return .unavailable
+        }
+        // A node that is cut from its peers doesn't hear of the other standbys.
+        guard reader.nodes.count == 1 || !client.isUnready(node, query: query) else {
+            return .unavailable
+        }
+        let get = ClusterClient.Call(
+            method: .get, url: "\(node)/health\(query)", bodyBytesMax: 16 << 20)
+        guard let health = (try? client.send(get, with: .key))?.document,
+            ["ok", "failing"].contains(health["status"]?.text ?? "")
+        else { return .unavailable }
+        return .reports(health.list("webhook_senders").compactMap { StandbyReport($0) })
+    }
+}
+
+extension StandbyReport {
+    fileprivate var body: [UInt8] {
+        let fields: [(String, String?)] = [
+            ("receiver", receiver), ("state", state.rawValue), ("cursor", cursor), ("start", start),
+        ]
+        let members = fields.compactMap { key, text in
+            text.map { JSONValue.Member(key, .string($0)) }
+        }
+        return jsonBody {
+            $0.field("program", WatchedProgram.webhooks.rawValue)
+            $0.field("name", name)
+            $0.field("standby", JSONValue.object(members))
+        }
+    }
+
+    /// Nil for a state that only a later version knows.
+    fileprivate init?(_ document: JSONValue) {
+        guard let name = document["name"]?.text, let receiver = document["receiver"]?.text,
+            let state = State(rawValue: document["state"]?.text ?? ""),
+            let age = document["age_ms"]?.integer
+        else { return nil }
+        self.init(
+            name: name, receiver: receiver, state: state, cursor: document["cursor"]?.text,
+            start: document["start"]?.text)
+        self.age = Milliseconds(age)
+    }
+}
