@@ -69,10 +69,12 @@ final class HealthReporter: Sendable {
 
     private func keepReporting() {
         guard let client = makeClient() else { return }
-        let option = program == .backup ? "its URLs" : "`--url`"
+        // The copy off site reads the backup's settings.
+        let (option, owner) =
+            [.backup, .offsite].contains(program) ? ("its URLs", .backup) : ("`--url`", program)
         let list = client.watchNodeList(
             of: "holdfast \(program.rawValue)",
-            in: "\(option) in /etc/holdfast-\(program.rawValue)/settings", group: group
+            in: "\(option) in /etc/holdfast-\(owner.rawValue)/settings", group: group
         ) { report($0, as: .warning) }
         var sent: (state: State?, at: MonotonicTime) = (nil, .zero)
         while true {

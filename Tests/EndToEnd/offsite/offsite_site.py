@@ -9,7 +9,7 @@ from commands import PROGRAMS, attempt, require, run
 
 HOLDFAST = PROGRAMS / "holdfast"
 MANUAL = (ROOT / "Sources/Documentation/Operations/Runbook/Backups.md").read_text()
-[BRING_BACK] = re.findall(r"(?s)```sh\n(rclone .*?)```", MANUAL)
+BRING_ALL_BACK, BRING_BACK = re.findall(r"(?s)```sh\n(rclone .*?)```", MANUAL)
 
 
 def released_recipe(folder):
@@ -30,7 +30,8 @@ def contents(folder):
 class Site:
     """`storage` has the options of the remote `storage:`. Without them, a folder stands in."""
 
-    def __init__(self, path, storage=None):
+    def __init__(self, path, storage=None, bucket="bucket"):
+        self.bucket = f"storage:{bucket}"
         self.path, self.folder, self.state = path, path / "live", path / "state"
         # The machine's own accounts and settings have nothing to do with a test's server.
         own = ("AWS_", "RCLONE_")
@@ -41,7 +42,7 @@ class Site:
         require("rclone", "rclone")
         if storage:
             self.rclone("config", "create", "storage", *storage)
-        below = "storage:bucket/holdfast" if storage else path / "remote"
+        below = f"{self.bucket}/holdfast" if storage else path / "remote"
         self.rclone("config", "create", "offsite", "crypt", f"remote={below}", "password=secret")
 
     def rclone(self, *words):

@@ -1,7 +1,6 @@
 """`holdfast offsite` against SeaweedFS. Two variables make the long test smaller."""
 
 import contextlib
-import json
 import os
 import random
 import re
@@ -14,10 +13,9 @@ import threading
 import time
 
 import pytest
-from cluster import wait_until
-from commands import attempt, run, running
+from commands import run, running
 from offsite_site import BRING_BACK, Site, contents
-from ports import free_port
+from s3_server import s3_remote, s3_server, weed  # noqa: F401
 from test_backup_folder import add_file, restored_index, shop  # noqa: F401
 from test_restore import spans
 
@@ -27,36 +25,12 @@ FILES = int(os.environ.get("HOLDFAST_OFFSITE_FILES", "40000"))
 KILLS = int(os.environ.get("HOLDFAST_OFFSITE_KILLS", "50"))
 
 
-@pytest.fixture(scope="module")
-def weed(tmp_path_factory):
-    if path := shutil.which("weed"):
-        return path
-    if not shutil.which("micromamba"):
-        pytest.skip("micromamba is needed to install SeaweedFS")
-    folder = tmp_path_factory.mktemp("seaweedfs")
-    install = ["micromamba", "create", "-yq", "-r", folder / "cache", "-c", "conda-forge"]
-    run(*install, "-p", folder / "tools", "seaweedfs")
-    return folder / "tools/bin/weed"
-
-
 @pytest.fixture
 def site(weed, shop, tmp_path):  # noqa: F811
-    port, data = free_port(), tmp_path / "s3"
-    data.mkdir()
-    user = {"name": "test", "credentials": [{"accessKey": "a", "secretKey": "s"}]}
-    (data / "s3.json").write_text(json.dumps({"identities": [user | {"actions": ["Admin"]}]}))
-    words = ["-ip=127.0.0.1", "-dir=.", "-master.telemetry=false", "-master.volumeSizeLimitMB=500"]
-    words += ["-s3", "-s3.config=s3.json", f"-s3.port={port}", "-s3.port.iceberg=0"]
-    words += ["-volume.max=32"]
-    words += [f"-{part}.port={free_port()}" for part in ("master", "volume", "filer")]
-    words += [f"-{part}.port.grpc={free_port()}" for part in ("master", "volume", "filer", "s3")]
-    with (data / "log").open("w") as log, running(weed, "server", *words, cwd=data, stderr=log):
-        account = ["access_key_id=a", "secret_access_key=s", f"endpoint=http://127.0.0.1:{port}"]
-        site = Site(tmp_path, ["s3", "provider=SeaweedFS", *account])
+    with s3_server(weed, tmp_path / "s3") as port:
+        site = Site(tmp_path, s3_remote(port))
         site.shop, site.port = shop, port
         add_file(shop, site.folder)
-        write = ["rclone", "copyto", data / "s3.json", "storage:bucket/first"]
-        wait_until(lambda: attempt(*write, **site.settings).returncode == 0, "the S3 server")
         yield site
 
 

@@ -25,7 +25,7 @@ from test_one_machine import (
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
 
 RUNBOOK = ROOT / "Sources/Documentation/Operations/Runbook"
-CARRY_OFF, BRING_BACK = re.findall(
+CARRY_OFF, _, BRING_BACK = re.findall(
     r"(?s)sh\n((?:sudo install|rclone) .*?)```", (RUNBOOK / "Backups.md").read_text()
 )
 RESTORE_NODE = re.findall(r"(?s)```sh\n(.*?)```", (RUNBOOK / "Restore.md").read_text())[0]

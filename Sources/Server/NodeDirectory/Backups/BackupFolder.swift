@@ -225,7 +225,7 @@ package struct BackupFolder: Sendable {
 
     /// Finds out how to restore `point`, and checks every byte that this needs.
     /// - Returns: also a `flaw` if the way ends early, as it may in an interrupted copy.
-    func way(to point: RestorePoint) throws(BackupError) -> (
+    package func way(to point: RestorePoint) throws(BackupError) -> (
         snapshot: Snapshot, end: LogMoment, flaw: BackupError?
     ) {
         let snapshot = try snapshot(for: point)

@@ -16,7 +16,8 @@ enum RestoreCommand {
         nothing in SOURCE, and never overwrites data. If it is interrupted, run it again.
 
         SOURCE is a folder of `holdfast backup --follow`, a file of `holdfast backup --to`, or the
-        `data_dir` of a stopped node of the old cluster.
+        `data_dir` of a stopped node of the old cluster. If SOURCE has several machines' copies, as
+        SOURCE/MACHINE/now, the command takes the one that is sound up to the latest entry.
 
         CONFIG is the new cluster's configuration. It needs a `cluster_id` that was never used, its
         own members, and as many `shards` as before.
@@ -61,10 +62,15 @@ enum RestoreCommand {
     }
 
     private static func run(_ arguments: ParsedArguments) throws {
-        let (path, replay) = (arguments.words[0], replay(to: try point(arguments)))
+        var path = arguments.words[0]
+        let replay = replay(to: try point(arguments))
         let configuration = try arguments.configuration
         let directory = DataDirectory(of: configuration)
-        let sales: SalesAfterRestoration = arguments.has("--open") ? .unchanged : .paused
+        var sales: SalesAfterRestoration = arguments.has("--open") ? .unchanged : .paused
+        if let copy = try NewestCopy(in: path, of: arguments.value("--cluster"), to: replay.point) {
+            path = copy.path
+            if copy.missesLaterEntries { sales = .paused }
+        }
         if BackupFolder.isAt(path) {
             let folder = try BackupFolder(path, of: arguments.value("--cluster"))
             var made = try directory.restore(from: folder, sales: sales, replay)

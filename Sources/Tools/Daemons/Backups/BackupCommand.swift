@@ -24,6 +24,7 @@ package enum BackupCommand {
         OPTIONS
           --follow DIR       the backup folder, which is created if necessary
           --keep-days DAYS   how far back DIR can be restored, 30 by default. Older files go
+          --machine NAME     this machine's name in `GET /health`, if several keep a backup
           --to FILE          the backup file. It appears once the backup is complete, checked and
                              on disk. Until then its name ends in .part. You can delete a .part
                              file that a killed command has left behind
@@ -47,7 +48,7 @@ package enum BackupCommand {
         Subcommand(
             "backup", "back up a running cluster, continuously or to one file", help: help,
             CommandSyntax(
-                words: ["URL"], options: ["--follow", "--keep-days"],
+                words: ["URL"], options: ["--follow", "--keep-days", "--machine"],
                 repeatable: ["--to", "--key-file", "--rate"], flags: ["--replace"])
         ) { arguments in
             let rate = try arguments.integer("--rate", in: bytesPerSecondMin...(.max))
@@ -76,6 +77,18 @@ package enum BackupCommand {
         try arguments.integer("--keep-days", in: 0...36_500) ?? 30
     }
 
+    /// The name is also that of a folder off site.
+    static func machine(in arguments: ParsedArguments) throws -> String? {
+        guard let name = arguments.value("--machine") else { return nil }
+        let isPlain = name.allSatisfy {
+            $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0))
+        }
+        guard isPlain, 1...64 ~= name.count else {
+            throw CommandFailure.misused("--machine needs 1 to 64 letters, digits, - or _")
+        }
+        return name
+    }
+
     private static func follow(
         into folder: String, _ arguments: ParsedArguments, _ rate: Int?
     ) throws {
@@ -87,7 +100,8 @@ package enum BackupCommand {
         for stop in [SIGTERM, SIGINT] {
             signal(stop) { _ in BackupCommand.isStopped.store(true, ordering: .relaxed) }
         }
-        let health = HealthReporter(.backup, folder, to: urls, keyFile: arguments.keyFile)
+        let health = MachineReporter(
+            .backup, folder, on: try machine(in: arguments), to: urls, keyFile: arguments.keyFile)
         try health.accompany {
             var daemon = try BackupDaemon(
                 urls, into: folder, keyFile: arguments.keyFile, keepDays: days, bytesPerSecond: rate
@@ -101,8 +115,8 @@ package enum BackupCommand {
         guard let file = arguments.value("--to") else {
             throw CommandFailure.misused("--to FILE is missing, or else --follow DIR")
         }
-        guard !arguments.hasAny(["--keep-days"]) else {
-            throw CommandFailure.misused("--keep-days needs --follow")
+        for option in ["--keep-days", "--machine"] where arguments.hasAny([option]) {
+            throw CommandFailure.misused("\(option) needs --follow")
         }
         let download = try BackupDownload(
             from: url, to: file, mayReplace: arguments.has("--replace"), bytesPerSecond: rate)

@@ -45,7 +45,7 @@ struct BackupDaemon: ~Copyable {
     }
 
     /// Runs until it is stopped, or an error needs an operator's attention.
-    mutating func run(telling health: HealthReporter, until isStopped: () -> Bool) throws {
+    mutating func run(telling health: MachineReporter, until isStopped: () -> Bool) throws {
         try folder.findEnd()
         if let next = folder.next { report("continuing \(folder.path) at entry \(next.rawValue)") }
         // Only closed files are carried off site.

@@ -19,6 +19,9 @@ package enum OffsiteCommand {
           --follow DIR       the folder of `holdfast backup --follow`, which is only read
           --to REMOTE        a remote of rclone, such as `offsite:`. Use the type `crypt`
           --state DIR        where the command keeps its lock, and remembers what it has sent
+          --machine NAME     if several machines copy to REMOTE, each needs its own name. The two
+                             folders are then in `machines/NAME`, and the command also deletes the
+                             expired files of machines that have stopped copying
           --keep-days DAYS   the age at which files in `removed` are deleted, 30 by default
           --key-file FILE    file with an operator's or administrator's key
           --every SECONDS    the pause between two runs, 60 by default
@@ -33,7 +36,8 @@ package enum OffsiteCommand {
         Subcommand(
             "offsite", "keep a copy of a backup folder off site", help: help,
             CommandSyntax(
-                words: ["URL"], options: ["--follow", "--to", "--state", "--keep-days", "--every"],
+                words: ["URL"],
+                options: ["--follow", "--to", "--state", "--machine", "--keep-days", "--every"],
                 repeatable: ["--key-file", "--rate"], flags: ["--once"])
         ) { arguments in
             let urls = try BackupCommand.nodes(in: arguments)
@@ -45,17 +49,19 @@ package enum OffsiteCommand {
                 try arguments.needed("--state"), try BackupCommand.keepDays(in: arguments)
             )
             let seconds: Int64 = try arguments.integer("--every", in: 1...300) ?? 60
+            let machine = try BackupCommand.machine(in: arguments)
             try lock(state)
             let copier = try OffsiteCopier(
                 // rclone would take a relative path with a colon for a remote.
                 from: folder.hasPrefix("/") ? folder : "./\(folder)", to: remote,
-                stateFolder: state, keepDays: days)
+                machine: machine, stateFolder: state, keepDays: days)
             if arguments.has("--once") {
                 try copier.run { _ in }
             } else {
                 try Tunnel.requireLibrary(for: urls)
                 exitOnStopSignals()
-                let health = HealthReporter(.offsite, state, to: urls, keyFile: arguments.keyFile)
+                let health = MachineReporter(
+                    .offsite, state, on: machine, to: urls, keyFile: arguments.keyFile)
                 try health.accompany { keepCopying(copier, every: seconds, telling: health) }
             }
             return ExitCode.success
@@ -74,7 +80,7 @@ package enum OffsiteCommand {
     }
 
     private static func keepCopying(
-        _ copier: OffsiteCopier, every seconds: Int64, telling health: HealthReporter
+        _ copier: OffsiteCopier, every seconds: Int64, telling health: MachineReporter
     ) {
         var verdict = OffsiteVerdict(startedAt: SystemClock.monotonicNow())
         func tell() {

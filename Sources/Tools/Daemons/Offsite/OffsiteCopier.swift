@@ -7,7 +7,11 @@ import SystemIO
 final class OffsiteCopier {
     private let folder: OriginalFolder
     private let stateFolder: String
-    private var remote: Remote
+    private let machine: String?
+    private let rclone: Rclone
+    /// The folder that all machines share, and this machine's own folder.
+    private let site: Remote
+    private let remote: Remote
     private var memory: OffsiteMemory
     private var retention: Retention
     /// The files that this run couldn't read back.
@@ -15,10 +19,15 @@ final class OffsiteCopier {
 
     private static let memoryName = "sent"
 
-    init(from path: String, to name: String, stateFolder: String, keepDays: Int) throws {
+    init(from path: String, to name: String, machine: String?, stateFolder: String, keepDays: Int)
+        throws
+    {
         folder = OriginalFolder(path: path)
-        self.stateFolder = stateFolder
-        remote = try Remote(name, logFile: "\(stateFolder)/rclone.log")
+        (self.stateFolder, self.machine) = (stateFolder, machine)
+        rclone = try Rclone(stateFolder: stateFolder)
+        site = Remote(name, through: rclone)
+        remote = machine.map(site.folder(of:)) ?? site
+        let name = machine == nil ? name : remote.root
         let stored = (try? readFile("\(stateFolder)/\(Self.memoryName)")) ?? []
         memory = OffsiteMemory(stored, of: name) ?? OffsiteMemory(remote: name)
         retention = Retention(days: keepDays)
@@ -29,14 +38,15 @@ final class OffsiteCopier {
     func run(progress: @escaping (WallTime) -> Void) throws {
         var planner = OffsitePlanner()
         missed = []
+        try rclone.makeTokensWritable()
         while true {
             let originals = try folder.scan()
             let now = Instant(monotonic: SystemClock.monotonicNow(), wall: SystemClock.wallNow())
             let snapshots = originals.files.filter { Originals.isSnapshot($0.name) }.map(\.time)
             let horizon = retention.horizon(snapshots: snapshots.sorted(), at: now)
             let step = planner.nextStep(from: originals, &memory, horizon: horizon, at: now.wall)
-            remote.whileWaiting = { [time = memory.completeAt] in progress(time) }
-            remote.whileWaiting()
+            rclone.whileWaiting = { [time = memory.completeAt] in progress(time) }
+            rclone.whileWaiting()
             if let step { try perform(step, originals) }
             try save()
             if step == nil { return }
@@ -89,13 +99,43 @@ final class OffsiteCopier {
             for name in names {
                 if place == .now { memory.current[name] = nil } else { memory.removed[name] = nil }
             }
-        case .erase:
+        case .erase(let horizon):
+            if let machine, horizon > .zero {
+                let others = try site.machines().filter { $0 != machine }.map(site.folder(of:))
+                // A machine may have copied to the site's own `now` before it had a name.
+                for other in others + [site] { try expire(other, before: horizon, originals) }
+            }
             do {
-                try remote.eraseHiddenVersions()
+                try site.eraseHiddenVersions(includingMachines: machine != nil)
             } catch {
                 throw CommandFailure("the remote may keep deleted files as old versions: \(error)")
             }
             memory.erasedAt = SystemClock.wallNow()
+        }
+    }
+
+    private func expire(_ other: Remote, before horizon: WallTime, _ originals: Originals) throws {
+        func read(_ place: Remote.Folder) throws -> ForeignCopy {
+            var copy = ForeignCopy(paths: try other.sizes(in: place).keys)
+            if !copy.landmarks.isEmpty {
+                copy.times = try other.times(of: copy.landmarks, in: place)
+            }
+            return copy
+        }
+        let current = try read(.now)
+        guard current.isRetired(beside: originals.snapshot, at: SystemClock.wallNow()) else {
+            return
+        }
+        for (place, copy) in [(Remote.Folder.now, current), (.removed, try read(.removed))] {
+            let paths = copy.expired(before: horizon)
+            // A log without its snapshot is ignored, but a snapshot without its log has a gap.
+            for batch in [
+                paths.filter(Originals.isSnapshot), paths.filter { !Originals.isSnapshot($0) },
+            ]
+            where !batch.isEmpty {
+                report("deleting \(batch.count) old files from \(other.root)\(place.rawValue)")
+                try other.delete(batch, in: place)
+            }
         }
     }
 

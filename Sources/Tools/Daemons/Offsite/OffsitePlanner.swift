@@ -48,8 +48,9 @@ struct OffsitePlanner {
         /// Moves files from `now` to `removed`.
         case setAside([String])
         case delete([String], in: Remote.Folder)
-        /// Deletes the versions that the remote has only hidden.
-        case erase
+        /// Deletes the files of retired machines that no restore to the horizon needs, and then the
+        /// versions that the remote has only hidden.
+        case erase(horizon: WallTime)
     }
 
     private(set) var hasListed = false
@@ -97,7 +98,8 @@ struct OffsitePlanner {
             if hasListed, !files.contains(folder.snapshot) { files.append(folder.snapshot) }
             if !files.isEmpty { return .check(files) }
         }
-        return isErasing ? .erase : nil
+        guard isErasing else { return nil }
+        return .erase(horizon: Self.isNew(folder, horizon, at: now) ? .zero : horizon)
     }
 
     /// The newest snapshot goes first, and then its log in order, so that the copy has no gap at
@@ -122,10 +124,15 @@ struct OffsitePlanner {
         _ memory: OffsiteMemory, beside folder: Originals, _ horizon: WallTime, at now: WallTime
     ) -> Bool {
         let own = folder.files.filter { Originals.isSnapshot($0.name) }
-        return own.allSatisfy { $0.time > horizon && now - $0.time < restoreTimeMax }
+        return isNew(folder, horizon, at: now)
             && (Array(memory.current.keys) + memory.removed.keys).contains { name in
                 Originals.isSnapshot(name) && !own.contains { $0.name == name }
             }
+    }
+
+    private static func isNew(_ folder: Originals, _ horizon: WallTime, at now: WallTime) -> Bool {
+        folder.files.filter { Originals.isSnapshot($0.name) }
+            .allSatisfy { $0.time > horizon && now - $0.time < restoreTimeMax }
     }
 
     /// A file that has left the folder stays in `now` until a later snapshot, or another history,

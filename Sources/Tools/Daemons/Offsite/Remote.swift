@@ -1,10 +1,9 @@
 import CommandSupport
-import Glibc
 import Primitives
 import SystemIO
 
-/// The place off site, through rclone. Only `sizes(in:)` and `eraseHiddenVersions` list it. The
-/// other calls name their files, and cost a few requests for each.
+/// The place off site, through rclone. Only `sizes(in:)`, `machines` and `eraseHiddenVersions` list
+/// it. The other calls name their files, and cost a few requests for each.
 struct Remote {
     enum Folder: String, CaseIterable {
         case now, removed
@@ -14,24 +13,12 @@ struct Remote {
         case same, different, missing
     }
 
-    private struct Outcome {
-        let code: Int32
-        let lines: [String]
-        let log: [String]
+    /// Ends with a colon or a slash.
+    let root: String
+    private let rclone: Rclone
 
-        var failure: CommandFailure {
-            CommandFailure("rclone exited with \(code): \((log.last ?? "").suffix(350))")
-        }
-    }
-
-    private let root: String
-    private let program: String
-    private let logFile: String
-    /// Called every second while rclone runs.
-    var whileWaiting: () -> Void = {}
-
-    private static let timeout = Milliseconds.seconds(12 * 3_600)
-    private static let outputBytesMax = 1 << 30
+    /// Has a folder for each machine, because two programs would dismantle each other's copy.
+    private static let machinesFolder = "machines"
     /// rclone's exit code for a folder that doesn't exist.
     private static let noFolder: Int32 = 3
     /// How a `crypt` remote says that a file is damaged. Damage in its last block shows as an EOF.
@@ -40,14 +27,19 @@ struct Remote {
         "unexpected EOF", "corrupted on transfer",
     ]
 
-    init(_ name: String, logFile: String) throws(CommandFailure) {
-        guard let program = ChildProcess.find("rclone") else {
-            throw CommandFailure("rclone is not installed. Run `apt install rclone`")
-        }
+    init(_ name: String, through rclone: Rclone) {
         root = name.hasSuffix(":") || name.hasSuffix("/") ? name : name + "/"
-        (self.program, self.logFile) = (program, logFile)
-        // rclone prints local times.
-        setenv("TZ", "UTC", 1)
+        self.rclone = rclone
+    }
+
+    func folder(of machine: String) -> Remote {
+        Remote("\(root)\(Self.machinesFolder)/\(machine)", through: rclone)
+    }
+
+    /// The names of the machines that have a folder.
+    func machines() throws -> [String] {
+        try rclone.require(["lsf", root + Self.machinesFolder, "--dirs-only", "--dir-slash=false"])
+            .lines
     }
 
     private func path(_ folder: Folder) -> String { root + folder.rawValue }
@@ -67,13 +59,19 @@ struct Remote {
     /// Skips a file that is there with its full size, because a run that was killed has sent it.
     func send(_ names: [String], from source: String, isOrdered: Bool) throws {
         let order = isOrdered ? ["--transfers=1", "--check-first", "--order-by=name"] : []
-        try require(
-            ["copy", source, path(.now), "--size-only", "--multi-thread-streams=0"] + order, names)
+        let words = ["copy", source, path(.now), "--size-only", "--multi-thread-streams=0"] + order
+        let outcome = try rclone.run(words, names)
+        guard outcome.code != 0 else { return }
+        guard outcome.mentions("NoSuchBucket") else { throw outcome.failure }
+        // Only now may rclone try to create the bucket.
+        guard try rclone.run(["mkdir", path(.now)]).code == 0 else { throw outcome.failure }
+        try rclone.require(words, names)
     }
 
     /// Downloads the files, because a `crypt` remote has no checksums.
     func compare(_ names: [String], with source: String) throws -> [String: Verdict] {
-        let outcome = try run(["check", source, path(.now), "--download", "--combined=-"], names)
+        let outcome = try rclone.run(
+            ["check", source, path(.now), "--download", "--combined=-"], names)
         var verdicts: [String: Verdict] = [:]
         for line in outcome.lines {
             let name = String(line.dropFirst(2))
@@ -89,46 +87,60 @@ struct Remote {
     }
 
     func setAside(_ names: [String], under history: String) throws {
-        try require(["move", path(.now), "\(path(.removed))/\(history)", "--ignore-times"], names)
+        try rclone.require(
+            ["move", path(.now), "\(path(.removed))/\(history)", "--ignore-times"], names)
     }
 
     func delete(_ names: [String], in folder: Folder) throws {
-        try require(["delete", path(folder)], names)
+        try rclone.require(["delete", path(folder)], names)
     }
 
     /// B2, and S3 with versioning, only hide what is deleted, moved or overwritten. Both also keep
     /// the parts of unfinished uploads (rclone.org/b2, rclone.org/s3). `--b2-hard-delete` isn't
     /// enough, because it deletes only the newest version. Other storage is left alone, because
     /// `cleanup` may empty the trash of a whole account there.
-    func eraseHiddenVersions() throws {
-        for folder in Folder.allCases {
-            let storage = try storage(of: folder)
-            let features = try require(["backend", "features", storage]).lines
+    func eraseHiddenVersions(includingMachines: Bool) throws {
+        let folders =
+            Folder.allCases.map(\.rawValue) + (includingMachines ? [Self.machinesFolder] : [])
+        var refusals: Set<String> = []
+        for folder in folders {
+            let storage = try storage(of: root + folder)
+            let features = try rclone.require(["backend", "features", storage]).lines
             func isKind(_ kind: String) -> Bool {
                 features.contains { $0.contains("\"String\": \"\(kind) bucket ") }
             }
-            if isKind("S3") {
-                let versioning = try run(["backend", "versioning", storage])
-                if versioning.code != 0 {
-                    let hasNone = versioning.log.contains { $0.contains("NotImplemented") }
-                    guard hasNone else { throw versioning.failure }
-                } else if !versioning.lines.contains(where: { $0.contains("Unversioned") }) {
-                    try require(["backend", "cleanup-hidden", storage])
-                }
+            /// Keys for a bucket's objects, such as R2's, may not ask about the bucket itself.
+            func ask(_ words: [String], needing permission: String) throws -> [String]? {
+                let outcome = try rclone.run(words + [storage])
+                if outcome.code == 0 { return outcome.lines }
+                if outcome.mentions("NotImplemented") { return nil }
+                guard outcome.mentions("AccessDenied") else { throw outcome.failure }
+                refusals.insert(permission)
+                return nil
             }
-            if isKind("S3") || isKind("B2") { try require(["cleanup", storage]) }
+            if isKind("B2") { try rclone.require(["cleanup", storage]) }
+            guard isKind("S3") else { continue }
+            if let answer = try ask(["backend", "versioning"], needing: "s3:GetBucketVersioning"),
+                !answer.contains(where: { $0.contains("Unversioned") })
+            {
+                try rclone.require(["backend", "cleanup-hidden", storage])
+            }
+            _ = try ask(["cleanup"], needing: "s3:ListBucketMultipartUploads")
         }
+        guard !refusals.isEmpty else { return }
+        report(
+            "the key lacks \(refusals.sorted().joined(separator: " and ")), so old versions or unfinished "
+                + "uploads may stay in the bucket. Give the bucket a lifecycle rule for them",
+            as: .warning)
     }
 
     /// The folder's path on the storage itself, because `crypt` doesn't pass on backend commands.
     /// Only rclone's log names it, whether a file, the environment or the name defines the remote.
-    private func storage(of folder: Folder) throws -> String {
+    private func storage(of path: String) throws -> String {
         let marker = "Creating backend with remote \""
         // At this level, rclone prints secrets from the environment before it opens its log.
-        let outcome = try run(["lsf", path(folder), "--log-level=DEBUG"], ["-"], keeping: .errors)
-        guard [0, Self.noFolder].contains(outcome.code) else {
-            throw CommandFailure("rclone exited with \(outcome.code) at \(path(folder))")
-        }
+        let outcome = try rclone.run(["lsf", path, "--log-level=DEBUG"], ["-"], keeping: .errors)
+        guard [0, Self.noFolder].contains(outcome.code) else { throw outcome.failure }
         guard let line = outcome.log.last(where: { $0.contains(marker) }),
             let start = line.firstRange(of: marker)?.upperBound
         else { throw CommandFailure("rclone doesn't say which storage is behind \(root)") }
@@ -139,43 +151,10 @@ struct Remote {
         -> [String: String]
     {
         let depth = folder == .removed ? ["--recursive"] : []
-        let outcome = try run(
+        let outcome = try rclone.run(
             ["lsf", path(folder), "--files-only", "--format=\(field)p"] + depth, names)
         guard [0, Self.noFolder].contains(outcome.code) else { throw outcome.failure }
         let rows = outcome.lines.map { $0.split(separator: ";", maxSplits: 1).map(String.init) }
         return Dictionary(rows.filter { $0.count == 2 }.map { ($0[1], $0[0]) }) { $1 }
-    }
-
-    @discardableResult
-    private func require(_ words: [String], _ names: [String]? = nil) throws -> Outcome {
-        let outcome = try run(words, names)
-        guard outcome.code == 0 else { throw outcome.failure }
-        return outcome
-    }
-
-    private func run(
-        _ words: [String], _ names: [String]? = nil, keeping stream: ChildProcess.Stream = .output
-    ) throws -> Outcome {
-        func lines(_ bytes: [UInt8]) -> [String] {
-            bytes.split(separator: 0x0A).map { String(decoding: $0, as: UTF8.self) }
-        }
-        // The next run tries again, and `/health` should hear of a failure soon.
-        let options = ["--retries=1", "--low-level-retries=3", "--contimeout=20s", "--timeout=2m"]
-        let selection = names == nil ? [] : ["--files-from-raw=-", "--no-traverse"]
-        unlink(logFile)
-        defer { unlink(logFile) }
-        let child = try ChildProcess(
-            program, words + options + selection + ["--log-file=\(logFile)"],
-            input: Array((names ?? []).joined(separator: "\n").utf8), keeping: stream,
-            timeout: Self.timeout, hasOwnGroup: false)
-        while true {
-            switch child.end(within: .seconds(1), keeping: Self.outputBytesMax) {
-            case nil: whileWaiting()
-            case .killed: throw CommandFailure("rclone hung or was killed")
-            case .exited(let code, let output):
-                let log = (try? readFile(logFile)) ?? []
-                return Outcome(code: code, lines: lines(output), log: lines(log))
-            }
-        }
     }
 }
