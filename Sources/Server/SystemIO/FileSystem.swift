@@ -19,6 +19,20 @@ package enum FileSystem {
     /// Whether it is a directory, or a link to one.
     package static func isDirectory(_ path: String) -> Bool { kind(of: path) == S_IFDIR }
 
+    /// The names of all files and folders in a directory, sorted. Empty if it can't be read.
+    package static func names(in path: String) -> [String] {
+        guard let stream = opendir(path) else { return [] }
+        defer { closedir(stream) }
+        var names: [String] = []
+        while let entry = readdir(stream) {
+            names.append(
+                withUnsafeBytes(of: &entry.pointee.d_name) {
+                    String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
+                })
+        }
+        return names.filter { $0 != "." && $0 != ".." }.sorted()
+    }
+
     /// Nil if the path doesn't exist.
     private static func kind(of path: String) -> mode_t? {
         var status = stat()
