@@ -2,14 +2,16 @@
 
 import contextlib
 import itertools
+import os
 import shutil
 import time
 
 import pytest
 from cluster import Cluster, wait_until
+from commands import running
 from holdfast import Problem
 from problems import await_problems, health
-from test_restore import HALL, buy
+from test_restore import HALL, HOLDFAST, buy
 
 
 def configure(cluster, number, settings):
@@ -86,3 +88,24 @@ def test_health_names_a_dead_member_and_a_differing_setting_after_three_minutes(
         assert "`history_days` has one value on node 1" in details["settings_differ"]
         shop.do("start", "3")
         await_problems(shop, "settings_differ")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("part", [".", "identity", "wal", "shards"])
+def test_files_without_permissions_are_not_called_deleted(tmp_path, part):
+    with Cluster(tmp_path / "cluster", 1) as shop:
+        shop.do("stop", "1")
+        # With these capabilities, root may use any file.
+        drop = ["setpriv", "--bounding-set", "-dac_override,-dac_read_search"]
+        serve = [HOLDFAST, "serve", "--config", shop.folder / "node-1/config.json"]
+        with running(*(drop if os.geteuid() == 0 else []), *serve):
+            shop.await_ready(1)
+            path = shop.folder / "node-1" / part
+            mode = path.stat().st_mode
+            path.chmod(0)
+            try:
+                detail = await_problems(shop, "files_damaged")[0]["detail"]
+            finally:
+                path.chmod(mode)
+            assert ": Permission denied" in detail and "deleted" not in detail
+            await_problems(shop)

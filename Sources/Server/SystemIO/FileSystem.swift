@@ -11,6 +11,14 @@ package enum FileSystem {
     /// Whether there is a file or directory of this name.
     package static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
+    /// The errno that keeps this process from reading the file, or from changing the folder. Nil if
+    /// it may, or if nothing has this name.
+    package static func accessError(at path: String, isFolder: Bool) -> Int32? {
+        guard access(path, isFolder ? R_OK | W_OK | X_OK : R_OK) != 0 else { return nil }
+        let code = errno
+        return code == ENOENT ? nil : code
+    }
+
     package static func removeEmptyFolder(_ path: String) { _ = rmdir(path) }
 
     /// Whether it is a regular file, or a link to one.

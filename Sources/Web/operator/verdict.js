@@ -33,6 +33,7 @@ const known = {
   mismatch: ["keep", "Another amount at the provider"],
   away: ["restart", "A dead node"],
   member_down: ["restart", "A dead node"],
+  linkDown: ["network", "Peers"],
   files_damaged: ["read", "Damaged files"],
   disk_full: ["room", "A disk that fills up"],
   log_stalled: ["slow", "A disk that hangs"],
@@ -46,7 +47,8 @@ const known = {
 };
 const order = Object.keys(known);
 const ofOneNode = [
-  "away", "member_down", "files_damaged", "disk_full", "log_stalled", "clock_differs", "behind",
+  "away", "member_down", "linkDown", "files_damaged", "disk_full", "log_stalled", "clock_differs",
+  "behind",
 ];
 
 /** Of findings, the worst first: whether none of them needs somebody at once. */
@@ -106,7 +108,9 @@ function addProblems(watch, add, listed) {
     if (code === "member_down" && listed.includes("away")) continue;
     const own = problems.filter((problem) => problem.code === code);
     for (const { detail } of own.length ? own : [{}]) {
-      add(code, { detail, node: /^Node (\d+)/.exec(detail)?.[1] ?? "?" });
+      // Such a detail begins with the node that doesn't hear, which needs no restart.
+      const isLink = /^Node \d+ (doesn't hear|hears no|has no leader)/.test(detail);
+      add(isLink ? "linkDown" : code, { detail, node: /^Node (\d+)/.exec(detail)?.[1] ?? "?" });
     }
   }
 }

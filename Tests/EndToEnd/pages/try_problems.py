@@ -30,6 +30,27 @@ def test_both_pages_show_a_problem_until_it_is_repaired(browser, cluster):
         expect(office.get_by_text(DETAIL)).to_have_count(0)
 
 
+def test_the_operators_page_sends_you_to_the_network_of_a_node_that_hears_too_little(
+    browser, cluster
+):
+    advice = """async ([status, code, detail]) => {
+      const { findings } = await import("/pages/operator/verdict.js");
+      const samples = [{ name: "holdfast_problems", labels: { code }, value: 1 }];
+      const node = { status, readings: [{ samples }], problems: [{ code, detail }] };
+      return findings({ nodes: new Map(), answering: [node], leader: node, leaderID: "1",
+        members: [] }).map((one) => `${one.advice} ${one.node}`);
+    }"""
+    status = cluster.ask("GET", "/cluster/status")
+    with visit(browser, f"{cluster.url}/operate") as page:
+        for code, detail, expected in [
+            ("writes_stalled", "Node 3 has no leader, so it can't sell.", "network 3"),
+            ("member_down", "Node 3 doesn't hear node 1, which is running.", "network 3"),
+            ("member_down", "Node 3 hears no majority.", "network 3"),
+            ("member_down", "Node 3 is silent.", "restart 3"),
+        ]:
+            assert page.evaluate(advice, [status, code, detail]) == [expected]
+
+
 def test_the_operators_page_warns_of_a_disk_that_fills_up(browser, cluster):
     with visit(browser, f"{cluster.url}/operate", free_bytes=1e6) as page:
         expect(page.locator("#sentence")).to_have_text("Node 1 is running out of disk space")

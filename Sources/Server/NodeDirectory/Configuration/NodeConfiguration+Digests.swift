@@ -42,6 +42,11 @@ extension NodeConfiguration {
         case .paymentDeadlineSeconds: "\(core.paymentDeadline.rawValue)"
         case .paymentActionSeconds: "\(core.paymentActionTimeout.rawValue)"
         case .sellerPaymentSeconds: "\(core.sellerPaymentTimeout.rawValue)"
+        case .openReads: "\(api.openReads)"
+        case .openMonitoring: "\(api.openMonitoring)"
+        case .corsOrigins: list(api.corsOrigins.map(\.text))
+        case .sendsMail: "\(api.sendsMail)"
+        case .groups: "\(api.groupCount)"
         }
     }
 

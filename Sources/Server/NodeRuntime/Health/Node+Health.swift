@@ -11,16 +11,21 @@ import Wire
 struct HealthChecks {
     /// Why payments don't work, as of the last call to the payment program.
     var paymentIncident: String?
-    /// What has happened to the files that the next start needs. Only a restart ends it.
+    /// What has happened to the files that the next start needs. After a deletion, only a
+    /// restart ends it.
     var fileLoss: FileLoss?
     fileprivate var findings = FindingTimes()
     fileprivate var sharedAt = MonotonicTime.zero
+    /// When a check last found no leader.
+    fileprivate var leaderlessAt: MonotonicTime?
 
     static let formerProgramSilence =
         "Payments or refunds wait for the former provider, but its program doesn't answer. Follow "
         + "\"Change the provider\" in the runbook."
 
     fileprivate static let interval = Milliseconds.seconds(2)
+    /// Longer than a peer takes to replace a connection that is stuck.
+    fileprivate static let reconnectionMax = Milliseconds.seconds(10)
 }
 
 extension Node {
@@ -29,9 +34,11 @@ extension Node {
     func checkHealth() {
         loop.schedule(after: HealthChecks.interval) { [weak self] in self?.checkHealth() }
         let now = loop.instant
+        if core.raft.leader == nil { checks.leaderlessAt = now.monotonic }
         let findings =
             findingsOfNode()
-            + Finding.ofMembers(core.memberNews, leader: core.raft.leader, at: now.monotonic)
+            + Finding.ofMembers(
+                core.memberNews, seenBy: core.raft.id, leader: core.raft.leader, at: now.monotonic)
             + findingsOfRefunds() + findingsOfShows()
         let own = HealthReport(
             from: .init(program: "node", name: "\(core.raft.id)"),
@@ -52,6 +59,15 @@ extension Node {
         }
     }
 
+    /// A link that drops large packets still delivers a heartbeat on each new connection. Such a
+    /// moment with a leader doesn't count, unless it brings this node up to date.
+    private var lacksLeader: Bool {
+        guard core.raft.leader != nil else { return true }
+        guard let last = checks.leaderlessAt else { return false }
+        let span = HealthChecks.reconnectionMax
+        return loop.now < last + span && (core.staleness ?? span) >= span
+    }
+
     private func findingsOfNode() -> [Finding] {
         let node = "Node \(core.raft.id)"
         var findings = core.impairments.map {
@@ -65,7 +81,7 @@ extension Node {
             findings.append(
                 Finding(code: Impairment.filesDamaged.code, detail: "\(node): \(loss.advice)"))
         }
-        if core.raft.leader == nil {
+        if lacksLeader {
             let detail =
                 "\(node) has no leader, so it can't sell. Start the nodes that have stopped, and "
                 + "check the network between them."

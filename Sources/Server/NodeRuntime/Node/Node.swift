@@ -315,7 +315,7 @@ final class Node {
                 ["reason": "\(error)"])
         case .filesLost(let loss):
             checks.fileLoss = loss
-            logger.error("files were deleted", ["advice": "\(loss.advice)"])
+            if let loss { logger.error(loss.summary, ["advice": "\(loss.advice)"]) }
         case .storeFailed(let error):
             refuseFlushes(.ending)
             storeFailed(error)

@@ -60,6 +60,7 @@ struct LogThread {
     private var unreadable: SegmentNumber?
     private var filesCheckedAt = MonotonicTime.zero
     private var fileLoss: FileLoss?
+    private var wereFilesDeleted = false
 
     /// How long the log must be idle before it does background work.
     private static let idleAfter = Milliseconds(20)
@@ -124,13 +125,19 @@ struct LogThread {
     /// Without its identity, the whole directory may be gone on purpose, so nothing is rewritten.
     private mutating func checkFiles() {
         filesCheckedAt = SystemClock.monotonicNow()
-        var loss: FileLoss? = fileLoss == nil ? nil : .repaired
-        if !FileSystem.exists("\(space.path)/\(NodeConfiguration.identityFileName)") {
-            loss = .identity
+        let layout = DirectoryLayout(space.path)
+        var loss: FileLoss? = wereFilesDeleted ? .repaired : nil
+        // Looks twice, so that a change of permissions in between isn't taken for a deletion.
+        let hasIdentity = FileSystem.exists(layout.identityFile)
+        if let refusal = FileLoss.ofAccess(to: layout) {
+            loss = refusal
+        } else if !hasIdentity, !FileSystem.exists(layout.identityFile) {
+            (loss, wereFilesDeleted) = (.identity, true)
         } else if log.lacksFiles() {
             loss = (try? log.rewriteMissingFiles()) == nil ? .log : .repaired
+            wereFilesDeleted = true
         }
-        if let loss, loss != fileLoss { _ = outbox.offer(.filesLost(loss)) }
+        if loss != fileLoss { _ = outbox.offer(.filesLost(loss)) }
         fileLoss = loss
     }
 

@@ -17,7 +17,8 @@ enum NodeMessage: Sendable {
     case logFailed(WALError)
     /// Members that need this part of the log can't be sent it.
     case logUnreadable(WALError)
-    case filesLost(FileLoss)
+    /// Nil if the node may use its files again.
+    case filesLost(FileLoss?)
     /// Writes to this file are waiting, and are being retried.
     case diskFull(for: StoredFile, reason: String, isOutOfSpace: Bool)
     case diskHasSpace(for: StoredFile)

@@ -9,6 +9,8 @@ import Wire
     private var times = FindingTimes()
     private var now = MonotonicTime.zero
     private var heardAt: [MonotonicTime?] = [nil, nil, nil]
+    /// Whether the other members hear those that node 1 doesn't.
+    private var othersHearAll = false
     private var settings: [SharedSettings?] = Array(
         repeating: SharedSettings(
             times: KeepingTimes(
@@ -16,16 +18,21 @@ import Wire
             lacksTimes: false, digests: SharedSetting.allCases.map { _ in 0 }), count: 3)
 
     /// The incidents after so many more seconds.
-    private mutating func details(after seconds: Int, silent: Int? = nil) -> [String] {
+    private mutating func details(after seconds: Int, silent: Int...) -> [String] {
         var incidents: [Incident] = []
         for _ in 0..<seconds {
             now = now + .seconds(1)
-            for place in 0..<3 where place + 1 != silent { heardAt[place] = now }
-            let members = (0..<3).map {
-                MemberNews(id: NodeID(UInt16($0 + 1)), heardAt: heardAt[$0], settings: settings[$0])
+            for place in 0..<3 where !silent.contains(place + 1) { heardAt[place] = now }
+            let members = (0..<3).map { place -> MemberNews in
+                var news = MemberNews(
+                    id: NodeID(UInt16(place + 1)), heardAt: heardAt[place],
+                    settings: settings[place])
+                news.silenceAtOthers =
+                    othersHearAll ? .zero : heardAt[place].map { now.milliseconds(since: $0) }
+                return news
             }
             incidents = times.incidents(
-                among: Finding.ofMembers(members, leader: NodeID(2), at: now),
+                among: Finding.ofMembers(members, seenBy: NodeID(1), leader: NodeID(2), at: now),
                 at: Instant(monotonic: now, wall: .zero))
         }
         return incidents.map { "\($0.code): \($0.detail)" }
@@ -46,6 +53,17 @@ import Wire
         #expect(details(after: 1) == [])
     }
 
+    @Test mutating func memberThatOthersHearIsNotCalledSilent() {
+        othersHearAll = true
+        let start = "member_down: Node 1 doesn't hear node 2, which is running."
+        #expect(details(after: 180, silent: 2).map { $0.hasPrefix(start) } == [true])
+    }
+
+    @Test mutating func nodeThatHearsNoMajorityDoubtsItsOwnNetwork() {
+        let found = details(after: 180, silent: 2, 3)
+        #expect(found.map { $0.contains("check the network of node 1") } == [true, true])
+    }
+
     @Test(arguments: [(SharedSetting.historyDays, 180), (.apiKeys, 3_600)])
     mutating func differenceIsNamedOnceItOutlastsARollingChange(
         setting: SharedSetting, seconds: Int
@@ -63,7 +81,7 @@ import Wire
 
     @Test mutating func membersOfEarlierVersionsAgree() throws {
         settings[2] = nil
-        try change(.sellerPaymentSeconds, on: 2)
+        try change(try #require(SharedSetting.allCases.last), on: 2)
         settings[1]?.digests.removeLast()
         #expect(details(after: 4_000) == [])
     }

@@ -39,6 +39,17 @@ import Wire
         #expect(states == ["live, in the feed", "archived, in the feed", "archived", "forgotten"])
     }
 
+    @Test mutating func nodeLearnsWhetherOthersHearAMemberThatItDoesNot() throws {
+        cluster.elect()
+        cluster.cut(from: NodeID(2), to: NodeID(1))
+        cluster.run(for: .seconds(5))
+        let heard = try #require(cluster.core(NodeID(1)).memberNews[1].silenceAtOthers)
+        cluster.crash(NodeID(2))
+        cluster.run(for: .seconds(5))
+        let unheard = try #require(cluster.core(NodeID(1)).memberNews[1].silenceAtOthers)
+        #expect(heard < .seconds(1) && unheard > .seconds(4))
+    }
+
     @Test mutating func leaderDeletesNothingButHoldsUntilItKnowsEveryMembersValue() throws {
         let sale = try sellASeat()
         _ = try #require(cluster.answer(to: sale.hold([1], key: "other", number: 1))?.hold)

@@ -6,7 +6,7 @@ import HTTPProtocol
 /// The origin of a page: scheme, host and port.
 package struct WebOrigin: Hashable, Sendable {
     /// As browsers write it in `Origin`.
-    let text: String
+    package let text: String
 
     /// Reads `https://shop.example`. Nil if no browser would write it like that, for example with a
     /// path, capital letters, or the scheme's default port.

@@ -23,6 +23,11 @@ package enum SharedSetting: String, CaseIterable, Sendable {
     case paymentDeadlineSeconds = "payment_deadline_seconds"
     case paymentActionSeconds = "payment_action_seconds"
     case sellerPaymentSeconds = "seller_payment_seconds"
+    case openReads = "open_reads"
+    case openMonitoring = "open_monitoring"
+    case corsOrigins = "cors_origins"
+    case sendsMail = "sends_mail"
+    case groups
 
     /// Whether its digest is an HMAC under the cluster's secret.
     package var isSecret: Bool { [.clusterSecret, .apiKeys, .buyerTokens].contains(self) }
@@ -40,24 +45,31 @@ extension Finding {
     /// Members gossip four times a second.
     private static let silenceMin = Milliseconds.seconds(2)
 
-    /// Silent members, and settings that differ. All nodes use the same words, so that the list of
-    /// incidents has each once.
-    package static func ofMembers(_ members: [MemberNews], leader: NodeID?, at now: MonotonicTime)
-        -> [Finding]
-    {
+    /// Silent members, and settings that differ. Nodes that see the same use the same words, so
+    /// that the list of incidents has each once.
+    package static func ofMembers(
+        _ members: [MemberNews], seenBy own: NodeID, leader: NodeID?, at now: MonotonicTime
+    ) -> [Finding] {
         func isHeard(_ member: MemberNews, within span: Milliseconds) -> Bool {
             member.heardAt.map { now < $0 + span } ?? false
         }
-        let leaderWaits = members.first { $0.id == leader }?.settings?.lacksTimes == true
+        let leaderNews = members.first { $0.id == leader }
         let present = members.filter { isHeard($0, within: restartMax) }
-        return members.filter { !isHeard($0, within: silenceMin) }
-            .map { silence(of: $0, leaderWaits: leaderWaits) }
+        let silent = members.filter { !isHeard($0, within: silenceMin) }
+        let isInMinority = 2 * silent.count >= members.count
+        return silent.map {
+            silence(of: $0, seenBy: own, isInMinority: isInMinority, leader: leaderNews)
+        }
             + SharedSetting.allCases.enumerated().dropFirst().compactMap {
                 difference(in: $1, at: $0, among: present)
             }
     }
 
-    private static func silence(of member: MemberNews, leaderWaits: Bool) -> Finding {
+    /// A node that doesn't hear a member may have the fault itself. So it blames the member only if
+    /// it hears a majority, and none of them hears the member either.
+    private static func silence(
+        of member: MemberNews, seenBy own: NodeID, isInMinority: Bool, leader: MemberNews?
+    ) -> Finding {
         let node = member.id
         guard !member.mayHaveOnlyCopy else {
             return Finding(
@@ -66,14 +78,27 @@ extension Finding {
                     + "before the outage. Keep its disk, and start it if you can: see \"Sales that "
                     + "the cluster lacks\" in the runbook.")
         }
-        let wait =
-            " Past events and old changes wait to be archived or deleted, because the leader "
-            + "doesn't know every member's settings."
+        let detail: String
+        if let silence = member.silenceAtOthers, silence < silenceMin {
+            detail =
+                "Node \(own) doesn't hear node \(node), which is running. Check the network "
+                + "between them: see \"Peers\" in the runbook."
+        } else if isInMinority {
+            detail =
+                "Node \(own) hears no majority. If node \(node) is running, check the network of "
+                + "node \(own). Otherwise, see \"A dead node\" in the runbook."
+        } else {
+            let wait =
+                " Past events and old changes wait to be archived or deleted, because the leader "
+                + "doesn't know every member's settings."
+            detail =
+                "Node \(node) is silent, so the cluster tolerates fewer failures. Start it, or "
+                + "replace it: see \"A dead node\" in the runbook."
+                + (leader?.settings?.lacksTimes == true ? wait : "")
+        }
         return Finding(
-            code: HealthCode.memberDown.rawValue,
-            detail: "Node \(node) is silent, so the cluster tolerates fewer failures. Start it, "
-                + "or replace it: see \"A dead node\" in the runbook.\(leaderWaits ? wait : "")",
-            subject: "\(node)", patience: restartMax - silenceMin)
+            code: HealthCode.memberDown.rawValue, detail: detail, subject: "\(node)",
+            patience: restartMax - silenceMin)
     }
 
     private static func difference(

@@ -67,6 +67,14 @@ struct PeerReports: Sendable {
         return MemberNews(id: peer, heardAt: report?.at, settings: report?.gossip.settings)
     }
 
+    /// How long ago any peer last heard from the member, as far as their reports show.
+    func silence(of member: NodeID, at now: MonotonicTime) -> Milliseconds? {
+        reports.compactMap { report -> Milliseconds? in
+            let entry = report.gossip.memberList?.members.first { $0.instance.node == member }
+            return entry?.echo.map { $0.age + now.milliseconds(since: report.at) }
+        }.min()
+    }
+
     /// Nil if the peer has sent no report yet.
     fileprivate subscript(peer: NodeID) -> Gossip? { reports.first { $0.peer == peer }?.gossip }
 

@@ -12,6 +12,8 @@ package struct MemberNews: Hashable, Sendable {
     package let settings: SharedSettings?
     /// Whether a leader was elected without the member, although it may have newer entries.
     package var mayHaveOnlyCopy = false
+    /// How long ago any other member is known to have heard from it. Nil if none is.
+    package var silenceAtOthers: Milliseconds?
 
     package init(id: NodeID, heardAt: MonotonicTime?, settings: SharedSettings?) {
         (self.id, self.heardAt, self.settings) = (id, heardAt, settings)
@@ -30,6 +32,7 @@ extension NodeCore {
             }
             var news = members.reports.news(of: member.id)
             news.mayHaveOnlyCopy = mayHaveOnlyCopy(member.id)
+            news.silenceAtOthers = members.reports.silence(of: member.id, at: now.monotonic)
             return news
         }
     }
