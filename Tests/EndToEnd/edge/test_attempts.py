@@ -7,6 +7,7 @@ import json
 import select
 import socket
 import threading
+import time
 
 import pytest
 from client import Client
@@ -59,6 +60,9 @@ class Node(http.server.BaseHTTPRequestHandler):
         step = 200
         if self.command != "GET":
             step = self.server.script.next_step(self.headers["Holdfast-Call"], self.connection)
+        elif self.path.endswith("?slow"):
+            # Longer than an edge waits for a quick call.
+            time.sleep(3)
         if self.request_version == "HTTP/1.1" and not self.headers["Host"]:
             step = 400
         if step in (BREAK, HANG):
@@ -246,3 +250,13 @@ def test_requests_that_http2_cannot_carry_are_served(port, script, call, rest):
     with socket.create_connection(("127.0.0.1", port), PATIENCE_SECONDS) as connection:
         connection.sendall(head.encode())
         assert connection.recv(12).endswith(b" 200")
+
+
+@pytest.mark.slow
+def test_long_lists_get_more_time_than_quick_calls(port):
+    paths = ["/ledger", "/ledger/owed", "/changes", "/venues", "/users/ada/orders"]
+    paths += ["/events/evt_1/orders", "/events/evt_1/payments"]
+    connections = {path: send(port, "GET", f"{path}?slow") for path in paths}
+    for path, connection in connections.items():
+        with connection:
+            assert connection.recv(12) == b"HTTP/1.1 200", path

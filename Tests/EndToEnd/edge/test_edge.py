@@ -367,6 +367,7 @@ def check_nginx_site(cluster, folder):
             "/var/log/nginx/": f"{folder}/", "/var/cache/nginx-holdfast": f"{folder}/cache",
             " certificate": f" {own}/certificate"}))
     (main := etc / "nginx.conf").write_text(main.read_text().replace("/etc/nginx/", f"{etc}/"))
+    subprocess.run([EDGE / "fit-nginx-site", etc / "conf.d/holdfast.conf", main], check=True)
     result = subprocess.run(["nginx", "-t", "-c", main], text=True, stderr=subprocess.PIPE)
     expect(result.returncode == 0, "nginx takes the site beside the machine's own", result.stderr)
 

@@ -86,6 +86,11 @@ class Shop:
         script = ROOT / "cluster-configs/edge/raise-nginx-limits"
         return attempt(*self.limited, script, self.etc / "nginx.conf", **options)
 
+    def fit_site(self, **options):
+        script = ROOT / "cluster-configs/edge/fit-nginx-site"
+        site = self.etc / "sites-enabled/holdfast"
+        return attempt(script, site, self.etc / "nginx.conf", **options)
+
     def open(self, url):
         tls = ssl.create_default_context(cafile=self.folder / "certificate.pem")
         return urllib.request.urlopen(url, context=tls)

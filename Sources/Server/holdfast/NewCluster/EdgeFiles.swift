@@ -41,10 +41,11 @@ struct EdgeFiles {
     }
 
     private static func upstream(_ name: String, _ servers: [String]) -> String {
-        // The cache's zone is called `holdfast`.
+        // The cache's zone is called `holdfast`. A zone needs eight pages, and on Arm a page can
+        // have 64 KiB.
         """
         upstream \(name) {
-            zone \(name == "holdfast" ? "holdfast_nodes" : name) \(64 + 2 * servers.count)k;
+            zone \(name == "holdfast" ? "holdfast_nodes" : name) \(1_024 + 2 * servers.count)k;
         \(servers.map { "    server \($0);\n" }.joined())    keepalive 512;
             keepalive_timeout 500ms;
         }
