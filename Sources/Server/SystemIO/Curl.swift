@@ -14,6 +14,8 @@ struct Curl: Sendable {
         case noSignal = 99
         case connectOnly = 141
         case connectTimeoutMilliseconds = 156
+        case certificateInfo = 172
+        case connectTo = 10_243
     }
 
     typealias Handle = OpaquePointer
@@ -25,6 +27,7 @@ struct Curl: Sendable {
     static let http11 = 2
     static let errorBytes = 256
     private static let activeSocket: Int32 = 0x50_002C
+    private static let certificateChain: Int32 = 0x40_0022
     private static let globalDefault = 3
     private static let openSSLNoCleanup: UInt64 = 0x8_0000
 
@@ -39,6 +42,7 @@ struct Curl: Sendable {
     let receive: Transfer
     private let setOption: holdfast_variadic
     private let getInfo: holdfast_variadic
+    private let parseDate: @convention(c) (UnsafePointer<CChar>, UnsafeRawPointer?) -> Int
 
     private init(_ library: UnsafeMutableRawPointer) {
         func function<Function>(_ name: String) -> Function {
@@ -58,6 +62,7 @@ struct Curl: Sendable {
         receive = function("curl_easy_recv")
         setOption = function("curl_easy_setopt")
         getInfo = function("curl_easy_getinfo")
+        parseDate = function("curl_getdate")
     }
 
     func set(_ option: Option, of handle: Handle, to number: Int) {
@@ -74,5 +79,24 @@ struct Curl: Sendable {
             holdfast_call_variadic(getInfo, .init(handle), Self.activeSocket, Int(bitPattern: $0))
         }
         return socket
+    }
+
+    /// When the server's certificate expires, in seconds since 1970. Needs `certificateInfo`.
+    func certificateEnd(of handle: Handle) -> Int? {
+        // A `curl_certinfo` has a count, and a `curl_slist` of fields for each certificate.
+        var chain: UnsafeRawPointer?
+        withUnsafeMutablePointer(to: &chain) {
+            holdfast_call_variadic(
+                getInfo, .init(handle), Self.certificateChain, Int(bitPattern: $0))
+        }
+        guard let chain, chain.load(as: Int32.self) > 0 else { return nil }
+        let (second, name) = (MemoryLayout<UnsafeRawPointer>.stride, "Expire date:")
+        var next = chain.load(fromByteOffset: second, as: UnsafePointer<UnsafeRawPointer?>.self)[0]
+        while let field = next {
+            let text = field.load(as: UnsafePointer<CChar>.self)
+            if String(cString: text).hasPrefix(name) { return parseDate(text + name.count, nil) }
+            next = field.load(fromByteOffset: second, as: UnsafeRawPointer?.self)
+        }
+        return nil
     }
 }

@@ -1,11 +1,14 @@
 import CommandSupport
 import HTTPProtocol
+import Primitives
 import SystemIO
 
 /// What buyers and the shop can do. The writes lack their idempotency keys, so nothing is sold. A
 /// node checks the caller's role first, and answers 400 only if the role suffices. It does so
 /// without the leader, whose settings would hide a follower's wrong ones.
 extension ShopCheck {
+    /// Three weeks. Let's Encrypt's certificates are renewed before that.
+    private static let renewalTime = Milliseconds.seconds(21 * 86_400)
     private static let noEvent = "evt_" + String(repeating: "0", count: 29)
     private static let noHold = "hold_" + String(repeating: "0", count: 29)
     private static let holding = (path: "/events/\(noEvent)/reservations", body: "{}")
@@ -64,6 +67,25 @@ extension ShopCheck {
                     + "`upstream` in /etc/nginx/sites-available/holdfast.")
         }
         return "\(url) has a valid certificate, and leads to the nodes"
+            + (try certificateWarnings(at: url)).map { "\nwarning edge: \($0)" }.joined()
+    }
+
+    /// Asks each of the domain's addresses, because each edge has its own copy of the certificate.
+    private func certificateWarnings(at url: String) throws -> [String] {
+        guard let edge = HTTPURL(url) else { return [] }
+        let addresses = (try? SocketAddress.resolve("\(edge.host):\(edge.port)")) ?? []
+        let fix = "Renew it, and install it on every edge."
+        return try addresses.compactMap { address -> String? in
+            switch ServerCertificate(of: url, at: address, timeout: .seconds(5)) {
+            case .valid(let end):
+                guard end < SystemClock.wallNow() + Self.renewalTime else { return nil }
+                return "the certificate at \(address) expires at \(end.text). \(fix)"
+            case .invalid(let reason):
+                throw CommandFailure("the certificate at \(address) is invalid: \(reason). \(fix)")
+            case .unknown(let reason):
+                return "the certificate at \(address) couldn't be checked: \(reason)"
+            }
+        }
     }
 
     func map() throws -> String {
