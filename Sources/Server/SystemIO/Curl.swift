@@ -9,6 +9,7 @@ struct Curl: Sendable {
         case url = 10_002
         case errorBuffer = 10_010
         case certificateFile = 10_065
+        case resolve = 10_203
         case proxyTunnel = 61
         case httpVersion = 84
         case noSignal = 99

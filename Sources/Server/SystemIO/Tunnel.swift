@@ -26,9 +26,12 @@ package enum Tunnel {
     }
 
     /// Begins to connect. Closing the socket ends the connection and its thread.
-    /// - Parameter origin: such as `https://shop.example:443`.
+    /// - Parameters:
+    ///   - origin: such as `https://shop.example:443`.
+    ///   - address: the only one of the host's addresses to connect to. The certificate must still
+    ///     be valid for the host. A proxy resolves the host by itself.
     package static func open(
-        to origin: String, timeout: Milliseconds
+        to origin: String, at address: SocketAddress? = nil, timeout: Milliseconds
     ) throws(SystemError) -> StreamSocket {
         let curl = try library()
         var ends: [Int32] = [0, 0]
@@ -38,7 +41,7 @@ package enum Tunnel {
         let local = ends[1]
         _ = fcntl(ends[0], F_SETFL, O_NONBLOCK)
         do {
-            _ = try Thread.start(name: "tunnel") { run(curl, origin, timeout, local) }
+            _ = try Thread.start(name: "tunnel") { run(curl, origin, address, timeout, local) }
         } catch {
             close(local)
             throw error
@@ -47,7 +50,8 @@ package enum Tunnel {
     }
 
     private static func run(
-        _ curl: Curl, _ origin: String, _ timeout: Milliseconds, _ local: Int32
+        _ curl: Curl, _ origin: String, _ address: SocketAddress?, _ timeout: Milliseconds,
+        _ local: Int32
     ) {
         defer { close(local) }
         // Signals are for the program's own threads, and OpenSSL's writes may raise SIGPIPE.
@@ -57,9 +61,15 @@ package enum Tunnel {
         guard let handle = curl.open() else { return }
         let reason = UnsafeMutablePointer<CChar>.allocate(capacity: Curl.errorBytes)
         reason.initialize(repeating: 0, count: Curl.errorBytes)
+        // A `curl_slist` with one element: its text, and no successor.
+        let addresses = UnsafeMutablePointer<UnsafeMutablePointer<CChar>?>.allocate(capacity: 2)
+        addresses.initialize(repeating: nil, count: 2)
+        if let address { addresses[0] = strdup(resolution(of: origin, to: address)) }
         defer {
             curl.close(handle)
             reason.deallocate()
+            free(addresses[0])
+            addresses.deallocate()
         }
         func connect(authorities: () -> Void) -> Int32 {
             curl.reset(handle)
@@ -69,6 +79,9 @@ package enum Tunnel {
             curl.set(.connectTimeoutMilliseconds, of: handle, to: Int(timeout.rawValue))
             for flag in [Curl.Option.connectOnly, .proxyTunnel, .noSignal] {
                 curl.set(flag, of: handle, to: 1)
+            }
+            if addresses[0] != nil {
+                curl.set(.resolve, of: handle, to: Int(bitPattern: addresses))
             }
             authorities()
             return curl.perform(handle)
@@ -87,6 +100,13 @@ package enum Tunnel {
             return
         }
         if write([established], 1, to: local) { copy(curl, handle, local) }
+    }
+
+    /// An entry for CURLOPT_RESOLVE(3), such as `shop.example:443:[::1]`.
+    private static func resolution(of origin: String, to address: SocketAddress) -> String {
+        let host = origin.drop { $0 != "/" }.dropFirst(2).prefix { $0 != ":" }
+        let port = ":\(address.port)"
+        return "\(host)\(port):\(address.description.dropLast(port.count))"
     }
 
     /// Copies in both directions until either side closes.

@@ -66,6 +66,8 @@ package final class ClusterClient {
     package var nodes: [String] = []
     /// When each silent node was given up, by its origin.
     var silences: [String: MonotonicTime] = [:]
+    /// How many requests have ended early because their machine was silent.
+    private(set) var silentCount = 0
 
     let loop: EventLoop
     let authorization: HTTPHeaderValue?
@@ -75,7 +77,8 @@ package final class ClusterClient {
     private var quotaWaitTold = Milliseconds(0)
 
     /// The last `https` client. It is reused, because a TLS handshake is slow.
-    private var kept: (origin: String, bodyBytesMax: Int, client: HTTPClient)?
+    private var kept:
+        (origin: String, address: SocketAddress?, bodyBytesMax: Int, client: HTTPClient)?
     /// Whether the key has been sent over TLS. If so, redirects to plain HTTP aren't followed.
     private var hasUsedTLS = false
 
@@ -318,7 +321,7 @@ package final class ClusterClient {
         return failure
     }
 
-    /// Sends a request once, and returns the answer whatever its status is.
+    /// Sends a request without waiting for a leader, and returns the answer whatever its status is.
     package func send(_ call: Call, with credentials: Credentials) throws(CommandFailure) -> Answer
     {
         switch try exchange(call, at: call.url, with: credentials) {
@@ -327,25 +330,20 @@ package final class ClusterClient {
         }
     }
 
-    /// The result of sending a request once.
-    private enum Outcome {
-        case answer(Answer)
-        /// If `wasSent` is true, the request may have taken effect.
-        case silence(CommandFailure, wasSent: Bool)
-    }
-
     private func exchange(
         _ call: Call, at url: String, with credentials: Credentials = .key
     ) throws(CommandFailure) -> Outcome {
         if mayGiveUp(call, at: url), silence(of: url) != nil {
             return outcome(.failure(.notSent(reason: "it is silent")), of: url)
         }
-        let (client, request) = try prepare(call, at: url, with: credentials)
-        var result: Result<ClientResponse, HTTPClientError>?
-        client.send(request, timeout: Self.answerTimeout) { result = $0 }
-        while true {
-            if let result { return outcome(result, of: url, from: client) }
-            loop.iterate(waitingAtMost: Milliseconds(20))
+        return try askEachAddress(call, at: url) { call, destination throws(CommandFailure) in
+            let (client, request) = try prepare(call, at: destination, with: credentials)
+            var result: Result<ClientResponse, HTTPClientError>?
+            client.send(request, timeout: Self.answerTimeout) { result = $0 }
+            while true {
+                if let result { return outcome(result, of: url, from: client) }
+                loop.iterate(waitingAtMost: Milliseconds(20))
+            }
         }
     }
 
@@ -363,40 +361,56 @@ package final class ClusterClient {
     ) throws(CommandFailure) {
         let headers = accept.map { [(name: "Accept" as StaticString, value: $0)] } ?? []
         let call = Call(method: .get, url: url, headers: headers, bodyBytesMax: 1 << 50)
-        while let answer = try receiveStream(call, silence: silence, take) { waitForQuota(answer) }
+        while true {
+            let outcome = try askEachAddress(call, at: url) {
+                call, destination throws(CommandFailure) in
+                try receiveStream(call, from: destination, silence: silence, take)
+            }
+            switch outcome {
+            case .silence(let failure, _): throw failure
+            case .answer(let answer):
+                if answer.status == 200 { return }
+                guard answer.status == 429 else { throw refusal(answer, of: call) }
+                waitForQuota(answer)
+            }
+        }
     }
 
-    /// - Returns: the refusal, if the caller's quota is used up.
+    /// Throws if the body breaks off, because another machine's body would begin again.
     private func receiveStream(
-        _ call: Call, silence: Milliseconds, _ take: @escaping (ResponseHead, [UInt8]) -> Demand
-    ) throws(CommandFailure) -> Answer? {
-        let url = call.url
-        let (client, request) = try prepare(call, at: url)
+        _ call: Call, from destination: Destination, silence: Milliseconds,
+        _ take: @escaping (ResponseHead, [UInt8]) -> Demand
+    ) throws(CommandFailure) -> Outcome {
+        let (client, request) = try prepare(call, at: destination)
         var demand = Demand.more
+        var fields: HTTPFields?
         let stream = BodyStream(silence: silence) { head, piece in
+            fields = head.fields
             if demand == .more { demand = take(head, piece) }
         }
         var result: Result<ClientResponse, HTTPClientError>?
         client.send(request, timeout: silence, into: stream) { result = $0 }
-        while demand == .more {
-            switch result.map({ outcome($0, of: url, from: client) }) {
-            case nil: break
-            case .silence(let failure, _)?: throw failure
-            case .answer(let answer)?:
-                guard answer.status != 429 else { return answer }
-                guard answer.status == 200 else { throw refusal(answer, of: call) }
-                return nil
+        while true {
+            if demand == .enough, let fields {
+                // The rest of the body would block the connection.
+                kept = nil
+                return .answer(Answer(status: 200, bytes: [], fields: fields))
             }
+            if let result {
+                let ending = outcome(result, of: destination.url, from: client)
+                if case .silence(let failure, _) = ending, fields != nil { throw failure }
+                return ending
+            }
+            // Once the body has begun, no other address can take over, so a pause is waited out.
+            if fields != nil, !mayGiveUp(call, at: destination.url) { client.silenceWatch = nil }
             loop.iterate(waitingAtMost: Milliseconds(20))
         }
-        // The rest of the body would block the connection.
-        kept = nil
-        return nil
     }
 
     private func prepare(
-        _ call: Call, at text: String, with credentials: Credentials = .key
+        _ call: Call, at destination: Destination, with credentials: Credentials = .key
     ) throws(CommandFailure) -> (HTTPClient, HTTPRequest) {
+        let text = destination.url
         guard let url = HTTPURL(text) else {
             throw .misused("\(text) is not a node's URL such as http://host:port")
         }
@@ -418,26 +432,34 @@ package final class ClusterClient {
             call.method, url.target, host: url.authority, headers: headers, body: call.body)
         // Timeouts count from the loop's last iteration, which may be long ago.
         loop.iterate(waitingAtMost: .zero)
-        let client = client(for: call, at: url)
-        client.silenceWatch =
-            mayGiveUp(call, at: text)
-            ? client.silenceWatch ?? SilenceWatch(loop: loop, server: ServerURL(url)) : nil
+        let client = client(for: call, at: url, destination.address)
+        // A write that is sent again must first be counted as a lost attempt.
+        client.resendsOnStaleConnection = call.method == .get
+        let server = ServerURL(url, at: destination.address)
+        if !destination.hasSpare, !mayGiveUp(call, at: text) {
+            client.silenceWatch = nil
+        } else if call.isIdempotent {
+            client.silenceWatch = client.silenceWatch ?? SilenceWatch(loop: loop, server: server)
+        } else {
+            client.silenceWatch = SilenceWatch(loop: loop, server: server) { [weak client] in
+                client?.hasSentNothing == true
+            }
+        }
         return (client, request)
     }
 
-    private func client(for call: Call, at url: HTTPURL) -> HTTPClient {
+    private func client(for call: Call, at url: HTTPURL, _ address: SocketAddress?) -> HTTPClient {
         // A kept connection may turn out to be closed, and then the request must be sent again.
-        if call.isIdempotent, let kept, kept.origin == url.origin,
+        if call.isIdempotent, let kept, kept.origin == url.origin, kept.address == address,
             kept.bodyBytesMax == call.bodyBytesMax
         {
             return kept.client
         }
         let client = HTTPClient(
-            loop: loop, server: ServerURL(url), connectionsMax: 1, waitingMax: 1,
+            loop: loop, server: ServerURL(url, at: address), connectionsMax: 1, waitingMax: 1,
             limits: .foreign(bodyBytesMax: call.bodyBytesMax))
         if url.scheme == .https {
-            kept = (url.origin, call.bodyBytesMax, client)
-            client.resendsOnStaleConnection = true
+            if call.isIdempotent { kept = (url.origin, address, call.bodyBytesMax, client) }
             hasUsedTLS = true
         }
         return client
@@ -456,7 +478,10 @@ package final class ClusterClient {
                     status: Int(response.status), bytes: response.body,
                     fields: response.head.fields))
         case .failure(let error):
-            if client?.silenceWatch?.isSilent == true { silences[origin] = loop.now }
+            if client?.silenceWatch?.isSilent == true {
+                silences[origin] = loop.now
+                silentCount += 1
+            }
             let node = HTTPURL(url).map { "\($0.host):\($0.port)" } ?? url
             return .silence(
                 .ofNode("\(node) doesn't answer: \(error.reason)"), wasSent: error.wasSent)

@@ -48,7 +48,7 @@ def home(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def tls(home):
-    return make_certificate(home, f"DNS:{NAME}")
+    return make_certificate(home, f"DNS:{NAME},DNS:a.{NAME}")
 
 
 @pytest.fixture(scope="module")
@@ -56,7 +56,8 @@ def enclosed(home, tls):
     """The words before a command that make it know the name, and trust its certificate."""
     if attempt(*UNSHARE, "true").returncode:
         pytest.skip("a hosts file of its own needs a mount namespace")
-    (home / "hosts").write_text("".join(f"{one} {NAME} other.test\n" for one in ADDRESSES))
+    lines = [f"{one} {NAME} other.test\n" for one in ADDRESSES]
+    (home / "hosts").write_text("".join([*lines, f"{ADDRESSES[0]} a.{NAME}\n"]))
     (home / "key").write_text("key")
     return [*UNSHARE, "sh", "-c", MOUNT, home, *trusting(home / "certificate.pem"),
             "RESOLV_MULTI=on", "no_proxy=*"]
@@ -131,3 +132,79 @@ def test_python_follows_a_name_that_moves_and_outlasts_its_name_server(monkeypat
         finally:
             is_answering.set()
         wait_until(lambda: client.order("ord_1")["node"] == "B", "the new address")
+
+
+@pytest.mark.slow_except("read-silent", "stream-cut", "write-dead", "write-cut")
+@pytest.mark.parametrize("fault", FAULTS)
+@pytest.mark.parametrize("words", [
+    pytest.param(["event", "list"], id="read"),
+    pytest.param(["order", "list", "evt_1", "--csv"], id="stream"),
+    pytest.param(["event", "pause", "evt_1"], id="write")])
+def test_a_command_leaves_a_failed_address(command, machines, words, fault):
+    first, second, _ = machines
+    FAULTS[fault](first)
+    done = command(*words)
+    assert done.returncode == 0, done.stdout
+    assert second.calls
+    assert len(first.calls) <= 1
+
+
+def test_a_command_verifies_the_certificate_by_the_name(command, machines, url):
+    done = command("event", "list", url=url.replace(NAME, "other.test"))
+    assert (done.returncode, [one.calls for one in machines]) == (1, [[], [], []])
+    assert "certificate" in done.stdout
+
+
+def break_connection():
+    raise OSError
+
+
+@pytest.mark.parametrize(("reply", "is_repeated"), [
+    pytest.param(lambda: (503, {}), True, id="refused"),
+    pytest.param(lambda: (503, {"Holdfast-Lost-Attempt": "true"}), False, id="lost by the edge"),
+    pytest.param(lambda: (504, {}), False, id="unknown"),
+    pytest.param(break_connection, False, id="broken")])
+def test_a_change_of_the_cluster_goes_to_the_next_address_only_if_nothing_was_done(
+        command, machines, reply, is_repeated):
+    first, second, _ = machines
+    first.before_answer = lambda path: reply() if path == "/cluster/transfer" else None
+    second.before_answer = lambda path: (409, {}) if path == "/cluster/transfer" else None
+    for one in machines:
+        one.fields = {"cluster_id": "c", "node_id": "1", "role": "leader", "term": 1,
+                      "commit_index": 1, "members": [{"node_id": "1"}]}
+    done = command("cluster", "transfer")
+    assert done.returncode == 1
+    assert ("may have been made" not in done.stdout) == is_repeated, done.stdout
+    if is_repeated:
+        assert second.call_ids == first.call_ids[-1:]
+
+
+@pytest.mark.parametrize("address_count", [1, 3])
+def test_a_command_tells_of_a_write_that_its_kept_connection_has_lost(
+        command, machines, url, address_count):
+    def writes():
+        return [call_id for one in machines for call_id in one.call_ids if call_id]
+
+    def lose_and_refuse(path):
+        if len(writes()) == 1:
+            break_connection()
+        return (409, {}) if writes() else None
+
+    for one in machines:
+        one.before_answer = lose_and_refuse
+    done = command("event", "set", "evt_1", "--price", "S=10",
+                   url=url if address_count > 1 else url.replace(NAME, f"a.{NAME}"))
+    first = machines[0]
+    assert first.connections[0] is first.connections[1]
+    assert "An attempt got no answer" in done.stdout
+    assert len(set(writes())) == 1
+
+
+@pytest.mark.slow
+def test_a_command_waits_if_all_addresses_are_slow(command, machines):
+    for one in machines:
+        one.is_up.clear()
+    first = machines[0]
+    first.before_answer = lambda path: first.is_up.set() if first.calls[1:] else None
+    done = command("event", "list")
+    assert done.returncode == 0, done.stdout

@@ -18,7 +18,7 @@ DROP_ALL = ctypes.create_string_buffer(struct.pack("HBBI", 0x06, 0, 0, 0))
 
 
 class Machine(http.server.ThreadingHTTPServer):
-    """Answers with its `name`. `calls` has the paths that arrived, and `probes` counts the rest.
+    """Answers with its `name` and `fields`. `calls` has the paths that arrived, without `probes`.
 
     `before_answer(path)` may wait, and may return a status and headers. If it raises `OSError`, the
     connection closes without an answer. `connections` has the one that carried each call."""
@@ -29,7 +29,7 @@ class Machine(http.server.ThreadingHTTPServer):
         super().__init__((address, port or free_port()), Node)
         self.name, self.tls = name, tls
         self.url = f"{'https' if tls else 'http'}://{address}:{self.server_port}"
-        self.connections, self.call_ids = [], []
+        self.connections, self.call_ids, self.fields = [], [], {}
         self.calls, self.probes, self.sockets = [], 0, [self.socket]
         self.before_answer = lambda path: None
         self.is_up = threading.Event()
@@ -88,8 +88,8 @@ class Node(http.server.BaseHTTPRequestHandler):
             scripted = machine.before_answer(self.path)
         machine.is_up.wait()
         status, headers = scripted or (200, {})
-        problem = {"code": "no_leader"} if status == 503 else {}
-        body = json.dumps({"node": machine.name, "path": self.path, **problem}).encode()
+        fields = {"code": "no_leader"} if status == 503 else machine.fields
+        body = json.dumps({"node": machine.name, "path": self.path, **fields}).encode()
         self.send_response(status)
         for name, value in {"Content-Type": "application/json", **headers}.items():
             self.send_header(name, value)

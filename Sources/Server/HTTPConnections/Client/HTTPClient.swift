@@ -24,7 +24,8 @@ package final class HTTPClient {
     package var idleMax: Milliseconds?
     /// If set, each connection borrows its descriptor here. Requests wait while none can be spared.
     package var allowance: ConnectionAllowance?
-    /// Fails all requests early if the server falls silent. Set this only for idempotent requests.
+    /// Fails all requests early if the server falls silent. A request that was sent may still take
+    /// effect.
     package var silenceWatch: SilenceWatch?
     private let limits: HTTPLimits
     private let connectionsMax: Int
@@ -120,6 +121,9 @@ package final class HTTPClient {
         waiting.count + connections.count - connectingCount - idle.count
     }
 
+    /// Whether every request that is under way still waits for a connection.
+    package var hasSentNothing: Bool { requestsUnderWay == waiting.count }
+
     // MARK: connections
 
     private func dispatch() {
@@ -153,8 +157,8 @@ package final class HTTPClient {
             case nil: break
             case .addresses(let known): addresses = known.latest(at: loop.now)
             case .name(let name): addresses = try SocketAddress.resolve(name)
-            case .tunnel(let origin):
-                try openTunnel(to: origin).loan = loan
+            case .tunnel(let origin, let address):
+                try openTunnel(to: origin, at: address).loan = loan
                 return nil
             }
             guard !addresses.isEmpty else { return "the server's address isn't known" }
@@ -212,9 +216,12 @@ package final class HTTPClient {
         return connection
     }
 
-    private func openTunnel(to origin: String) throws(SystemError) -> ClientConnection {
+    private func openTunnel(
+        to origin: String, at address: SocketAddress?
+    ) throws(SystemError) -> ClientConnection {
         let connection = ClientConnection(
-            to: nil, else: [], socket: try Tunnel.open(to: origin, timeout: Self.tunnelTimeout),
+            to: nil, else: [],
+            socket: try Tunnel.open(to: origin, at: address, timeout: Self.tunnelTimeout),
             limits: limits, connectUntil: loop.now + Self.tunnelTimeout)
         try watch(connection, for: .read)
         return connection

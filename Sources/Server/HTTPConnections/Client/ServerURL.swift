@@ -1,5 +1,5 @@
 package import HTTPProtocol
-import SystemIO
+package import SystemIO
 
 /// A URL, and the way to connect to its server.
 package struct ServerURL: Sendable {
@@ -7,8 +7,8 @@ package struct ServerURL: Sendable {
         case addresses(KnownAddresses)
         /// A `host:port` that the client resolves for each connection, which blocks its loop.
         case name(String)
-        /// The origin for a `Tunnel`, which resolves it on its own thread.
-        case tunnel(String)
+        /// The origin for a `Tunnel`, which resolves it on its own thread unless it has an address.
+        case tunnel(String, at: SocketAddress?)
     }
 
     let route: Route
@@ -16,12 +16,14 @@ package struct ServerURL: Sendable {
     package let target: RequestTarget
 
     /// For a command, whose loop may block.
-    package init(_ url: HTTPURL) {
-        self.init(url, url.scheme == .https ? .tunnel(url.origin) : .name(url.hostAndPort))
+    /// - Parameter address: the only one of the host's addresses to connect to.
+    package init(_ url: HTTPURL, at address: SocketAddress? = nil) {
+        let name = address?.description ?? url.hostAndPort
+        self.init(url, url.scheme == .https ? .tunnel(url.origin, at: address) : .name(name))
     }
 
     /// For a server, whose loop must not block, if the host may not exist yet.
-    package init(tunnellingTo url: HTTPURL) { self.init(url, .tunnel(url.origin)) }
+    package init(tunnellingTo url: HTTPURL) { self.init(url, .tunnel(url.origin, at: nil)) }
 
     /// For a server that is starting. Nil if the text isn't a URL, or its `http` host is unknown.
     package init?(_ text: String) {
@@ -42,5 +44,5 @@ package struct ServerURL: Sendable {
 }
 
 extension HTTPURL {
-    fileprivate var hostAndPort: String { (host.contains(":") ? "[\(host)]" : host) + ":\(port)" }
+    var hostAndPort: String { (host.contains(":") ? "[\(host)]" : host) + ":\(port)" }
 }
