@@ -36,7 +36,7 @@ PAUSE_SECONDS_MIN, PAUSE_SECONDS_MAX = 0.1, 2.0
 # When an answer is late, how long a probe may go unanswered, and how often a node is probed.
 LATE_SECONDS, SILENT_SECONDS, PROBE_EVERY_SECONDS = 0.25, 0.5, 1.0
 PROBE_SECONDS_MAX = 2.0
-ADDRESSES_FRESH_SECONDS = 5.0
+ADDRESSES_FRESH_SECONDS, FAILURE_MEMORY_SECONDS = 5.0, 60.0
 # Firewalls and NAT routers forget idle connections silently.
 IDLE_SECONDS_MAX, IDLE_CONNECTIONS_MAX = 20.0, 128
 GROUPS_FRESH_SECONDS = 5.0
@@ -508,8 +508,8 @@ class Client:
         if api_key is not None and not re.fullmatch("[!-~]+", api_key):
             raise ValueError("api_key must be visible ASCII characters, without a line break")
         self._api_key, self._timeout, self._clock = api_key, timeout, clock or Clock()
-        self._first, self._strict = self._origins[0], strict
         self._silence = _Silence() if clock else _SHARED_SILENCE
+        self._first, self._strict = self._silence.soundest(self._origins), strict
 
     # Before a hold
 
@@ -838,6 +838,8 @@ class Client:
                 raise Problem(answer, may_be_done)
             if isinstance(answer, _Failure) or answer.status >= 500:
                 names.demote(node)
+            if isinstance(answer, Answer) and answer.status >= 500:
+                self._silence.record_failure(node.origin)
             # Nodes keep their turns, even though the addresses of a name have changed places.
             latest = names.nodes(self._origins, end - clock.now())
             nodes = nodes if set(latest) == set(nodes) else latest
@@ -884,7 +886,7 @@ class Client:
         # A socket's timeout starts again with every byte, so it can't limit an answer.
         cancels.append(self._clock.alarm(seconds, lambda: attempt.give_up("no answer in time")))
         try:
-            return attempt.make(max(seconds, ANSWER_SECONDS_MAX))
+            return attempt.make(seconds)
         finally:
             for cancel in cancels:
                 cancel()
@@ -918,13 +920,13 @@ class _Attempt:
         self._link: socket.socket | None = None
         self._reason = ""
 
-    def make(self, socket_seconds: float) -> "Answer | _Failure":
+    def make(self, seconds: float) -> "Answer | _Failure":
         pool, connection, is_reusable = _process().pool, None, False
         try:
             # A request that can't leave a silent node must not be sent to a machine that has
             # already died. So it takes only a connection that has just answered.
             idle_seconds = IDLE_SECONDS_MAX if self._may_leave else LATE_SECONDS
-            found = pool.take(self.node, idle_seconds) or self._await_connection(socket_seconds)
+            found = pool.take(self.node, idle_seconds) or self._await_connection(seconds)
             if isinstance(found, str):
                 return _Failure(found, was_sent=False)
             connection = found
@@ -932,7 +934,8 @@ class _Attempt:
                 if self.is_over:
                     return _Failure(self._reason, was_sent=False)
                 self._link = connection.sock
-            connection.sock.settimeout(socket_seconds)
+            # Windows doesn't promise that `shutdown` wakes a thread that is reading.
+            connection.sock.settimeout(seconds if os.name == "nt" else None)
             answer = self._exchange(connection)
             with self._lock:
                 if self.is_over:  # The answer may have been cut short.
@@ -1205,6 +1208,16 @@ class _Silence:
         self._silent: set[_Node] = set()
         self._checked_at: dict[_Node, float] = {}
         self._heard_at: dict[_Node, float] = {}
+        self._failed_at: dict[str, float] = {}
+
+    def record_failure(self, origin: str) -> None:
+        """Records a 5xx. A machine that is cut from its peers answers probes, but fails calls."""
+        self._failed_at[origin] = time.monotonic()
+
+    def soundest(self, origins: list[str]) -> str:
+        """The first that hasn't failed recently, or else the one that failed longest ago."""
+        forgotten = time.monotonic() - FAILURE_MEMORY_SECONDS
+        return min(origins, key=lambda one: max(self._failed_at.get(one, forgotten), forgotten))
 
     def covers(self, node: _Node) -> bool:
         """Whether the node is silent. If so, this also begins to find out whether it is back."""

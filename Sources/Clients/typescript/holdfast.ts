@@ -13,6 +13,7 @@ const pauseSecondsMax = 2;
 // When an answer is late, how long a probe may go unanswered, and how often a node is probed.
 const [lateSeconds, silentSeconds, probeEverySeconds] = [0.25, 0.5, 1];
 const probeSecondsMax = 2;
+const failureMemorySeconds = 60;
 const groupsFreshSeconds = 5;
 const webhookAgeSecondsMax = 300;
 
@@ -473,6 +474,19 @@ class Silence {
   readonly #silent = new Set<string>();
   readonly #checkedAt = new Map<string, number>();
   readonly #heardAt = new Map<string, number>();
+  readonly #failedAt = new Map<string, number>();
+
+  /** Records a 5xx. A machine that is cut from its peers answers probes, but fails each call. */
+  recordFailure(node: string): void {
+    this.#failedAt.set(node, systemClock.now());
+  }
+
+  /** The first node that hasn't failed recently, or else the one that failed longest ago. */
+  soundest(nodes: string[]): string {
+    const forgotten = systemClock.now() - failureMemorySeconds;
+    const failedAt = (node: string) => Math.max(this.#failedAt.get(node) ?? forgotten, forgotten);
+    return nodes.reduce((best, other) => (failedAt(other) < failedAt(best) ? other : best));
+  }
 
   /** Whether the node is silent. If so, this also begins to find out whether it is back. */
   covers(node: string): boolean {
@@ -556,8 +570,7 @@ export class Client {
     { apiKey, timeout = 30, strict = false, clock = systemClock, onWarning }: Options = {},
   ) {
     this.#nodes = nodes.map(originOf);
-    this.#first = this.#nodes[0] ?? "";
-    if (!this.#first || nodes.some((node) => !originOf(node) || new URL(node).pathname !== "/")) {
+    if (!nodes.length || nodes.some((node) => !originOf(node) || new URL(node).pathname !== "/")) {
       throw new TypeError("nodes must be a list of addresses such as http://127.0.0.1:8101");
     }
     if (apiKey !== undefined && !/^[!-~]+$/.test(apiKey)) {
@@ -568,6 +581,7 @@ export class Client {
     this.#strict = strict;
     this.#clock = clock;
     this.#silence = clock === systemClock ? sharedSilence : new Silence();
+    this.#first = this.#silence.soundest(this.#nodes);
     this.#onWarning = onWarning ?? ((message) => console.warn(message));
   }
 
@@ -923,6 +937,7 @@ export class Client {
           if (status < 300 || status === 304) return answer as Answer<Body>;
           throw new Problem(answer, mayBeDone);
         }
+        if (status >= 500) this.#silence.recordFailure(node);
       }
       const now = clock.now();
       const startAt = (other: string) => Math.max(now, notBefore.get(other) ?? now);

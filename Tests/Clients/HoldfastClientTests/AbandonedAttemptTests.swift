@@ -33,13 +33,13 @@ private final class FrozenNode: Sendable {
     func stopListening() { shutdown(listener, Int32(SHUT_RD)) }
 
     /// Makes an attempt, and abandons it once it has arrived. Returns when the client has closed.
-    func abandon(_ request: URLRequest) async throws {
+    func abandon(_ request: URLRequest, cancelling: Bool = true) async throws {
         let trip = Task { try await WebRoundTrip.send(request) }
         try await wait(for: POLLIN, on: listener)
         let connection = accept(listener, nil, nil)
         defer { close(connection) }
         try await wait(for: POLLIN, on: connection)
-        trip.cancel()
+        if cancelling { trip.cancel() }
         _ = try await trip.value
         // POLLRDHUP, which Glibc's Swift module leaves out.
         try await wait(for: 0x2000, on: connection)
@@ -102,4 +102,17 @@ private func foundationGetsTimeToCloseAnAbandonedAttempt(_ outcome: Attempts.Out
         trip.cancel()
         #expect(try await trip.value == nil)
     }
+}
+
+/// Foundation's own timeout is a minute.
+@Test(.timeLimit(.minutes(1))) func anAttemptEndsAndClosesAtTheTimeoutOfItsRequest() async throws {
+    let node = try FrozenNode()
+    try await node.abandon(URLRequest(url: node.url, timeoutInterval: 1), cancelling: false)
+}
+
+@Test(arguments: [(nil, 10.0), ("25", 35), ("-1", 10), ("1e99", 10)] as [(String?, Double)])
+func anAttemptGetsTenSecondsBeyondTheWaitThatItAsksFor(wait: String?, seconds: Double) throws {
+    let call = Call("GET", ["changes"], query: ["wait_seconds": wait])
+    let node = try #require(URL(string: "http://a:1"))
+    #expect(try call.request(to: node, key: nil, isStrict: false).timeoutInterval == seconds)
 }

@@ -20,6 +20,7 @@ private final class Machines: Sendable {
     /// Node a answers calls once it has had so many probes.
     let probesAwaited = Mutex(0)
     let redirects = Mutex(0)
+    let cutOff = Mutex<Set<String>>([])
 
     func clients() -> () -> HoldfastClient {
         let silence = Silence(transport: answer)
@@ -40,6 +41,7 @@ private final class Machines: Sendable {
                 && (isProbe || probes >= probesAwaited.withLock { $0 })
         }
         if Task.isCancelled { return nil }
+        if !isProbe, cutOff.withLock({ $0.contains(node) }) { return WebAnswer(status: 503) }
         let isRedirected = redirects.withLock { count in
             guard !isProbe, count > 0 else { return false }
             count -= 1
@@ -72,6 +74,12 @@ private func until(_ condition: () async throws -> Bool) async throws {
         #expect(machines.asked.withLock { $0 } == "ab")
     }
 
+    @Test func aPaymentReportLeavesASilentNode() async throws {
+        defer { machines.silent.withLock { $0 = [] } }
+        _ = try await machines.clients()().call("POST", ["payments", "pay_1"])
+        #expect(machines.asked.withLock { $0 } == "ab")
+    }
+
     @Test func aSilentNodeIsAvoidedByAllClientsUntilItIsBack() async throws {
         let client = machines.clients()
         #expect(try await machines.read(with: client()) == "ab")
@@ -80,6 +88,14 @@ private func until(_ condition: () async throws -> Bool) async throws {
         #expect(try await machines.read(with: client()) == "bb")
         machines.silent.withLock { $0 = [] }
         try await until { try await machines.read(with: client()) == "a" }
+    }
+
+    @Test func aNewClientDoesNotBeginAtANodeThatIsCutFromItsPeers() async throws {
+        machines.silent.withLock { $0 = [] }
+        machines.cutOff.withLock { $0 = ["a"] }
+        let client = machines.clients()
+        #expect(try await machines.read(with: client()) == "ab")
+        #expect(try await machines.read(with: client()) == "b")
     }
 
     @Test func aWriteWithoutAKeyStaysWithASilentNode() async throws {

@@ -50,6 +50,14 @@ def test_a_silent_node_is_avoided_by_all_clients_until_it_is_back(new_client, ma
     wait_until(lambda: new_client().do(*READ)["node"] == "A", "the first node's return")
 
 
+def test_a_new_client_does_not_begin_at_a_node_that_is_cut_from_its_peers(new_client, machines):
+    first, _ = machines
+    first.before_answer = lambda path: (503, {})
+    for _ in range(2):
+        expect(new_client().do(*READ), node="B")
+    assert len(first.calls) == 1
+
+
 def test_a_write_without_a_key_stays_with_a_silent_node(new_client, machines):
     first, second = machines
     first.before_answer = lambda path: first.fall_silent()

@@ -54,6 +54,8 @@ struct Call {
     /// Whether another node may be asked while this request may still be under way.
     var isReadOrKeyed: Bool {
         if isRead || idempotencyKey != nil { return true }
+        // Repeating a report changes nothing, so the payment's id serves as its key.
+        if path.count == 2, path[0] == "payments" { return true }
         let fields = body.flatMap { try? JSONSerialization.jsonObject(with: $0) as? [String: Any] }
         return ["client_reservation_id", "idempotency_key", "scan_id"].contains {
             fields?[$0] is String
@@ -74,7 +76,8 @@ struct Call {
     func request(to node: URL, key: String?, isStrict: Bool) throws -> URLRequest {
         guard let url = URL(string: node.base + target) else { throw URLError(.badURL) }
         // A node gives up on a forwarded request after 10 s.
-        var request = URLRequest(url: url, timeoutInterval: 10)
+        let wait = query["wait_seconds"].flatMap { UInt8($0) } ?? 0
+        var request = URLRequest(url: url, timeoutInterval: 10 + TimeInterval(wait))
         request.httpMethod = method
         request.httpBody = body
         if body != nil { request.setValue("application/json", forHTTPHeaderField: "Content-Type") }
@@ -117,7 +120,9 @@ extension HoldfastClient {
     func answer(to call: Call) async throws -> Data {
         var call = call.withNewID()
         let end = time.now() + timeLimit
-        var attempts = Attempts(nodes: nodes) { silence?.covers($0) ?? false }
+        var attempts = Attempts(nodes: silence?.inOrder(nodes) ?? nodes) {
+            silence?.covers($0) ?? false
+        }
         var node = attempts.first
         var mayHaveTakenEffect = false
         // A call leaves each node only once, so it also ends if a node is merely far away.
@@ -125,6 +130,7 @@ extension HoldfastClient {
         while true {
             let others = leftEarly.contains(node.base) ? [] : nodes.filter { $0.base != node.base }
             let (answer, wasLeft) = try await attempt(call, at: node, against: others)
+            if answer?.status ?? 0 >= 500 { silence?.recordFailure(of: node) }
             if wasLeft { leftEarly.insert(node.base) }
             var outcome = answer?.outcome ?? (wasLeft ? .silent : .unknown)
             if answer?.mayHideAnEffect == true { mayHaveTakenEffect = true }

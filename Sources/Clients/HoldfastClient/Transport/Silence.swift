@@ -11,6 +11,7 @@ final class Silence: Sendable {
         var isSilent = false
         var checkedAt: ContinuousClock.Instant?
         var answerCount = 0
+        var failedAt: ContinuousClock.Instant?
     }
 
     /// A program may make a client for each buyer, and each shouldn't have to find out again.
@@ -21,6 +22,7 @@ final class Silence: Sendable {
     /// How long a probe may go unanswered.
     private static let patience = Duration.milliseconds(500)
     private static let probeInterval = Duration.seconds(1)
+    private static let failureMemory = Duration.seconds(60)
     private static let probeSecondsMax = 2.0
     private static let lookInterval = Duration.milliseconds(50)
 
@@ -34,6 +36,16 @@ final class Silence: Sendable {
         guard withRecord(of: node, { $0.isSilent }) else { return false }
         check(node, against: [])
         return true
+    }
+
+    /// Records a 5xx. A machine that is cut from its peers answers probes, but fails each call.
+    func recordFailure(of node: URL) { withRecord(of: node) { $0.failedAt = .now } }
+
+    /// Moves the nodes that have failed recently to the end, the latest one last.
+    func inOrder(_ nodes: [URL]) -> [URL] {
+        let forgotten = ContinuousClock.now - Self.failureMemory
+        let times = nodes.map { max(withRecord(of: $0) { $0.failedAt } ?? forgotten, forgotten) }
+        return nodes.indices.sorted { (times[$0], $0) < (times[$1], $1) }.map { nodes[$0] }
     }
 
     /// Runs beside an attempt, and returns once its node is silent while another node isn't.

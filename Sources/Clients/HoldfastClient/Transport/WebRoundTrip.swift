@@ -79,8 +79,9 @@ extension Problem {
     }
 }
 
-/// One request over its own connection. Foundation hangs if a server closes a reused connection
-/// instead of answering (Swift 6.3), as a killed node does.
+/// One request over its own connection. If a server closes a reused connection instead of
+/// answering, as a killed node does, Foundation sends the request again unseen, and hangs if the
+/// request has a body (Swift 6.3).
 final class WebRoundTrip: NSObject, URLSessionDataDelegate {
     private let body = Mutex(Data())
     private let answers: AsyncStream<WebAnswer>.Continuation
@@ -95,6 +96,8 @@ final class WebRoundTrip: NSObject, URLSessionDataDelegate {
         let (answers, continuation) = AsyncStream.makeStream(of: WebAnswer.self)
         let configuration = URLSessionConfiguration.ephemeral
         configuration.urlCache = nil
+        // Foundation ignores a timeout that was passed to the request's initializer (Swift 6.3).
+        configuration.timeoutIntervalForRequest = request.timeoutInterval
         let session = URLSession(
             configuration: configuration, delegate: WebRoundTrip(continuation), delegateQueue: nil)
         let task = session.dataTask(with: request)
