@@ -62,6 +62,7 @@ let sources: [Target] = [
         embedding: "bank.html checkout-window.html checkout.js payment-element.html stripe.js"),
     program("Sources/Verification/holdfast-stand-in", "ProviderStandIns PaymentPrograms"),
     program("Sources/Verification/holdfast-bench", "HTTPProtocol SystemIO"),
+    program("Sources/Verification/holdfast-bench-shop", "HoldfastClient"),
     // A static standard library makes the simulator a sixth faster.
     program(
         "Sources/Verification/holdfast-sim", "Simulation SystemIO", linking: ["-static-stdlib"]),
