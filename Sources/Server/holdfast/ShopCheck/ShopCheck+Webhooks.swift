@@ -38,16 +38,17 @@ extension ShopCheck {
             )
         }
         let isStandby = arguments.contains("--standby")
-        let before = isStandby ? try? cursorOfSender(as: daemon) : cursor(in: cursorFile)
+        // During a sale, a saved cursor is never the latest, so it has to move instead.
+        var first: String?
         return try patiently(for: isStandby ? Self.takeoverTime : Self.patience) {
             guard isLocked(cursorFile + ".lock") else {
                 throw CommandFailure(
                     "their program isn't running. Start the service \(Self.service). "
                         + Self.seeLog(of: Self.service))
             }
-            guard let cursor = isStandby ? try cursorOfSender(as: daemon) : cursor(in: cursorFile),
-                before != nil && cursor != before || isLatest(cursor)
-            else {
+            let current = isStandby ? try cursorOfSender(as: daemon) : cursor(in: cursorFile)
+            first = first ?? current
+            guard let current, current != first || isLatest(current) else {
                 throw CommandFailure(
                     "their program doesn't deliver the changes. \(Self.seeLog(of: Self.service))")
             }
