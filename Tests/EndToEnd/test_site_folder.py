@@ -90,6 +90,7 @@ def test_new_key_replaces_a_lost_key_and_never_revokes_the_last_one(tmp_path: Pa
     assert keys[-1] == (digest(folder / "admin-key"), "admin")
 
 
+@pytest.mark.slow
 def test_adding_and_removing_a_member_changes_every_list_in_the_folder(tmp_path: Path) -> None:
     folder, other = tmp_path / "tickets", tmp_path / "other"
     with reserve_base_port() as port, contextlib.ExitStack() as stack:

@@ -243,7 +243,7 @@ def test_a_shop_sells_while_each_machine_loses_power_and_one_is_replaced(network
         slowest = cut_power_in_turn(network, shop)
         replace_first_machine(network)
         second = network.machines[2]
-        shop.await_sales_and_webhooks("during the replacement")
+        slowest = max(slowest, shop.await_sales_and_webhooks("during the replacement"))
         check(second)
         replace_key_of_webhooks(second)
         try_conflicting_edits(second)
@@ -265,6 +265,7 @@ def test_a_shop_sells_while_each_machine_loses_power_and_one_is_replaced(network
         assert '"status":429' not in machine.run("cat /var/log/nginx/holdfast.log")
         assert machine.attempt("systemctl is-active holdfast-payments").returncode
         assert "payment" not in machine.run("journalctl -u 'holdfast*' -p warning")
-        secrets = "/etc/holdfast*/ /etc/nginx/holdfast-*/key.pem /var/lib/holdfast-site/"
+        secrets = "/etc/holdfast*/ /etc/nginx/holdfast-*/key.pem"
         assert not machine.run(f"find {secrets} -type f -perm -o=r")
+        assert machine.run("stat -c %U:%a /var/lib/holdfast-site") == "root:700\n"
     assert slowest <= PURCHASE_SECONDS_MAX
