@@ -11,6 +11,14 @@ package enum FileSystem {
     /// Whether there is a file or directory of this name.
     package static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
+    /// The errno that keeps this process from reading the file, or from changing the folder. Nil if
+    /// it may, or if nothing has this name.
+    package static func accessError(at path: String, isFolder: Bool) -> Int32? {
+        guard access(path, isFolder ? R_OK | W_OK | X_OK : R_OK) != 0 else { return nil }
+        let code = errno
+        return code == ENOENT ? nil : code
+    }
+
     package static func removeEmptyFolder(_ path: String) { _ = rmdir(path) }
 
     /// Whether it is a regular file, or a link to one.
@@ -18,6 +26,20 @@ package enum FileSystem {
 
     /// Whether it is a directory, or a link to one.
     package static func isDirectory(_ path: String) -> Bool { kind(of: path) == S_IFDIR }
+
+    /// The names of all files and folders in a directory, sorted. Empty if it can't be read.
+    package static func names(in path: String) -> [String] {
+        guard let stream = opendir(path) else { return [] }
+        defer { closedir(stream) }
+        var names: [String] = []
+        while let entry = readdir(stream) {
+            names.append(
+                withUnsafeBytes(of: &entry.pointee.d_name) {
+                    String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
+                })
+        }
+        return names.filter { $0 != "." && $0 != ".." }.sorted()
+    }
 
     /// Nil if the path doesn't exist.
     private static func kind(of path: String) -> mode_t? {
