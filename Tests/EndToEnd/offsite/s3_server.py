@@ -79,6 +79,8 @@ class Gate(ThreadingHTTPServer):
         self.port = port
         # None allows everything.
         self.allowed: set[str] | None = None
+        # SeaweedFS would create a missing bucket for any upload.
+        self.has_bucket = True
 
 
 class GateHandler(BaseHTTPRequestHandler):
@@ -87,11 +89,22 @@ class GateHandler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        allowed = self.server.allowed
-        if allowed is not None and f"s3:{action_of(self.command, self.path)}" not in allowed:
-            error = b"<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>"
-            self.reply(403, {"Content-Length": str(len(error))}, error)
-            return
+        gate, action = self.server, action_of(self.command, self.path)
+        if gate.allowed is not None and f"s3:{action}" not in gate.allowed:
+            self.refuse(403, "AccessDenied")
+        elif not gate.has_bucket and action != "CreateBucket":
+            self.refuse(404, "NoSuchBucket")
+        else:
+            gate.has_bucket = True
+            self.forward(body)
+
+    do_HEAD = do_PUT = do_POST = do_DELETE = do_GET
+
+    def refuse(self, status: int, code: str) -> None:
+        error = f"<Error><Code>{code}</Code><Message>Refused</Message></Error>".encode()
+        self.reply(status, {"Content-Length": str(len(error))}, error)
+
+    def forward(self, body: bytes) -> None:
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.server.port)) as s3:
             s3.request(self.command, self.path, body or None, dict(self.headers))
             answer = s3.getresponse()
@@ -101,8 +114,6 @@ class GateHandler(BaseHTTPRequestHandler):
         # In a versioned bucket, SeaweedFS 4.18 answers HEAD for a folder as for an empty file.
         is_folder = self.command == "HEAD" and headers["Content-Length"] == "0"
         self.reply(404 if is_folder else answer.status, headers, body)
-
-    do_HEAD = do_PUT = do_POST = do_DELETE = do_GET
 
     def reply(self, status: int, headers: dict[str, str], body: bytes) -> None:
         self.send_response_only(status)

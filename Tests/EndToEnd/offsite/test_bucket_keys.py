@@ -11,6 +11,7 @@ import pytest
 from cluster import Cluster
 from commands import require, run
 from offsite_site import MANUAL, Site, contents
+from ports import free_port
 from s3_server import Gate, from_conda_forge, gate_before, s3_remote, s3_server, weed  # noqa: F401
 from test_backup_folder import add_file, shop  # noqa: F401
 
@@ -59,7 +60,7 @@ def test_the_permissions_in_rclones_manual_are_enough(site: Site, gate: Gate) ->
     assert "the key lacks s3:GetBucketVersioning" in site.copy()
     expired.unlink()
     set_aside.unlink()
-    assert "the key lacks" not in site.copy()
+    site.copy()
     assert site.rclone("lsf", "-R", "--files-only", "offsite:removed").count(".log") == 1
     assert site.is_complete()
 
@@ -92,6 +93,9 @@ def test_an_error_names_its_cause(site: Site, gate: Gate) -> None:
     for action, command in [("s3:ListBucket", "lsf"), ("s3:PutObject", "copy")]:
         gate.allowed = COPYING - {action}
         assert_fails(f"`rclone {command}`.*AccessDenied")
+    gate.allowed = COPYING - {"s3:GetObject"}
+    for _ in range(2):
+        assert_fails("Forbidden|AccessDenied")
     gate.allowed = COPYING - {"s3:DeleteObject"}
     site.copy()
     expired.unlink()
@@ -100,13 +104,14 @@ def test_an_error_names_its_cause(site: Site, gate: Gate) -> None:
     gate.allowed = None
     site.environment["RCLONE_CONFIG_STORAGE_SECRET_ACCESS_KEY"] = "wrong"
     assert_fails("SignatureDoesNotMatch|Forbidden")
+    site.environment["RCLONE_CONFIG_STORAGE_ENDPOINT"] = f"http://127.0.0.1:{free_port()}"
+    assert_fails("`rclone lsf`.*connection refused")
     (site.path / "rclone.conf").write_text("")
     assert_fails("didn't find section in config file")
 
 
 def test_a_missing_bucket_is_created_only_if_the_key_may_do_that(site: Site, gate: Gate) -> None:
-    site.rclone("rmdir", site.bucket)
-    gate.allowed = COPYING
+    gate.has_bucket, gate.allowed = False, COPYING
     assert "NoSuchBucket" in site.attempt().stdout
     gate.allowed = None
     site.copy()

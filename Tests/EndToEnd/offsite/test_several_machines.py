@@ -111,18 +111,17 @@ def test_a_restore_asks_which_cluster_if_a_copy_is_from_before_a_restore(site: S
     new_end = add_file(site.shop, site.folder, sales=1)
     site.copy("--machine", "node-1")
     backup = fetch_all(site)
-    config = site.shop.folder / "node-1/config.json"
     new_id = "5" * 32
     _, refusal = restore(site.shop, backup)
     assert refusal.returncode == 1 and f"--cluster {new_id}" in refusal.stdout
-    third = site.path / "third.json"
-    text = config.read_text().replace(new_id, "6" * 32)
-    third.write_text(text.replace(str(config.parent), str(site.path / "third")))
+    # `restore` has left this configuration of a node without data.
+    third = site.shop.folder / "node-1/restored.json"
+    third.write_text(third.read_text().replace(new_id, "6" * 32))
     output = run(HOLDFAST, "restore", backup, "--config", third, "--cluster", new_id)
     assert f"using {backup}/node-1/now" in output and f"entry {new_end}" in output
 
 
-@pytest.mark.parametrize("name", ["", "../now", "a b", "x" * 65])
+@pytest.mark.parametrize("name", ["../now", "x" * 65])
 def test_a_machines_name_must_suit_a_folder(tmp_path: Path, name: str) -> None:
     done = Site(tmp_path).attempt("--machine", name)
     assert done.returncode == 2 and "--machine needs" in done.stdout

@@ -1,4 +1,5 @@
 import CommandSupport
+import Glibc
 import NodeDirectory
 import Primitives
 import Raft
@@ -24,9 +25,7 @@ struct NewestCopy {
 
     /// Nil unless `source` has folders such as `node-1/now`.
     init?(in source: String, of cluster: String?, to point: RestorePoint) throws {
-        var disk = PosixDisk(for: .reading)
-        let paths = ((try? disk.list(directory: source)) ?? []).sorted()
-            .map { "\(source)/\($0)/now" }.filter(BackupFolder.isAt)
+        let paths = Self.names(in: source).map { "\(source)/\($0)/now" }.filter(BackupFolder.isAt)
         guard !paths.isEmpty, !BackupFolder.isAt(source) else { return nil }
         var candidates: [Candidate] = []
         var flawed: [String] = []
@@ -53,7 +52,8 @@ struct NewestCopy {
                 "\n  --cluster \($0.folder.source?.cluster.hex ?? "")   # \($0.folder.path)"
             }
             throw CommandFailure(
-                "\(source) has copies from before and after a restore. Choose one:\(choices.joined())"
+                "\(source) has copies from before and after a restore. Choose one:"
+                    + choices.joined()
             )
         }
         path = best.folder.path
@@ -65,6 +65,20 @@ struct NewestCopy {
         if missesLaterEntries {
             Self.say("WARNING: a flawed copy has entries after \(best.end), which are MISSING")
         }
+    }
+
+    /// Unlike a disk's list, this one includes folders.
+    private static func names(in folder: String) -> [String] {
+        guard let stream = opendir(folder) else { return [] }
+        defer { closedir(stream) }
+        var names: [String] = []
+        while let entry = readdir(stream) {
+            names.append(
+                withUnsafeBytes(of: &entry.pointee.d_name) {
+                    String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
+                })
+        }
+        return names.filter { !$0.hasPrefix(".") }.sorted()
     }
 
     private static func say(_ text: String) { writeToStandardError("holdfast restore: \(text)\n") }

@@ -44,8 +44,9 @@ final class Rclone {
         "--retries=1", "--low-level-retries=3", "--contimeout=20s", "--timeout=2m",
     ]
     /// Before an upload, rclone would try to create the bucket, which a key for one bucket may not
-    /// do (rclone.org/s3, "S3 Permissions"). After it, 1.60 would send a HEAD with the version's id,
-    /// which R2 is reported to answer with 501. The storage still checks each upload's MD5.
+    /// do (rclone.org/s3, "S3 Permissions"). After it, 1.60 would send a HEAD with the version's
+    /// id. That needs another permission, and R2 is reported to answer it with 501. The storage
+    /// still checks each upload's MD5.
     private static let s3Options = ["--s3-no-check-bucket", "--s3-no-head"]
 
     init(stateFolder: String) throws(CommandFailure) {
@@ -57,8 +58,8 @@ final class Rclone {
         setenv("TZ", "UTC", 1)
     }
 
-    /// rclone saves renewed OAuth tokens by replacing its configuration (rclone.org/docs, `--config`),
-    /// but the service may not write in /etc. So rclone gets a copy, until the original changes.
+    /// rclone saves renewed OAuth tokens by replacing its configuration (rclone.org/docs), but the
+    /// service may not write in /etc. So rclone gets a copy, until the original changes.
     func makeTokensWritable() throws {
         guard let configuration else { return }
         setenv("RCLONE_CONFIG", configuration, 1)

@@ -128,10 +128,10 @@ struct Remote {
             _ = try ask(["cleanup"], needing: "s3:ListBucketMultipartUploads")
         }
         guard !refusals.isEmpty else { return }
+        let lacking = refusals.sorted().joined(separator: " and ")
         report(
-            "the key lacks \(refusals.sorted().joined(separator: " and ")), so old versions or unfinished "
-                + "uploads may stay in the bucket. Give the bucket a lifecycle rule for them",
-            as: .warning)
+            "the key lacks \(lacking), so old versions or unfinished uploads may stay in the "
+                + "bucket. Give the bucket a lifecycle rule for them", as: .warning)
     }
 
     /// The folder's path on the storage itself, because `crypt` doesn't pass on backend commands.
