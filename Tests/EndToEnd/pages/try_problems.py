@@ -37,8 +37,8 @@ def test_the_operators_page_sends_you_to_the_network_of_a_node_that_hears_too_li
       const { findings } = await import("/pages/operator/verdict.js");
       const samples = [{ name: "holdfast_problems", labels: { code }, value: 1 }];
       const node = { status, readings: [{ samples }], problems: [{ code, detail }] };
-      return findings({ nodes: new Map(), answering: [node], leader: node, leaderID: "1",
-        members: [] }).map((one) => `${one.advice} ${one.node}`);
+      const watch = { nodes: new Map(), answering: [node], leader: node, leaderID: "1" };
+      return findings({ ...watch, members: [] }).map((one) => `${one.advice} ${one.node}`);
     }"""
     status = cluster.ask("GET", "/cluster/status")
     with visit(browser, f"{cluster.url}/operate") as page:
