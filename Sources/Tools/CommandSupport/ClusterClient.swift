@@ -77,8 +77,7 @@ package final class ClusterClient {
     private var quotaWaitTold = Milliseconds(0)
 
     /// The last `https` client. It is reused, because a TLS handshake is slow.
-    private var kept:
-        (origin: String, address: SocketAddress?, bodyBytesMax: Int, client: HTTPClient)?
+    var kept: (origin: String, address: SocketAddress?, bodyBytesMax: Int, client: HTTPClient)?
     /// Whether the key has been sent over TLS. If so, redirects to plain HTTP aren't followed.
     private var hasUsedTLS = false
 
@@ -280,7 +279,7 @@ package final class ClusterClient {
     }
 
     /// A long script uses up its quota, which refills gradually.
-    private func waitForQuota(_ answer: Answer) {
+    func waitForQuota(_ answer: Answer) {
         let span = answer.retryAfter
         if span > quotaWaitTold {
             let seconds = span.rawValue / 1_000
@@ -305,7 +304,7 @@ package final class ClusterClient {
             || answer.status == 504 && repetition == .always
     }
 
-    private func refusal(_ answer: Answer, of call: Call) -> CommandFailure {
+    func refusal(_ answer: Answer, of call: Call) -> CommandFailure {
         let needsKey = answer.status == 401 || answer.status == 403
         // A node that was removed doesn't get the keys that the members get.
         if needsKey, hasAlternative(to: call.url), let node = HTTPURL(call.url)?.origin,
@@ -347,67 +346,7 @@ package final class ClusterClient {
         }
     }
 
-    /// Whether the receiver wants more of the body.
-    package enum Demand {
-        case more
-        case enough
-    }
-
-    /// Streams the body of a 200 response to `take`, until `take` has had enough.
-    /// - Parameter silence: the longest time to wait for the next bytes.
-    package func stream(
-        _ url: String, silence: Milliseconds, accept: String? = nil,
-        _ take: @escaping (ResponseHead, [UInt8]) -> Demand
-    ) throws(CommandFailure) {
-        let headers = accept.map { [(name: "Accept" as StaticString, value: $0)] } ?? []
-        let call = Call(method: .get, url: url, headers: headers, bodyBytesMax: 1 << 50)
-        while true {
-            let outcome = try askEachAddress(call, at: url) {
-                call, destination throws(CommandFailure) in
-                try receiveStream(call, from: destination, silence: silence, take)
-            }
-            switch outcome {
-            case .silence(let failure, _): throw failure
-            case .answer(let answer):
-                if answer.status == 200 { return }
-                guard answer.status == 429 else { throw refusal(answer, of: call) }
-                waitForQuota(answer)
-            }
-        }
-    }
-
-    /// Throws if the body breaks off, because another machine's body would begin again.
-    private func receiveStream(
-        _ call: Call, from destination: Destination, silence: Milliseconds,
-        _ take: @escaping (ResponseHead, [UInt8]) -> Demand
-    ) throws(CommandFailure) -> Outcome {
-        let (client, request) = try prepare(call, at: destination)
-        var demand = Demand.more
-        var fields: HTTPFields?
-        let stream = BodyStream(silence: silence) { head, piece in
-            fields = head.fields
-            if demand == .more { demand = take(head, piece) }
-        }
-        var result: Result<ClientResponse, HTTPClientError>?
-        client.send(request, timeout: silence, into: stream) { result = $0 }
-        while true {
-            if demand == .enough, let fields {
-                // The rest of the body would block the connection.
-                kept = nil
-                return .answer(Answer(status: 200, bytes: [], fields: fields))
-            }
-            if let result {
-                let ending = outcome(result, of: destination.url, from: client)
-                if case .silence(let failure, _) = ending, fields != nil { throw failure }
-                return ending
-            }
-            // Once the body has begun, no other address can take over, so a pause is waited out.
-            if fields != nil, !mayGiveUp(call, at: destination.url) { client.silenceWatch = nil }
-            loop.iterate(waitingAtMost: Milliseconds(20))
-        }
-    }
-
-    private func prepare(
+    func prepare(
         _ call: Call, at destination: Destination, with credentials: Credentials = .key
     ) throws(CommandFailure) -> (HTTPClient, HTTPRequest) {
         let text = destination.url
@@ -465,7 +404,7 @@ package final class ClusterClient {
         return client
     }
 
-    private func outcome(
+    func outcome(
         _ result: Result<ClientResponse, HTTPClientError>, of url: String,
         from client: HTTPClient? = nil
     ) -> Outcome {
