@@ -4,6 +4,7 @@ import contextlib
 import itertools
 import json
 import os
+import resource
 import shutil
 import signal
 import subprocess
@@ -132,6 +133,17 @@ def test_other_orders_overtake_a_failing_one_but_its_exchanges_and_events_wait(s
 
     feed = site.cluster.ask("GET", "/changes?consistency=linearizable")["data"]
     assert ordered(site.accepted)[-9:] == ordered(feed)[-9:]
+
+
+def test_the_sender_raises_its_limit_of_open_files_or_refuses_to_start(site: Site) -> None:
+    def limited(hard: int) -> Callable[[], None]:
+        return lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (100, hard))
+
+    site.start("a", "--at-once", 100, preexec_fn=limited(200))
+    assert site.await_exits() == {1}
+    assert "needs 564 open files" in site.log("a")
+    site.start("a", "--at-once", 100, preexec_fn=limited(600))
+    site.await_orders(buy(site.cluster))
 
 
 def test_the_authorities_are_read_once_and_again_for_an_unknown_certificate(site: Site) -> None:

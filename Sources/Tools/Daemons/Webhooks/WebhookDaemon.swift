@@ -41,6 +41,7 @@ final class WebhookDaemon {
         reader = try ChangeReader(arguments)
         _ = try WebhookSigner(try readFile(options.secretFile), path: options.secretFile)
         try Tunnel.requireLibrary(for: reader.nodes + [options.receiver])
+        if options.atOnce > 1 { try Self.requireDescriptors(for: options.atOnce) }
         loop = try EventLoop(wakeup: try Wakeup())
         sender = WebhookSender(
             loop: loop, receivers: [ServerURL(options.url)], timeout: WebhookReply.timeout,
@@ -65,6 +66,15 @@ final class WebhookDaemon {
         let task = election.map { "standing by as \($0.name) for \(host)" }
         report(
             "\(task ?? "posting to \(host), starting at \(origin)"); cursor file: \(file.path)")
+    }
+
+    /// A TLS connection takes five descriptors, and a service begins with a limit of 1,024.
+    private static func requireDescriptors(for connectionCount: Int) throws {
+        let needed = 64 + 5 * connectionCount
+        guard try ProcessUsage.raiseDescriptorLimit() < needed else { return }
+        throw CommandFailure(
+            "--at-once \(connectionCount) needs \(needed) open files. Raise `ulimit -n`, or send "
+                + "fewer at once.")
     }
 
     private static func cursorFile(_ options: WebhookOptions, group: UInt8?) throws -> CursorFile {

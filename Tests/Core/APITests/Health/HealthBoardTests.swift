@@ -59,4 +59,18 @@ private func second(_ count: Int64) -> Instant {
         for number in 0..<100 { post("\(number)", of: "globe", name: "\(number)", at: 2) }
         #expect(incidents(at: 2).count == 17 && incidents(at: 2)[0].detail == "real")
     }
+
+    @Test mutating func aStandbysLatestReportIsShownOnlyToItsOwnKey() {
+        let (own, other) = (Caller.holder(of: "webhooks"), Caller.holder(of: "shop"))
+        var report = StandbyReport(name: "a", receiver: "r", state: .left, cursor: nil, start: nil)
+        for (time, caller) in [own, own, other].enumerated() {
+            report.cursor = "\(time)"
+            board.post(
+                report.healthReport(by: caller, of: nil), isFirstHand: true, at: second(Int64(time))
+            )
+        }
+        (report.cursor, report.age) = ("1", .seconds(999))
+        #expect(board.standbys(of: own, at: second(1_000).monotonic) == [report])
+        #expect(incidents(at: 3).isEmpty)
+    }
 }

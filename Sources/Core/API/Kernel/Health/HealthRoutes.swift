@@ -48,10 +48,7 @@ private struct ReportBody: RequestBody {
         guard program == .backup || program == .offsite ? isOperator : incoming.isBySeller else {
             throw Problem(.forbidden, "The API key's role doesn't permit this program's report.")
         }
-        guard program == .webhooks || standby == nil && oldestChange == nil else {
-            throw .invalid("program", "must be webhooks if there is a standby or oldest_change_at")
-        }
-        if let standby {
+        if program == .webhooks, let standby {
             return StandbyReport(
                 name: name, receiver: standby.receiver, state: standby.state,
                 cursor: standby.cursor, start: standby.start
@@ -61,7 +58,7 @@ private struct ReportBody: RequestBody {
         let detail = String(
             decoding: (incident ?? "").utf8.prefix(Self.incidentBytesMax), as: UTF8.self)
         if !detail.isEmpty { found.append((program.code, detail)) }
-        if let oldestChange, oldestChange + Self.webhookDelayMax <= now {
+        if program == .webhooks, let oldestChange, oldestChange + Self.webhookDelayMax <= now {
             let advice =
                 "Webhooks are more than five minutes behind. Repair the receiver, make it faster, "
                 + "or raise --at-once."

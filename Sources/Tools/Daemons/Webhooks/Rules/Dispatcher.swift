@@ -40,6 +40,9 @@ struct Dispatcher {
     /// Where the queue ends.
     private var readCursor: ChangeCursor
     private var queue: DeliveryQueue
+    /// The end of a full page. It stands in for the unread changes, so that `webhooks_behind`
+    /// doesn't end whenever the queue is empty for a moment.
+    private var lastOfBacklog: ChangePage.Change?
     /// Nil without `--standby`.
     private var election: Election?
     /// A change that has failed, and isn't accepted yet.
@@ -62,7 +65,8 @@ struct Dispatcher {
     /// For `/health`.
     var incident: String? { failing?.incident }
     var oldestChangeTime: WallTime? {
-        queue.oldest?.document["at"]?.text.flatMap { WallTime(rfc3339: $0.utf8) }
+        let text = (queue.oldest ?? lastOfBacklog)?.document["at"]?.text
+        return text.flatMap { WallTime(rfc3339: $0.utf8) }
     }
 
     /// Begins no more attempts. The first reason counts.
@@ -90,6 +94,8 @@ struct Dispatcher {
             queue.extend(to: page.next)
             if queue.isEmpty { cursor = cursor.advanced(to: page.next) }
             readCursor = .after(page.next)
+            lastOfBacklog =
+                page.changes.count < ChangeReader.pageChangesMax ? nil : page.changes.last
         case .restored(let moment, let time):
             let resumption = cursor.resumption(afterRestoreTo: moment)
             restart(at: resumption.map(ChangeCursor.after) ?? .oldest)
@@ -101,7 +107,7 @@ struct Dispatcher {
 
     private mutating func restart(at origin: ChangeCursor) {
         queue.removeAll()
-        readCursor = origin
+        (readCursor, lastOfBacklog) = (origin, nil)
     }
 
     // MARK: posting
@@ -159,13 +165,15 @@ struct Dispatcher {
         guard var election, ending == nil, cursor != .latest else { return }
         defer { self.election = election }
         guard let view else { return election.didMissBoard() }
+        // A successor's progress ends the stall, and this sender must still give way to it.
+        let wasStalled = isStalled(at: now)
         adopt(cursor.merged(with: view.cursors))
         let peers = election.peers(among: view.reports, cursor: cursor)
         if let stopper = election.stopper(among: peers, at: view.askedAt) {
             return end(.stopped(by: stopper.name))
         }
         election.observe(
-            peers, hasCursor: cursor.reported != nil, isStalled: isStalled(at: now),
+            peers, hasCursor: cursor.reported != nil, isStalled: wasStalled,
             at: view.askedAt)
         if !election.isSending { restart(at: cursor) }
     }
