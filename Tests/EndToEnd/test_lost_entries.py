@@ -2,6 +2,7 @@
 
 import itertools
 import re
+import shutil
 import struct
 
 import pytest
@@ -39,10 +40,18 @@ class Outage:
         shop.event, shop.seats = shop.make_event("Show", HALL, {"S": 1000}), itertools.count(7001)
         self.keeper = int(shop.ask("GET", "/cluster/status")["leader_id"])
         self.torn, behind = (number for number in shop.numbers if number != self.keeper)
+        # Rows that were written after the sale would show the node that its log is damaged.
+        rows, earlier_rows = self.data(self.torn) / "shards", shop.folder / "earlier-rows"
+        shop.do("stop", str(self.torn))
+        shutil.copytree(rows, earlier_rows)
+        shop.do("start", str(self.torn))
+        shop.await_ready(self.torn)
         shop.do("kill", str(behind))
         self.order = buy(shop)
         shop.do("kill", str(self.torn))
         shop.do("kill", str(self.keeper))
+        shutil.rmtree(rows)
+        earlier_rows.rename(rows)
         path = max((self.data(self.torn) / "wal").glob("*.wal"))
         segment = path.read_bytes()
         path.write_bytes(segment[: record_with(b"h7001", segment)])

@@ -225,7 +225,7 @@ def test_a_node_of_an_earlier_release_is_refused(pair):
     program = program or run(ROOT / "scripts/parts/release-program", "last").splitlines()[-1]
     change(pair.second, payment_provider={"kind": "none"}, limits=[])
     pair.start_both(program)
-    assert "is too old: it supports feature level 11" in pair.refusal("replace", 1)
+    assert "is too old: it supports feature level 12" in pair.refusal("replace", 1)
 
 
 def test_a_node_with_another_secret_is_refused_and_joins_once_that_is_corrected(pair):
