@@ -93,6 +93,10 @@ def test_a_restore_takes_the_copy_that_is_sound_furthest(site: Site) -> None:
     assert restored_index(site.shop, backup) == ends["node-2"]
     _, done = restore(site.shop, backup, "--before", ends["node-3"])
     assert f"using {backup}/node-2/now" in done.stdout and done.returncode == 0
+    # The names of a flawed copy's files don't tell how far its last log goes.
+    shutil.copytree(backup / "node-3", backup / "node-4")
+    os.truncate(next(backup.glob("node-4/now/*.tar")), 100)
+    assert "Sales are paused" in restore(site.shop, backup, "--open")[1].stdout
     os.truncate(next(backup.glob("node-2/now/*.tar")), 100)
     assert restored_index(site.shop, backup) == ends["node-1"]
     output = restore(site.shop, backup, "--open")[1].stdout

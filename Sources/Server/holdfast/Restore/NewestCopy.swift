@@ -1,5 +1,4 @@
 import CommandSupport
-import Glibc
 import NodeDirectory
 import Primitives
 import Raft
@@ -20,15 +19,16 @@ struct NewestCopy {
     }
 
     let path: String
-    /// Whether a flawed copy shows that the cluster went on after the end of this one.
-    let missesLaterEntries: Bool
+    /// Whether a copy is flawed. Nobody can tell how far that copy went.
+    let mayMissLaterEntries: Bool
 
     /// Nil unless `source` has folders such as `node-1/now`.
     init?(in source: String, of cluster: String?, to point: RestorePoint) throws {
-        let paths = Self.names(in: source).map { "\(source)/\($0)/now" }.filter(BackupFolder.isAt)
+        let paths = FileSystem.names(in: source).map { "\(source)/\($0)/now" }
+            .filter(BackupFolder.isAt)
         guard !paths.isEmpty, !BackupFolder.isAt(source) else { return nil }
         var candidates: [Candidate] = []
-        var flawed: [String] = []
+        var isAnyFlawed = false
         for path in paths {
             do throws(BackupError) {
                 let folder = try BackupFolder(path, of: cluster)
@@ -36,11 +36,11 @@ struct NewestCopy {
                 let (_, end, flaw) = try folder.way(to: point)
                 Self.say("\(path) reaches \(end)\(flaw.map { ", because \($0)" } ?? "")")
                 candidates.append(Candidate(folder: folder, end: end, isWhole: flaw == nil))
-                if flaw != nil { flawed.append(path) }
+                if flaw != nil { isAnyFlawed = true }
             } catch {
                 if case .mixed = error { throw error }
                 Self.say("\(path) can't be used: \(error)")
-                flawed.append(path)
+                isAnyFlawed = true
             }
         }
         guard let best = candidates.max(by: { $0.rank < $1.rank }) else {
@@ -58,27 +58,10 @@ struct NewestCopy {
         }
         path = best.folder.path
         Self.say("using \(path)")
-        // A file's name begins with an index.
-        let indexes = flawed.flatMap { (try? BackupFolder.names(in: $0)) ?? [] }
-            .compactMap { UInt64($0.prefix(20)) }
-        missesLaterEntries = point == .end && indexes.contains { $0 > best.end.index.rawValue }
-        if missesLaterEntries {
-            Self.say("WARNING: a flawed copy has entries after \(best.end), which are MISSING")
+        mayMissLaterEntries = isAnyFlawed
+        if isAnyFlawed {
+            Self.say("WARNING: entries after \(best.end) may be MISSING, because a copy is flawed")
         }
-    }
-
-    /// Unlike a disk's list, this one includes folders.
-    private static func names(in folder: String) -> [String] {
-        guard let stream = opendir(folder) else { return [] }
-        defer { closedir(stream) }
-        var names: [String] = []
-        while let entry = readdir(stream) {
-            names.append(
-                withUnsafeBytes(of: &entry.pointee.d_name) {
-                    String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
-                })
-        }
-        return names.filter { !$0.hasPrefix(".") }.sorted()
     }
 
     private static func say(_ text: String) { writeToStandardError("holdfast restore: \(text)\n") }

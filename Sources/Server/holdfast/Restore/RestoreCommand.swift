@@ -69,7 +69,7 @@ enum RestoreCommand {
         var sales: SalesAfterRestoration = arguments.has("--open") ? .unchanged : .paused
         if let copy = try NewestCopy(in: path, of: arguments.value("--cluster"), to: replay.point) {
             path = copy.path
-            if copy.missesLaterEntries { sales = .paused }
+            if copy.mayMissLaterEntries { sales = .paused }
         }
         if BackupFolder.isAt(path) {
             let folder = try BackupFolder(path, of: arguments.value("--cluster"))
