@@ -53,7 +53,8 @@ def test_a_new_key_is_valid_beside_the_old_one_until_that_is_revoked(
         assert keys_of(config, holder) == [(old, role), (new, role)]
     run(HOLDFAST, "new-key", name, "--dir", folder, "--revoke-old")
     after = contents(folder)
-    assert after.keys() == before.keys()
+    revoked = folder / f"{name}-key.revoked"
+    assert after.keys() == {*before, revoked} and digest(revoked) == old
     for config in configs:
         lines = before[config].replace(old.encode(), new.encode()).splitlines()
         assert sorted(after[config].splitlines()) == sorted(lines)

@@ -210,6 +210,7 @@ def replace_key_of_webhooks(machine):
         assert machine.run(call) == status
     refused = machine.attempt("holdfast-install outdated")
     assert refused.returncode == 1 and "has a newer folder" in refused.stdout
+    assert "has a newer folder" in machine.attempt("holdfast-install outdated --new-node 4").stdout
     assert machine.run(call) == "401"
 
 
@@ -219,6 +220,16 @@ def try_conflicting_edits(machine):
     refused = machine.attempt("holdfast-install tickets")
     assert refused.returncode == 1 and "can't be merged" in refused.stdout
     machine.run(f"grep ': 901,' {CONFIG}; sed -i 's/: 90[12],/: 900,/' {CONFIG} {in_folder}")
+
+
+def try_slips_that_would_spread(machine):
+    secret = "/etc/holdfast-webhooks/secret"
+    machine.run(f"cp {secret} secret; : >{secret}")
+    assert "is empty" in machine.attempt("holdfast-install tickets").stdout
+    machine.run(f"cat secret >{secret}; cmp secret tickets/hook-secret")
+    machine.run("cp -a tickets uneven; holdfast new-key seller --dir uneven")
+    machine.run("cp tickets/node-4/holdfast/node.json uneven/node-4/holdfast/")
+    assert "different api_keys" in machine.attempt("holdfast-install uneven").stdout
 
 
 def renew_certificate(network):
@@ -247,6 +258,7 @@ def test_a_shop_sells_while_each_machine_loses_power_and_one_is_replaced(network
         check(second)
         replace_key_of_webhooks(second)
         try_conflicting_edits(second)
+        try_slips_that_would_spread(second)
         renew_certificate(network)
         shop.await_sales_and_webhooks("during the new key and certificate")
         facts = shop.ask("close")

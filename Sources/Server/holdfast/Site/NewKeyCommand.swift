@@ -17,7 +17,7 @@ enum NewKeyCommand {
         OPTIONS
           --dir DIR          the folder that `holdfast new-cluster` wrote
           --revoke-old       make no key, but remove the holder's earlier keys. Use it once all
-                             callers have the new key
+                             callers have the new key. NAME-key.old becomes NAME-key.revoked
 
         """
 
@@ -41,6 +41,7 @@ private struct SiteKey {
     /// Each group has a copy of its programs' keys. Never empty.
     private let files: [String]
     private let oldFile: String
+    private let revokedFile: String
     private var configurations: [ConfigurationText] = []
 
     init(_ name: String, in folder: SiteFolder) throws {
@@ -57,6 +58,7 @@ private struct SiteKey {
         }
         holder = name == "admin" ? "operations" : name
         oldFile = "\(folder.path)/\(name)-key.old"
+        revokedFile = "\(folder.path)/\(name)-key.revoked"
         let paths = parts.flatMap { $0.nodeIDs.map($0.configuration) }
         for path in paths + ["\(folder.path)/etc/holdfast/node.json"].filter(FileSystem.isFile) {
             configurations.append(try ConfigurationText(path: path))
@@ -110,8 +112,9 @@ private struct SiteKey {
                 "api_keys", removing: { $0["name"]?.text == holder && !isCurrent($0) })
             try SiteFolder.write(configuration.bytes, to: configuration.path)
         }
+        // The nodes may not know the new key yet, so the old one can still be needed.
         var disk = PosixDisk()
-        if FileSystem.exists(oldFile) { try disk.remove(oldFile) }
+        if FileSystem.exists(oldFile) { try disk.rename(oldFile, to: revokedFile) }
         return configurations.map(\.path)
     }
 
