@@ -67,6 +67,7 @@ export const words = {
     backup_stale: "Die Sicherung ist nicht aktuell",
     offsite_stale: "Die externe Kopie der Sicherung ist nicht aktuell",
     refunds_blocked: "Erstattungen können nicht ausgezahlt werden",
+    under_repair: "Kein Verkauf, bis die wiederhergestellten Daten repariert sind",
     show_in_past: "Eine verkaufte Vorstellung wurde in die Vergangenheit verlegt",
     paymentsOverdue: "Überfällige Zahlungen: #",
   },

@@ -64,6 +64,7 @@ export const words = {
     backup_stale: "The backup isn't up to date",
     offsite_stale: "The copy off site isn't up to date",
     refunds_blocked: "Refunds can't be paid",
+    under_repair: "Nothing is sold until the restored data has been repaired",
     show_in_past: "A sold show was moved into the past",
     paymentsOverdue: "Overdue payments: #",
   },

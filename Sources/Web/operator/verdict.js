@@ -19,6 +19,7 @@ const known = {
   state_disputed: ["keep", "Divergence"],
   noLeader: ["start", "No leader"],
   writes_stalled: ["room", "Disks that hang on a majority"],
+  under_repair: ["read", "Restore a backup"],
   storage_full: ["room", "A disk that fills up"],
   memory_full: ["memory", "Memory fills up"],
   log_clock_ahead: ["read", "The log's clock is ahead"],

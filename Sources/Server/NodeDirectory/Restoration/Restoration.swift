@@ -42,10 +42,12 @@ extension DataDirectory {
 
     /// Creates the node from the shards' files that `fill` puts in place. After an error, none of
     /// them is left.
+    /// - Parameter repairKey: the digest of the key that alone may trade until it is revoked.
     /// - Parameter point: nil if the source is a file, after which anything may have happened.
     /// - Parameter mismatch: the error if the files don't have the digest that `fill` returns.
     func restore(
-        _ sales: SalesAfterRestoration, to point: RestorePoint?, else mismatch: StartError,
+        _ sales: SalesAfterRestoration, _ repairKey: Digest256?, to point: RestorePoint?,
+        else mismatch: StartError,
         fill: (inout PosixDisk) throws(StartError) -> SnapshotManifest
     ) throws(StartError) -> Restoration {
         var disk = PosixDisk()
@@ -53,7 +55,7 @@ extension DataDirectory {
         let restoration: Restoration
         do throws(StartError) {
             let manifest = try fill(&disk)
-            guard let made = try begin(with: manifest, sales, at: point, &disk)
+            guard let made = try begin(with: manifest, sales, repairKey, at: point, &disk)
             else { throw mismatch }
             restoration = made
         } catch {
@@ -110,23 +112,31 @@ extension DataDirectory {
 
     // MARK: provenance
 
-    private static func text(of source: BootstrapState, _ sales: SalesAfterRestoration) -> [UInt8] {
-        Array("\(source.index) \(Hex.encode(source.digest)) \(sales.rawValue)\n".utf8)
+    private static func text(
+        of source: BootstrapState, _ sales: SalesAfterRestoration, _ repairKey: Digest256?
+    ) -> [UInt8] {
+        let repair = repairKey.map { " \(KeyID(digest: $0).text)" } ?? ""
+        return Array((text(of: source) + "\(sales.rawValue)\(repair)\n").utf8)
+    }
+
+    private static func text(of source: BootstrapState) -> String {
+        "\(source.index) \(Hex.encode(source.digest)) "
     }
 
     /// Pausing has changed the state, so its own digest no longer identifies the source.
     func note(
-        source: BootstrapState, _ sales: SalesAfterRestoration, _ disk: inout PosixDisk
+        source: BootstrapState, _ sales: SalesAfterRestoration, _ repairKey: Digest256?,
+        _ disk: inout PosixDisk
     ) throws(StartError) {
         try failing(as: StartError.disk) { () throws(DiskError) in
             try disk.writeFile(
-                DirectoryLayout.restoredName, in: path, Self.text(of: source, sales))
+                DirectoryLayout.restoredName, in: path, Self.text(of: source, sales, repairKey))
         }
     }
 
-    /// Whether the node exists, and was restored from this backup with this option.
+    /// Whether the node exists, and was restored from this backup with these options.
     func isRestored(
-        from source: BootstrapState, _ sales: SalesAfterRestoration
+        from source: BootstrapState, _ sales: SalesAfterRestoration, _ repairKey: Digest256?
     ) throws(StartError) -> Bool {
         guard let bytes = try? readFile(identityFile) else { return false }
         // A node of the old cluster isn't a configuration error.
@@ -135,15 +145,18 @@ extension DataDirectory {
         }
         let identity = try identity()
         let note = try? readFile("\(path)/\(DirectoryLayout.restoredName)")
-        switch note {
-        case Self.text(of: source, sales): return true
-        case Self.text(of: source, sales == .paused ? .unchanged : .paused):
-            throw unusable(
-                "was restored from this backup \(sales == .paused ? "with" : "without") --open. To "
-                    + "restore it again, first move its contents to a new folder")
         // Versions that didn't write this note paused nothing.
-        default: return identity.bootstrap.state == source
+        guard let note, note.starts(with: Self.text(of: source).utf8) else {
+            return identity.bootstrap.state == source && repairKey == nil
         }
+        if note == Self.text(of: source, sales, repairKey) { return true }
+        let other: SalesAfterRestoration = sales == .paused ? .unchanged : .paused
+        let difference =
+            note == Self.text(of: source, other, repairKey)
+            ? "\(sales == .paused ? "with" : "without") --open" : "with another --repair, or none"
+        throw unusable(
+            "was restored from this backup \(difference). To restore it again, first move its "
+                + "contents to a new folder")
     }
 
     private var existingNodeError: StartError {
@@ -157,7 +170,8 @@ extension DataDirectory {
     /// Assigns the shards to this node, begins its log where they end, and writes its identity.
     /// - Returns: nil if the state doesn't match the manifest's digest. No node is created then.
     private func begin(
-        with manifest: SnapshotManifest, _ sales: SalesAfterRestoration, at point: RestorePoint?,
+        with manifest: SnapshotManifest, _ sales: SalesAfterRestoration, _ repairKey: Digest256?,
+        at point: RestorePoint?,
         _ disk: inout PosixDisk
     ) throws(StartError) -> Restoration? {
         var identity = newIdentity(.none)
@@ -173,7 +187,8 @@ extension DataDirectory {
         let stopsEarly = point != nil && point != .end
         if stopsEarly { try copyShards(from: shardDirectory, to: unamendedShards, &disk) }
         let mayLackEntries = sales == .paused || point != .end
-        if mayLackEntries || restoration.clockLead != nil {
+        if mayLackEntries || restoration.clockLead != nil || repairKey != nil {
+            var hasRepairKey = true
             let amended = try amendFiles(identity, digest) { inventory in
                 // These come first, because every member must make them at the same time. A
                 // cancellation may have been taken back later, and its refunds would be final.
@@ -181,11 +196,17 @@ extension DataDirectory {
                     restoration.sparedEvents = inventory.clearScheduledCancellations()
                 }
                 if sales == .paused { restoration.pausedEvents = inventory.pauseSales() }
+                if let repairKey { hasRepairKey = inventory.beginRepair(withKey: repairKey) }
                 // The margin is for a leader whose clock is behind this machine's.
                 guard restoration.clockLead != nil else { return }
                 inventory.setClockBack(to: now + (.zero - LogClock.leadMax))
             }
             guard let amended else { return nil }
+            guard hasRepairKey else {
+                throw unusable(
+                    "can't take the repair's key, because the backup already has that key, or "
+                        + "\(Keyring.countMax) others")
+            }
             digest = amended
         }
         // The digest leaves out ended holds. Members that differ in them must refuse each other.

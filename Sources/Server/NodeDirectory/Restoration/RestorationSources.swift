@@ -11,24 +11,26 @@ import Wire
 extension DataDirectory {
     /// - Returns: nil if the node was already restored from this file. It is then left as it is.
     package func restore(
-        from file: borrowing BackupFile, sales: SalesAfterRestoration
+        from file: borrowing BackupFile, sales: SalesAfterRestoration, repairKey: Digest256? = nil
     ) throws(StartError) -> Restoration? {
         let manifest = file.manifest
         try checkPurpose(manifest.cluster, manifest.shardCount)
         let state = BootstrapState(index: manifest.position.index, digest: manifest.digest)
-        if try isRestored(from: state, sales) { return nil }
+        if try isRestored(from: state, sales, repairKey) { return nil }
         do throws(BackupError) { try file.check() } catch { throw .backup(error) }
         let damage = BackupError.damaged(file: file.path, part: "the state's digest")
-        return try restore(sales, to: nil, else: .backup(damage)) { (disk) throws(StartError) in
+        return try restore(sales, repairKey, to: nil, else: .backup(damage)) {
+            (disk) throws(StartError) in
             try unpack(file, &disk)
-            try note(source: state, sales, &disk)
+            try note(source: state, sales, repairKey, &disk)
             return manifest
         }
     }
 
     /// Checks every byte that it needs before it writes anything.
     package func restore(
-        from folder: BackupFolder, sales: SalesAfterRestoration, _ replay: LogReplay = LogReplay()
+        from folder: BackupFolder, sales: SalesAfterRestoration, repairKey: Digest256? = nil,
+        _ replay: LogReplay = LogReplay()
     ) throws(StartError) -> Restoration {
         let way = try failing(as: StartError.backup) { () throws(BackupError) in
             try folder.way(to: replay.point)
@@ -40,7 +42,7 @@ extension DataDirectory {
         let first = file.manifest
         try checkPurpose(first.cluster, first.shardCount)
         let damage = BackupError.damaged(file: file.path, part: "the state's digest")
-        var restoration = try restore(sales, to: replay.point, else: .backup(damage)) {
+        var restoration = try restore(sales, repairKey, to: replay.point, else: .backup(damage)) {
             (disk) throws(StartError) in
             try unpack(file, &disk)
             let owner = newIdentity(.none).store
@@ -64,7 +66,7 @@ extension DataDirectory {
     /// Takes a stopped node's files, and everything readable in its log. The directory is only
     /// read. Equal directories give equal bootstrap members.
     package func restore(
-        from node: borrowing StoppedNode, sales: SalesAfterRestoration,
+        from node: borrowing StoppedNode, sales: SalesAfterRestoration, repairKey: Digest256? = nil,
         _ replay: LogReplay = LogReplay()
     ) throws(StartError) -> Restoration {
         let source: DirectoryIdentity
@@ -77,7 +79,7 @@ extension DataDirectory {
         try checkPurpose(source.node.cluster, source.shardCount)
         let layout = node.layout
         var caveat = ""
-        var restoration = try restore(sales, to: replay.point, else: .distrusted) {
+        var restoration = try restore(sales, repairKey, to: replay.point, else: .distrusted) {
             (disk) throws(StartError) in
             let salvage = try copyState(from: layout, source, replay, &disk)
             let end = LogMoment(position: salvage.position, time: salvage.clock)

@@ -89,6 +89,12 @@ extension Node {
                 Finding(
                     code: Impairment.writesStalled.code, detail: detail, patience: Finding.moment))
         }
+        if core.inventory.keyring.repairKey != nil {
+            let detail =
+                "Nothing is sold until the repair after the restore is finished. Run `holdfast "
+                + "order compare --apply` with the repair's key."
+            findings.append(Finding(code: HealthCode.underRepair.rawValue, detail: detail))
+        }
         if let detail = checks.paymentIncident {
             let silences = [WatchedProgram.payments.silence, HealthChecks.formerProgramSilence]
             findings.append(

@@ -1,5 +1,6 @@
 import API
 import HTTPConnections
+import HTTPProtocol
 package import Inventory
 import NodeCore
 import Primitives
@@ -19,8 +20,12 @@ extension RequestHandler {
     /// this long, so that the client's next call finds the change on every connected node.
     private static let keyChangeDelay = Milliseconds(250)
 
-    func knownKeys(areCurrent: Bool = false) -> KnownKeys {
-        KnownKeys(keys.keyring, tokens, at: wallTime, areCurrent: areCurrent)
+    /// - Parameter keysAreCurrent: whether this node knows every key that was issued before the
+    ///   request arrived.
+    func admit(_ head: RequestHead, keysAreCurrent: Bool = false) -> RequestDecoder.Admission {
+        decoder.admit(
+            head, isUnderRepair: keys.keyring.repairKey != nil, random: { random.nextUInt128() },
+            keys: { KnownKeys(keys.keyring, tokens, at: wallTime, areCurrent: keysAreCurrent) })
     }
 
     package func learn(_ keyring: Keyring) {
@@ -65,10 +70,7 @@ extension RequestHandler {
     }
 
     private func admitAgain(_ request: PendingRequest) {
-        let known = knownKeys(areCurrent: true)
-        switch decoder.admit(
-            request.incoming.head, random: { random.nextUInt128() }, keys: { known })
-        {
+        switch admit(request.incoming.head, keysAreCurrent: true) {
         case .refused(let response):
             finish(response, request.incoming, request.origin, since: request.startedAt)
         case .admitted(let incoming, _):

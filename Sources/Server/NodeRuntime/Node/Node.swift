@@ -162,6 +162,9 @@ final class Node {
         self.handler = handler
         handlers = [handler] + loops
         forwards = ForwardRouter(loops)
+        // No request may be admitted before its handler knows whether the cluster is under repair.
+        shareKeys(&core)
+        for loop in loops { loop.flush() }
         dial(core.raft.membership)
         findProvider()
         learnPaymentForm()

@@ -48,7 +48,7 @@ extension RequestHandler {
             return give(counted(refusal, of: nil), to: origin)
         }
         if let refusal = refusalUnderOverload(of: head) { return give(refusal, to: origin) }
-        switch decoder.admit(head, random: { random.nextUInt128() }, keys: { knownKeys() }) {
+        switch admit(head) {
         case .refused(let response): give(counted(response, of: head), to: origin)
         case .admitted(let incoming, _):
             if let refusal = limiter?.refusal(of: incoming, from: nil, at: loop.now) {

@@ -10,7 +10,7 @@ import Telemetry
 extension RequestHandler: HTTPService {
     package func screen(_ head: RequestHead, on connection: ConnectionID) -> Screening {
         if let refusal = refusalUnderOverload(of: head) { return .reject(refusal) }
-        switch decoder.admit(head, random: { random.nextUInt128() }, keys: { knownKeys() }) {
+        switch admit(head) {
         case .admitted(let incoming, let bodyBytesMax):
             if let refusal = limiter?.refusal(
                 of: incoming, from: server?.clientAddress(of: connection), at: loop.now)

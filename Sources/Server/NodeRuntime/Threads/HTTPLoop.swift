@@ -63,7 +63,9 @@ final class HTTPLoop {
     static func start(_ number: Int, _ loop: HandOver<HTTPLoop>) throws(SystemError) -> Thread {
         try Thread.start(name: "holdfast-http\(number)") {
             guard let loop = loop.take() else { return }
-            while loop.iterate() == .open {}
+            // The keys are among the first messages, and must arrive before any request.
+            var inbox = loop.takeMessages()
+            while inbox == .open { inbox = loop.iterate() }
         }
     }
 
@@ -73,6 +75,10 @@ final class HTTPLoop {
         node.post(for: handler)
         payments?.inbox.drain(into: &paymentTasks)
         for task in paymentTasks { payments?.client.take(task, report: node.report) }
+        return takeMessages()
+    }
+
+    private func takeMessages() -> Mailbox<HandlerMessage>.State {
         let prospect = inbox.drain(into: &messages)
         for message in messages { handler.take(message) }
         node.post(for: handler)

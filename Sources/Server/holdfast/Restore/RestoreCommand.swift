@@ -1,3 +1,4 @@
+import API
 import CommandSupport
 import Inventory
 import NodeDirectory
@@ -10,6 +11,7 @@ import SystemIO
 enum RestoreCommand {
     private static let help = """
         USAGE: holdfast restore SOURCE --config CONFIG [--until TIME | --before INDEX] [--open]
+                                [--repair FILE]
 
         Creates a node of a new cluster. Use it instead of `holdfast init`. Run it with the same
         SOURCE and options for every member in CONFIG's `members`, then start them all. It changes
@@ -35,6 +37,9 @@ enum RestoreCommand {
           --cluster ID     if a folder has files from before and after a restore, use these
           --open           don't pause events. Use this if nothing was sold later, or only to look
                            at the data
+          --repair FILE    keep shops and tills out until `holdfast order compare --apply` has
+                           finished with the key in FILE. All members need the same FILE. If it is
+                           missing, the command creates it
 
         --until and --before list what they leave out, and write its changes to left-out.json in
         the `data_dir`, for `holdfast order compare --changes`. A node's directory goes back only as
@@ -53,7 +58,8 @@ enum RestoreCommand {
             "restore", "create a new node's data directory from a backup or an old node",
             help: help,
             CommandSyntax(
-                words: ["SOURCE"], options: ["--config", "--until", "--before", "--cluster"],
+                words: ["SOURCE"],
+                options: ["--config", "--until", "--before", "--cluster", "--repair"],
                 flags: ["--open"])
         ) { arguments in
             try run(arguments)
@@ -66,6 +72,7 @@ enum RestoreCommand {
         let replay = replay(to: try point(arguments))
         let configuration = try arguments.configuration
         let directory = DataDirectory(of: configuration)
+        let repairKey = try arguments.value("--repair").map(repairKey(in:))
         var sales: SalesAfterRestoration = arguments.has("--open") ? .unchanged : .paused
         if let copy = try NewestCopy(in: path, of: arguments.value("--cluster"), to: replay.point) {
             path = copy.path
@@ -73,7 +80,8 @@ enum RestoreCommand {
         }
         if BackupFolder.isAt(path) {
             let folder = try BackupFolder(path, of: arguments.value("--cluster"))
-            var made = try directory.restore(from: folder, sales: sales, replay)
+            var made = try directory.restore(
+                from: folder, sales: sales, repairKey: repairKey, replay)
             tell(made, configuration)
             guard let state = made.stateBeforeLeftOutEntries.take() else { return }
             try LeftOut(after: state, in: configuration).list {
@@ -81,7 +89,7 @@ enum RestoreCommand {
             }
         } else if FileSystem.isDirectory(path) {
             let node = try StoppedNode(directory: path)
-            var made = try directory.restore(from: node, sales: sales, replay)
+            var made = try directory.restore(from: node, sales: sales, repairKey: repairKey, replay)
             tell(made, configuration)
             guard let state = made.stateBeforeLeftOutEntries.take() else { return }
             try LeftOut(after: state, in: configuration).list {
@@ -92,8 +100,30 @@ enum RestoreCommand {
             guard replay.point == .end else {
                 throw CommandFailure.misused("--until and --before need a folder, not a file")
             }
-            tell(try directory.restore(from: file, sales: sales), configuration)
+            tell(
+                try directory.restore(from: file, sales: sales, repairKey: repairKey), configuration
+            )
         }
+    }
+
+    /// Returns the digest of the key in this file, after creating the file if it is missing.
+    private static func repairKey(in path: String) throws -> Digest256 {
+        if !FileSystem.exists(path) {
+            var random = SecureRandom()
+            let key = KnownKeys.newKey { random.nextUInt128() }
+            FileSystem.hideNewFiles()
+            defer { FileSystem.restrictNewFiles() }
+            try SiteFolder.write(
+                Array("\(key)\n".utf8), to: path.contains("/") ? path : "./\(path)")
+            writeToStandardOutput(
+                "created \(path). Copy it to the other members before you restore them\n")
+        }
+        let key = try readFile(path).filter { $0 > UInt8(ascii: " ") }
+        guard KnownKeys.mayHaveIssued(key[...]) else {
+            throw CommandFailure(
+                "\(path) has no repair's key. Name a new file, to have one created")
+        }
+        return SHA256.digest(key)
     }
 
     private static func point(_ arguments: ParsedArguments) throws -> RestorePoint {

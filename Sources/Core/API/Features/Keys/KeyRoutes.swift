@@ -11,7 +11,7 @@ extension RouteGroup {
                 .issueKey, .post, "/keys", for: .admin, "Create an API key", body: .json(.newKey),
                 answers: [.json(.created, .key)], refusals: [.limitExceeded, .notFound]
             ) { request, draw throws(Problem) in
-                let text = Base32.encode(draw(), after: KnownKeys.prefix) + Base32.encode(draw())
+                let text = KnownKeys.newKey(random: draw)
                 let key = try request.body(KeyBody()).command(text, for: request)
                 request.incoming.keep(secret: text)
                 return .write(.keys(.issue(key)))
@@ -159,12 +159,13 @@ extension NamedSchema {
     fileprivate static let key = ResponseBody<ShownKey>("Key") { key, fields in
         fields.always("key_id", key?.id)
         fields.always("name", key?.row.content.name)
-        fields.always("role", key?.row.content.role, as: .oneOf(KeyRole.self))
+        fields.always("role", key?.row.content.roleName, as: .oneOf(KeyRole.self))
         fields.nullable("organization", key?.row.content.organization)
         fields.nullable("event_id", key?.row.content.event)
         fields.nullable("expires_at", key?.row.content.expiresAt)
         fields.always("created_at", key?.row.createdAt)
         fields.always("created_by", key?.row.content.issuer)
+        fields.when(key?.row.content.isForRepair) { $0.always("repair", true) }
         fields.maybe(
             "key", key?.secret, as: .word.saying("Only in the response that creates the key."))
     }

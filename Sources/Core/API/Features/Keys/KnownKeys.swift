@@ -23,7 +23,11 @@ package struct KnownKeys {
     /// An issued key is this prefix and 256 random bits in Base32.
     static var prefix: StaticString { "hfk_" }
 
-    static func mayHaveIssued(_ text: ArraySlice<UInt8>) -> Bool {
+    package static func newKey(random: () -> UInt128) -> String {
+        Base32.encode(random(), after: prefix) + Base32.encode(random())
+    }
+
+    package static func mayHaveIssued(_ text: ArraySlice<UInt8>) -> Bool {
         text.count == prefix.utf8CodeUnitCount + 2 * Base32.uint128Length
             && prefix.withUTF8Buffer { text.starts(with: $0) }
     }
@@ -32,15 +36,22 @@ package struct KnownKeys {
     func credential(of text: ArraySlice<UInt8>) throws(Problem) -> Credential? {
         let digest = SHA256.digest(Array(text))
         guard let row = keyring[KeyID(digest: digest)], row.content.digest == digest,
-            let role = KeyRole(rawValue: row.content.role)
+            let role = KeyRole(rawValue: row.content.roleName)
         else { return nil }
         guard row.isValid(at: now) else { throw KeyRefusal.invalid.problem }
         let requester = Requester(
             name: row.content.name, organization: row.content.organization,
             issuedKey: row.content.id, event: row.content.event, maySell: role.permits(.seller),
             mayOrganize: role.permits(.organizer))
-        return Credential(caller: .holder(of: requester.owner), role: role, issued: requester)
+        return Credential(
+            caller: .holder(of: requester.owner), role: role, issued: requester,
+            isRepair: row.content.id == keyring.repairKey)
     }
+}
+
+extension IssueKey {
+    /// The role as the API shows it.
+    var roleName: String { isForRepair ? KeyRole.admin.rawValue : role }
 }
 
 /// The sender of a request, as identified by its key.
@@ -53,6 +64,8 @@ struct Credential {
     /// The key may be so new that this node doesn't know it yet. The request does nothing but wait
     /// for a read index, and must then be admitted again.
     var isUnconfirmed = false
+    /// Whether the key is that of the repair after a restore.
+    var isRepair = false
 }
 
 extension Incoming {

@@ -24,12 +24,14 @@ package final class RequestDecoder: Sendable {
     /// - Parameters:
     ///   - random: 128 bits that nobody can guess, different in each call.
     ///   - keys: those that the cluster has issued, besides those in the configuration.
+    ///   - isUnderRepair: whether the cluster has the key of a repair.
     package func admit(
-        _ head: RequestHead, random: () -> UInt128, keys: () -> KnownKeys? = { nil }
+        _ head: RequestHead, isUnderRepair: Bool = false, random: () -> UInt128,
+        keys: () -> KnownKeys? = { nil }
     ) -> Admission {
         let requestID = RequestTag(of: head, random: random)
         do {
-            let incoming = try incoming(for: head, requestID, keys)
+            let incoming = try incoming(for: head, requestID, isUnderRepair: isUnderRepair, keys)
             let limit =
                 incoming.hasUnconfirmedKey
                 ? configuration.bodyBytesMax : bodyBytesMax(of: incoming.endpoint)
@@ -132,7 +134,8 @@ package final class RequestDecoder: Sendable {
     }
 
     private func incoming(
-        for head: RequestHead, _ requestID: RequestTag, _ keys: () -> KnownKeys?
+        for head: RequestHead, _ requestID: RequestTag, isUnderRepair: Bool,
+        _ keys: () -> KnownKeys?
     ) throws(Problem) -> Incoming {
         switch router.route(head.method, head.path) {
         case .found(let endpoint, let parameter):
@@ -141,7 +144,9 @@ package final class RequestDecoder: Sendable {
             if configuration.groupCount > 1 {
                 try configuration.checkGroup(of: head, for: route, parameter)
             }
-            let credential = try credential(of: head, for: route, keys)
+            var credential = try credential(of: head, for: route, keys)
+            if isUnderRepair { try route.checkDuringRepair(credential) }
+            if credential.isRepair { try credential.actForSeller(namedIn: head) }
             if route.takesBody, !credential.isUnconfirmed { try checkCoding(of: head) }
             if route.isJSON, !credential.isUnconfirmed { try checkContentType(of: head) }
             return Incoming(

@@ -9,6 +9,7 @@ package enum HealthCode: String, CaseIterable, Sendable {
     case webhooksBehind = "webhooks_behind"
     case paymentsFailing = "payments_failing"
     case refundsBlocked = "refunds_blocked"
+    case underRepair = "under_repair"
     case showInPast = "show_in_past"
     case memberDown = "member_down"
     case settingsDiffer = "settings_differ"

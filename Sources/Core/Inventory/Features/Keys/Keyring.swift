@@ -55,6 +55,8 @@ package struct Keyring: Sendable {
     private var rows: [KeyID: KeyRow] = [:]
     /// The sum of the rows' hashes.
     package private(set) var digest: UInt64 = 0
+    /// The key that a restore has added. The cluster is under repair until it is revoked.
+    package private(set) var repairKey: KeyID?
 
     package init(_ rows: [KeyRow] = []) {
         for row in rows { insert(row) }
@@ -71,6 +73,7 @@ package struct Keyring: Sendable {
     private mutating func insert(_ row: KeyRow) {
         rows[row.content.id] = row
         digest &+= row.hash
+        if row.content.isForRepair { repairKey = row.content.id }
     }
 
     /// The command's answer if it changes nothing.
@@ -104,6 +107,7 @@ package struct Keyring: Sendable {
             return .feature(.key(row))
         case .revoke(let command):
             digest &-= rows.removeValue(forKey: command.key)?.hash ?? 0
+            if command.key == repairKey { repairKey = nil }
             changes.rows.removeAll { $0.content.id == command.key }
             changes.revoked.append(command.key)
             return .done
@@ -112,6 +116,11 @@ package struct Keyring: Sendable {
 }
 
 extension IssueKey {
+    /// No call can issue a key with this role.
+    fileprivate static let repairRole = "repair"
+
+    package var isForRepair: Bool { role == Self.repairRole }
+
     /// Whether an admin of this organization may see and revoke the key.
     package func isVisible(to other: String?) -> Bool {
         other.map { organization?.hasSameUTF8(as: $0) ?? false } ?? true
@@ -120,4 +129,16 @@ extension IssueKey {
 
 extension Inventory {
     package var keyring: Keyring { system.features.keyring }
+
+    /// Adds the key of a repair to a restored state, in place of an unfinished repair's key.
+    /// - Returns: false if the cluster already has too many keys, or this one for another purpose.
+    package mutating func beginRepair(withKey digest: Digest256) -> Bool {
+        let key = IssueKey(
+            digest: digest, name: "repair", role: IssueKey.repairRole, issuer: "restore")
+        let revocation = keyring.repairKey.map { KeyCommand.revoke(RevokeKey(key: $0)) }
+        for command in [revocation, .issue(key)].compactMap(\.self) {
+            _ = system.apply(.keys(command), at: system.clock, index: system.appliedIndex)
+        }
+        return keyring.repairKey == key.id
+    }
 }
