@@ -252,7 +252,9 @@ class Sale:
 
     def sell_for_cash(self):
         hold = self.hold(self.counter, 2)
-        self.counter.buy(hold["hold_id"], key=self.new_key(), paid={"method": "cash"})
+        paid = {"method": "cash", "reference": "box office: cash", "amount": hold["amount"],
+                "currency": "EUR"}
+        self.counter.buy(hold["hold_id"], key=self.new_key(), paid=paid)
         self.accounts.append(Account(cash=hold["amount"]))
         self.learn_of_purchases()
         self.book(Checkout(hold["event_id"], hold["seat_ids"], hold["user_id"],
@@ -359,7 +361,7 @@ class Sale:
         plan = self.random.choices(list(steps), list(steps.values()), k=STEP_COUNT)
         plan.insert(self.random.randrange(STEP_COUNT // 2, STEP_COUNT), self.restore)
         for number, step in enumerate(plan):
-            print("step", number, step.__name__)
+            print("step", number, step.__name__, f"{time.monotonic():.1f}")
             try:
                 step()
             except Problem as problem:
