@@ -130,9 +130,12 @@ class Sale:
             checkout.payment_keys.append(key)
             account.payment_keys.append(key)
         card = self.random.choice(["good"] * 9 + ["declined"])
+        # One tab waits for the other's payment until its time is up.
+        has_tabs = second in forms
         self.run_jobs(*(
-            self.job("pay", hold["user_id"], hold["hold_id"], form, hold["amount"], card)
-            for form in forms))
+            self.job("pay", hold["user_id"], hold["hold_id"], form, hold["amount"], card,
+                     timeout=1.5 if has_tabs else PATIENCE_SECONDS)
+            for form in forms), may_fail=has_tabs)
 
     def hold(self, client, seat_count, **fields):
         fields = {"user_id": self.new_user(), **fields}
@@ -361,7 +364,7 @@ class Sale:
         plan = self.random.choices(list(steps), list(steps.values()), k=STEP_COUNT)
         plan.insert(self.random.randrange(STEP_COUNT // 2, STEP_COUNT), self.restore)
         for number, step in enumerate(plan):
-            print("step", number, step.__name__, f"{time.monotonic():.1f}")
+            print("step", number, step.__name__)
             try:
                 step()
             except Problem as problem:
