@@ -330,6 +330,9 @@ class Sale:
         self.repair(key_file)
         self.run_jobs(self.job("recheck_sales"))
         self.run_jobs(self.job("recheck_sales", may_die=False))
+        if self.source == "webhooks":
+            # Only the shop knows of refunds whose webhooks were lost, so it goes before the staff.
+            self.run_jobs(self.job("finish", may_die=False))
 
     def repair(self, key_file):
         book = self.provider.book()
@@ -347,6 +350,10 @@ class Sale:
         assert self.provider.book() == book, "the shop has moved money during the repair"
         done = attempt(*command)
         print(done.stdout)
+        if line := re.search(r"run: holdfast (event cancel \w+)", done.stdout):
+            run(HOLDFAST, *line[1].split(), "--yes", "--url", self.node, "--key-file", key_file)
+            done = attempt(*command)
+            print(done.stdout)
         if done.returncode == 3:
             # The export may have charges whose purchases only the shop can finish.
             lines = json.loads(done.stdout[done.stdout.index('{"data"'):].splitlines()[0])["data"]

@@ -72,7 +72,8 @@ enum RestoreCommand {
         let replay = replay(to: try point(arguments))
         let configuration = try arguments.configuration
         let directory = DataDirectory(of: configuration)
-        let repairKey = try arguments.value("--repair").map(repairKey(in:))
+        let repairFile = arguments.value("--repair")
+        let repairKey = try repairFile.map(repairKey(in:))
         var sales: SalesAfterRestoration = arguments.has("--open") ? .unchanged : .paused
         if let copy = try NewestCopy(in: path, of: arguments.value("--cluster"), to: replay.point) {
             path = copy.path
@@ -82,7 +83,7 @@ enum RestoreCommand {
             let folder = try BackupFolder(path, of: arguments.value("--cluster"))
             var made = try directory.restore(
                 from: folder, sales: sales, repairKey: repairKey, replay)
-            tell(made, configuration)
+            tell(made, configuration, repairFile)
             guard let state = made.stateBeforeLeftOutEntries.take() else { return }
             try LeftOut(after: state, in: configuration).list {
                 try folder.forEachEntry(after: made.index, $0)
@@ -90,7 +91,7 @@ enum RestoreCommand {
         } else if FileSystem.isDirectory(path) {
             let node = try StoppedNode(directory: path)
             var made = try directory.restore(from: node, sales: sales, repairKey: repairKey, replay)
-            tell(made, configuration)
+            tell(made, configuration, repairFile)
             guard let state = made.stateBeforeLeftOutEntries.take() else { return }
             try LeftOut(after: state, in: configuration).list {
                 try node.forEachEntry(after: made.index, $0)
@@ -157,7 +158,9 @@ enum RestoreCommand {
     }
 
     /// - Parameter made: nil if the node already existed.
-    private static func tell(_ made: Restoration?, _ configuration: NodeConfiguration) {
+    private static func tell(
+        _ made: Restoration?, _ configuration: NodeConfiguration, _ repairFile: String?
+    ) {
         let place = "node \(configuration.nodeID) in \(configuration.dataDirectory)"
         guard let made else {
             return writeToStandardOutput("\(place) was already restored from this backup\n")
@@ -167,6 +170,8 @@ enum RestoreCommand {
                 "holdfast restore: WARNING: everything after \(made.time.text) is MISSING, because "
                     + "\(flaw)\n")
         }
+        let url = configuration.httpURL
+        let nextSteps = repairFile.map { repairAdvice(keyFile: $0, at: url) }
         writeToStandardOutput(
             "restored \(place): \(made.summary)\n"
                 + "Make sure that the old cluster has stopped selling.\n"
@@ -175,12 +180,17 @@ enum RestoreCommand {
                     "\($0.id.text) (\($0.name.lineForTerminal)) won't be cancelled: its "
                         + "cancel_at is cleared, and its sale stays stopped.\n"
                 }.joined()
-                + advice(on: made.pausedEvents, at: configuration.httpURL))
+                + (nextSteps ?? advice(on: made.pausedEvents, at: url)))
     }
 
     private static func note(onClockLead lead: Milliseconds) -> String {
         "The old cluster's clock was \(lead.rawValue / 1_000) s ahead of this machine's. The new "
             + "cluster begins at this machine's time.\n"
+    }
+
+    private static func repairAdvice(keyFile: String, at url: String) -> String {
+        "Shops and tills are locked out. Start the nodes, then run this with the shop's changes:\n"
+            + "  holdfast order compare --changes FILE --apply --url \(url) --key-file \(keyFile)\n"
     }
 
     /// The commands that reopen the sale, for the operator to keep and paste.
