@@ -303,6 +303,8 @@ class Change(TypedDict):
     blocked: NotRequired[bool]
     tickets_changed: NotRequired[bool]
     former_starts_at: NotRequired[str]
+    ends_at_changed: NotRequired[bool]
+    venue_changed: NotRequired[bool]
     allotment: NotRequired[str]
     # For `wish.offered`: who has been offered which hold, and until when.
     wish: NotRequired[dict[str, Any]]

@@ -285,6 +285,8 @@ export interface Change {
   blocked?: boolean;
   tickets_changed?: boolean;
   former_starts_at?: string;
+  ends_at_changed?: boolean;
+  venue_changed?: boolean;
   allotment?: string;
   /** For `wish.offered`: who has been offered which hold, and until when. */
   wish?: Fields;

@@ -137,6 +137,8 @@ extension FeatureLevel {
     var followsCorrections: Bool { self >= .twelfth }
     /// Whether a seller's report that they have the money gets the same answer each time.
     var hasFinalReports: Bool { self >= .thirteenth }
+    /// Whether the feed reports a show's new end, and a change of its venue.
+    var reportsEndsAndVenues: Bool { self >= .thirteenth }
 }
 
 // Features that a leader leaves out until every member has them.

@@ -17,6 +17,8 @@ public struct Change: Decodable, Hashable, Sendable {
     public let blocked: Bool?
     public let ticketsChanged: Bool?
     public let formerStartsAt: Date?
+    public let endsAtChanged: Bool?
+    public let venueChanged: Bool?
     public let allotment: String?
     /// For `wish.offered`: who has been offered which hold, and until when.
     public let wish: Offer?
@@ -87,6 +89,8 @@ public struct Change: Decodable, Hashable, Sendable {
         case seats = "seat_ids"
         case ticketsChanged = "tickets_changed"
         case formerStartsAt = "former_starts_at"
+        case endsAtChanged = "ends_at_changed"
+        case venueChanged = "venue_changed"
         case paymentID = "payment_id"
         case refundedOrderID = "refunded_order_id"
     }

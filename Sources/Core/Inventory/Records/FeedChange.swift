@@ -42,6 +42,10 @@ package struct FeedChange: Sendable {
     package var changesTickets = false
     /// Set if the change has moved the show.
     package var formerStart: WallTime?
+    /// Whether the show has another end.
+    package var changesEnd = false
+    /// Whether the show's venue has another name, time zone or address.
+    package var changesVenue = false
     /// The seats that were blocked or put back on sale.
     package var seats: [SeatIndex] = []
     /// The name of the allotment concerned, until the event is archived.

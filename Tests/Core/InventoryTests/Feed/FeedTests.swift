@@ -37,6 +37,20 @@ struct FeedTests {
         #expect(world.inventory.feedCount == 12)
     }
 
+    @Test(arguments: [(FeatureLevel.twelfth, 0), (FeatureLevel.current, 1)])
+    func feedReportsAnAmendedVenueFromLevelThirteen(level: FeatureLevel, count: Int) throws {
+        var world = World()
+        world.level = level
+        world.makeVenue()
+        let event = world.newEvent("e")
+        _ = world.apply(event)
+        let start = FeedPosition.end(of: world.index)
+        world.now = world.now + .seconds(1)
+        world.apply(.system(.amendVenue(AmendVenue(venue: World.venue, name: "Rose"))))
+        let page = try #require(world.inventory.changes(after: start, limit: 9))
+        #expect(page.changes.filter(\.changesVenue).count == count)
+    }
+
     @Test func oldChangesExpireAndALaggingReaderIsTold() throws {
         var (world, event) = World.withEvent()
         _ = world.sell(try world.held(event, [1]).id, for: 500, key: "1")

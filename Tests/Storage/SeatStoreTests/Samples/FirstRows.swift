@@ -123,6 +123,16 @@ extension RowSample {
                         createdAt: WallTime(1_795_343_400_000), publishedIndex: LogIndex(1))
                 ]
             },
+            RowSample("unreleased venue, amended", shard: .system) {
+                var row = VenueRow(
+                    content: PublishVenue(
+                        venue: VenueID(group: .first, shard: .system, bits: 9), owner: "o",
+                        name: "n", partCount: 1, layoutHash: LayoutCodec.hash(ofEncoded: layout),
+                        bodyHash: 3),
+                    createdAt: WallTime(8), publishedIndex: LogIndex(1))
+                row.amendment = VenueAmendment(index: LogIndex(2), at: WallTime(9))
+                ($0.venueParts, $0.venues) = ([part(0, layout)], [row])
+            },
             RowSample("bb6ec39 webhook", shard: .system) {
                 $0.webhooks = [
                     WebhookRow(

@@ -77,6 +77,8 @@ extension NamedSchema {
         fields.maybe("blocked", seats == nil ? nil : change.kind == .seatsBlocked)
         fields.ifTrue("tickets_changed", change.changesTickets)
         fields.maybe("former_starts_at", change.formerStart)
+        fields.ifTrue("ends_at_changed", change.changesEnd)
+        fields.ifTrue("venue_changed", change.changesVenue)
         fields.maybe("allotment", change.allotment)
         fields.maybe("wish", both(change.offer, layout), .wishOffer)
         fields.maybe("payment_id", change.payment)

@@ -28,7 +28,15 @@ enum ExchangeMark {
     }
 }
 
+/// The `amount` of a change of an event. It says what has changed besides the start.
+enum EventMark: Int64 {
+    case endChanged = 1
+    /// Never stored. See `VenueAmendment`.
+    case venueChanged = 2
+}
+
 extension FeedRow {
+    var eventMark: EventMark? { kind == .eventChanged ? EventMark(rawValue: amount) : nil }
     var exchange: ExchangeMark? { ExchangeMark(subject: subjectNumber) }
     var changesTickets: Bool { subjectNumber == ExchangeMark.ticketsChanged }
     /// For a show that has moved.

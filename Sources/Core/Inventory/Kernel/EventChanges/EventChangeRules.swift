@@ -83,8 +83,10 @@ extension EventShard {
         movePayLaterOrders(ofEvent: index, from: before, at: now)
         if events[index].isCancelled { noteCancellation(ofEvent: index) }
         let hasMoved = level.reportsFormerStarts && row.content.startsAt != before.content.startsAt
-        noteChange(
-            ofEvent: index, numbers: (0, hasMoved ? before.content.startsAt.rawValue : 0), at: now)
+        let hasNewEnd = level.reportsEndsAndVenues && row.content.endsAt != before.content.endsAt
+        let mark = hasNewEnd ? EventMark.endChanged.rawValue : 0
+        let formerStart = hasMoved ? before.content.startsAt.rawValue : 0
+        noteChange(ofEvent: index, numbers: (mark, formerStart), at: now)
         return view(ofEvent: index).map { .event($0, .first) } ?? .refused(.notFound(.event))
     }
 }

@@ -41,15 +41,25 @@ extension Inventory {
             return eventShards[place].feed.place(of: index, step)
         }
         var heads = eventShards.indices.map { eventShards[$0].feed.position(next[$0], in: $0) }
+        let start = position ?? heads.lazy.compactMap(\.self).min()
+        var derived = (start.map { venueChanges(after: $0) } ?? [])[...]
+        func nextPosition() -> FeedPosition? {
+            let stored = heads.lazy.compactMap(\.self).min()
+            guard let first = derived.first?.position else { return stored }
+            return min(stored ?? first, first)
+        }
         var last: FeedPosition?
         var (count, weight) = (0, 0)
-        while count < limit, weight < Self.partsShownMax,
-            let position = heads.lazy.compactMap(\.self).min()
-        {
+        while count < limit, weight < Self.partsShownMax, let position = nextPosition() {
             let place = Int(position.shard.rawValue)
-            let change = eventShards[place].feed.changes[next[place]]
-            next[place] += 1
-            heads[place] = eventShards[place].feed.position(next[place], in: place)
+            let change: KeptChange
+            if derived.first?.position == position {
+                change = derived.removeFirst().change
+            } else {
+                change = eventShards[place].feed.changes[next[place]]
+                next[place] += 1
+                heads[place] = eventShards[place].feed.position(next[place], in: place)
+            }
             last = position
             if organization != nil,
                 !Owner.isVisible(eventShards[place].owner(of: change), to: organization)
@@ -60,9 +70,11 @@ extension Inventory {
             count += 1
             weight += take(place, change, position)
         }
-        if let entry = last?.index, !heads.contains(where: { $0?.index == entry }) {
-            last = .end(of: entry)
-        }
+        let following = nextPosition()
+        if let entry = last?.index, following?.index != entry { last = .end(of: entry) }
+        // Readers pass a venue without coming events too, or each poll would search for them again.
+        let amended = FeedPosition.end(of: system.lastAmendedIndex)
+        if following == nil, let reached = last ?? position, reached < amended { last = amended }
         return (last, weight >= Self.partsShownMax)
     }
 
@@ -89,7 +101,9 @@ extension EventShard {
             guard events.contains(event), let view = view(ofEvent: event) else { return nil }
             var change = FeedChange(position: position, at: row.at, kind: row.kind, event: view)
             (change.seats, change.formerStart) = (row.seats, row.formerStart)
-            describe(row, ofEvent: event, in: &change)
+            change.changesEnd = row.eventMark == .endChanged
+            change.changesVenue = row.eventMark == .venueChanged
+            if row.kind != .eventChanged { describe(row, ofEvent: event, in: &change) }
             return change
         }
         let index = OrderIndex(number: row.orderNumber)

@@ -19,6 +19,8 @@ struct SystemShard: Sendable {
     private(set) var venues: [VenueID: PublishedVenue] = [:]
     /// By the entry that published them, then by id.
     private(set) var venueOrder: [VenueID] = []
+    /// The latest entry that has changed a venue, so that readers of the feed needn't look at each.
+    private(set) var lastAmendedIndex = LogIndex.zero
     private(set) var layouts: [UInt128: Layout] = [:]
     /// Venues that are not published yet, by rising id. There are few.
     private var imports: [VenueImport] = []
@@ -111,7 +113,12 @@ struct SystemShard: Sendable {
         case .amendVenue(let command):
             switch decideVenueChange(command) {
             case .answer(let outcome): return outcome
-            case .perform(let venue): return .venue(replace(venue).view, .first)
+            case .perform(var venue):
+                if level.reportsEndsAndVenues {
+                    venue.row.amendment = VenueAmendment(index: index, at: now)
+                    lastAmendedIndex = index
+                }
+                return .venue(replace(venue).view, .first)
             }
         case .keepWebhook(let command):
             if let answer = decideWebhook(command).answer { return answer }
@@ -181,6 +188,7 @@ struct SystemShard: Sendable {
         layouts[layout.hash] = shared
         let venue = PublishedVenue(row: row, layout: shared)
         venues[row.content.venue] = venue
+        lastAmendedIndex = max(lastAmendedIndex, row.amendment?.index ?? .zero)
         let place = venueOrder.partitionIndex { id in
             (venues[id]?.row.publishedIndex ?? .zero, id) > (row.publishedIndex, row.content.venue)
         }

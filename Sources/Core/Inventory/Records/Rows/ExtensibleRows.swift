@@ -81,7 +81,10 @@ extension VenueRow: ExtensibleRow {
     package var rowKey: RowKey { .text(content.venue.text) }
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) { try content.visitAddedFields(&visitor) }
+    ) throws(Visitor.Fault) {
+        try content.visitAddedFields(&visitor)
+        try visitor.added("amendment", &amendment, since: .thirteenth)
+    }
 }
 extension KeyRow: ExtensibleRow {
     package static var table: StaticString { "api_keys" }

@@ -246,6 +246,7 @@ package struct VenueRow: Hashable, Sendable {
     /// The entry that published the venue. Only events from later entries see it. So when an event
     /// shard replays entries, it decides the same even if the system shard is already further.
     package var publishedIndex: LogIndex
+    package var amendment: VenueAmendment?
     package init(content: PublishVenue, createdAt: WallTime, publishedIndex: LogIndex = .zero) {
         self.content = content
         self.createdAt = createdAt
