@@ -29,7 +29,8 @@ export async function show(main, id, signal) {
     const { orders, parts, shop } = view;
     noteOutcome(orders[0]);
     ticketShown();
-    const state = JSON.stringify([orders, shop, parts.map(({ event, isPast }) => [event, isPast])]);
+    const shows = parts.map(({ event, place, isPast }) => [event, place.name, isPast]);
+    const state = JSON.stringify([orders, shop, shows]);
     if (state !== shown) draw(main, view, unpaid);
     shown = state;
     const bought = parts.find((part) => part.order === orders[0] && admits(part))?.event;

@@ -15,12 +15,13 @@ import { priceText, showTime, words } from "./words.js";
  * @property {{name?: string} | null} [holder]
  *
  * @typedef {Parameters<typeof showTime>[0] & {
- *   name: string, ticket_types?: {id: string, name: string}[]}} Show
+ *   name: string, venue_address?: string | null,
+ *   ticket_types?: {id: string, name: string}[]}} Show
  */
 
 /**
  * @param {{order: Order, event: Show,
- *   place: {name: string, address?: string | null, sections: object[]},
+ *   place: {name: string, sections: object[]},
  *   shop?: import("./shop.js").Shop}} part
  * @param {string} [stamp] says why these tickets don't admit, and takes the place of their codes
  */
@@ -36,7 +37,7 @@ export function ticketsOf({ order, event, place, shop }, stamp) {
         Boolean(shop?.name) && make("p.seller", {}, shop?.name),
         make("h2", {}, event.name),
         make("p.when", {}, showTime(event), make("br"),
-          [place.name, place.address].filter(Boolean).join(" · ")),
+          [place.name, event.venue_address].filter(Boolean).join(" · ")),
         make("p.where", {}, venue.name(seat)),
         make("p.fare", {}, Boolean(type) && make("bdi.type", {}, type),
           typeof amount === "number" && make("span.price", {}, priceText(amount, order.currency))),

@@ -32,7 +32,7 @@ function rename(hall) {
   const address = input({ value: hall.address ?? "", maxLength: 256 });
   question("Name and address", [entry("Name", name),
     entry("Address", address, "Buyers see it with each show."), entry("Time zone", zone,
-      "If you change the zone, check the times of this hall’s shows afterwards.")], {
+      "If you change the zone, check the times of this hall’s shows right away.")], {
     label: "Save",
     async work() {
       const body =

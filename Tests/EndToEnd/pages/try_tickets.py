@@ -170,6 +170,24 @@ def test_times_are_shown_in_the_venues_time_zone(browser, cluster):
             re.compile(r"17 Jan 2031, 19:00\s?–\s?22:00 (GMT-5|EST)"))
 
 
+@pytest.mark.slow
+def test_an_open_ticket_follows_its_halls_zone_and_address(browser, cluster):
+    event = make_show(cluster, "On the Move")
+    venue = f"/venues/{cluster.ask('GET', f'/events/{event}')['venue_id']}"
+    cluster.ask("PATCH", venue, {"address": "1 Old Road"})
+    with visit(browser, f"{cluster.url}/#order/{sell(cluster, event, 1)}") as page:
+        see(page, "1 Old Road")
+        # The browser may keep the venue's document, but not the event's.
+        cluster.ask("PATCH", venue, {"address": "2 New Road", "time_zone": "America/Chicago"})
+        page.evaluate("dispatchEvent(new Event('online'))")
+        see(page, "at 18:00")
+        see(page, "2 New Road")
+        cluster.ask("PATCH", venue, {"name": "The Rose"})
+        page.evaluate("venue => fetch(venue, {cache: 'reload'}).then(one => one.text())", venue)
+        page.evaluate("dispatchEvent(new Event('online'))")
+        see(page, "The Rose")
+
+
 def see(page, pattern):
     expect(page.locator("main")).to_contain_text(re.compile(pattern), use_inner_text=True)
 
