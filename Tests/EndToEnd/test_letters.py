@@ -130,6 +130,48 @@ def test_a_move_is_announced_although_late_tickets_have_the_new_date(late):
         expect(late.news()[-1], "New date: Hamlet", "has moved to Friday, 17 January")
 
 
+def test_a_halls_new_address_reaches_an_unlisted_shows_buyer_once(late):
+    late.ask("PATCH", f"/events/{late.hamlet}", {"listed": False})
+    with late.mailing():
+        late.buy()
+        first = entries_in(late.only("Your tickets: Hamlet"))["PUBLISH"]
+    for address in ("1 Typo Lane", "56 Park Street"):
+        late.ask("PATCH", late.venue, {"address": address})
+    with late.mailing():
+        entry = entries_in(late.only("Change of time or place: Hamlet", "new name or address"))
+    assert entry["PUBLISH"]["LOCATION"] == "Hamlet Hall, 56 Park Street"
+    assert entry["PUBLISH"]["UID"] == first["UID"]
+    late.ask("PATCH", late.venue, {"address": "56 Park Street."})
+    with late.mailing():
+        assert not late.news()
+
+
+def test_a_zone_that_is_corrected_after_the_start_brings_the_right_hour(late):
+    with late.mailing():
+        late.buy()
+        late.news()
+        move(late, "16T18:30")
+        late.only("New date: Hamlet", "18:30 UTC")
+        late.ask("PATCH", late.venue, {"time_zone": "Europe/Berlin"})
+        (notice,) = wait_until(lambda: list(late.outbox.iterdir()), "the notice")
+        wait_until(late.has_read_all, "the cursor")
+    # As if the change were 15 minutes old.
+    *names, at, number = notice.name.split(".")
+    notice.rename(notice.with_name(".".join([*names, str(int(at) - 900_000), number])))
+    with late.mailing():
+        late.only("New date: Hamlet", "to Thursday, 16 January 2031 at 19:30")
+
+
+def test_the_feed_keeps_a_halls_change_through_a_restart(late):
+    cursor = late.ask("GET", "/changes?after=latest")["next"]
+    late.ask("PATCH", late.venue, {"address": "56 Park Street"})
+    (change,) = late.ask("GET", f"/changes?after={cursor}")["data"]
+    assert change["type"] == "event.changed" and change["venue_changed"]
+    assert change["event"]["venue_address"] == "56 Park Street"
+    late.cluster.reconfigure('"data_dir"', '"data_dir"')
+    assert late.ask("GET", f"/changes?after={cursor}")["data"] == [change]
+
+
 def test_a_new_holder_hears_of_no_earlier_tickets(globe):
     globe.act(globe.buy(), "reissue", **person("bob"))
     (message,) = [one for one in globe.news() if one["To"] == "bob@example.org"]

@@ -112,14 +112,13 @@ class Theatre:
         for refund in self.read(order)["open_refunds"]:
             self.ask("POST", f"/payments/{refund['refund_id']}/refunded", {"reference": "R"})
 
+    def has_read_all(self):
+        cursor = (self.folder / "cursor").read_text().split()[1]
+        return not self.ask("GET", f"/changes?after={cursor}&limit=1")["data"]
+
     def new_files(self):
         """Waits until all changes are dealt with. Returns the messages since the last call."""
-        def is_done():
-            cursor = (self.folder / "cursor").read_text().split()[1]
-            unread = self.ask("GET", f"/changes?after={cursor}&limit=1")["data"]
-            return not unread and not list(self.outbox.iterdir())
-
-        wait_until(is_done, "the mail")
+        wait_until(lambda: self.has_read_all() and not list(self.outbox.iterdir()), "the mail")
         files = sorted(self.folder.glob("*.eml"))[self.count:]
         self.count += len(files)
         return files

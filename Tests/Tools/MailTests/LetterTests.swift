@@ -134,7 +134,12 @@ struct LetterTests {
         let lines = "past 1 - shown\nhuge \(Int64.max) - shown\ncut \(now.rawValue) - sho"
         try disk.writeFile("starts", in: folder.file(""), Array(lines.utf8))
         var file = try KnownStartsFile(folder.file("starts"), at: now)
-        let starts = ["new": KnownStart(time: now, zone: "Europe/Rome", isAnnounced: true)]
+        let details = KnownStart.Details(
+            length: .seconds(60), place: String(repeating: "a", count: 32))
+        let starts = [
+            "new": KnownStart(time: now, zone: "Europe/Rome", details: details, isAnnounced: true),
+            "released": KnownStart(time: now, zone: nil),
+        ]
         try file.note(starts, at: now)
         #expect(try KnownStartsFile(folder.file("starts"), at: now).starts == starts)
     }

@@ -3,6 +3,7 @@ import HTTPProtocol
 import Inventory
 import NodeRuntime
 import Primitives
+import SystemIO
 import TestSupport
 import Testing
 
@@ -22,6 +23,7 @@ final class Theatre {
     var forgetsEachLetter = false
     /// Seats cost 40.00 at the first, and 30.00 at the second.
     private(set) var shows: [String] = []
+    private(set) var venue = ""
 
     static let languages = Languages(PageFiles.all)
 
@@ -32,7 +34,7 @@ final class Theatre {
         known = try KnownStartsFile(folder.file("starts"), at: .zero)
         let rows = #"[{"id":"A","seats":{"from":1,"to":400}}]"#
         let hall = #""name":"Hall","sections":[{"id":"S","name":"Stalls","rows":\#(rows)}]"#
-        let venue = try ask("POST /venues", hall).word("venue_id")
+        venue = try ask("POST /venues", hall).word("venue_id")
         for (name, price) in [("Hamlet", 4_000), ("Tosca", 3_000)] {
             let show = #"""
                 "name":"\#(name)","venue_id":"\#(venue)","starts_at":"2026-11-29T19:30:00Z",
@@ -148,7 +150,8 @@ final class Theatre {
         for notice in outbox.due(at: .zero) {
             let facts = try lookup.facts(for: notice, starts: known.starts, unsent: outbox.notices)
             func writer() -> LetterWriter {
-                LetterWriter(notice: notice, facts: facts, told: told, shopURL: "")
+                LetterWriter(
+                    notice: notice, facts: facts, told: told, shopURL: "", now: stage.now.wall)
             }
             do {
                 let letter = try writer().letter()
@@ -163,6 +166,15 @@ final class Theatre {
             } catch is LetterWriter.TooEarly {}
         }
         return letters
+    }
+
+    /// As if version 0.4.0 had written all letters so far.
+    func keepOnlyReleasedLines() throws {
+        var disk = PosixDisk()
+        let lines = String(decoding: try disk.readFile(folder.file("starts")), as: UTF8.self)
+            .split(separator: "\n").filter { $0.split(separator: " ").count == 4 }
+        try disk.writeFile("starts", in: folder.file(""), Array(lines.joined(separator: "\n").utf8))
+        known = try KnownStartsFile(folder.file("starts"), at: .zero)
     }
 
     var hasUnsentMail: Bool { !outbox.isEmpty }

@@ -3,6 +3,8 @@ import SystemIO
 
 /// Keeps each `KnownStart` as a line `KEY MILLISECONDS ZONE shown|announced`. A key's last line
 /// counts. Without its line, a letter about a move names only the new date.
+///
+/// The details follow in a line `KEY MILLISECONDS PLACE` of their own, which version 0.4.0 skips.
 struct KnownStartsFile {
     private(set) var starts: [String: KnownStart] = [:]
     private let path: String
@@ -21,9 +23,12 @@ struct KnownStartsFile {
         for line in bytes.split(separator: UInt8(ascii: "\n")) {
             let words = String(decoding: line, as: UTF8.self).split(separator: " ").map(String.init)
             // A crash may have cut the last line short.
-            guard words.count == 4, let time = Int64(words[1]), 0..<(1 << 48) ~= time,
-                ["shown", "announced"].contains(words[3])
+            guard words.count >= 3, let time = Int64(words[1]), 0..<(1 << 48) ~= time
             else { continue }
+            if words.count == 3, words[2].count == 32, words[2].allSatisfy(\.isHexDigit) {
+                starts[words[0]]?.details = .init(length: Milliseconds(time), place: words[2])
+            }
+            guard words.count == 4, ["shown", "announced"].contains(words[3]) else { continue }
             starts[words[0]] = KnownStart(
                 time: WallTime(time), zone: words[2] == "-" ? nil : words[2],
                 isAnnounced: words[3] == "announced")
@@ -34,7 +39,10 @@ struct KnownStartsFile {
     /// The starts are durable when this returns.
     mutating func note(_ told: [String: KnownStart], at now: WallTime) throws(DiskError) {
         let new = told.filter { key, start in
-            start.isAnnounced || starts[key]?.time != start.time || starts[key]?.zone != start.zone
+            // A start that is shown again stays announced.
+            var announced = start
+            announced.isAnnounced = true
+            return starts[key] != start && starts[key] != announced
         }
         guard !new.isEmpty else { return }
         starts.merge(new) { $1 }
@@ -57,6 +65,7 @@ struct KnownStartsFile {
 
     private static func line(key: String, start: KnownStart) -> [UInt8] {
         let state = start.isAnnounced ? "announced" : "shown"
-        return Array("\(key) \(start.time.rawValue) \(start.zone ?? "-") \(state)\n".utf8)
+        let details = start.details.map { "\(key) \($0.length.rawValue) \($0.place)\n" } ?? ""
+        return Array("\(key) \(start.time.rawValue) \(start.zone ?? "-") \(state)\n\(details)".utf8)
     }
 }

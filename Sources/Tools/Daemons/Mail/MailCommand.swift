@@ -10,8 +10,9 @@ package enum MailCommand {
                holdfast mail --check --from ADDRESS [--sendmail PROGRAM]
 
         Follows GET /changes, and writes to buyers about their tickets, reservations, exchanges,
-        refunds and offers, and about shows that move or are cancelled. A message can arrive twice,
-        always with the same Message-ID. Tickets have QR codes if the program qrencode is installed.
+        refunds and offers, and about shows that get another time or place or are cancelled. A
+        message can arrive twice, always with the same Message-ID. Tickets have QR codes if the
+        program qrencode is installed.
 
         OPTIONS
           --key-file FILE     file with a seller's key

@@ -115,12 +115,14 @@ struct MailDaemon {
 
     private mutating func send(_ notice: Notice) throws {
         // What the buyer knows depends on whether a letter that is under way arrives.
-        if notice.kind == .newDate, slow.keys.contains(where: { $0.subject == notice.subject }) {
+        if notice.isAboutShowChange, slow.keys.contains(where: { $0.subject == notice.subject }) {
             return
         }
         let facts = try lookup.facts(for: notice, starts: known.starts, unsent: outbox.notices)
         do {
-            let writer = LetterWriter(notice: notice, facts: facts, told: told, shopURL: shopURL)
+            let writer = LetterWriter(
+                notice: notice, facts: facts, told: told, shopURL: shopURL,
+                now: SystemClock.wallNow())
             guard let letter = try writer.letter() else {
                 try known.note(writer.knownStarts(after: nil), at: SystemClock.wallNow())
                 let holder = facts[notice.subject]?.holder ?? Holder(facts.wish?.document ?? .null)
@@ -136,7 +138,7 @@ struct MailDaemon {
                 starts: writer.knownStarts(after: letter))
             try send(letter, for: notice, as: delivery)
         } catch let early as LetterWriter.TooEarly {
-            if outbox.wait(with: notice, at: SystemClock.monotonicNow()) {
+            if outbox.wait(with: notice, for: early.pause, at: SystemClock.monotonicNow()) {
                 report("\(notice.name) waits for \(early.awaited)")
             }
         }

@@ -14,6 +14,8 @@ struct Notice: Hashable {
         /// Money is given back without any seat.
         case refund
         case cancellation, replacement, newDate
+        /// The show has another end, or its venue has another name, time zone or address.
+        case newDetails
         /// An unpaid pay-later order was made or changed, or has ended.
         case payLater = "reservation"
         case release
@@ -32,7 +34,7 @@ struct Notice: Hashable {
             case .offer: 0
             case .tickets, .copy, .newTickets, .refund, .replacement, .payLater: 1
             case .cancellation, .release, .lostPayLater: 2
-            case .newDate: 3
+            case .newDate, .newDetails: 3
             case .debt, .settlement, .payer: 4
             }
         }
@@ -58,6 +60,9 @@ struct Notice: Hashable {
     var isAboutLostSeats: Bool {
         [.tickets, .newTickets, .cancellation, .replacement].contains(kind)
     }
+
+    /// Whether the time or the place of its show has changed.
+    var isAboutShowChange: Bool { kind == .newDate || kind == .newDetails }
 
     func concerns(_ other: Refund) -> Bool {
         if let refund { return other.id == refund }
@@ -96,6 +101,9 @@ extension Notice {
         case "event.changed" where document["event"]?["status"]?.text == "cancelled":
             // A late reader sees this status in the show's earlier changes too.
             (notice.kind, notice.id) = (.lostPayLater, event)
+        case "event.changed" where document["former_starts_at"] == nil:
+            guard document["ends_at_changed"] ?? document["venue_changed"] != nil else { return [] }
+            notice.kind = .newDetails
         case "event.changed":
             guard let former = document.time("former_starts_at") else { return [] }
             (notice.kind, notice.number) = (.newDate, former.rawValue)
@@ -125,7 +133,7 @@ extension Notice {
 
     /// The statuses of the orders that a notice about a whole show may concern. An order can only
     /// move from the first to the second, so reading them in turn misses none.
-    var audience: [String] { ["pending", kind == .newDate ? "confirmed" : "failed"] }
+    var audience: [String] { ["pending", isAboutShowChange ? "confirmed" : "failed"] }
 
     /// A notice about a whole show, for one order. Nil if it has no address, or isn't concerned.
     func addressed(to order: JSONValue) -> Notice? {
@@ -133,7 +141,10 @@ extension Notice {
         if kind == .lostPayLater {
             return order.isPayLater || order.isLapsedPayLaterOrder ? copy(for: id) : nil
         }
-        let bookedAt = order.isPayLater ? order.reservedAt : order.time("confirmed_at")
+        guard order.isPayLater || order.time("confirmed_at") != nil else { return nil }
+        // A pay-later order may have been changed or paid since, so its first payment counts.
+        let bookedAt =
+            order.list("payments").first?.time("created_at") ?? order.time("confirmed_at")
         return bookedAt.map { $0 <= at } == true ? copy(for: id) : nil
     }
 

@@ -71,12 +71,14 @@ struct Outbox {
         try disk.remove("\(folder)/\(notice.fileName)")
     }
 
-    /// For a letter that can't be written yet. The pause grows to about a minute.
+    /// For a letter that can't be written yet.
+    /// - Parameter pause: nil for a pause that grows to about a minute.
     /// - Returns: true once, when the notice has waited for long enough to be worth a log line.
-    mutating func wait(with notice: Notice, at now: MonotonicTime) -> Bool {
+    mutating func wait(with notice: Notice, for pause: Milliseconds?, at now: MonotonicTime) -> Bool
+    {
         let count = notices[notice]?.earlyCount ?? 0
         notices[notice]?.earlyCount += 1
-        notices[notice]?.nextAt = now + Milliseconds(250 << min(count, 8))
+        notices[notice]?.nextAt = now + (pause ?? Milliseconds(250 << min(count, 8)))
         return count == 4
     }
 

@@ -10,9 +10,6 @@ struct CalendarEntry {
     let show: Show
     let isCancelled: Bool
 
-    /// For a show without an end. Calendars would otherwise give it no length.
-    private static let usualLength = Milliseconds.seconds(7_200)
-
     var method: String { isCancelled ? "CANCEL" : "PUBLISH" }
 
     func text(from sender: Correspondent, at time: WallTime) -> String {
@@ -27,7 +24,7 @@ struct CalendarEntry {
                 "SEQUENCE:\(sequence)", "DTSTAMP:\(Self.text(time))",
                 "ORGANIZER;CN=\"\(String(name))\":mailto:\(sender.address)",
                 "DTSTART:\(Self.text(show.start))",
-                "DTEND:\(Self.text(show.end ?? show.start + Self.usualLength))",
+                "DTEND:\(Self.text(show.start + show.length))",
                 "SUMMARY:\(Self.escaped(show.title))",
                 "LOCATION:\(Self.escaped(show.place.joined(separator: ", ")))",
                 "CLASS:PRIVATE", "STATUS:\(isCancelled ? "CANCELLED" : "CONFIRMED")",

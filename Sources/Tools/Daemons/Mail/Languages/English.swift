@@ -7,6 +7,7 @@ extension Wording {
         showCancelled: "The show is cancelled",
         orderCancelled: "Your order is cancelled",
         refund: "Your refund",
+        newDetails: "Change of time or place",
         changed: "Your order has changed",
         passedOn: "Tickets passed on",
         reserved: "Your reservation",
@@ -34,6 +35,10 @@ extension Wording {
         moved: { "The show has moved from \($0) to \($1)." },
         movedTo: { "The show has moved to \($0)." },
         notMoved: { "The show still starts on \($0). We have corrected its calendar entry." },
+        newTimes: { "The show’s end has changed. It now takes place on \($0)." },
+        newPlace: "The venue has a new name or address:",
+        checkDetails:
+            "Please check the time and the place below. They may have changed since you booked.",
         staysValid: "Your tickets stay valid.",
         staysReserved: "Your seats stay reserved.",
         notReserved: "Your reservation for these seats has ended, and you have nothing to pay:",

@@ -7,6 +7,7 @@ extension Wording {
         showCancelled: "L’événement est annulé",
         orderCancelled: "Votre commande est annulée",
         refund: "Votre remboursement",
+        newDetails: "Changement d’horaire ou de lieu",
         changed: "Votre commande a été modifiée",
         passedOn: "Billets transférés",
         reserved: "Votre réservation",
@@ -35,6 +36,10 @@ extension Wording {
         moved: { "L’événement est déplacé du \($0) au \($1)." },
         movedTo: { "L’événement est déplacé au \($0)." },
         notMoved: { "L’événement a toujours lieu le \($0). Nous avons corrigé l’entrée d’agenda." },
+        newTimes: { "L’heure de fin a changé. L’événement a désormais lieu le \($0)." },
+        newPlace: "Le nom ou l’adresse de la salle a changé :",
+        checkDetails:
+            "Vérifiez l’horaire et le lieu ci-dessous. Ils ont pu changer depuis votre commande.",
         staysValid: "Vos billets restent valables.",
         staysReserved: "Vos places restent réservées.",
         notReserved: "Votre réservation de ces places est annulée, sans aucun frais.",

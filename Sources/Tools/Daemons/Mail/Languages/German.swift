@@ -7,6 +7,7 @@ extension Wording {
         showCancelled: "Die Veranstaltung fällt aus",
         orderCancelled: "Ihre Bestellung ist storniert",
         refund: "Ihre Erstattung",
+        newDetails: "Zeit oder Ort geändert",
         changed: "Ihre Bestellung wurde geändert",
         passedOn: "Tickets weitergegeben",
         reserved: "Ihre Reservierung",
@@ -34,6 +35,10 @@ extension Wording {
         moved: { "Die Veranstaltung wurde von \($0) auf \($1) verlegt." },
         movedTo: { "Die Veranstaltung wurde auf \($0) verlegt." },
         notMoved: { "Beginn ist weiterhin am \($0). Wir haben den Kalendereintrag korrigiert." },
+        newTimes: { "Das Ende hat sich geändert. Die Veranstaltung ist jetzt am \($0)." },
+        newPlace: "Der Veranstaltungsort hat einen neuen Namen oder eine neue Adresse:",
+        checkDetails:
+            "Bitte prüfen Sie unten Zeit und Ort. Sie können sich seit der Buchung geändert haben.",
         staysValid: "Ihre Tickets bleiben gültig.",
         staysReserved: "Ihre Plätze bleiben reserviert.",
         notReserved: "Ihre Reservierung für diese Plätze entfällt, und Sie zahlen nichts:",

@@ -7,6 +7,7 @@ extension Wording {
         showCancelled: "L’evento è annullato",
         orderCancelled: "Il tuo ordine è annullato",
         refund: "Il tuo rimborso",
+        newDetails: "Cambio di orario o di luogo",
         changed: "Il tuo ordine è cambiato",
         passedOn: "Biglietti trasferiti",
         reserved: "La tua prenotazione",
@@ -35,6 +36,10 @@ extension Wording {
         moved: { "L’evento è stato spostato da \($0) a \($1)." },
         movedTo: { "L’evento è stato spostato a \($0)." },
         notMoved: { "L’evento resta fissato per \($0). Abbiamo corretto la voce del calendario." },
+        newTimes: { "L’orario di fine è cambiato. L’evento è ora fissato per \($0)." },
+        newPlace: "La sede ha un nuovo nome o un nuovo indirizzo:",
+        checkDetails:
+            "Controlla l’orario e il luogo qui sotto. Potrebbero essere cambiati dopo l’ordine.",
         staysValid: "I biglietti restano validi.",
         staysReserved: "I posti restano prenotati.",
         notReserved: "La prenotazione di questi posti è annullata, e non c’è nulla da pagare:",

@@ -15,14 +15,15 @@ struct Wording {
     let language: String
     /// Headings.
     let tickets, newTickets, newDate, showCancelled, orderCancelled, refund: String
-    let changed, passedOn, reserved, released: String
+    let newDetails, changed, passedOn, reserved, released: String
     /// Labels.
     let order, open, pay, questions: String
     let keep, issued, replaceEarlier, replaced, givenAway, notValid: String
     let validBelow, othersStay, ask: String
     let payBy, toPay: Sentence
     let moved: @Sendable (_ former: String, _ new: String) -> String
-    let movedTo, notMoved: Sentence
+    let movedTo, notMoved, newTimes: Sentence
+    let newPlace, checkDetails: String
     let staysValid, staysReserved, notReserved: String
     let money: Money
     var notation: Notation

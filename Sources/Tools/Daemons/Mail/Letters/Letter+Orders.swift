@@ -56,7 +56,7 @@ extension Letter {
         }
         sections.append(section)
         let key = KnownStart.key(of: order, for: recipient)
-        starts[key] = KnownStart(time: show.start, zone: show.zone)
+        starts[key] = KnownStart(show)
     }
 
     /// Says that the seats no longer admit anybody.

@@ -10,18 +10,22 @@ struct LetterWriter {
     /// The letter can only be written later.
     struct TooEarly: Error {
         let awaited: String
+        /// Nil if nobody knows how long it takes.
+        var pause: Milliseconds?
     }
 
     let notice: Notice
     let facts: Facts
     let told: Told
     let shopURL: String
+    let now: WallTime
 
     /// Nil if there is no address, or nothing to say any more.
     func letter() throws(TooEarly) -> Letter? {
         guard let order = facts[notice.subject] else { return offer() }
         let isPurchase = notice.kind == .tickets && order.document["exchange"] == nil
-        guard order.hasHistory || isPurchase || [.copy, .newDate].contains(notice.kind) else {
+        guard order.hasHistory || isPurchase || notice.kind == .copy || notice.isAboutShowChange
+        else {
             throw TooEarly(awaited: "the upgrade of the nodes")
         }
         return switch notice.kind {
@@ -31,7 +35,7 @@ struct LetterWriter {
         case .newTickets: try change(order)
         case .cancellation: try cancellation(order)
         case .replacement: try replacement(order)
-        case .newDate: newDate(order)
+        case .newDate, .newDetails: try showChange(order)
         case .payLater: try ifNews(payLaterLetter(order))
         case .release, .lostPayLater: ifNews(release(order))
         case .refund, .debt, .settlement: try refund(order)
@@ -62,29 +66,6 @@ struct LetterWriter {
         return letter
     }
 
-    private func newDate(_ order: Booking) -> Letter? {
-        guard order.isValid || order.isReserved, var letter = Letter(\.newDate, to: order)
-        else { return nil }
-        let (words, show, known) = (letter.words, order.show, facts.knownStarts[order.id])
-        let new = words.notation.text(of: show.localStart)
-        let news: String
-        if let known, !known.local.readsLike(show.localStart) {
-            news = words.moved(words.notation.text(of: known.local), new)
-        } else if let known, known.start.time != show.start {
-            // The hall's zone was corrected. Only the calendar entry is wrong, because it has UTC.
-            guard order.isValid else { return nil }
-            (letter.heading, news) = (words.tickets, words.notMoved(new))
-        } else if known?.start.isAnnounced == true || notice.number == show.start.rawValue {
-            // An earlier letter has covered this move, or the show has moved back.
-            return nil
-        } else {
-            news = words.movedTo(new)
-        }
-        letter.paragraphs = ["\(news) \(order.isValid ? words.staysValid : words.staysReserved)"]
-        addWithCalendar(order, to: &letter)
-        return letter
-    }
-
     /// If both orders have one address, this is the only letter about the exchange.
     private func exchange(_ order: Booking) throws(TooEarly) -> Letter? {
         guard var letter = Letter(order.isValid ? \.newTickets : \.changed, to: order) else {
@@ -104,6 +85,9 @@ struct LetterWriter {
             let start = facts.knownStarts[former.id]?.local ?? former.show.localStart
             let date = letter.words.notation.text(of: start)
             letter.paragraphs[0] += "\n\(former.show.title), \(date)"
+        } else {
+            // A notice about the show names only the former order, which may have no tickets left.
+            letter.paragraphs += changes(since: former, in: letter.words).paragraphs
         }
         try addDifference(of: order, to: &letter)
         addWithCalendar(order, to: &letter)
@@ -206,7 +190,7 @@ struct LetterWriter {
         return letter
     }
 
-    private func addWithCalendar(_ order: Booking, to letter: inout Letter) {
+    func addWithCalendar(_ order: Booking, to letter: inout Letter) {
         letter.add(order, link: link(to: order))
         guard order.isValid else { return }
         letter.calendar.append(CalendarEntry(show: order.show, isCancelled: false))

@@ -48,6 +48,9 @@ struct Show {
         typeNames = event.names(in: "ticket_types")
     }
 
+    /// Two hours if the show has no end, because calendars would otherwise give it no length.
+    var length: Milliseconds { end.map { $0 - start } ?? .seconds(7_200) }
+
     /// A seat's id joins its section, its row and its label with `-`.
     func seat(_ id: String) -> Seat? {
         func rest(of id: String, after part: JSONValue) -> String? {

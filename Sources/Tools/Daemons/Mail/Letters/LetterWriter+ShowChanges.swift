@@ -1,0 +1,111 @@
+import Inventory
+import Primitives
+
+// A notice only says that a show's time or place may have changed. The letter compares the show as
+// it is now with what its reader was told, so several changes lead to one letter, and a change that
+// was taken back leads to none.
+extension LetterWriter {
+    /// An organizer who corrects a hall's zone often sets its shows back to their times of day
+    /// next. Until then, the shows have an hour that nobody means.
+    private static let zoneDelay = Milliseconds.seconds(900)
+    /// The news of a show that begins this soon doesn't wait.
+    private static let urgency = Milliseconds.seconds(6 * 3_600)
+
+    func showChange(_ order: Booking) throws(TooEarly) -> Letter? {
+        guard isComing(order), var letter = Letter(\.newDetails, to: order) else { return nil }
+        let (words, show, known) = (letter.words, order.show, facts.knownStarts[order.id])
+        if let known, known.start.time == show.start, !known.local.readsLike(show.localStart),
+            let changedAt = pending(.newDetails, about: order).map(\.at).max(),
+            now < changedAt + Self.zoneDelay, now + Self.urgency < show.start
+        {
+            let pause = min(changedAt + Self.zoneDelay - now, Self.zoneDelay)
+            throw TooEarly(awaited: "a correction of the start", pause: pause)
+        }
+        let (heading, paragraphs) = changes(since: order, in: words)
+        guard !paragraphs.isEmpty else { return nil }
+        (letter.heading, letter.paragraphs) = (heading, paragraphs)
+        letter.paragraphs.append(order.isValid ? words.staysValid : words.staysReserved)
+        addWithCalendar(order, to: &letter)
+        return letter
+    }
+
+    /// Says how the show differs from the latest letter about the order.
+    ///
+    /// If that letter had 19:30 at the Globe, and the show is now at 20:00 at the Rose, the result
+    /// is "New date", with one paragraph about each change.
+    func changes(since order: Booking, in words: Wording) -> (heading: String, paragraphs: [String])
+    {
+        let (show, known) = (order.show, facts.knownStarts[order.id])
+        let start = words.notation.text(of: show.localStart)
+        var (heading, paragraphs) = (words.newDetails, [String]())
+        if let known, !known.local.readsLike(show.localStart) {
+            heading = words.newDate
+            paragraphs = [words.moved(words.notation.text(of: known.local), start)]
+        } else if let known, known.start.time != show.start {
+            // The hall's zone was corrected. Only the calendar entry is wrong, because it has UTC.
+            if !order.isReserved {
+                (heading, paragraphs) = (words.tickets, [words.notMoved(start)])
+            }
+        } else if known?.start.isAnnounced != true,
+            let move = pending(.newDate, about: order).min(by: { $0.at < $1.at }),
+            move.number != show.start.rawValue
+        {
+            (heading, paragraphs) = (words.newDate, [words.movedTo(start)])
+        }
+        guard let former = known?.start.details else {
+            if !pending(.newDetails, about: order).isEmpty { paragraphs.append(words.checkDetails) }
+            return (heading, paragraphs)
+        }
+        let count = paragraphs.count
+        if former.length != show.length, heading != words.newDate {
+            let times = words.notation.text(of: show.localStart, until: show.localEnd)
+            paragraphs.append(words.newTimes(times))
+        }
+        if former.place != KnownStart(show).details?.place {
+            paragraphs.append(([words.newPlace] + show.place).joined(separator: "\n"))
+        }
+        if paragraphs.count > count, heading != words.newDate { heading = words.newDetails }
+        return (heading, paragraphs)
+    }
+
+    /// What readers know once the notice is dealt with, by their keys.
+    func knownStarts(after letter: Letter?) -> [String: KnownStart] {
+        var starts = letter?.starts ?? [:]
+        for order in facts.orders.values {
+            guard let address = order.holder.address else { continue }
+            let (key, known) = (
+                KnownStart.key(of: order, for: address), facts.knownStarts[order.id]
+            )
+            if announcesChanges(to: order), notice.isAboutShowChange || starts[key] != nil {
+                // If a mistyped year has put the show into the past, its reader hasn't heard of it.
+                starts[key] = isComing(order) ? KnownStart(order.show) : known?.start
+                starts[key]?.isAnnounced = true
+            } else if let known, let former = known.start.details {
+                let hasOtherZone =
+                    known.start.time == order.show.start
+                    && !known.local.readsLike(order.show.localStart)
+                if hasOtherZone || starts[key]?.details != former { starts[key]?.details = nil }
+            } else if !pending(.newDetails, about: order).isEmpty {
+                starts[key]?.details = nil
+            }
+        }
+        return starts
+    }
+
+    /// Whether the notice's letter has the `changes` since the latest letter about this order.
+    private func announcesChanges(to order: Booking) -> Bool {
+        guard notice.kind == .tickets, let new = facts[notice.subject] else {
+            return notice.isAboutShowChange && order.id == notice.subject
+        }
+        return new.formerID == order.id && new.show.id == order.show.id
+    }
+
+    private func isComing(_ order: Booking) -> Bool {
+        (order.isValid || order.isReserved) && now < order.show.start + order.show.length
+    }
+
+    /// Includes the notice that is being dealt with.
+    private func pending(_ kind: Notice.Kind, about order: Booking) -> [Notice] {
+        facts.unsent.filter { $0.kind == kind && $0.subject == order.id }
+    }
+}
