@@ -1,21 +1,17 @@
+import Primitives
+
 /// A currency's amounts as people write them. The API counts minor units.
 package struct Currency {
     package let code: String
     /// Digits after the decimal point.
     package let decimals: Int
 
-    /// ISO 4217 gives all other currencies two decimals.
-    private static let exceptions = [
-        "BIF": 0, "CLP": 0, "DJF": 0, "GNF": 0, "ISK": 0, "JPY": 0, "KMF": 0, "KRW": 0, "PYG": 0,
-        "RWF": 0, "UGX": 0, "UYI": 0, "VND": 0, "VUV": 0, "XAF": 0, "XOF": 0, "XPF": 0, "BHD": 3,
-        "IQD": 3, "JOD": 3, "KWD": 3, "LYD": 3, "OMR": 3, "TND": 3, "CLF": 4, "UYW": 4,
-    ]
     /// The same limit as the API's.
     private static let minorMax: Int64 = 1_000_000_000_000
 
     package init(_ code: String) {
         self.code = code.uppercased()
-        decimals = Self.exceptions[self.code] ?? 2
+        decimals = currencyDecimals(self.code)
     }
 
     /// `45`, `45.00` or `45,00` in minor units, exactly.

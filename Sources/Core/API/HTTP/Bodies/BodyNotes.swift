@@ -15,6 +15,9 @@ struct BodyNotes: Sendable {
     var order = OrderLookup.unneeded
     /// The name of a field that counts, although older members may not know it.
     var newField: String?
+    var comparison: AmountComparison?
+    /// How many final answers of the core have led to another decoding.
+    var round: UInt32 = 0
 }
 
 extension Incoming {
@@ -31,6 +34,13 @@ extension Incoming {
     /// The request to decode again, if the core's answer decides whether a field is ignored.
     /// Nothing has been changed by then. Nil if the answer is for the client.
     package func reconsidered(after answer: Answer) -> Incoming? {
+        guard var incoming = revised(after: answer) else { return nil }
+        if answer.isFinal { incoming.notes.round += 1 }
+        return incoming
+    }
+
+    private func revised(after answer: Answer) -> Incoming? {
+        if case .pending(let number)? = notes.comparison { return comparing(number, with: answer) }
         switch answer {
         case .outcome(.order(let order, _)) where endpoint != .purchase:
             guard case .awaited = notes.order else { return nil }

@@ -15,7 +15,8 @@ extension Incoming {
         guard endpoint != .hold, endpoint.method != .get,
             let id = head.fields.first("holdfast-call"), !id.isEmpty
         else { return nil }
-        var hash = StableHash(seed: UInt64(endpoint.rawValue))
+        // A request that is decoded again must not get the answer that the leader remembers.
+        var hash = StableHash(seed: UInt64(endpoint.rawValue) | UInt64(notes.round) << 32)
         id.withUnsafeBytes { hash.combine($0) }
         let high = hash.value
         head.pathAndQuery.withUnsafeBytes { hash.combine($0) }

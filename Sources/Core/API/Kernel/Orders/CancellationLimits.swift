@@ -106,7 +106,7 @@ enum RefundLimit {
     init?(_ name: FieldName, _ value: JSONValue) {
         let isRefund = name.has(anyOf: ["refund"])
         let isNegated = name.has(anyOf: Self.negations)
-        let number = Self.number(in: value)
+        let number = LooseAmount(value)
         let isPercent =
             name.has(anyOf: ["percent", "percentage", "pct"]) || value.text?.last == "%"
         // Such as `refund_to`, which names an account.
@@ -136,22 +136,6 @@ enum RefundLimit {
             }
         guard isPart else { return nil }
         self = .part
-    }
-
-    /// A number, or a text such as `15.00`, `€15` or `15,00 EUR`.
-    private static func number(in value: JSONValue) -> (whole: Int64, fraction: Substring?)? {
-        switch value {
-        case .integer(let number): return (number, nil)
-        case .number(let text), .string(let text):
-            let rest = text.drop { $0.isCurrencySymbol || $0 == " " }
-            let digits = rest.prefix { $0.isNumber || "-.,".contains($0) }
-            let parts = digits.split { $0 == "." || $0 == "," }
-            guard rest.count - digits.count <= " EUR".count,
-                let whole = parts.first.flatMap({ Int64($0) })
-            else { return nil }
-            return (whole, parts.count > 1 ? parts[1] : nil)
-        case .object, .array, .boolean, .null: return nil
-        }
     }
 
     func isBelow(_ price: Int64) -> Bool {

@@ -11,7 +11,7 @@ struct PurchaseBody: RequestBody {
     private(set) var key: String?
     private var paid: PaidBody?
     private var paying: PayingBody?
-    private(set) var expectedAmount: Int64?
+    private(set) var expectedAmount: ExpectedAmount?
     private(set) var annotations = AnnotationFields()
 
     init() {}
@@ -23,9 +23,7 @@ struct PurchaseBody: RequestBody {
             "idempotency_key", &key, .id.saying("Required here or in the Idempotency-Key header."))
         fields.optional("paid", &paid, .object(PaidBody(), .moneyTaken))
         fields.optional("paying", &paying, .object(PayingBody(), .moneyExpected))
-        fields.added {
-            $0.nullable("expected_amount", &expectedAmount, IntegerKind(-Int64.max...Int64.max))
-        }
+        fields.added { $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind()) }
         annotations.visit(&fields)
     }
 
@@ -111,7 +109,7 @@ extension Request {
         let header = try incoming.idempotencyKey()
         let purchase = try body(PurchaseBody())
         let form = try purchase.form(of: incoming)
-        if purchase.expectedAmount != nil { incoming.notes.newField = "expected_amount" }
+        let amount = try expectedAmount(purchase.expectedAmount)
         let (paymentBits, orderBits) = (draw(), draw())
         func operation(_ key: String) -> WriteOperation {
             var payment = NewPayment(
@@ -119,7 +117,7 @@ extension Request {
                 orderBits: orderBits)
             payment.annotations = purchase.annotations.additions
             payment.keepsAddress = purchase.annotations.ignoresAddress
-            payment.expectedAmount = purchase.expectedAmount
+            payment.expectedAmount = amount
             return .purchase(payment)
         }
         if let key = purchase.key {

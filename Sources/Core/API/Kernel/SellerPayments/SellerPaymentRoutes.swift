@@ -22,10 +22,8 @@ extension RouteGroup {
                 var report = SettlePayment(
                     payment: payment, isPaid: outcome.isPaid, reference: outcome.reference ?? "",
                     method: outcome.method)
-                if outcome.isPaid, let amount = outcome.expectedAmount {
-                    report.expectedAmount = amount
-                    request.incoming.notes.newField = "expected_amount"
-                }
+                report.expectedAmount = try request.expectedAmount(
+                    outcome.expectedAmount, applies: outcome.isPaid)
                 return .write(.settlePayment(report))
             },
             Route(
@@ -47,7 +45,7 @@ extension RouteGroup {
 private struct PaymentOutcomeBody: RequestBody {
     var isPaid = false
     var reference, method: String?
-    var expectedAmount: Int64?
+    var expectedAmount: ExpectedAmount?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required(
@@ -56,7 +54,7 @@ private struct PaymentOutcomeBody: RequestBody {
         fields.nullable("reference", &reference, .idOrEmpty)
         fields.added {
             $0.nullable("method", &method, .id)
-            $0.nullable("expected_amount", &expectedAmount, IntegerKind(-Int64.max...Int64.max))
+            $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind())
         }
     }
 }

@@ -1,0 +1,137 @@
+// Amounts as forms and programs with floating point send them, such as `"1500"` or `15.0`. Such an
+// amount may be in the minor or the major unit, so it is never used. It is only compared with the
+// real amount, to find out whether ignoring it would cost money.
+
+import HTTPProtocol
+import Inventory
+import NodeCore
+import Primitives
+
+struct LooseAmount {
+    let whole: Int64
+    /// The digits after the point. Nil if there is no point.
+    var fraction: Substring?
+
+    /// Whether this is the amount in either unit.
+    func matches(_ amount: Int64, _ currency: String) -> Bool {
+        let (digits, decimals) = (fraction ?? "", currencyDecimals(currency))
+        guard digits.dropFirst(decimals).allSatisfy({ $0 == "0" }) else { return false }
+        let minor = (digits + String(repeating: "0", count: decimals)).prefix(decimals)
+        return whole == amount && minor.allSatisfy { $0 == "0" }
+            || Int64("\(whole)\(minor)") == amount
+    }
+}
+
+extension LooseAmount {
+    /// From a number, or a text such as `15.00`, `€15` or `15,00 EUR`.
+    init?(_ value: JSONValue) {
+        switch value {
+        case .integer(let number): self.init(whole: number)
+        case .number(let text), .string(let text):
+            let rest = text.drop { $0.isCurrencySymbol || $0 == " " }
+            let digits = rest.prefix { $0.isNumber || "-.,".contains($0) }
+            let parts = digits.split { $0 == "." || $0 == "," }
+            guard rest.count - digits.count <= " EUR".count,
+                let whole = parts.first.flatMap({ Int64($0) })
+            else { return nil }
+            self.init(whole: whole, fraction: parts.count > 1 ? parts[1] : nil)
+        case .object, .array, .boolean, .null: return nil
+        }
+    }
+}
+
+// MARK: expected_amount
+
+/// The value of the lenient field `expected_amount`.
+enum ExpectedAmount {
+    case exact(Int64)
+    /// A text of digits, or a number with a zero fraction.
+    indirect case loose(Int64, misfit: Problem)
+}
+
+struct ExpectedAmountKind: FieldKind {
+    var remark: StaticString?
+    var schema: Schema { .integer(-Int64.max...Int64.max) }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> ExpectedAmount {
+        let start = body.json
+        do { return .exact(try body.json.integer(in: -Int64.max...Int64.max)) } catch {
+            body.json = start
+            guard let number = (try? body.json.value()).flatMap(Self.wholeNumber) else {
+                throw error
+            }
+            return .loose(number, misfit: Problem(error))
+        }
+    }
+
+    /// A number that is too large becomes the largest one, which is no amount either.
+    private static func wholeNumber(_ value: JSONValue) -> Int64? {
+        if let text = value.text, !text.isEmpty, text.utf8.allSatisfy({ 0x30...0x39 ~= $0 }) {
+            return Int64(text) ?? .max
+        }
+        guard case .number(let text) = value else { return nil }
+        // Java writes 10000000.0 as 1.0E7.
+        let parts = text.split { $0 == "e" || $0 == "E" }
+        guard let exponent = parts.count == 1 ? 0 : Int16(parts[1]) else { return nil }
+        let shift = Int(exponent) - parts[0].drop { $0 != "." }.dropFirst().count
+        let digits = parts[0].filter { $0 != "." } + String(repeating: "0", count: max(0, shift))
+        let fractionCount = max(0, -shift)
+        guard digits.suffix(fractionCount).allSatisfy({ $0 == "0" }) else { return nil }
+        let whole = digits.dropLast(fractionCount)
+        return whole.isEmpty ? 0 : Int64(whole).map { max($0, -.max) } ?? .max
+    }
+}
+
+/// How far a loose `expected_amount` has been compared with the real amount.
+///
+/// For example, the core gets `"20"` as 20, and refuses it, because the hold costs 2000. That is
+/// the same in the major unit, so the request is decoded again, and now expects 2000.
+enum AmountComparison {
+    case pending(Int64)
+    /// The field is ignored. The core has to find this amount, if any.
+    case done(Int64?)
+}
+
+extension Request {
+    /// The amount that the command has to expect.
+    /// - Parameter applies: false if the request moves no money.
+    mutating func expectedAmount(
+        _ sent: ExpectedAmount?, applies: Bool = true
+    ) throws(Problem) -> Int64? {
+        switch sent {
+        case nil: return nil
+        case .exact(let amount)?:
+            guard applies else { return nil }
+            incoming.notes.newField = "expected_amount"
+            return amount
+        case .loose(let number, let misfit)?:
+            if incoming.notes.comparison == nil {
+                incoming.notes.comparison = applies ? .pending(number) : .done(nil)
+                incoming.notes.ignored.addInvalid("expected_amount", misfit, wasFit: true)
+            }
+            let isStrict = incoming.head.fields.prefersStrictHandling
+            // Strict handling refuses the request in any case, so it expects an impossible amount.
+            guard case .done(let amount)? = incoming.notes.comparison else {
+                return isStrict ? -Int64.max : number
+            }
+            if isStrict { throw misfit }
+            return amount
+        }
+    }
+}
+
+extension Incoming {
+    /// The request to decode again. Nil if the answer is for the client.
+    func comparing(_ number: Int64, with answer: Answer) -> Incoming? {
+        var incoming = self
+        incoming.notes.comparison = .done(nil)
+        if case .unavailable(.membersAreOlder) = answer { return incoming }
+        guard case .outcome(.refused(.amountChanged(let amount, let currency))) = answer else {
+            return answer.isFinal && head.fields.prefersStrictHandling ? incoming : nil
+        }
+        incoming.notes.comparison = .done(amount)
+        // An exchange for cheaper seats has a negative amount, and nothing to pay.
+        return number == max(0, amount) || LooseAmount(whole: number).matches(amount, currency)
+            ? incoming : nil
+    }
+}

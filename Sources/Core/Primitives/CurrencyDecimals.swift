@@ -1,0 +1,10 @@
+/// The digits after the decimal point in a currency's amounts.
+/// - Parameter code: in capitals.
+package func currencyDecimals(_ code: String) -> Int { unusualDecimals[code] ?? 2 }
+
+/// ISO 4217 gives all other currencies two decimals.
+private let unusualDecimals = [
+    "BIF": 0, "CLP": 0, "DJF": 0, "GNF": 0, "ISK": 0, "JPY": 0, "KMF": 0, "KRW": 0, "PYG": 0,
+    "RWF": 0, "UGX": 0, "UYI": 0, "VND": 0, "VUV": 0, "XAF": 0, "XOF": 0, "XPF": 0, "BHD": 3,
+    "IQD": 3, "JOD": 3, "KWD": 3, "LYD": 3, "OMR": 3, "TND": 3, "CLF": 4, "UYW": 4,
+]
