@@ -89,6 +89,16 @@ import Testing
         try expectLinearizable(story + [.read("h", "expired").at(9_000, 10_001)])
     }
 
+    @Test func theExpiryThatAnExpiredHoldShowsIsNoSecondDeadline() throws {
+        let read = Lines.Line(
+            call: 20_000, returned: 20_010,
+            fields: #"""
+                "op": "read_hold", "hold_id": "h", "outcome": "ok", "answer": {"hold_id": "h", \#
+                "status": "expired", "expires_at": "\#(Lines.time(9_000))"}
+                """#)
+        try expectLinearizable([.held("k", ["A"], id: "h").at(0, 10), read])
+    }
+
     @Test func aRetryThatWasAppliedTwiceIsRefuted() throws {
         let lost: Lines.Line = .lostHold("k", ["A"]).at(0, nil)
         // One key, two holds.

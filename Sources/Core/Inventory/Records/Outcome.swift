@@ -166,6 +166,10 @@ package struct HoldView: Sendable {
     package var seats: [SeatIndex] { row.seats }
     package var createdAt: WallTime { row.createdAt }
     package var expiresAt: WallTime { row.expiresAt }
+    /// Earlier than `expiresAt` if the hold has expired early, for example with its payment.
+    package var shownExpiry: WallTime {
+        status == .expired ? min(row.expiresAt, row.endedAt ?? row.expiresAt) : row.expiresAt
+    }
     package var amount: Int64 { row.amount }
     /// Decides which of the event's prices apply.
     package var number: UInt64 { row.number }

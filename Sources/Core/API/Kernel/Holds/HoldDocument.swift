@@ -45,8 +45,8 @@ extension BodyWriter {
         }
         always("status", hold?.status.word, as: .oneOf(HoldStatus.all.map(\.word)))
         always("created_at", hold?.createdAt)
-        always("expires_at", hold?.expiresAt)
-        always("ttl_seconds", hold.map { ($0.expiresAt - $0.createdAt).rawValue / 1_000 })
+        always("expires_at", hold?.shownExpiry)
+        always("ttl_seconds", hold.map { ($0.shownExpiry - $0.createdAt).rawValue / 1_000 })
         always("amount", hold?.amount, as: .integer())
         always("currency", content?.event.currency, as: .currency)
         always("revision", hold?.event.revision.rawValue)

@@ -107,10 +107,13 @@ extension HistoryLine {
     }
 
     private func holdView() throws(Fault) -> History.HoldView {
-        History.HoldView(
-            hold: try required("hold_id", \.text), status: try required("status") { $0.word() },
+        let hold = try required("hold_id", \.text)
+        let status: History.Status = try required("status") { $0.word() }
+        return History.HoldView(
+            hold: hold, status: status,
             seats: try optional("seat_ids", \.strings),
-            expiresAt: try optional("expires_at", \.time),
+            // A hold that expired with its payment shows that time instead of its deadline.
+            expiresAt: status == .expired ? nil : try optional("expires_at", \.time),
             order: try optional("order_id", \.text))
     }
 
