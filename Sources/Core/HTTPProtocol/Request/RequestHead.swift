@@ -25,6 +25,7 @@ package struct RequestHead: Hashable, Sendable {
 
     /// The query as sent, without its question mark. Nil if there is none.
     package var query: ArraySlice<UInt8>? { targetParts.query.map { fields.bytes[$0] } }
+    package var hasQuery: Bool { targetParts.query != nil }
 
     /// Path and query as sent, for a redirect's `Location` or a forwarded request.
     package var pathAndQuery: ArraySlice<UInt8> {

@@ -26,6 +26,14 @@ extension RequestHandler {
             return true
         }
         switch answer {
+        case .outcome(.order(let order, .replayed)):
+            guard
+                let warned = request.incoming.warningOfSecondCharge(for: order, body: request.body)
+            else { return false }
+            var request = request
+            request.incoming = warned
+            respond(to: request, with: answer)
+            return true
         case .eventOrders(let page) where request.incoming.wantsTable:
             let rows = request.incoming.rows(of: page, isFirst: request.table.isEmpty)
             add(rows, to: request, then: request.incoming.operation(after: page))

@@ -4,20 +4,28 @@ package import NodeCore
 
 /// The findings about a request's body, kept until the request is answered.
 struct BodyNotes: Sendable {
-    /// The order that a cancellation must see before it can ignore a field.
-    enum OrderLookup {
+    /// The order or hold that a request must see before it can ignore a field.
+    enum Lookup {
         case unneeded
         case awaited
-        indirect case found(OrderView)
+        case found(Outcome)
     }
 
     var ignored = IgnoredFields()
-    var order = OrderLookup.unneeded
+    var lookup = Lookup.unneeded
     /// The name of a field that counts, although older members may not know it.
     var newField: String?
     var comparison: AmountComparison?
     /// How many final answers of the core have led to another decoding.
     var round: UInt32 = 0
+}
+
+extension Request {
+    /// Reads an order or a hold. The request is then decoded again, with it in `notes.lookup`.
+    mutating func lookUp(_ read: ReadOperation) -> Decision {
+        incoming.notes.lookup = .awaited
+        return .submit(.read(read, .linearizable))
+    }
 }
 
 extension Incoming {
@@ -41,12 +49,13 @@ extension Incoming {
 
     private func revised(after answer: Answer) -> Incoming? {
         if case .pending(let number)? = notes.comparison { return comparing(number, with: answer) }
-        switch answer {
-        case .outcome(.order(let order, _)) where endpoint != .purchase:
-            guard case .awaited = notes.order else { return nil }
+        if case .awaited = notes.lookup, case .outcome(let outcome) = answer {
+            if case .refused = outcome { return nil }
             var incoming = self
-            incoming.notes.order = .found(order)
+            incoming.notes.lookup = .found(outcome)
             return incoming
+        }
+        switch answer {
         case .outcome(.refused(.fareInvalid(let fault))):
             // If the event has types, the client has meant one of them.
             if case .unknownType(_, let known) = fault, !known.isEmpty { return nil }

@@ -1,6 +1,6 @@
 import HTTPProtocol
 
-/// The fields of a body that were ignored, for the header `Holdfast-Warning`.
+/// The fields and parameters that were ignored, for the header `Holdfast-Warning`.
 struct IgnoredFields: Sendable {
     /// A body may have thousands of unknown fields. Only the first are named.
     private static let countMax = 32
@@ -24,6 +24,9 @@ struct IgnoredFields: Sendable {
         case misfit(Problem)
         /// A release accepted the value, so even strict handling only warns.
         case formerlyFit(Problem)
+        case parameter(meant: StaticString?)
+        /// A payment was reported before, with this other reference.
+        case recorded(String)
     }
 
     private var fields: [Field] = []
@@ -31,6 +34,7 @@ struct IgnoredFields: Sendable {
 
     var count: Int { fields.count }
     var isEmpty: Bool { fields.isEmpty }
+    var hasReference: Bool { if case .recorded? = fields.first?.reason { true } else { false } }
 
     mutating func addUnknown(_ name: String, of object: Any.Type, known: [StaticString]) {
         guard !hasMore else { return }
@@ -42,6 +46,21 @@ struct IgnoredFields: Sendable {
         guard !hasMore else { return }
         let meant = FieldName(name).meant(among: known)
         fields.append(Field(name: name, reason: .unknown(object: object, meant: meant)))
+    }
+
+    mutating func addParameter(_ name: String, known: [StaticString]) {
+        for field in fields {
+            if case .parameter = field.reason, field.name == name { return }
+        }
+        hasMore = hasMore || count >= Self.countMax
+        guard !hasMore else { return }
+        let meant = FieldName(name).meant(among: known)
+        fields.append(Field(name: name, reason: .parameter(meant: meant)))
+    }
+
+    /// Comes first, so that other warnings can't crowd it out.
+    mutating func addReference(_ name: String, recorded: String) {
+        fields.insert(Field(name: name, reason: .recorded(recorded)), at: 0)
     }
 
     /// Adds a known field whose value doesn't fit.
@@ -75,7 +94,7 @@ struct IgnoredFields: Sendable {
                 let problem = Problem.unknownField(field.path, use: meant)
                 if unknown == nil { unknown = problem } else { unknown?.errors += problem.errors }
             case .misfit(let problem): misfit = misfit ?? problem
-            case .formerlyFit: break
+            case .formerlyFit, .parameter, .recorded: break
             }
         }
         return unknown ?? misfit
@@ -88,9 +107,11 @@ struct IgnoredFields: Sendable {
             let name = field.path.escaped(bytesMax: Self.nameBytesMax)
             let part =
                 switch field.reason {
-                case .unknown(_, nil): "unknown field \"\(name)\""
-                case .unknown(_, let meant?):
-                    "unknown field \"\(name)\"; did you mean \"\(meant)\"?"
+                case .unknown(_, let meant): "unknown field \"\(name)\"" + Self.hint(meant)
+                case .parameter(let meant): "unknown parameter \"\(name)\"" + Self.hint(meant)
+                case .recorded(let reference):
+                    "ignored field \"\(name)\"; the recorded reference is "
+                        + "\"\(reference.escaped(bytesMax: Self.warningBytesMax / 2))\""
                 case .misfit(let problem), .formerlyFit(let problem):
                     "ignored field \"\(name)\"; "
                         + problem.firstError.escaped(bytesMax: Self.reasonBytesMax)
@@ -101,6 +122,10 @@ struct IgnoredFields: Sendable {
         }
         if hasMore || parts.count < count { parts.append("and more") }
         return HTTPHeaderValue(parts.joined(separator: ", ")) ?? ""
+    }
+
+    private static func hint(_ meant: StaticString?) -> String {
+        meant.map { "; did you mean \"\($0)\"?" } ?? ""
     }
 }
 

@@ -31,6 +31,8 @@ struct Request {
     /// This machine's clock, for signatures.
     let now: WallTime
     let decoder: RequestDecoder
+    /// Whether `/changes` has taken `cursor` in place of `after`.
+    var hasFeedCursor = false
     var configuration: APIConfiguration { decoder.configuration }
 
     /// The id in the path. If this cluster can't have created it, the answer is 404.
@@ -100,6 +102,7 @@ extension RequestDecoder {
         var request = Request(incoming: incoming, bytes: body, now: now, decoder: self)
         do {
             let decision = try route.decide(&request, random)
+            if incoming.head.hasQuery { request.warnOfParameters() }
             incoming = request.incoming
             return decision
         } catch let error where error.code == .malformedRequest && route.request != nil {
@@ -108,6 +111,7 @@ extension RequestDecoder {
             }
             return .respond(incoming.problemResponse(error.placed(in: body)))
         } catch {
+            request.warnOfParameters()
             return .respond(request.incoming.problemResponse(error))
         }
     }

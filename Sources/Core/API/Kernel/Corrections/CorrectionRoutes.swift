@@ -15,7 +15,9 @@ extension RouteGroup {
                 let order: OrderID = try request.id(.order)
                 let key = try request.incoming.requiredIdempotencyKey()
                 let body = request.bytes.isEmpty ? ReissueBody() : try request.body(ReissueBody())
-                if let lookup = try request.require(body.seats, of: order) { return lookup }
+                if let lookup = try request.require(body.seats, of: order, for: body.user) {
+                    return lookup
+                }
                 let reissue = Reissue(
                     order: OrderID(beside: order, bits: draw()),
                     hold: HoldID(beside: order, bits: draw()), user: body.user,

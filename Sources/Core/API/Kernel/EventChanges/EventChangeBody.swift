@@ -10,6 +10,8 @@ struct EventChangeBody: RequestBody {
     var change: AmendEvent
     private var ttl: TTLBody?
     private var ticketTypes: TicketTypeList??
+    /// An ignored field that asks to keep money, such as `"refund": false`.
+    private var refundLimit: String?
 
     init(of event: EventID, bounds: HoldTTL) {
         self.bounds = bounds
@@ -33,6 +35,23 @@ struct EventChangeBody: RequestBody {
             $0.settable("description", &change.description, .description)
             $0.settable("image_url", &change.imageURL, .link)
         }
+    }
+
+    mutating func notice(_ field: IgnoredField) {
+        let name = FieldName(field.name)
+        // A shop's record of its event may have a `refund_policy`, or count its `refunds`.
+        guard name.has(anyOf: ["refund"]), !name.has(anyOf: ["policy", "type", "mode"]),
+            let limit = (try? field.value()).flatMap({ RefundLimit(name, $0) })
+        else { return }
+        if case .amount = limit, field.name != "refund" { return }
+        if limit.isBelow(1) { refundLimit = field.name }
+    }
+
+    func check() throws(Problem) {
+        guard let refundLimit, change.status == .cancelled || change.cancelAt ?? nil != nil else {
+            return
+        }
+        throw .invalid(refundLimit, "is unknown; cancelling an event refunds all orders in full")
     }
 
     /// The command for the state of the event that the client has seen.

@@ -26,8 +26,15 @@ extension RouteGroup {
                 // How long to wait for a change before sending an empty answer.
                 let seconds = try query.integer("wait_seconds", QueryParameters.waits) ?? 0
                 request.incoming.changesWait = .seconds(Int64(seconds))
-                return try request.read(
-                    .changes(try query.feedQuery(in: request.configuration.group)), query)
+                let group = request.configuration.group
+                var after = try query.text("after")
+                // Other lists call it `cursor`.
+                if after ?? "" == "", let cursor = try? query.text("cursor"),
+                    FeedCursor.place(cursor, in: group) != nil
+                {
+                    (after, request.hasFeedCursor) = (cursor, true)
+                }
+                return try request.read(.changes(try query.feedQuery(after, in: group)), query)
             }
         ],
         documents: [.change, .changePage])
@@ -39,10 +46,10 @@ extension QueryParameters {
 
     func feedLimit() throws(Problem) -> Int { try limit(Self.orderCounts) ?? 100 }
 
-    func feedQuery(in group: GroupID) throws(Problem) -> FeedQuery {
+    func feedQuery(_ after: String?, in group: GroupID) throws(Problem) -> FeedQuery {
         let limit = try feedLimit()
         let rewinds = try text("rewind") == "restore"
-        switch try text("after") {
+        switch after {
         case nil where rewinds, "latest"? where rewinds:
             return FeedQuery(start: .restored(from: nil), limit: limit)
         case nil, ""?: return FeedQuery(start: .oldest, limit: limit)

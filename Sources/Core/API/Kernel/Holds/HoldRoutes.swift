@@ -40,12 +40,12 @@ extension RouteGroup {
                     .idempotencyKeyReused, .limitExceeded, .unknownSeat, .ttlOutOfRange,
                     .seatsUnavailable, .notOnSale, .admissionRequired, .forbidden,
                 ]
-            ) { request, _ throws(Problem) in .write(try request.holdChange()) },
+            ) { request, _ throws(Problem) in try request.holdChange() },
             Route(
                 .releaseHold, .delete, "/reservations/{id}", [.id(HoldID.self)], for: .buyer,
                 limit: .commits, "Release a hold", answers: [.empty],
                 refusals: [.paymentPending, .holdCommitted, .holdExpired, .eventArchived]
-            ) { request, _ throws(Problem) in .write(.releaseHold(try request.id(.hold))) },
+            ) { request, _ throws(Problem) in try request.holdRelease() },
         ],
         documents: [
             .newHold, .pick, .exchange, .holdChange, .hold, .exchangedSeats, .holdList,
@@ -62,6 +62,8 @@ private struct HoldChangeBody: RequestBody {
     var tickets: [String: String]?
     var amounts: [String: Int64]?
     var annotations = AnnotationFields()
+    /// The members of an `amounts` that would be ignored.
+    var looseAmounts: [JSONValue.Member] = []
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("extend_seconds", &extendSeconds, IntegerKind(1...UInt32.max))
@@ -72,6 +74,26 @@ private struct HoldChangeBody: RequestBody {
             $0.nullable("amounts", &amounts, AmountsKind())
         }
         annotations.visit(&fields, isChange: true)
+    }
+
+    mutating func notice(_ field: IgnoredField) {
+        guard field.name == "amounts", case .object(let members)? = try? field.value() else {
+            return
+        }
+        if members.contains(where: { $0.value.integer == nil }) { looseAmounts = members }
+    }
+
+    /// Refuses a price such as `"500"` if the seat would keep another one.
+    func checkLooseAmounts(of hold: HoldView) throws(Problem) {
+        let content = hold.event.content
+        for member in looseAmounts {
+            guard let seat = content.layout.index(ofSeat: member.key),
+                let amount = LooseAmount(member.value)
+            else { continue }
+            let fare = content.fare(of: seat, atHold: hold.number, own: hold.terms?.fares ?? [])
+            guard !amount.matches(fare.amount, content.event.currency) else { continue }
+            throw .invalid("amounts", "must have only integers, in minor units")
+        }
     }
 
     func check() throws(Problem) {
@@ -105,12 +127,37 @@ extension Request {
         return try read(page, query, normally: .linearizable)
     }
 
-    fileprivate mutating func holdChange() throws(Problem) -> WriteOperation {
+    fileprivate mutating func holdRelease() throws(Problem) -> Decision {
+        let id: HoldID = try id(.hold)
+        var (fields, mentions) = (parameterFields, SeatMentions())
+        if !bytes.isEmpty, case .object(let members)? = try? JSONValue(parsing: bytes) {
+            fields += members
+        }
+        let rule = "names only some of the seats; send release_seat_ids in a PATCH"
+        for field in fields {
+            mentions.notice(field.key, field.value, refusal: .invalid(field.key, rule))
+        }
+        if !mentions.isEmpty {
+            guard case .found(.hold(let hold, _)) = incoming.notes.lookup else {
+                return lookUp(.hold(id))
+            }
+            if hold.status == .held { try mentions.check(hold.seats, of: hold.event, nil) }
+        }
+        return .write(.releaseHold(id))
+    }
+
+    fileprivate mutating func holdChange() throws(Problem) -> Decision {
         let hold: HoldID = try id(.hold)
         let key = try incoming.idempotencyKey()
         let seatsMax = seatsPerHoldMax
         let change = try body(HoldChangeBody(seatsMax: seatsMax))
         if change.amounts != nil { try incoming.requireSeller("amounts") }
+        if !change.looseAmounts.isEmpty, incoming.isBySeller {
+            guard case .found(.hold(let found, _)) = incoming.notes.lookup else {
+                return lookUp(.hold(hold))
+            }
+            try change.checkLooseAmounts(of: found)
+        }
         func operation(_ key: String?) -> WriteOperation {
             var amendment = HoldAmendment(
                 hold: hold, extendSeconds: change.extendSeconds,
@@ -122,7 +169,7 @@ extension Request {
             amendment.isBySeller = incoming.isBySeller
             return .amendHold(amendment)
         }
-        return try key?.operation(operation) ?? operation(nil)
+        return .write(try key?.operation(operation) ?? operation(nil))
     }
 }
 

@@ -10,7 +10,7 @@ struct CancellationBody: RequestBody {
     private(set) var refund: Int64??
     /// Any other list was probably meant as seats. Ignoring it would cancel all of them.
     private var misnamedSeatList: IgnoredField?
-    private(set) var limits = CancellationLimits()
+    var limits = CancellationLimits()
 
     init(seatsMax: Int) { self.seatsMax = seatsMax }
 
@@ -21,14 +21,12 @@ struct CancellationBody: RequestBody {
 
     mutating func notice(_ field: IgnoredField) throws(JSONError) {
         let value = try field.value()
-        if case .array = value { misnamedSeatList = field }
-        limits.notice(field, value)
+        if case .array = value, !FieldName(field.name).isRemark { misnamedSeatList = field }
+        limits.notice(field.name, value, refusal: field.refusal)
     }
 
-    mutating func check() throws(Problem) {
+    func check() throws(Problem) {
         if let misnamedSeatList { throw misnamedSeatList.refusal(use: "seat_ids") }
-        if seats != nil { limits.onSeats = [] }
-        if refund != nil { limits.onRefund = [] }
     }
 }
 
@@ -54,11 +52,13 @@ extension Request {
         // The request can be repeated without a key, but a key must be well formed.
         _ = try incoming.idempotencyKey()
         let all = CancellationBody(seatsMax: configuration.seatsOfAnyRequestMax)
-        let wanted = bytes.isEmpty ? all : try body(all)
+        var wanted = bytes.isEmpty ? all : try body(all)
+        for field in parameterFields { wanted.limits.notice(parameter: field.key, field.value) }
+        if wanted.seats != nil { wanted.limits.onCount = [] }
+        if wanted.refund != nil { wanted.limits.onRefund = [] }
         if !wanted.limits.isEmpty {
-            guard case .found(let order) = incoming.notes.order else {
-                incoming.notes.order = .awaited
-                return .submit(.read(.order(id), .linearizable))
+            guard case .found(.order(let order, _)) = incoming.notes.lookup else {
+                return lookUp(.order(id))
             }
             try wanted.limits.check(cancelling: wanted.seats, of: order)
         }

@@ -2,54 +2,13 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// The ignored fields of a cancellation that may ask for fewer seats or less money, such as `seat`
-/// or `amount`. Neither can be taken back, so such a field is refused if it asks for less than the
-/// cancellation would do. Only the order can tell: an `amount` may be the full price.
+/// The ignored fields and parameters of a cancellation that may ask for fewer seats or less money,
+/// such as `seat` or `amount`. Neither can be taken back, so such a field is refused if it asks for
+/// less than the cancellation would do. Only the order can tell: an `amount` may be the full price.
 struct CancellationLimits {
-    var onSeats: [(field: IgnoredField, limit: SeatLimit)] = []
-    var onRefund: [(field: IgnoredField, limit: RefundLimit)] = []
-
-    var isEmpty: Bool { onSeats.isEmpty && onRefund.isEmpty }
-
-    mutating func notice(_ field: IgnoredField, _ value: JSONValue) {
-        let name = FieldName(field.name)
-        if let limit = SeatLimit(name, value) { onSeats.append((field, limit)) }
-        if let limit = RefundLimit(name, value) { onRefund.append((field, limit)) }
-        // Such as `"refund": {"amount": 500}`.
-        guard case .object(let members) = value, name.has(anyOf: ["refund", "amount", "fee"])
-        else { return }
-        let outer = name.words.joined(separator: "_")
-        for member in members {
-            guard let limit = RefundLimit(FieldName("\(outer)_\(member.key)"), member.value)
-            else { continue }
-            onRefund.append((field, limit))
-        }
-    }
-
-    /// An order only loses seats, so a check that has passed still holds when the command applies.
-    /// - Parameter names: nil for all seats.
-    func check(cancelling names: [String]?, of order: OrderView) throws(Problem) {
-        guard order.status == .confirmed || order.status == .pending else { return }
-        if order.seats.count > 1, !onSeats.isEmpty {
-            let seats = Set(order.seats.map(order.event.content.layout.seatName))
-            let codes = Set(order.tickets.map(\.code.text))
-            for (field, limit) in onSeats where limit.excludes(someOf: seats, codes) {
-                throw field.refusal(use: "seat_ids")
-            }
-        }
-        let price = order.price(of: names)
-        for (field, limit) in onRefund where price > 0 && limit.isBelow(price) {
-            throw field.refusal(use: "refund")
-        }
-    }
-}
-
-/// The seats that an unknown field may ask to cancel.
-enum SeatLimit {
-    case count(Int64)
-    /// Seats or tickets, separated by commas. `isSure` is false if the text may be something else,
-    /// such as the id of a help desk's ticket.
-    case text(String, isSure: Bool)
+    private var mentions = SeatMentions()
+    var onCount: [(refusal: Problem, count: Int64)] = []
+    var onRefund: [(refusal: Problem, limit: RefundLimit)] = []
 
     private static let countWords: Set = ["quantity", "qty", "count", "num"]
     private static let seatWords = countWords.union([
@@ -57,31 +16,82 @@ enum SeatLimit {
         "cancel", "only",
     ])
 
-    init?(_ name: FieldName, _ value: JSONValue) {
-        guard name.has(anyOf: ["seat", "ticket", "only", "quantity", "qty"]) else { return nil }
-        let isPlain = name.has(only: Self.seatWords)
-        let isSure = isPlain && name.has(anyOf: ["seat", "only"])
-        switch value {
-        case .string(let text) where text.lowercased() != "all":
-            self =
-                isPlain && name.has(anyOf: Self.countWords)
-                ? .count(Int64(text) ?? .max) : .text(text, isSure: isSure)
-        case .integer(let number)
-        where isPlain && (name.isPlural || name.has(anyOf: Self.countWords)):
-            self = .count(number)
-        case .integer where isSure, .object where isPlain: self = .count(1)
-        default: return nil
+    var isEmpty: Bool { mentions.isEmpty && onCount.isEmpty && onRefund.isEmpty }
+
+    /// - Parameter refusal: makes the answer from the name of the field that was probably meant.
+    mutating func notice(_ key: String, _ value: JSONValue, refusal: (StaticString) -> Problem) {
+        noticeSeats(key, value, refusal)
+        noticeRefund(key, value, refusal)
+    }
+
+    /// A parameter has no type. So `1` may be a flag, and `90` may be in either unit.
+    mutating func notice(parameter key: String, _ value: JSONValue) {
+        func refusal(_ known: StaticString) -> Problem {
+            .invalid(key, "is not a query parameter; send \(known) in the body")
+        }
+        if let number = value.text.flatMap({ Int64($0) }) {
+            noticeSeats(key, .integer(number), refusal)
+            noticeRefund(
+                key, value.asFlag.map { $0 ? .boolean(true) : value } ?? .number("\(number).0"),
+                refusal)
+        } else if value.text == nil {
+            // One element of a list, such as `seat_ids[0]`, says nothing about the list's length.
+            mentions.notice(key, value, refusal: refusal("seat_ids"))
+            noticeRefund(key, value, refusal)
+        } else if value.text != "" {
+            notice(key, value, refusal: refusal)
         }
     }
 
-    func excludes(someOf seats: Set<String>, _ codes: Set<String>) -> Bool {
-        switch self {
-        case .count(let count): return count < seats.count
-        case .text(let text, let isSure):
-            let parts = Set(text.split(separator: ",").map { String($0).normalized })
-            let named = parts.count { seats.contains($0) || codes.contains($0) }
-            return named < seats.count && (named > 0 || isSure)
+    private mutating func noticeSeats(
+        _ key: String, _ value: JSONValue, _ refusal: (StaticString) -> Problem
+    ) {
+        let name = FieldName(key)
+        let isPlain =
+            name.has(anyOf: ["seat", "ticket", "only", "quantity", "qty"])
+            && name.has(only: Self.seatWords)
+        let isCount = isPlain && name.has(anyOf: Self.countWords)
+        // A `ticket_id` may be that of a help desk.
+        let isSure = isPlain && name.has(anyOf: ["seat", "only"])
+        let count: Int64? =
+            switch value {
+            case .string(let text) where isCount: Int64(text)
+            case .integer(let number) where isCount || isPlain && name.isPlural: number
+            case .integer where isSure, .object where isPlain: 1
+            default: nil
+            }
+        if let count { onCount.append((refusal("seat_ids"), count)) }
+        let isSeatText = isSure && !isCount && value.text.map { $0.lowercased() != "all" } == true
+        mentions.notice(key, value, isSure: isSeatText, refusal: refusal("seat_ids"))
+    }
+
+    private mutating func noticeRefund(
+        _ key: String, _ value: JSONValue, _ refusal: (StaticString) -> Problem
+    ) {
+        let name = FieldName(key)
+        if let limit = RefundLimit(name, value) { onRefund.append((refusal("refund"), limit)) }
+        // Such as `"refund": {"amount": 500}`.
+        guard case .object(let members) = value, name.has(anyOf: ["refund", "amount", "fee"])
+        else { return }
+        let outer = name.words.joined(separator: "_")
+        for member in members {
+            guard let limit = RefundLimit(FieldName("\(outer)_\(member.key)"), member.value)
+            else { continue }
+            onRefund.append((refusal("refund"), limit))
         }
+    }
+
+    /// An order only loses seats, so a check that has passed still holds when the command applies.
+    /// - Parameter names: nil for all seats.
+    func check(cancelling names: [String]?, of order: OrderView) throws(Problem) {
+        guard order.status == .confirmed || order.status == .pending else { return }
+        let layout = order.event.content.layout
+        let named = names?.compactMap { layout.index(ofSeat: $0) ?? layout.seat(lookingLike: $0) }
+        let seats = order.seats.filter { named?.contains($0) ?? true }
+        for (refusal, count) in onCount where seats.count > max(1, count) { throw refusal }
+        try mentions.check(seats, of: order.event, order, areChosen: names != nil)
+        let price = names == nil ? order.amount : order.price(of: seats)
+        for (refusal, limit) in onRefund where price > 0 && limit.isBelow(price) { throw refusal }
     }
 }
 
@@ -149,13 +159,10 @@ enum RefundLimit {
 
 extension OrderView {
     /// The price of some of the order's seats. If their prices are forgotten, that of all seats.
-    fileprivate func price(of names: [String]?) -> Int64 {
-        guard let names, let holdNumber else { return amount }
-        let layout = event.content.layout
-        let named = names.compactMap { layout.index(ofSeat: $0) ?? layout.seat(lookingLike: $0) }
-        let fares = seats.filter(named.contains).map {
-            event.content.fare(of: $0, atHold: holdNumber, own: terms?.fares ?? [])
+    fileprivate func price(of seats: [SeatIndex]) -> Int64 {
+        guard let holdNumber else { return amount }
+        return seats.reduce(0) {
+            $0 + event.content.fare(of: $1, atHold: holdNumber, own: terms?.fares ?? []).amount
         }
-        return fares.reduce(0) { $0 + $1.amount }
     }
 }

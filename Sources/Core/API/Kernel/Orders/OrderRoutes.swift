@@ -30,7 +30,9 @@ extension RouteGroup {
                     throw Problem(
                         .forbidden, field: "user_id", "requires a key with role organizer or admin")
                 }
-                if change.user != nil, let lookup = try request.require(change.seats, of: order) {
+                if let user = change.user,
+                    let lookup = try request.require(change.seats, of: order, for: user)
+                {
                     return lookup
                 }
                 return .write(

@@ -22,7 +22,7 @@ struct PurchaseBody: RequestBody {
         fields.nullable(
             "idempotency_key", &key, .id.saying("Required here or in the Idempotency-Key header."))
         fields.optional("paid", &paid, .object(PaidBody(), .moneyTaken))
-        fields.optional("paying", &paying, .object(PayingBody(), .moneyExpected))
+        fields.optional("paying", &paying, PayingKind())
         fields.added { $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind()) }
         annotations.visit(&fields)
     }
@@ -100,6 +100,21 @@ private struct PayingBody: RequestBody {
                 "paying.seconds", "must be at most \(Self.week), except for a reservation")
         }
         return .paying(seconds: seconds)
+    }
+}
+
+private struct PayingKind: FieldKind {
+    var remark: StaticString?
+    var schema: Schema { .named(.moneyExpected) }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> PayingBody {
+        var (paying, start) = (PayingBody(), body.json)
+        do { try body.readObject(into: &paying) } catch {
+            // PHP writes an empty object as `[]`.
+            guard (try? start.value()) == .array([]) else { throw error }
+            body.json = start
+        }
+        return paying
     }
 }
 
