@@ -54,6 +54,7 @@ export const words = {
     away: "Knoten # antwortet nicht",
     member_down: "Die anderen Knoten hören nichts von Knoten #",
     linkDown: "Knoten # hört nicht alle anderen Knoten",
+    old_node_running: "Ein Knoten aus der Zeit vor der Wiederherstellung läuft",
     settings_differ: "Die Einstellungen der Knoten weichen voneinander ab",
     files_damaged: "Knoten # hat eine beschädigte Datei",
     disk_full: "Knoten # geht der Plattenplatz aus",

@@ -30,6 +30,7 @@ const known = {
   webhooks_behind: ["program", "Problems"],
   backup_stale: ["program", "Backups"],
   offsite_stale: ["program", "Carry it off site"],
+  old_node_running: ["read", "Problems"],
   unbalanced: ["keep", "Money that does not balance"],
   mismatch: ["keep", "Another amount at the provider"],
   away: ["restart", "A dead node"],

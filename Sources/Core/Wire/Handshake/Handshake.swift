@@ -53,8 +53,8 @@ package enum HandshakeError: Error, Hashable, Sendable {
     case malformed
     case unsupportedVersions(ProtocolVersionRange)
     /// Another cluster or another group. Boxed, because Swift 6.3 misaligns enums with a 128-bit
-    /// payload when it passes them by value, which crashes debug builds.
-    indirect case wrongCluster(ClusterID, GroupID)
+    /// payload when it passes them by value, which crashes debug builds. The other end has proven nothing.
+    indirect case wrongCluster(ClusterID, GroupID, bootstrapNode: NodeInstance? = nil)
     /// The other end has proven that it knows the secret, but its log began differently (see
     /// `BootstrapMembers`).
     case otherOrigin(LogOrigin)
@@ -71,7 +71,7 @@ extension HandshakeError: CustomStringConvertible {
         case .malformed: "does not speak this protocol"
         case .unsupportedVersions(let versions):
             "speaks protocol versions \(versions) only"
-        case .wrongCluster(let cluster, let group):
+        case .wrongCluster(let cluster, let group, _):
             "belongs to cluster \(cluster.hex), group \(group.rawValue)"
         case .otherOrigin(let origin):
             "has a log with a different origin (members \(origin)). Compare `members` and `shards` "
@@ -215,7 +215,9 @@ package struct Handshake: Sendable {
         }
         guard isOfThisCluster(hello.from) else {
             return fail(
-                .wrongCluster(hello.from.cluster, hello.from.group), rejection: .wrongCluster)
+                .wrongCluster(
+                    hello.from.cluster, hello.from.group, bootstrapNode: hello.origin.bootstrapNode),
+                rejection: .wrongCluster)
         }
         guard hello.to == local.node else {
             return fail(.unexpectedNode(hello.to), rejection: .unexpectedNode)

@@ -18,6 +18,8 @@ struct HealthChecks {
     fileprivate var sharedAt = MonotonicTime.zero
     /// When a check last found no leader.
     fileprivate var leaderlessAt: MonotonicTime?
+    /// When each host last dialled as a node of a cluster that this one was restored from.
+    fileprivate var oldNodes: [String: MonotonicTime] = [:]
 
     static let formerProgramSilence =
         "Payments or refunds wait for the former provider, but its program doesn't answer. Follow "
@@ -26,6 +28,16 @@ struct HealthChecks {
     fileprivate static let interval = Milliseconds.seconds(2)
     /// Longer than a peer takes to replace a connection that is stuck.
     fileprivate static let reconnectionMax = Milliseconds.seconds(10)
+    /// A node dials about once a second, but only one rejection a second is reported.
+    fileprivate static let oldNodeSilenceMax = Milliseconds.seconds(30)
+    private static let oldNodesMax = 16
+
+    /// Only the new cluster acts on such a meeting. The old one can't tell its successor from a
+    /// rehearsal, and neither side is authenticated, so nobody stops selling.
+    mutating func didHearOldNode(at address: SocketAddress, now: MonotonicTime) {
+        let host = String(address.with(port: 0).description.dropLast(":0".count))
+        if oldNodes[host] != nil || oldNodes.count < Self.oldNodesMax { oldNodes[host] = now }
+    }
 }
 
 extension Node {
@@ -35,6 +47,9 @@ extension Node {
         loop.schedule(after: HealthChecks.interval) { [weak self] in self?.checkHealth() }
         let now = loop.instant
         if core.raft.leader == nil { checks.leaderlessAt = now.monotonic }
+        checks.oldNodes = checks.oldNodes.filter {
+            now.monotonic < $0.value + HealthChecks.oldNodeSilenceMax
+        }
         let findings =
             findingsOfNode()
             + Finding.ofMembers(
@@ -76,6 +91,12 @@ extension Node {
             return Finding(
                 code: $0.code, detail: "\(isOfAll ? "" : "\(node): ")\($0.detail) \($0.advice)",
                 patience: mayPass ? Finding.moment : .zero)
+        }
+        findings += checks.oldNodes.keys.sorted().map { host in
+            Finding(
+                code: HealthCode.oldNodeRunning.rawValue,
+                detail: "\(node) hears a node from before the restore, at \(host). Old nodes can "
+                    + "sell the same seats again, so switch that machine off, or wipe it.")
         }
         if let loss = checks.fileLoss {
             findings.append(

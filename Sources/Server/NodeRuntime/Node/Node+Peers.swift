@@ -89,6 +89,11 @@ extension Node: PeerReceiver {
         if case .handshake(.otherOrigin(let others)) = error {
             considerBootstrap(against: others)
         }
+        if case .handshake(.wrongCluster(_, _, let founder?)) = error, let address,
+            core.inventory.continuesCluster(foundedBy: founder)
+        {
+            checks.didHearOldNode(at: address, now: loop.now)
+        }
         let count = refusalLogThrottle.admit("\(error)", count: suppressed + 1, at: loop.now)
         guard let count else { return }
         logger.warn(

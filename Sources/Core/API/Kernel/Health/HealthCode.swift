@@ -12,6 +12,7 @@ package enum HealthCode: String, CaseIterable, Sendable {
     case showInPast = "show_in_past"
     case memberDown = "member_down"
     case settingsDiffer = "settings_differ"
+    case oldNodeRunning = "old_node_running"
 
     /// Including the impairments.
     package static let all = Impairment.allCases.map(\.code) + allCases.map(\.rawValue)

@@ -1,5 +1,5 @@
 package import Inventory
-import Primitives
+package import Primitives
 package import Raft
 import Wire
 
@@ -99,6 +99,11 @@ extension Inventory {
         members.flatMap { ClusterMembership(decoding: $0) }
     }
 
+    /// Whether the state was restored, directly or not, from the cluster that this node founded.
+    package func continuesCluster(foundedBy founder: NodeInstance) -> Bool {
+        shares(.zero, with: HistoryID(founder: founder))
+    }
+
     /// If a cluster begins with a backup, its first membership ends the backup's history.
     mutating func applyMembership(_ entry: Entry) {
         let former = membership.flatMap { HistoryID($0) }
@@ -113,6 +118,10 @@ extension HistoryID {
     /// is bootstrapped.
     init?(_ membership: ClusterMembership) {
         guard let founder = membership.bootstrapNode else { return nil }
+        self.init(founder: founder)
+    }
+
+    init(founder: NodeInstance) {
         var hash = StableHash()
         hash.combine(UInt64(founder.node.rawValue))
         hash.combine(founder.incarnation.rawValue)
