@@ -78,7 +78,7 @@ class Sale:
             self.seconds.append(time.monotonic() - start)
 
 
-def main():
+def make_receiver():
     receiver = Receiver(("10.0.0.9", 443), secret("hook-secret"))
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(FOLDER / "certificate.pem", FOLDER / "key.pem")
@@ -86,6 +86,11 @@ def main():
     receiver.socket = tls.wrap_socket(
         receiver.socket, server_side=True, do_handshake_on_connect=False
     )
+    return receiver
+
+
+def main():
+    receiver = make_receiver()
 
     def announced():
         confirmed = [one for one in receiver.messages if one["type"] == "order.confirmed"]
@@ -113,4 +118,5 @@ def main():
             )
 
 
-main()
+if __name__ == "__main__":
+    main()

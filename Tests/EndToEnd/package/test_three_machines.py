@@ -51,9 +51,9 @@ def recipes(heading, **words):
 class Network(contextlib.ExitStack):
     """A switch, with the shop's server at 10.0.0.9 and machine K at 10.0.0.K."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, count=4):
         super().__init__()
-        self.roots = {number: folder / f"machine-{number}" for number in (1, 2, 3, 4)}
+        self.roots = {number: folder / f"machine-{number}" for number in range(1, count + 1)}
         self.hosts, self.machines, self.power = folder / "hosts", {}, {}
 
     def install(self):
@@ -147,12 +147,16 @@ def network(tmp_path):
         yield network
 
 
-@contextlib.contextmanager
-def open_shop(network):
+def running_on_shops_server(network, script, folder):
     paths = [ROOT / "Tests/EndToEnd/support", ROOT / "Sources/Clients/python"]
     command = [*network.shop, "env", "-i", f"PYTHONPATH={':'.join(map(str, paths))}"]
-    command += [sys.executable, PARTS / "shop_server.py", network.roots[1] / "root"]
-    with running(*command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+    command += [sys.executable, PARTS / script, folder]
+    return running(*command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+
+@contextlib.contextmanager
+def open_shop(network):
+    with running_on_shops_server(network, "shop_server.py", network.roots[1] / "root") as process:
         assert json.loads(process.stdout.readline()) == {"code": "no_provider", "hold": "held"}
         yield Shop(process)
 

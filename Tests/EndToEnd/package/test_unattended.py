@@ -28,7 +28,7 @@ RUNBOOK = ROOT / "Sources/Documentation/Operations/Runbook"
 CARRY_OFF, _, BRING_BACK = re.findall(
     r"(?s)sh\n((?:sudo install|rclone) .*?)```", (RUNBOOK / "Backups.md").read_text()
 )
-RESTORE_NODE = re.findall(r"(?s)```sh\n(.*?)```", (RUNBOOK / "Restore.md").read_text())[0]
+RESTORE_NODE = re.search(r"(?s)(systemctl stop .*?)```", (RUNBOOK / "Restore.md").read_text())[1]
 RESTORE, UNDO_MISTAKE = (block.strip() for block in BLOCKS[1:3])
 REMOTE_FOLDER = "var/lib/holdfast-offsite/remote"
 REMOTE = f"rclone config create offsite crypt remote=/{REMOTE_FOLDER} password=secret"
@@ -118,9 +118,8 @@ def restore_too_early_and_undo_it(shop, machine):
 
 def repeat_the_runbooks_step(machine):
     identity = machine.run("cat /var/lib/holdfast/identity")
-    machine.run("""systemctl stop holdfast-backup
-        sed -i -E "/cluster_id/s/[0-9a-f]{32}/$(openssl rand -hex 16)/" /etc/holdfast/node.json""")
-    machine.run(2 * RESTORE_NODE.replace("SOURCE", "backup"))
+    machine.run("systemctl stop holdfast-backup; cp -a backup source")
+    machine.run(2 * RESTORE_NODE.replace("NEW_ID", "5" * 32))
     assert identity in machine.run("cat /var/lib/holdfast.old-*/identity")
     assert "backup doesn't catch up" in machine.run(INSTALL)
 
