@@ -3,6 +3,7 @@
 Like shop_server.py, but it sells only on request, and reads its keys from FOLDER each time. A line
 with a seat's number buys that seat. An empty line asks for the webhooks that it has accepted."""
 
+import multiprocessing
 import sys
 
 import holdfast
@@ -26,11 +27,18 @@ def buy(event: str, seat: int) -> str:
     return order["order_id"]
 
 
-with make_receiver().serving() as receiver:
-    event = put_on_sale()
-    for line in sys.stdin:
-        receiver.secret = secret("hook-secret")
-        if line.strip():
-            tell(answer=buy(event, int(line)))
-        else:
-            tell(answer=receiver.messages[:])
+def main() -> None:
+    # A process remembers the domain's addresses, so each purchase gets a new one.
+    processes = multiprocessing.get_context("spawn").Pool(1, maxtasksperchild=1)
+    with processes, make_receiver().serving() as receiver:
+        event = put_on_sale()
+        for line in sys.stdin:
+            receiver.secret = secret("hook-secret")
+            if line.strip():
+                tell(answer=processes.apply(buy, (event, int(line))))
+            else:
+                tell(answer=receiver.messages[:])
+
+
+if __name__ == "__main__":
+    main()

@@ -53,7 +53,8 @@ package enum HandshakeError: Error, Hashable, Sendable {
     case malformed
     case unsupportedVersions(ProtocolVersionRange)
     /// Another cluster or another group. Boxed, because Swift 6.3 misaligns enums with a 128-bit
-    /// payload when it passes them by value, which crashes debug builds. The other end has proven nothing.
+    /// payload when it passes them by value, which crashes debug builds.
+    /// The other end has proven nothing.
     indirect case wrongCluster(ClusterID, GroupID, bootstrapNode: NodeInstance? = nil)
     /// The other end has proven that it knows the secret, but its log began differently (see
     /// `BootstrapMembers`).
@@ -216,7 +217,8 @@ package struct Handshake: Sendable {
         guard isOfThisCluster(hello.from) else {
             return fail(
                 .wrongCluster(
-                    hello.from.cluster, hello.from.group, bootstrapNode: hello.origin.bootstrapNode),
+                    hello.from.cluster, hello.from.group,
+                    bootstrapNode: hello.origin.bootstrapNode),
                 rejection: .wrongCluster)
         }
         guard hello.to == local.node else {
