@@ -70,7 +70,7 @@ def test_a_repair_ends_only_when_its_key_is_revoked(shop):
     seller, door, repair = (shop.keys[name] for name in ["seller", "door", "repair"])
     assert shop.key_file.stat().st_mode & 0o077 == 0
     page = (ROOT / "Sources/Documentation/Reference/API/Calls.md").read_text()
-    routes = re.findall(r"^\| `([A-Z]+) (/(?:ev|res|ord|pay|led|ch|us|ven)\S+)`", page, re.MULTILINE)
+    routes = re.findall(r"\n\| `([A-Z]+) (/(?:ev|res|ord|pay|led|ch|us|ven)\S+)`", page)
     served = {
         f"{method} {path}" for method, path in routes if "admissions" not in path
         and send(shop.url, shop.key, method, re.sub("{.*?}", "x", path))[0] != 503

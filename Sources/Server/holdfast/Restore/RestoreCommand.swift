@@ -102,7 +102,8 @@ enum RestoreCommand {
                 throw CommandFailure.misused("--until and --before need a folder, not a file")
             }
             tell(
-                try directory.restore(from: file, sales: sales, repairKey: repairKey), configuration
+                try directory.restore(from: file, sales: sales, repairKey: repairKey),
+                configuration, repairFile
             )
         }
     }
