@@ -6,6 +6,7 @@ extension NamedSchema {
         let (history, layout) = (order?.history, order?.event.content.layout)
         fields.list("removals", history?.removals.map { ($0, layout) }, .seatRemoval)
         fields.list("refunds", history?.refunds, .orderRefund)
+        fields.list("payouts", history?.payouts, .refundMovement)
         fields.maybe("seller", history?.seller.map { Owner($0).name })
         fields.always("own_sale", history?.isOwnSale)
         fields.always("admitted_seat_ids", SeatNames(history?.admitted, layout))
@@ -34,5 +35,6 @@ extension NamedSchema {
         fields.always("at", movement?.at)
         fields.always("type", movement?.kind.rawValue, as: .oneOf(Movement.Kind.self))
         fields.always("amount", movement?.amount, as: .integer())
+        fields.nullable("reference", movement?.reference.nilIfEmpty)
     }
 }

@@ -19,7 +19,7 @@ package struct Movement: Hashable, Sendable {
     /// In minor units, and negative if the money went out.
     package var amount: Int64 = 0
     /// The reference of the refund or the dispute. It is empty for a payment.
-    var reference = ""
+    package var reference = ""
     /// The refund's number, or 0.
     var refund: UInt64 = 0
     /// Set if another key than the payment's seller has handled the money.

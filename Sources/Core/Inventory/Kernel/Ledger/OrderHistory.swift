@@ -25,6 +25,9 @@ package struct OrderHistory: Sendable {
 
     package var removals: [Removal] = []
     package var refunds: [Refund] = []
+    /// The payouts of the order's own payments, whichever order's seats they were for. After a
+    /// restore, a shop needs them to tell which of its payouts the cluster has lost.
+    package var payouts: [Movement] = []
     /// The key that has sold all of the order's seats, as `Owner` writes it.
     package var seller: String?
     /// Whether that key is the one that asks. The API sets this.
@@ -43,7 +46,10 @@ extension Inventory {
                 removals: terms?.removals ?? [],
                 refunds: refunds(countedBy: order.id, settledToo: true).sorted().flatMap {
                     history(ofRefund: $0, in: shard.id, at: shard.refunds[$0].row.createdAt)
-                }, seller: shard.onlySeller(ofOrder: index),
+                },
+                payouts: shard.orders[index].payments.flatMap { shard.movements(ofPayment: $0) }
+                    .filter { $0.kind == .payout },
+                seller: shard.onlySeller(ofOrder: index),
                 admitted: shard.usedSeats(ofOrder: index))
         }
         return order
