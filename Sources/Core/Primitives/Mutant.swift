@@ -149,6 +149,8 @@
     case debtHandedOver = "debt-handed-over"
     /// A second report of a payout is accepted.
     case paidOutTwice = "paid-out-twice"
+    /// A till pays out the amount of an older list, and the ledger records another.
+    case payoutAmountIgnored = "payout-amount-ignored"
     /// A seller pays out a refund of another seller's card payment.
     case anyRefundPaidOut = "any-refund-paid-out"
     /// A seller exchanges any order for tickets that only sellers may give.

@@ -117,7 +117,7 @@ package struct HistoryRecorder: Sendable {
             case .payment(let payment, _):
                 History.OrderAnswer(order: payment.order.text, status: .pending)
             case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .refused,
-                .feature:
+                .paidOut, .feature:
                 nil
             }
         }

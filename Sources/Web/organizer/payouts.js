@@ -21,7 +21,7 @@ import { nameAndDate } from "./zones.js";
  * @typedef {import("./types.js").OwedRefund} OwedRefund
  * @typedef {import("./types.js").Order} Order
  * @typedef {Record<"id" | "order" | "reference" | "method" | "what" | "wait", string>
- *   & {amount: number}} Payout `what` has the amount and the creditor, in words
+ *   & {amount: number, currency?: string}} Payout `what` has the amount and the creditor, in words
  */
 
 /** A cancelled show can owe thousands. */
@@ -151,12 +151,21 @@ const changedNews = "Pay nothing. This refund was paid out or has changed in the
  * @param {Payout} payout @param {boolean} isRecorded by this till or by another
  */
 async function record(payout, isRecorded = false) {
-  const { id, reference, method, what } = payout;
-  const send = (/** @type {object} */ body) => ask("POST", `/payments/${id}/refunded`, { body });
+  const { id, reference, method, what, amount, currency } = payout;
   let news = `Recorded. Now pay ${what} (${ways.get(method)}).`;
+  /** A cluster that is being upgraded records what is owed by now. @param {object} body */
+  async function send(body) {
+    const { body: answer } = await ask("POST", `/payments/${id}/refunded`, { body });
+    if (!currency || (answer.amount ?? amount) === amount) return;
+    news = `Recorded, but the amount has changed. Pay ${money(answer.amount, currency)} `
+      + `instead of ${what} (${ways.get(method)}).`;
+  }
   keep("payouts", [...besides(payout), payout]);
   try {
-    await send({ reference, method }).catch(async (error) => {
+    await send({ reference, method, expected_amount: amount }).catch((error) => {
+      if (!isAboutField(error, "expected_amount")) throw error;
+      return send({ reference, method });
+    }).catch(async (error) => {
       if (!isAboutField(error, "method")) throw error;
       // A cluster that is being upgraded reads the method from a reference that all tills share.
       await send({ reference: `box office: ${method}` });
@@ -166,7 +175,7 @@ async function record(payout, isRecorded = false) {
     });
   } catch (error) {
     if (!isFinal(error)) throw error;
-    news = `Pay nothing. ${explain(error)}`;
+    news = isRefusal(error, "amount_changed") ? changedNews : `Pay nothing. ${explain(error)}`;
   }
   if (isTold(payout)) return;
   localStorage.setItem(toldPlace, JSON.stringify([...told(), reference].slice(-toldMax)));
@@ -209,7 +218,7 @@ function askToPay(refund) {
     if (earlier) return resume(earlier, true);
     const reference = `payout ${newKey().slice(0, 13)}`;
     const { waits_for: wait } = refund;
-    const payout = { id, order, reference, method: way.value, what, amount, wait };
+    const payout = { id, order, reference, method: way.value, what, amount, currency, wait };
     // An older node accepts a second payout.
     if (await stateOf(payout) !== "owed") throw new Mistake(changedNews);
     return record(payout);

@@ -327,7 +327,7 @@ extension Outcome {
     /// The case's name, for comparing.
     var tag: String {
         switch self {
-        case .done: "done"
+        case .done, .paidOut: "done"
         case .refundsDue(let refunds): "\(refunds.count) refunds due"
         case .venue(_, let replay): replay == .first ? "venue" : "venue again"
         case .event(_, let replay): replay == .first ? "event" : "event again"
@@ -348,10 +348,10 @@ extension Outcome {
     var isEffect: Bool {
         switch self {
         case .done, .refundsDue, .blocked, .released, .venue(_, .first), .event(_, .first),
-            .hold(_, .first), .payment(_, .first), .order(_, .first):
+            .hold(_, .first), .payment(_, .first), .order(_, .first), .paidOut(_, .first):
             true
         case .venue(_, .replayed), .event(_, .replayed), .hold(_, .replayed),
-            .payment(_, .replayed), .order(_, .replayed), .refused:
+            .payment(_, .replayed), .order(_, .replayed), .paidOut(_, .replayed), .refused:
             false
         case .feature(let outcome): !outcome.tag.hasSuffix(" again")
         }

@@ -16,7 +16,6 @@ extension Answer {
         case .paymentAwaits(_, .buyer): "buyer must act"
         case .paymentAwaits(_, .seller): "seller takes money"
         case .tokenMissing: "token missing"
-        case .refundSettled: "done"
         case .eventOrders: "event orders"
         case .changes: "changes"
         case .unfinished: "unfinished"
@@ -56,7 +55,7 @@ extension Answer {
 extension Outcome {
     var word: String {
         switch self {
-        case .done: "done"
+        case .done, .paidOut: "done"
         case .refundsDue(let refunds): "\(refunds.count) refunds due"
         case .venue: "venue"
         case .event: "event"

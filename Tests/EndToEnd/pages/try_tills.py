@@ -279,6 +279,27 @@ def test_another_tills_payout_is_not_taken_for_an_unfinished_one_during_an_upgra
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("is_upgraded", [True, False])
+def test_a_till_with_an_older_list_never_pays_its_amount(till, theatre, is_upgraded):
+    order = book(theatre, theatre.add_show(), "Ann", front(1), "cash")
+    theatre.ask("POST", f"/orders/{order['order_id']}/cancel")
+    page = till("refunds")
+    owed, older = theatre.read("/ledger/owed"), now(theatre, order)
+    owed["data"][0]["amount"] = older["open_refunds"][0]["amount"] = 4000
+    page.route("**/ledger/owed*", lambda route: route.fulfill(json=owed))
+    page.route("**/orders/*", lambda route: route.fulfill(json=older))
+    refusal = {"errors": [{"field": "expected_amount"}]}
+    page.route("**/refunded", lambda route: route.fulfill(status=400, json=refusal)
+               if "expected_amount" in route.request.post_data_json and not is_upgraded
+               else route.continue_())
+    page.reload()
+    press(page, "Pay out")
+    press(page, "Record the payout")
+    see(page, "Pay nothing." if is_upgraded else "Pay £24 instead of £40 to Ann")
+    assert sum(row[2] for row in ledger(theatre)) == (2400 if is_upgraded else 0)
+
+
+@pytest.mark.slow
 def test_a_refund_is_not_paid_out_if_a_dispute_has_begun_meanwhile(till, theatre):
     page, order = begin_payout(till, theatre)
     disputed = now(theatre, order)

@@ -93,6 +93,7 @@ import TestSupport
             Regression(mutant: .releaseNotTold, seed: 34),
             Regression(mutant: .debtHandedOver, seed: 34),
             Regression(mutant: .paidOutTwice, seed: 34),
+            Regression(mutant: .payoutAmountIgnored, seed: 98),
             Regression(mutant: .anyRefundPaidOut, seed: 34),
             Regression(mutant: .sellersTypeUnguarded, seed: 34),
             Regression(mutant: .wonDisputeKept, seed: 34),

@@ -16,6 +16,8 @@ package indirect enum Outcome: Sendable {
     /// The payment that the command started or found. Its order shows how far it has come.
     case payment(PaymentDetails, Replay)
     case order(OrderView, Replay)
+    /// The ledger has a payout of this amount for the refund.
+    case paidOut(amount: Int64, Replay)
     case feature(FeatureOutcome)
     case refused(Refusal)
 }
@@ -57,7 +59,7 @@ package enum Refusal: Error, Hashable, Sendable {
     case pricesInvalid(PriceFault)
     /// The hold costs this much, but the seller reports another amount.
     case amountMismatch(Int64, String)
-    /// The hold costs this much, but the buyer was shown another amount.
+    /// This much is to be paid, for a hold or as a payout, but the caller expects another amount.
     case amountChanged(Int64, String)
     /// The purchase needs a provider, but the shop takes all money itself.
     case noProvider

@@ -28,8 +28,7 @@ extension HoldOutcome {
         case .outcomeUnknown: self = .unknown
         case .outcome, .paymentUnderWay, .paymentAwaits, .tokenMissing, .events, .layout, .seatMap,
             .orders, .eventOrders, .changes, .unfinished, .changesForgotten, .status, .holds,
-            .feature, .unknownSeats, .transferFailed, .membershipChangeFailed,
-            .refundSettled:
+            .feature, .unknownSeats, .transferFailed, .membershipChangeFailed:
             self = .refused
         }
     }
@@ -54,7 +53,7 @@ extension PurchaseOutcome {
         case .outcomeUnknown: self = .unknown
         case .outcome, .tokenMissing, .events, .layout, .seatMap, .orders, .eventOrders, .changes,
             .unfinished, .changesForgotten, .status, .holds, .feature, .unknownSeats,
-            .transferFailed, .membershipChangeFailed, .refundSettled:
+            .transferFailed, .membershipChangeFailed:
             self = .refused
         }
     }

@@ -13,8 +13,7 @@ extension JoinOutcome {
         case .outcomeUnknown: self = .unknown
         case .outcome, .paymentUnderWay, .paymentAwaits, .tokenMissing, .events, .layout, .seatMap,
             .orders, .eventOrders, .changes, .unfinished, .changesForgotten, .status, .holds,
-            .feature, .unknownSeats, .transferFailed, .membershipChangeFailed,
-            .refundSettled:
+            .feature, .unknownSeats, .transferFailed, .membershipChangeFailed:
             self = .refused
         }
     }

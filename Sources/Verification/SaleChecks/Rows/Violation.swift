@@ -37,6 +37,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case debtsListed = "a debt is listed until it is paid"
         case oneCreditor = "a debt has one creditor and one order"
         case paidOnce = "a debt is paid out once"
+        case paidAsRecorded = "a till pays out what the ledger records"
         case correctionsStay = "an exchange keeps a corrected address"
         case refundOrderStays = "an exchange keeps the sequence of refunds"
         case ledgerOnlyGrows = "the ledger's past never changes"

@@ -50,11 +50,10 @@ extension WriteOperation {
                         refund: RefundID(beside: order, bits: bits), amount: amount)))
         case .settlePayment(let settlement):
             .shard(settlement.payment.shard, .settlePayment(settlement))
-        case .payOutRefund(let refund, let reference, _):
+        case .payOutRefund(let refund, let reference, _, let amount):
             .shard(
                 refund.shard,
-                .observeRefund(
-                    ObserveRefund(refund: refund, reference: reference, word: .paidOut)))
+                .observeRefund(ObserveRefund(payoutOf: refund, reference, expecting: amount)))
         case .setBlocked(let event, let seats, let target, let allotment):
             .shard(
                 event.shard,
@@ -199,6 +198,13 @@ extension Inventory {
 
     private mutating func refusal(toPledgeFor hold: HoldID, _ level: FeatureLevel) -> Outcome? {
         pledge(for: hold).flatMap { judge($0.command, at: .zero, by: level) }
+    }
+}
+
+extension ObserveRefund {
+    fileprivate init(payoutOf refund: RefundID, _ reference: String, expecting amount: Int64?) {
+        self.init(refund: refund, reference: reference, word: .paidOut)
+        expectedAmount = amount
     }
 }
 

@@ -42,7 +42,7 @@ extension Answer {
 enum AnswerKind: UInt64 {
     case done, venue, event, blocked, hold, released, payment, order, declined, refused
     case missing, keyReused, keyInProgress, pending, committed, holdExpired, holdReleased
-    case unknownSeat, archived, queue, ticket, wish
+    case unknownSeat, archived, queue, ticket, wish, paidOut
 
     var hash: StableHash { StableHash(seed: rawValue) }
     var fingerprint: UInt64 { hash.value }
@@ -63,6 +63,10 @@ extension Outcome {
         case .released: return AnswerKind.released.fingerprint
         case .payment: return AnswerKind.payment.fingerprint
         case .order(let order, _): return order.fingerprint
+        case .paidOut(let amount, _):
+            var hash = AnswerKind.paidOut.hash
+            hash.combine(UInt64(bitPattern: amount))
+            return hash.value
         case .feature(let outcome): return outcome.fingerprint
         case .refused(let refusal): return refusal.fingerprint
         }

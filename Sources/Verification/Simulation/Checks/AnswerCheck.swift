@@ -269,8 +269,8 @@ package struct AnswerCheck {
             }
             let outcome = inventory.apply(signed)
             note(command, outcome, entry.index)
-            if case .shard(_, .observeRefund(let word)) = command, word.word == .paidOut,
-                case .done = outcome, !paidOut.contains(word.refund),
+            if case .shard(_, .observeRefund(let word)) = command, case .paidOut = outcome,
+                !paidOut.contains(word.refund),
                 let refund = inventory.refund(word.refund), refund.status == .confirmed
             {
                 paidOut.insert(refund.id)
@@ -373,7 +373,7 @@ package struct AnswerCheck {
                 let variants = command.variants(for: open[slot].call.operation)
                 // A leader answers by a new level before an entry has it, and refuses a second
                 // payout even earlier.
-                let levels = level == .eleventh ? [level, .twelfth] : [level]
+                let levels = level == .eleventh ? [level, .twelfth, .current] : [level]
                 open[slot].isExplained =
                     variants.contains { variant in
                         levels.contains {

@@ -203,11 +203,17 @@ extension Books {
                         Violation(.oneCreditor, "the feed has \(change.creditor as Any): \(debt)"))
                 }
             }
-            if case .write(.by(let key, .payOutRefund(let id, let reference, _))) = call.operation,
-                call.isAccepted, let first = refunds[id]?.payout, first.entry <= call.from,
-                first.differs(from: reference, by: key.owner)
-            {
+            guard
+                case .write(.by(let key, .payOutRefund(let id, let reference, _, _))) = call
+                    .operation,
+                case .outcome(.paidOut(let amount, _))? = call.answer,
+                let first = refunds[id]?.payout
+            else { continue }
+            if first.entry <= call.from, first.differs(from: reference, by: key.owner) {
                 flaws.append(Violation(.paidOnce, "\(key.owner) has paid again after \(first)"))
+            }
+            if amount != first.amount {
+                flaws.append(Violation(.paidAsRecorded, "\(first) is answered with \(amount)"))
             }
         }
         return flaws

@@ -152,7 +152,8 @@ struct Books {
         case (_, .payment(let payment, .first)): settle(payment.order, inventory)
         case (.moveStep(let step), .done): take(step, inventory)
         case (.expireDue, _): settleCancelledShows(in: shard, inventory)
-        case (.observeRefund(let report), .done): take(report, by: key, owed, in: entry)
+        case (.observeRefund(let report), .done), (.observeRefund(let report), .paidOut):
+            take(report, by: key, owed, in: entry)
         case (.observeDispute(let report), .done): take(report, inventory)
         // Every creditor must still be the same.
         case (.archiveEvent, _), (.purgeEvent, _), (.erasePersonalData, _):
@@ -351,6 +352,9 @@ struct Books {
                 till.map { first.differs(from: report.reference, by: $0) } != true, .paidOnce,
                 "\(refund.debt.user) has got \(report) after \(first)")
         case (.paidOut, nil) where refund.received == 0:
+            expect(
+                report.expectedAmount == nil || report.expectedAmount == owed, .paidAsRecorded,
+                "\(refund.debt.user) has got \(report), but was owed \(owed ?? 0)")
             refund.payout = Payout(
                 report: report, till: till, amount: owed ?? refund.row.amount, entry: entry)
         case (.paidOut, _), (.delayed, _): break

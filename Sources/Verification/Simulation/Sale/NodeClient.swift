@@ -127,7 +127,7 @@ struct NodeClient {
             if !orders.contains(order.id) { orders.append(order.id) }
         case .outcome, .events, .layout, .seatMap, .orders, .eventOrders, .changes,
             .changesForgotten, .unfinished, .tokenMissing, .status, .unknownSeats, .holds,
-            .feature, .transferFailed, .membershipChangeFailed, .refundSettled:
+            .feature, .transferFailed, .membershipChangeFailed:
             break
         }
         return think()

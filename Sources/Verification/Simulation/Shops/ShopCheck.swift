@@ -95,7 +95,7 @@ struct ShopCheck {
             violations.append(Violation(.keysBind, "a revoked key has done \(call.operation)"))
         }
         var owners = call.answer?.eventOwners ?? []
-        if case .write(.by(_, .payOutRefund(let refund, _, _))) = call.operation {
+        if case .write(.by(_, .payOutRefund(let refund, _, _, _))) = call.operation {
             owners += [inventory.owner(of: refund)].compactMap(\.self)
         }
         guard let organization = key.organization,
@@ -116,7 +116,7 @@ struct ShopCheck {
         case (.correctOrder(let correction), _): return maySell(correction.order)
         case (.giveOrder, .order(let order, _)?):
             return order.payments.contains(where: \.isPayLater) || maySell(order.id)
-        case (.payOutRefund(let refund, _, _), _):
+        case (.payOutRefund(let refund, _, _, _), _):
             let purchase = inventory.refund(refund).flatMap { purchases[$0.payment] }
             return purchase.map { $0.mayBeCash || $0.tills.contains(key.owner) } ?? true
         case (.settlePayment(let report), _) where !report.isPaid && key.issuedKey != nil:
@@ -193,7 +193,6 @@ extension NodeHistory.Call {
     }
 
     var isAccepted: Bool {
-        if case .refundSettled? = answer { return true }
         if case .feature? = answer { return true }
         return success != nil
     }

@@ -84,7 +84,6 @@ extension Answer {
         case .paymentAwaits(let order, .buyer): ("buyer must act", "order \(order.id.number)")
         case .paymentAwaits(let order, .seller): ("seller takes money", "order \(order.id.number)")
         case .tokenMissing: ("refused", "no token")
-        case .refundSettled: ("done", "")
         case .unknownSeats: ("unknown seats", "")
         case .notLeader(let hint): ("not the leader", "\(hint.leader) leads \(hint.term.word)")
         case .unavailable(.noLeader): ("unavailable", "no leader")
@@ -107,7 +106,7 @@ extension Answer {
 extension Outcome {
     fileprivate var words: (what: String, rest: String) {
         switch self {
-        case .done: ("done", "")
+        case .done, .paidOut: ("done", "")
         case .refundsDue(let refunds): ("refunds due", "\(refunds.count)")
         case .venue: ("venue", "")
         case .event: ("event", "")

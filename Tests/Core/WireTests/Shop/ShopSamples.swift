@@ -54,6 +54,10 @@ extension CommandSamples {
                 "8ba0282", "settleRefund",
                 ObserveRefund(refund: id(2), reference: "r", word: .paidOut), { .observeRefund($0) }
             ).only(["method": { $0.method = "cash" }]),
+            CommandForms(
+                "unreleased", "settleRefund",
+                ObserveRefund(refund: id(2), reference: "r", word: .paidOut), { .observeRefund($0) }
+            ).only(["expected amount": { $0.expectedAmount = 500 }]),
             CommandForms("6a18edf", "publishVenue", publication, system: { .publishVenue($0) })
                 .only(["address": { $0.address = "a" }]),
             CommandForms(

@@ -193,7 +193,7 @@ extension Answer {
     /// Whether the leader has answered a report, and has changed nothing for it.
     package var isOfIdleReport: Bool {
         switch self {
-        case .outcome(.refused), .refundSettled: true
+        case .outcome(.refused), .outcome(.paidOut(_, .replayed)): true
         // A late payment for another event's seats is booked by steps, before its own command.
         case .outcome(.order(let order, .replayed)): order.terms?.move == nil
         default: false

@@ -61,7 +61,8 @@ extension Incoming {
             Problem(.amountMismatch, "The hold costs \(amount) \(currency) (in minor units).")
         case .noProvider: .noProvider
         case .refundPaid: Problem(.refundPaid, "This refund was already paid out. Pay nothing.")
-        case .amountChanged(let amount, let currency): .amountChanged(to: amount, currency)
+        case .amountChanged(let amount, let currency):
+            .amountChanged(to: amount, currency, isPayout: endpoint == .payOutRefund)
         case .eventInvalid(let fault): fault.problem
         case .tooFewSeats(let available):
             Problem(

@@ -36,7 +36,6 @@ struct Rendering {
         case .paymentUnderWay(let order): underWay(order)
         case .paymentAwaits(let order, let step): underWay(order, step)
         case .tokenMissing: tokenMissing
-        case .refundSettled: done
         case .eventOrders(let page): eventOrders(page)
         case .changes(let page): changes(page)
         case .changesForgotten: changesGone
@@ -76,6 +75,8 @@ struct Rendering {
         case .released: return incoming.response(.noContent) { _ in }
         case .payment, .venue: unexpected(.outcome(outcome))
         case .order(let order, let replay): return self.order(order, replay)
+        case .paidOut(let amount, _):
+            return incoming.json(.ok, .paidOut, (incoming.parameter, amount))
         case .refused(let refusal):
             // "Not found" is also a read's answer, and can be just as stale.
             var response = incoming.problemResponse(incoming.problem(refusal))
@@ -90,7 +91,6 @@ struct Rendering {
         switch incoming.endpoint {
         case .transferLeadership: begun("transferring", at: "/cluster/status")
         case .beginSnapshot: begun("copying", at: "/metrics")
-        case .payOutRefund: incoming.json(.ok, .paidOut, incoming.parameter)
         case .resendTickets: incoming.json(.accepted, .resending, ())
         default: incoming.response(.noContent) { _ in }
         }

@@ -101,10 +101,13 @@ extension Problem {
         "This cluster has no payment provider. The shop has to take the money, and commit with "
             + "paid or paying.")
 
-    static func amountChanged(to amount: Int64, _ currency: String) -> Problem {
+    static func amountChanged(to amount: Int64, _ currency: String, isPayout: Bool) -> Problem {
+        let money = "\(amount) \(currency) (in minor units)"
         var problem = Problem(
             .amountChanged,
-            "The hold now costs \(amount) \(currency) (in minor units). Nothing was charged.")
+            isPayout
+                ? "The buyer is now owed \(money). Nothing was recorded, so pay nothing yet."
+                : "The hold now costs \(money). Nothing was charged.")
         problem.members = [
             JSONValue.Member("amount", .integer(amount)),
             JSONValue.Member("currency", .string(currency)),

@@ -31,13 +31,19 @@ extension RouteGroup {
             Route(
                 .payOutRefund, .post, "/payments/{id}/refunded", [.id(RefundID.self)],
                 for: .seller, "Report that you have paid out a refund", body: .json(.payout),
-                answers: [.json(.ok, .paidOut)], refusals: [.refundPaid]
+                answers: [.json(.ok, .paidOut)], refusals: [.refundPaid, .amountChanged]
             ) { request, _ throws(Problem) in
                 let refund: RefundID = try request.id(.refund)
                 let body = try request.body(PayoutBody())
                 if body.method != nil { request.incoming.notes.newField = "method" }
+                // The newer field is dropped first, because older members may know the other one.
+                if body.expectedAmount != nil {
+                    request.incoming.notes.newField = "expected_amount"
+                }
                 return .write(
-                    .payOutRefund(refund, reference: body.reference ?? "", method: body.method))
+                    .payOutRefund(
+                        refund, reference: body.reference ?? "", method: body.method,
+                        expectedAmount: body.expectedAmount))
             },
         ],
         documents: [.paymentOutcome, .payout, .paidOut])
@@ -64,10 +70,14 @@ private struct PaymentOutcomeBody: RequestBody {
 /// `POST /payments/{id}/refunded`
 private struct PayoutBody: RequestBody {
     var reference, method: String?
+    var expectedAmount: Int64?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("reference", &reference, .idOrEmpty)
-        fields.added { $0.nullable("method", &method, .id) }
+        fields.added {
+            $0.nullable("method", &method, .id)
+            $0.nullable("expected_amount", &expectedAmount, IntegerKind(-Int64.max...Int64.max))
+        }
     }
 }
 
@@ -81,8 +91,10 @@ extension NamedSchema {
         examples: [("by_transfer", #"{"reference": "SEPA-4711", "method": "transfer"}"#)]
     ) { _ in PayoutBody().schema }
 
-    static let paidOut = ResponseBody<String>("PaidOut") { refund, fields in
-        fields.always("refund_id", refund, as: .id(RefundID.self))
+    static let paidOut = ResponseBody<(refund: String, amount: Int64)>("PaidOut") {
+        payout, fields in
+        fields.always("refund_id", payout?.refund, as: .id(RefundID.self))
         fields.always("status", "succeeded", as: .oneOf(["succeeded"]))
+        fields.always("amount", payout?.amount)
     }
 }

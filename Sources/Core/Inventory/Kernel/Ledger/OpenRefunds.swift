@@ -17,6 +17,7 @@ package enum RefundWait: String, CaseIterable, Sendable, FieldValue {
 /// Money that hasn't reached the buyer.
 package struct OpenRefund: Hashable, Sendable {
     package var id: RefundID
+    package var payment: PaymentID
     /// Without the part that a bank has already taken back.
     package var amount: Int64
     package var wait: RefundWait
@@ -175,7 +176,7 @@ extension EventShard {
         let isWon = payment.disputes.allSatisfy { $0.status == .won }
         let reported = row.wait != .dispute ? row.wait : isWon ? nil : .review
         return OpenRefund(
-            id: row.id, amount: amount,
+            id: row.id, payment: payment.id, amount: amount,
             wait: isDisputed
                 ? .dispute
                 : isByHand ? .payout : amount < row.amount ? .review : reported ?? .provider,

@@ -55,6 +55,7 @@ extension EventShard {
         if level.refusesSecondPayouts, isSecondPayout(command, of: row) {
             return .refuse(.refundPaid)
         }
+        if let refusal = refusal(ofPayout: command, index) { return .refuse(refusal) }
         let isNews =
             switch command.word {
             case .succeeded:
@@ -72,7 +73,23 @@ extension EventShard {
             case .delayed:
                 row.status == .due && row.failedAt == nil && row.wait ?? .provider != command.wait
             }
-        return isNews ? .perform(index) : .answer(.done)
+        return isNews ? .perform(index) : .answer(outcome(of: command, row, .replayed))
+    }
+
+    /// A till's list may be out of date. For example, it shows 40.00, but a lost dispute has since
+    /// given the buyer 10.00. The till is then told that 30.00 is owed.
+    private func refusal(ofPayout report: ObserveRefund, _ index: RefundIndex) -> Refusal? {
+        if Mutant.payoutAmountIgnored.isPlanted { return nil }
+        let row = refunds[index].row
+        guard let expected = report.expectedAmount, !has(.payout, row) else { return nil }
+        let owed = openRefund(index)?.amount
+        return owed == expected
+            ? nil : .amountChanged(owed ?? 0, currency(ofPayment: row.paymentIndex))
+    }
+
+    private func outcome(of report: ObserveRefund, _ row: RefundRow, _ replay: Replay) -> Outcome {
+        guard report.word == .paidOut else { return .done }
+        return .paidOut(amount: -(movement(.payout, of: row)?.amount ?? 0), replay)
     }
 
     /// Tells another person's report from a repetition. Tills that share a key differ in their
@@ -108,7 +125,7 @@ extension EventShard {
         }
         if let method = command.method { updateRefund(index) { $0.payoutMethod = method } }
         confirmChargedBack(ofPayment: row.paymentIndex, at: now)
-        return .done
+        return outcome(of: command, row, .first)
     }
 
     private func movement(

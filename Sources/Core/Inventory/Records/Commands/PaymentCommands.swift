@@ -156,6 +156,8 @@ package struct ObserveRefund: Hashable, Sendable {
     package var wait: RefundWait?
     /// How a payout was made, in the person's words.
     package var method: String?
+    /// The money that a person is about to pay out. If another amount is owed, nothing is recorded.
+    package var expectedAmount: Int64?
     package init(
         refund: RefundID, reference: String, word: Word = .succeeded, wait: RefundWait? = nil
     ) {
@@ -170,5 +172,7 @@ package struct ObserveRefund: Hashable, Sendable {
     ) throws(Visitor.Fault) {
         try visitor.added(1, "waits_for", &wait, since: .eleventh, before: .omitted)
         try visitor.added(2, "method", &method, since: .twelfth, before: .ignoredWithWarning)
+        try visitor.added(
+            3, "expected_amount", &expectedAmount, since: .thirteenth, before: .ignoredWithWarning)
     }
 }

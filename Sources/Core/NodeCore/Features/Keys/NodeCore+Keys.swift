@@ -80,10 +80,11 @@ extension NodeCore {
         {
             return .refuse(refusal)
         }
-        guard case .payOutRefund(let id, let reference, let method) = operation else {
+        guard case .payOutRefund(let id, let reference, let method, let amount) = operation else {
             return signed(plan(operation), by: requester)
         }
         return signed(
-            planPayout(of: id, reference, method: method, by: requester.owner), by: requester)
+            planPayout(of: id, reference, method: method, expecting: amount, by: requester.owner),
+            by: requester)
     }
 }

@@ -28,8 +28,6 @@ package enum Answer: Sendable {
     indirect case paymentAwaits(OrderView, PaymentStep)
     /// The purchase has no token, but the provider needs one.
     case tokenMissing
-    /// The refund that a payout's report names was already settled.
-    case refundSettled
     indirect case events(EventPage)
     case layout(Layout)
     indirect case seatMap(SeatMapView)

@@ -66,7 +66,8 @@ package indirect enum WriteOperation: Sendable {
     case correctOrder(OrderCorrection)
     case erasePersonalData(ErasePersonalData)
     case settlePayment(SettlePayment)
-    case payOutRefund(RefundID, reference: String, method: String? = nil)
+    case payOutRefund(
+        RefundID, reference: String, method: String? = nil, expectedAmount: Int64? = nil)
     case webhook(ProviderNotice)
     /// One request under two keys. If applied state remembers the first operation's key, use that
     /// operation, otherwise the second.

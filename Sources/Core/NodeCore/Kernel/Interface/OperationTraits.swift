@@ -58,7 +58,7 @@ extension WriteOperation {
         case .correctOrder(let change): .init(.order(change.order), .backOffice)
         case .erasePersonalData(let erasure): .init(.personalData(erasure), .backOffice)
         case .settlePayment(let word): .init(.payment(word.payment), .payment)
-        case .payOutRefund(let refund, _, _): .init(.refund(refund), .payment)
+        case .payOutRefund(let refund, _, _, _): .init(.refund(refund), .payment)
         case .webhook(let notice): .init(.notice(notice.subject), .payment)
         case .keys(.issue(let key)): .init(.key(.issue(key)), .backOffice)
         // A stolen key may be the cause of the rush.

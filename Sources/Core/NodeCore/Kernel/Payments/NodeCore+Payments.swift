@@ -40,7 +40,9 @@ extension NodeCore {
         case .shard(let shard, .cancelSeats(let cancellation)):
             if case .order(_, .first) = outcome { noteRefund(cancellation.refund, &effects) }
             noteFurtherRefunds(of: shard, &effects)
-        case .shard(_, .observeRefund(let report)): follow(report, &effects)
+        case .shard(_, .observeRefund(let report)):
+            if case .refused(.amountChanged) = outcome { break }
+            follow(report, &effects)
         case .shard(let shard, .expireDue):
             expiry.stepped(shard)
             // A cancelled event can have thousands of refunds due. They are found in the inventory.

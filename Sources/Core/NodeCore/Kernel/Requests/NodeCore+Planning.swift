@@ -66,8 +66,8 @@ extension NodeCore {
         case .erasePersonalData(let erasure):
             inventory.nextStep(of: erasure).map { .step($0) } ?? .answer(.outcome(.done))
         case .settlePayment(let settlement): plan(settlement)
-        case .payOutRefund(let refund, let reference, let method):
-            planPayout(of: refund, reference, method: method)
+        case .payOutRefund(let refund, let reference, let method, let amount):
+            planPayout(of: refund, reference, method: method, expecting: amount)
         case .cancelOrder(let order, let seats?, let amount, _):
             settlement(of: order) ?? planPart(of: order, seats, for: amount)
         case .cancelOrder(let order, nil, let amount, let bits):
@@ -181,7 +181,7 @@ extension NodeCore {
             // The request may go on without this field.
             case .refused(.eventInvalid(.cancellationInThePast)): return .answer(.outcome(outcome))
             case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .payment, .order,
-                .feature, .refused:
+                .paidOut, .feature, .refused:
                 break
             }
         }
@@ -395,7 +395,7 @@ extension Outcome {
             .payment(_, .replayed), .refused(.paymentDeclined), .refused(.idempotencyKeyReused):
             true
         case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .payment, .order,
-            .feature, .refused:
+            .paidOut, .feature, .refused:
             false
         }
     }

@@ -33,10 +33,11 @@ extension NodeCore {
     /// A person may only pay out a refund that no provider can return. They may report it twice.
     /// - Parameter owner: the key that reports it.
     mutating func planPayout(
-        of id: RefundID, _ reference: String, method: String?, by owner: String? = nil
+        of id: RefundID, _ reference: String, method: String?, expecting amount: Int64?,
+        by owner: String? = nil
     ) -> Plan {
         var word = ObserveRefund(refund: id, reference: reference, word: .paidOut)
-        word.method = method
+        (word.method, word.expectedAmount) = (method, amount)
         if members.featureLevel.ignoresField(of: .observeRefund(word)) {
             return .answer(.unavailable(.membersAreOlder))
         }
@@ -44,19 +45,16 @@ extension NodeCore {
             return .refuse(.notFound(.refund))
         }
         // Only two simultaneous reports need the rule in the log, so this works at every level.
-        if let owner,
-            case .refused(.refundPaid)? = inventory.judge(
-                .signed(by: owner, id.shard, .observeRefund(word)), at: .zero, by: .current)
-        {
-            return .refuse(.refundPaid)
+        let report = ShardCommand.observeRefund(word)
+        let command =
+            owner.map { Command.signed(by: $0, id.shard, report) } ?? .shard(id.shard, report)
+        if case .refused(let refusal)? = inventory.judge(command, at: .zero, by: .current) {
+            return .refuse(refusal)
         }
         guard
             refund.isByHand || payments.isRefused(id)
                 || refund.status == .confirmed && refund.reference == reference
         else { return .refuse(.notFound(.refund)) }
-        if refund.status == .confirmed, judge(.shard(id.shard, .observeRefund(word))) != nil {
-            return .answer(.refundSettled)
-        }
-        return proposal(.observeRefund(word), of: id, .refund)
+        return proposal(report, of: id, .refund)
     }
 }
