@@ -84,9 +84,10 @@ def test_pip_installs_a_wheel_that_is_marked_as_typed(python, hold_seats, tmp_pa
     pip("wheel", "--wheel-dir", tmp_path, CLIENTS / "python")
     pip("--python", python[0], "install", "--no-index", *tmp_path.glob("holdfast_client-*.whl"))
     assert hold_seats(*python, "shop.py") == "held"
-    run(*python, "-c", "from holdfast_basket import sell_basket")
+    run(*python, "-c", "from holdfast_basket import sell_basket; import holdfast_till")
     markers = tmp_path.glob("venv/lib/*/site-packages/*/py.typed")
-    assert {marker.parent.name for marker in markers} == {"holdfast", "holdfast_basket"}
+    assert {marker.parent.name for marker in markers} == {
+        "holdfast", "holdfast_basket", "holdfast_till"}
 
 
 def test_the_python_file_works_as_a_copy(python, hold_seats, tmp_path):
@@ -107,6 +108,7 @@ def test_npm_installs_a_tarball_with_types(node_project, hold_seats):
     (node_project / "shop.js").write_text(JAVASCRIPT_PROGRAM.replace("MODULE", "holdfast-client"))
     assert hold_seats("node", "shop.js") == "held"
     basket = 'import { sellBasket } from "holdfast-client/basket";'
+    basket += 'import { takePayment } from "holdfast-client/till";'
     run("node", "--input-type=module", "-e", basket, cwd=node_project)
 
     # The misspelt field must be the only error: it shows that the types are found and enforced.

@@ -1,13 +1,13 @@
 """A shop with its own login and checkout. Documentation/Guides/OwnShop.md walks through it."""
 
 import os
-import sqlite3
-from collections.abc import Iterator
-from contextlib import closing, contextmanager, suppress
+import threading
+from contextlib import suppress
 from pathlib import Path
 from uuid import NAMESPACE_URL, uuid4, uuid5
 
 import holdfast
+import money
 from flask import Flask, abort, flash, redirect, render_template, request, session, wrappers
 from flask.typing import ResponseReturnValue as Response
 
@@ -19,7 +19,8 @@ REFUSALS = {
     "hold_expired": "Your time ran out. Please choose again.",
     "not_on_sale": "These seats aren't on sale right now.",
     "amount_changed": "Your seats or their price have changed. Please check, and pay again.",
-    "payment_declined": "Your card was declined. Please try another one.",
+    "declined": "Your card was declined. Please try another one.",
+    "payment_pending": "A payment for these seats is under way. Please reload in a minute.",
 }
 
 
@@ -27,6 +28,31 @@ def secret(name: str) -> str:
     return (FOLDER / name).read_text().strip()
 
 
+class PretendProvider:
+    """Stands in for your payment provider, and forgets everything when the shop stops."""
+
+    def __init__(self) -> None:
+        self.refunds: dict[str, dict[str, int]] = {}
+
+    def charge(self, card: str, amount: int, currency: str, idempotency_key: str) -> str | None:
+        app.logger.info("Charging %d %s for %s", amount, currency, idempotency_key)
+        if card == "good":
+            self.refunds.setdefault(f"ch_{idempotency_key}", {})
+        return self.find_charge(idempotency_key)
+
+    def find_charge(self, idempotency_key: str) -> str | None:
+        return charge if (charge := f"ch_{idempotency_key}") in self.refunds else None
+
+    def refund(self, charge: str, amount: int, idempotency_key: str) -> None:
+        app.logger.info("Paying back %d of %s for %s", amount, charge, idempotency_key)
+        self.refunds.setdefault(charge, {}).setdefault(idempotency_key, amount)
+
+    def find_refunds(self, charge: str) -> dict[str, int]:
+        return dict(self.refunds.get(charge, {}))
+
+
+till = money.Till(FOLDER / "shop.db", PretendProvider())
+money.sql(till.path, "CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY, user_id, number, status)")
 client = holdfast.Client(NODES, secret("buyer-key"), strict=True)
 cashier = holdfast.Client(NODES, secret("seller-key"), strict=True)
 app = Flask(__name__)
@@ -34,23 +60,27 @@ app.config.update(SECRET_KEY=secret("cookie-secret"), SESSION_COOKIE_SAMESITE="L
 app.jinja_env.globals.update(holdfast_url=NODES[0], seats_max=SEATS_MAX, new_key=uuid4)
 
 
-@contextmanager
-def transaction() -> Iterator[sqlite3.Connection]:
-    with closing(sqlite3.connect(FOLDER / "shop.db")) as database, database:
-        database.row_factory = sqlite3.Row
-        database.executescript("""
-            CREATE TABLE IF NOT EXISTS payments (
-                key PRIMARY KEY, open_hold UNIQUE, card, id, amount);
-            CREATE TABLE IF NOT EXISTS webhooks (id PRIMARY KEY);
-            CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY, user_id, number, status);""")
-        with suppress(sqlite3.OperationalError):  # Only the file of an earlier version lacks it.
-            database.execute("ALTER TABLE payments ADD amount")
-        yield database
+def keep_finishing() -> None:
+    while True:
+        has_news.wait(60)
+        has_news.clear()
+        money.finish(cashier, till)
 
 
-def sql(query: str, *values: str | int | None) -> list[sqlite3.Row]:
-    with transaction() as database:
-        return database.execute(query, values).fetchall()
+has_news = threading.Event()
+threading.Thread(target=keep_finishing, daemon=True).start()
+
+
+@app.cli.command()
+def webhooks() -> None:
+    """Prints the stored webhooks, for `holdfast order compare`."""
+    print(*money.webhook_bodies(till), sep="\n")
+
+
+@app.cli.command()
+def recheck() -> None:
+    """Compares all sales with a cluster that was restored and repaired."""
+    money.recheck_sales(cashier, till)
 
 
 @app.before_request
@@ -75,7 +105,7 @@ def log_in() -> Response:
 
 @app.get("/")
 def show_home() -> Response:
-    orders = sql("SELECT id, number, status FROM orders WHERE user_id = ?", session["user_id"])
+    orders = money.sql(till.path, "SELECT * FROM orders WHERE user_id = ?", session["user_id"])
     return render_template("home.html", events=client.read_all("/events"), orders=orders)
 
 
@@ -120,58 +150,16 @@ def show_checkout(hold_id: str) -> Response:
     return render_template("checkout.html", hold=hold)
 
 
-def charge(card: str, amount: int, currency: str, idempotency_key: str) -> bool:
-    """Stands in for your payment provider."""
-    app.logger.info("Charging %d %s for %s", amount, currency, idempotency_key)
-    return card == "good"
-
-
-def pay_back(payment_id: str, amount: int, idempotency_key: str) -> None:
-    """Stands in for your payment provider, too."""
-    app.logger.info("Paying back %d of %s for %s", amount, payment_id, idempotency_key)
-
-
-def finish_payment(key: str, hold_id: str, card: str, payment_id: str | None,
-                   amount: int | None) -> holdfast.Order:
-    """Takes a row of `payments`. Every step can be repeated after a crash."""
-    is_paid, close = False, "UPDATE payments SET open_hold = NULL WHERE key = ?"
-    try:
-        if not payment_id:
-            # This locks the seats until the report, so the hold can't expire during the charge.
-            order = cashier.buy(hold_id, key=key, paying={}, expected_amount=amount)
-            if order["status"] == "pending":
-                payment_id = order["payment_id"]
-                sql("UPDATE payments SET id = ? WHERE key = ?", payment_id, key)
-        if payment_id:
-            hold = client.read_hold(hold_id)
-            is_paid = charge(card, hold["amount"], hold["currency"], payment_id)
-            order = cashier.report_payment(payment_id, "succeeded" if is_paid else "failed")
-    except holdfast.Problem as problem:
-        # Any other refusal of a report says nothing about the payment, which may even be booked.
-        is_final = (problem.status in (404, 409, 410) if payment_id
-                    else problem.status not in (401, 403))
-        if problem.code and is_final:  # Otherwise, try again later.
-            if payment_id and is_paid:
-                pay_back(payment_id, hold["amount"], f"refused-{payment_id}")
-            sql(close, key)
-        raise
-    sql(close, key)
-    return order
-
-
 @app.post("/holds/<hold_id>")
 def pay(hold_id: str) -> Response:
     require_owner(client.read_hold(hold_id))
-    # If the hold has an unfinished payment, that one goes on, because only its key fits the lock.
-    key = str(uuid5(NAMESPACE_URL, hold_id + request.form["key"]))
-    query = """INSERT INTO payments VALUES (?, ?, ?, NULL, ?)
-        ON CONFLICT DO UPDATE SET key = key RETURNING *"""
-    (row,) = sql(query, key, hold_id, request.form["card"], request.form.get("amount", type=int))
-    payment_id = row["open_hold"] and row["id"]
-    order = finish_payment(row["key"], hold_id, row["card"], payment_id, row["amount"])
-    if order["status"] in ("confirmed", "cancelled"):
-        return redirect(f"/orders/{order['order_id']}")
-    flash(REFUSALS["payment_declined"])
+    sale = money.pay(cashier, till, session["user_id"], hold_id, request.form["key"],
+                     request.form.get("amount", type=int), request.form["card"])
+    # Another tab may have paid for the hold.
+    if sale["step"] == "sold" or sale["failure"] == "hold_committed":
+        order_id = sale["parts"][0].get("order_id") or client.read_hold(hold_id)["order_id"]
+        return redirect(f"/orders/{order_id}")
+    flash(REFUSALS.get(sale["failure"], "Sorry, that didn't work."))
     return redirect(request.path)
 
 
@@ -181,45 +169,21 @@ def show_tickets(order_id: str) -> Response:
     return render_template("tickets.html", order=order)
 
 
-def is_still_owed(change: holdfast.Change) -> bool:
-    """Staff may have paid a refund out since it fell due, or reissued its order."""
-    ids = [change["order"]["order_id"], change.get("refunded_order_id")]
-    for order in (cashier.order(one) for one in ids if one):
-        if any(refund["refund_id"] == change["refund"]["refund_id"]
-               for refund in order.get("open_refunds", [])):
-            return True
-        ids.append(order.get("moved_to"))
-    return False
-
-
-def settle_money(change: holdfast.Change) -> None:
-    """Acts only on this shop's own payments, because webhooks also tell of the box office's."""
-    if change["type"] in ("payment.overdue", "order.confirmed"):
-        for row in sql("SELECT * FROM payments WHERE open_hold = ?", change["order"]["hold_id"]):
-            try:
-                finish_payment(*row)
-            except holdfast.Problem as problem:
-                if problem.status not in (409, 410):  # Otherwise, the money has gone back.
-                    raise
-    if change["type"] == "refund.due":
-        refund, payment_id = change["refund"], change["refund"]["payment_id"]
-        if sql("SELECT 1 FROM payments WHERE id = ?", payment_id) and is_still_owed(change):
-            pay_back(payment_id, refund["amount"], refund["refund_id"])
-            cashier.report_refund(refund["refund_id"])
-
-
 @app.post("/hooks")
 def receive_webhook() -> Response:
     try:
         hook = holdfast.verify_webhook(secret("hook-secret"), request.get_data(), request.headers)
     except holdfast.InvalidWebhook:
         abort(400)
-    settle_money(hook["data"])
-    with transaction() as database:
-        added = database.execute("INSERT OR IGNORE INTO webhooks VALUES (?)", [hook["id"]])
-        if added.rowcount and hook["type"].startswith("order."):
-            query = "REPLACE INTO orders VALUES (:order_id, :user_id, :number, :status)"
-            database.execute(query, hook["data"]["order"])
+    money.store_webhook(till, hook["id"], request.get_data())
+    if hook["type"] == "refund.due":
+        has_news.set()
+    if hook["type"].startswith("order."):
+        # A webhook may be late or repeated, so the shop reads the order as it is now.
+        with suppress(holdfast.Problem):
+            order = client.order(hook["data"]["order"]["order_id"])
+            money.sql(till.path, "REPLACE INTO orders VALUES (?, ?, ?, ?)",
+                      order["order_id"], order["user_id"], order["number"], order["status"])
     return "", 204
 
 

@@ -368,6 +368,7 @@ class LedgerEntry(TypedDict):
 class OwedRefund(OpenRefund):
     """Money that hasn't reached its buyer."""
 
+    payment_id: NotRequired[str]
     currency: str
     event_id: str
     order_id: str
@@ -602,10 +603,10 @@ class Client:
         return cast(Order, self.call("POST", _path("payments", payment_id), body).json)
 
     def report_refund(self, refund_id: str, reference: str | None = None,
-                      method: str | None = None) -> None:
-        """Records that you have paid out a refund."""
+                      method: str | None = None, expected_amount: int | None = None) -> None:
+        """Records a payout. Make it afterwards, unless this call is refused."""
         self.call("POST", _path("payments", refund_id, "refunded"),
-                  _given(reference=reference, method=method))
+                  _given(reference=reference, method=method, expected_amount=expected_amount))
 
     def ledger(self, start: str | None = None, end: str | None = None) -> list[LedgerEntry]:
         """The movements of money in all groups, from `start` until before `end` (RFC 3339)."""

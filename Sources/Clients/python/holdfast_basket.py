@@ -12,7 +12,17 @@ import re
 from collections.abc import Iterator
 from typing import Literal, NotRequired, Protocol, TypedDict, cast
 
-from holdfast import Client, HoldfastError, HoldFields, Order, PaymentFields, Problem, Unavailable
+from holdfast import (
+    Client,
+    Hold,
+    HoldfastError,
+    HoldFields,
+    Order,
+    Payment,
+    PaymentFields,
+    Problem,
+    Unavailable,
+)
 
 Step = Literal["holding", "locking", "charging", "booking", "undoing", "sold", "undone"]
 
@@ -70,22 +80,10 @@ def sell_basket(client: Client, till: Till, basket: Basket, *, give_up: bool = F
 
     `give_up` undoes a sale whose charge hasn't begun.
     """
-    seller = _Seller(client, till, copy.deepcopy(till.load(basket["key"]) or _new_sale(basket)))
-    sale = seller.sale
+    sale = copy.deepcopy(till.load(basket["key"]) or _new_sale(basket))
     if _contents(sale) != _contents(basket):
         raise ValueError("this key belongs to another basket")
-    steps = {"holding": seller.hold, "locking": seller.lock, "charging": seller.charge,
-             "booking": seller.book, "undoing": seller.undo}
-    while sale["step"] in steps:
-        try:
-            if give_up and sale["step"] in ("holding", "locking"):
-                raise _Failure("given_up")
-            sale["step"] = steps[sale["step"]]()
-        except _Failure as failure:
-            sale["step"], sale["failure"] = "undoing", failure.code
-            if failure.part is not None:
-                sale["failed_part"] = failure.part
-        seller.save()
+    _Seller(client, till, sale).run(give_up)
     return sale
 
 
@@ -151,11 +149,60 @@ def _refusal_fails(part: int, *, even_of_key: bool = False) -> Iterator[None]:
         raise
 
 
+def _read_order(client: Client, order_id: str) -> Order | None:
+    """The order with its history. None if the cluster doesn't know it."""
+    try:
+        return cast(Order, client.call("GET", f"/orders/{order_id}?expand=history").json)
+    except Problem as problem:
+        if problem.code != "not_found":
+            raise
+        return None
+
+
+def _payments(order: Order) -> list[Payment]:
+    """The answer to a commit or a report has only the deciding payment."""
+    deciding = order.get("payment")
+    return cast(list[Payment], order.get("payments") or ([deciding] if deciding else []))
+
+
+def _paid_by(client: Client, event_id: str, charge: str) -> list[tuple[Order, Payment]]:
+    """What a charge has paid for. A repair gives lost orders new ids, but keeps this reference."""
+    def read(event: str) -> list[Order]:
+        path = f"/events/{event}/orders?consistency=linearizable"
+        return cast(list[Order], client.read_all(path))
+
+    try:
+        orders = read(event_id)
+    except Problem as problem:
+        if problem.code != "not_found":
+            raise
+        # The event itself may have been lost, and created again.
+        events = client.read_all("/events?consistency=linearizable")
+        orders = [order for event in events for order in read(event["event_id"])]
+    return [(order, payment) for order in orders for payment in _payments(order)
+            if payment["status"] == "succeeded" and payment.get("reference") == charge]
+
+
 class _Seller:
-    """Each step returns the next one, or raises `_Failure`."""
+    """Each step returns the next one, or raises `_Failure`. holdfast_till.py builds on them."""
 
     def __init__(self, client: Client, till: Till, sale: Sale) -> None:
         self.client, self.till, self.sale, self.parts = client, till, sale, sale["parts"]
+
+    def run(self, give_up: bool) -> None:
+        sale = self.sale
+        steps = {"holding": self.hold, "locking": self.lock, "charging": self.charge,
+                 "booking": self.book, "undoing": self.undo}
+        while sale["step"] in steps:
+            try:
+                if give_up and sale["step"] in ("holding", "locking"):
+                    raise _Failure("given_up")
+                sale["step"] = steps[sale["step"]]()
+            except _Failure as failure:
+                sale["step"], sale["failure"] = "undoing", failure.code
+                if failure.part is not None:
+                    sale["failed_part"] = failure.part
+            self.save()
 
     def save(self) -> None:
         self.till.save(copy.deepcopy(self.sale))
@@ -181,8 +228,7 @@ class _Seller:
             self.sale["currency"] = self.sale["currency"] or hold["currency"]
             if hold["currency"] != self.sale["currency"]:
                 raise _Failure("mixed_currencies", number)
-            if "exchange" in hold:  # Cancelling its order wouldn't bring the old seats back.
-                raise _Failure("exchange", number)
+            self.check_hold(hold, number)
             holds[number] = hold
         if self.sale.get("subscription"):
             ids = " ".join(part["hold_id"] for part in self.parts)
@@ -192,6 +238,10 @@ class _Seller:
                     self.client.change(hold["hold_id"], key=self.key(number), metadata=metadata)
         return "locking"
 
+    def check_hold(self, hold: Hold, number: int) -> None:
+        if "exchange" in hold:  # Cancelling its order wouldn't bring the old seats back.
+            raise _Failure("exchange", number)
+
     def lock(self) -> Step:
         # Locking books a free part at once, so those come last.
         for number, part in sorted(_in_turn(self.parts), key=lambda one: one[1]["amount"] == 0):
@@ -199,17 +249,19 @@ class _Seller:
             expected = part["amount"] if shown is None else shown
             with _refusal_fails(number, even_of_key=True):
                 order = self.lock_part(number, expected)
-            _require_seats(order, number)
+            self.require_seats(order, number)
             # A cluster that is being upgraded locks the seats at any price.
             if order["status"] == "pending" and order["amount"] != expected:
                 raise _Failure("amount_changed", number)
         self.require_shows()
         self.sale["amount"] = sum(part["amount"] for part in self.parts)
-        return "charging" if self.sale["amount"] else "booking"
+        return "charging" if self.sale["amount"] > 0 else "booking"
 
     def lock_part(self, number: int, expected: int | None = None) -> Order:
         part, key = self.parts[number], self.key(number)
-        fields: PaymentFields = {"paying": {}, "reference": self.sale["reference"]}
+        fields: PaymentFields = {"paying": {}}
+        if self.sale["reference"]:
+            fields["reference"] = self.sale["reference"]
         if expected is not None:
             fields["expected_amount"] = expected
         try:
@@ -224,7 +276,12 @@ class _Seller:
             # Any key gets a booked hold's order. But `paid` is refused if another key booked it.
             self.client.buy(part["hold_id"], key=key, paid={
                 "method": "none", "reference": key, "amount": 0, "currency": order["currency"]})
-        part["order_id"], part["amount"] = order["order_id"], order["amount"]
+        part["order_id"] = order["order_id"]
+        if "exchange" in order and order["status"] != "pending":
+            # Its order now shows the new seats' whole price, and not the difference.
+            part["amount"] = max(0, part["amount"] if expected is None else expected)
+        else:
+            part["amount"] = order["amount"]
         if payment := order.get("payment"):
             part["payment_id"] = payment["payment_id"]
         return order
@@ -249,15 +306,9 @@ class _Seller:
     def book(self) -> Step:
         failures = []
         # All parts hear of the money even if one fails, so that the ledger has it.
-        for number, part in enumerate(self.parts):
+        for number in range(len(self.parts)):
             try:
-                with _refusal_fails(number):
-                    if "payment_id" in part:
-                        order = self.client.report_payment(
-                            part["payment_id"], "succeeded", self.sale.get("charge"))
-                    else:
-                        order = self.client.order(part["order_id"])
-                _require_seats(order, number)
+                self.require_seats(self.book_part(number), number)
             except _Failure as failure:
                 failures.append(failure)
         self.require_shows()
@@ -265,8 +316,58 @@ class _Seller:
             raise failures[0]
         return "sold"
 
+    def book_part(self, number: int) -> Order:
+        part = self.parts[number]
+        try:
+            with _refusal_fails(number):
+                if "payment_id" not in part:
+                    return self.client.order(part["order_id"])
+                return self.client.report_payment(
+                    part["payment_id"], "succeeded", self.sale.get("charge"))
+        except _Failure:
+            if order := self.find_booking(number):
+                return order
+            raise
+
+    def find_booking(self, number: int) -> Order | None:
+        """The order that has a part's money. If a repair has booked it, the part gets its ids."""
+        part = self.parts[number]
+        if "charge" not in self.sale or not part["amount"]:
+            return None
+        order = _read_order(self.client, part["order_id"])
+        if order and self.booked_payment(order, number):
+            return None if self.is_paid_by_staff(order, number) else order
+        others = [other.get("payment_id") for other in self.parts if other is not part]
+        found = [(order, payment) for order, payment
+                 in _paid_by(self.client, part["event_id"], self.sale["charge"])
+                 if payment["payment_id"] not in others]
+        if not found:
+            return None
+        order, payment = min(found, key=lambda one: one[1].get("amount") != part["amount"])
+        part["event_id"], part["order_id"] = order["event_id"], order["order_id"]
+        part["payment_id"] = payment["payment_id"]
+        return order
+
+    def booked_payment(self, order: Order, number: int) -> Payment | None:
+        """The part's own payment, if it has succeeded."""
+        own = self.parts[number].get("payment_id")
+        return next((payment for payment in _payments(order)
+                     if payment["payment_id"] == own and payment["status"] == "succeeded"), None)
+
+    def is_paid_by_staff(self, order: Order, number: int) -> bool:
+        """Staff can report the part's payment too. Only cash is surely not this sale's charge."""
+        payment = self.booked_payment(order, number)
+        return payment is not None and payment.get("method") == "cash"
+
+    def require_seats(self, order: Order, number: int) -> None:
+        if self.is_paid_by_staff(order, number):
+            raise _Failure("hold_committed", number)
+        if order["status"] in ("failed", "cancelled") and order.get("reason") != "exchanged":
+            raise _Failure(f"order_{order['status']}", number)
+
     def undo(self) -> Step:
         errors = []
+        self.sale["owed"], self.sale["unbooked"], self.sale["refund_ids"] = 0, 0, []
         # A group that is down must not keep the other groups' seats locked.
         for number, part in enumerate(self.parts):
             try:
@@ -304,16 +405,22 @@ class _Seller:
                 self.lock_part(number)
             if "order_id" not in part:
                 return None
-        if "payment_id" in part and self.unlock(number) != "hold_committed":
+        order = _read_order(self.client, part["order_id"])
+        if order and "payment_id" in part and not self.booked_payment(order, number):
+            is_booked = self.unlock(number) == "hold_committed"
+            order = _read_order(self.client, part["order_id"]) if is_booked else None
+        if not order:
             self.release(number)
             return None
+        if self.is_paid_by_staff(order, number):
+            return None
+        if order["status"] != "confirmed":
+            return order
         try:
             return self.client.cancel(part["order_id"])
         except Problem as problem:
             if problem.code == "order_replaced":  # Staff have given the buyer other tickets.
                 return self.client.order(part["order_id"])
-            if problem.code == "not_found":
-                return None
             raise
 
     def release(self, number: int) -> str:
@@ -333,8 +440,3 @@ class _Seller:
         except _Failure as failure:
             return failure.code
         return ""
-
-
-def _require_seats(order: Order, number: int) -> None:
-    if order["status"] in ("failed", "cancelled") and order.get("reason") != "exchanged":
-        raise _Failure(f"order_{order['status']}", number)

@@ -4,7 +4,7 @@
 // is saved before it begins and can be repeated, so another call continues after a crash.
 
 import { HoldfastError, Problem, Unavailable } from "./holdfast.js";
-import type { Client, Event, Hold, HoldFields, Order } from "./holdfast.js";
+import type { Client, Event, Hold, HoldFields, Order, Payment } from "./holdfast.js";
 
 export type Step = "holding" | "locking" | "charging" | "booking" | "undoing" | "sold" | "undone";
 
@@ -73,26 +73,13 @@ export async function sellBasket(
   if (contents(sale) !== contents(basket)) {
     throw new TypeError("this key belongs to another basket");
   }
-  const seller = new Seller(client, till, sale);
-  const steps = {
-    holding: seller.hold, locking: seller.lock, charging: seller.charge, booking: seller.book,
-    undoing: seller.undo,
-  };
-  while (sale.step !== "sold" && sale.step !== "undone") {
-    try {
-      if (giveUp && ["holding", "locking"].includes(sale.step)) throw new Failure("given_up");
-      sale.step = await steps[sale.step].call(seller);
-    } catch (error) {
-      if (!(error instanceof Failure)) throw error;
-      [sale.step, sale.failure] = ["undoing", error.code];
-      if (error.part !== undefined) sale.failed_part = error.part;
-    }
-    await seller.save();
-  }
+  await new Seller(client, till, sale).run(giveUp);
   return sale;
 }
 
-function newSale(basket: Basket): Sale {
+// From here on, things are exported only for holdfast-till.ts, and may change in any release.
+
+export function newSale(basket: Basket): Sale {
   // Each part is copied, because the list may have the same object twice.
   const parts = basket.parts.map((part) => ({ ...part }));
   const holds = parts.flatMap((part) => part.hold_id ?? []);
@@ -111,7 +98,7 @@ function newSale(basket: Basket): Sale {
 }
 
 /** Leaves out what a sale fills in, and the order of fields, which a database may change. */
-function contents(basket: Basket): string {
+export function contents(basket: Basket): string {
   const parts = basket.parts.map((part) => (part.hold ? [part.event_id, part.hold] : part.hold_id));
   const sorted = (_: string, value: unknown) => (value && typeof value === "object"
     ? Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))
@@ -138,7 +125,7 @@ function isReference(text: unknown): boolean {
 }
 
 /** The sale can't succeed any more. */
-class Failure extends Error {
+export class Failure extends Error {
   readonly code: string;
   readonly part: number | undefined;
 
@@ -150,7 +137,7 @@ class Failure extends Error {
 }
 
 /** A refused key or address says nothing about a part's state, so it is usually passed on. */
-function refusalFails<Result>(
+export function refusalFails<Result>(
   part: number, call: Promise<Result>, { evenOfKey = false } = {},
 ): Promise<Result> {
   return call.catch((error: unknown) => {
@@ -169,23 +156,92 @@ function isAboutField(error: unknown, name: string): boolean {
 }
 
 /** Undefined if the call succeeds. */
-function failureOf(part: number, call: Promise<unknown>): Promise<Failure | undefined> {
+export function failureOf(part: number, call: Promise<unknown>): Promise<Failure | undefined> {
   return refusalFails(part, call).then(() => undefined, (error: unknown) => {
     if (error instanceof Failure) return error;
     throw error;
   });
 }
 
-/** Each step returns the next one, or throws a `Failure`. */
-class Seller {
-  readonly client: Client;
-  readonly till: Till;
-  readonly sale: Sale;
+function isNotFound(error: unknown): boolean {
+  return error instanceof Problem && error.code === "not_found";
+}
 
-  constructor(client: Client, till: Till, sale: Sale) {
+/** An order with `?expand=history`. Nodes before 0.5.0 leave `payouts` out. */
+interface OrderHistory extends Order {
+  payouts?: { at: string; amount: number; reference: string | null }[];
+}
+
+/** Undefined if the cluster doesn't know the order. */
+export async function readOrder(client: Client, id = ""): Promise<OrderHistory | undefined> {
+  try {
+    return (await client.call<OrderHistory>("GET", `/orders/${id}?expand=history`)).json;
+  } catch (error) {
+    if (isNotFound(error)) return undefined;
+    throw error;
+  }
+}
+
+/** The answer to a commit or a report has only the deciding payment. */
+export function paymentsOf({ payment, payments }: Order): Payment[] {
+  return (payments ?? (payment ? [payment] : [])) as Payment[];
+}
+
+/** What a charge has paid for. A repair gives lost orders new ids, but keeps this reference. */
+export async function paidBy(
+  client: Client, eventId: string, charge: string,
+): Promise<{ order: Order; payment: Payment }[]> {
+  const read = (id: string) =>
+    client.readAll<Order>(`/events/${id}/orders?consistency=linearizable`);
+  const orders = await read(eventId).catch(async (error: unknown) => {
+    if (!isNotFound(error)) throw error;
+    // The event itself may have been lost, and created again.
+    const lists = [];
+    for (const event of await client.readAll<Event>("/events?consistency=linearizable")) {
+      lists.push(await read(event.event_id));
+    }
+    return lists.flat();
+  });
+  return orders.flatMap((order) => paymentsOf(order)
+    .filter(({ status, reference }) => status === "succeeded" && reference === charge)
+    .map((payment) => ({ order, payment })));
+}
+
+/** The part's own payment, if it has succeeded. */
+export function bookedPayment(order: Order, part: Part): Payment | undefined {
+  return paymentsOf(order)
+    .find(({ payment_id: id, status }) => id === part.payment_id && status === "succeeded");
+}
+
+/** Each step returns the next one, or throws a `Failure`. */
+export class Seller<Saved extends Sale = Sale> {
+  readonly client: Client;
+  readonly till: { save(sale: Saved): Promise<unknown>; charge(sale: Saved): Promise<string> };
+  readonly sale: Saved;
+
+  constructor(client: Client, till: Seller<Saved>["till"], sale: Saved) {
     this.client = client;
     this.till = till;
     this.sale = sale;
+  }
+
+  async run(giveUp: boolean): Promise<void> {
+    const sale: Sale = this.sale;
+    const steps = {
+      holding: this.hold, locking: this.lock, charging: this.charge, booking: this.book,
+      undoing: this.undo,
+    };
+    while (sale.step !== "sold" && sale.step !== "undone") {
+      try {
+        if (giveUp && ["holding", "locking"].includes(sale.step)) throw new Failure("given_up");
+        sale.step = await steps[sale.step].call(this);
+      } catch (error) {
+        if (!(error instanceof Failure)) throw error;
+        [sale.step, sale.failure] = ["undoing", error.code];
+        if (error.part !== undefined) sale.failed_part = error.part;
+      }
+      await this.save();
+    }
   }
 
   async save(): Promise<void> {
@@ -210,8 +266,7 @@ class Seller {
       [part.hold_id, part.event_id, part.amount] = [hold.hold_id, hold.event_id, hold.amount];
       sale.currency ||= hold.currency;
       if (hold.currency !== sale.currency) throw new Failure("mixed_currencies", number);
-      // Cancelling its order wouldn't bring the old seats back.
-      if (hold.exchange) throw new Failure("exchange", number);
+      this.checkHold(hold, number);
       holds.set(number, hold);
     }
     const ids = sale.parts.map((part) => part.hold_id).join(" ");
@@ -223,6 +278,11 @@ class Seller {
     return "locking";
   }
 
+  checkHold(hold: Hold, number: number): void {
+    // Cancelling its order wouldn't bring the old seats back.
+    if (hold.exchange) throw new Failure("exchange", number);
+  }
+
   async lock(): Promise<Step> {
     // Locking books a free part at once, so those come last.
     const freeLast = inTurn(this.sale.parts)
@@ -231,7 +291,7 @@ class Seller {
       const expected = part.expected_amount ?? part.amount;
       const locking = this.lockPart(number, part, expected);
       const order = await refusalFails(number, locking, { evenOfKey: true });
-      requireSeats(order, number);
+      this.requireSeats(order, number, part);
       // A cluster that is being upgraded locks the seats at any price.
       if (order.status === "pending" && order.amount !== expected) {
         throw new Failure("amount_changed", number);
@@ -239,12 +299,12 @@ class Seller {
     }
     await this.requireShows();
     this.sale.amount = this.sale.parts.reduce((sum, part) => sum + (part.amount ?? 0), 0);
-    return this.sale.amount ? "charging" : "booking";
+    return this.sale.amount > 0 ? "charging" : "booking";
   }
 
   async lockPart(number: number, part: Part, expected?: number): Promise<Order> {
     const [hold, key] = [part.hold_id ?? "", await this.key(number)];
-    const fields = { paying: {}, reference: this.sale.reference };
+    const { reference } = this.sale, fields = { paying: {}, ...reference && { reference } };
     const checked = expected === undefined ? fields : { ...fields, expected_amount: expected };
     const order = await this.client.buy(hold, key, checked).catch((error: unknown) => {
       // A strict client is refused until all nodes know the field.
@@ -257,7 +317,10 @@ class Seller {
       await this.client.buy(hold, key, { paid });
     }
     const payment = order.payment && { payment_id: order.payment.payment_id };
-    Object.assign(part, { order_id: order.order_id, amount: order.amount }, payment);
+    // The order of a booked exchange shows the new seats' whole price, and not the difference.
+    const amount = order.exchange && order.status !== "pending"
+      ? Math.max(0, expected ?? part.amount ?? 0) : order.amount;
+    Object.assign(part, { order_id: order.order_id, amount }, payment);
     return order;
   }
 
@@ -286,10 +349,9 @@ class Seller {
     let first: Failure | undefined;
     // All parts hear of the money even if one fails, so that the ledger has it.
     for (const [number, part] of this.sale.parts.entries()) {
-      const call = part.payment_id
-        ? this.client.reportPayment(part.payment_id, "succeeded", this.sale.charge)
-        : this.client.order(part.order_id ?? "");
-      const failure = await failureOf(number, call.then((order) => requireSeats(order, number)));
+      const call = this.bookPart(number, part);
+      const failure = await failureOf(
+        number, call.then((order) => this.requireSeats(order, number, part)));
       first ??= failure;
     }
     await this.requireShows();
@@ -297,8 +359,48 @@ class Seller {
     return "sold";
   }
 
+  async bookPart(number: number, part: Part): Promise<Order> {
+    const call = part.payment_id
+      ? this.client.reportPayment(part.payment_id, "succeeded", this.sale.charge)
+      : this.client.order(part.order_id ?? "");
+    const refusal = await failureOf(number, call);
+    if (!refusal) return call;
+    const order = await this.findBooking(part);
+    if (!order) throw refusal;
+    return order;
+  }
+
+  /** The order that has a part's money. If a repair has booked it, the part gets its ids. */
+  async findBooking(part: Part): Promise<Order | undefined> {
+    const { client, sale } = this;
+    if (!sale.charge || !part.amount) return undefined;
+    const own = await readOrder(client, part.order_id);
+    if (own && bookedPayment(own, part)) return this.isPaidByStaff(own, part) ? undefined : own;
+    const others = sale.parts.filter((other) => other !== part).map((other) => other.payment_id);
+    const found = (await paidBy(client, part.event_id ?? "", sale.charge))
+      .filter(({ payment }) => !others.includes(payment.payment_id));
+    const best = found.find(({ payment }) => payment.amount === part.amount) ?? found[0];
+    if (!best) return undefined;
+    [part.event_id, part.order_id] = [best.order.event_id, best.order.order_id];
+    part.payment_id = best.payment.payment_id;
+    return best.order;
+  }
+
+  /** Staff can report the part's payment too. Only cash is surely not this sale's charge. */
+  isPaidByStaff(order: Order, part: Part): boolean {
+    return bookedPayment(order, part)?.method === "cash";
+  }
+
+  requireSeats(order: Order, number: number, part: Part): void {
+    if (this.isPaidByStaff(order, part)) throw new Failure("hold_committed", number);
+    if (["failed", "cancelled"].includes(order.status) && order.reason !== "exchanged") {
+      throw new Failure(`order_${order.status}`, number);
+    }
+  }
+
   async undo(): Promise<Step> {
     const { sale } = this;
+    [sale.owed, sale.unbooked, sale.refund_ids] = [0, 0, []];
     let first: HoldfastError | undefined;
     // A group that is down must not keep the other groups' seats locked.
     for (const [number, part] of sale.parts.entries()) {
@@ -331,32 +433,32 @@ class Seller {
       if (await refusalOf(hold) || (await hold).user_id !== this.sale.user_id) return undefined;
     }
     if (!part.order_id) {
-      const code = await refusalOf(client.release(part.hold_id));
+      const code = await this.release(number, part.hold_id);
       if (code !== "payment_pending" && code !== "hold_committed") return undefined;
       // The lock may be this sale's, with an answer that was lost.
       await refusalOf(this.lockPart(number, part));
       if (!part.order_id) return undefined;
     }
-    // The refusal `hold_committed` means that this payment has succeeded.
-    if (part.payment_id
-      && await refusalOf(client.reportPayment(part.payment_id, "failed")) !== "hold_committed") {
-      await refusalOf(client.release(part.hold_id));
-      return undefined;
+    let order = await readOrder(client, part.order_id);
+    if (order && part.payment_id && !bookedPayment(order, part)) {
+      // The refusal `hold_committed` means that this payment has succeeded.
+      const code = await refusalOf(client.reportPayment(part.payment_id, "failed"));
+      order = code === "hold_committed" ? await readOrder(client, part.order_id) : undefined;
     }
+    if (!order) await this.release(number, part.hold_id);
+    if (!order || this.isPaidByStaff(order, part)) return undefined;
+    if (order.status !== "confirmed") return order;
     try {
       return await client.cancel(part.order_id);
     } catch (error) {
-      const code = error instanceof Problem ? error.code : "";
       // Staff have given the buyer other tickets.
-      if (code === "order_replaced") return client.order(part.order_id);
-      if (code === "not_found") return undefined;
-      throw error;
+      if (!(error instanceof Problem) || error.code !== "order_replaced") throw error;
+      return client.order(part.order_id);
     }
   }
-}
 
-function requireSeats({ status, reason }: Order, number: number): void {
-  if (["failed", "cancelled"].includes(status) && reason !== "exchanged") {
-    throw new Failure(`order_${status}`, number);
+  /** Returns the code of a refusal. */
+  async release(number: number, holdId: string): Promise<string | undefined> {
+    return (await failureOf(number, this.client.release(holdId)))?.code;
   }
 }

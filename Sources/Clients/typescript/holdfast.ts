@@ -347,6 +347,7 @@ export interface LedgerEntry {
 
 /** Money that hasn't reached its buyer. */
 export interface OwedRefund extends OpenRefund {
+  payment_id?: string;
   currency: string;
   event_id: string;
   order_id: string;
@@ -685,9 +686,11 @@ export class Client {
     return this.#json("POST", pathOf("payments", paymentId), { body });
   }
 
-  /** Records that you have paid out a refund. */
-  async reportRefund(refundId: string, reference?: string, method?: string): Promise<void> {
-    const body = { reference, method };
+  /** Records a payout. Make it afterwards, unless this call is refused. */
+  async reportRefund(
+    refundId: string, reference?: string, method?: string, expectedAmount?: number,
+  ): Promise<void> {
+    const body = { reference, method, expected_amount: expectedAmount };
     await this.call("POST", pathOf("payments", refundId, "refunded"), { body });
   }
 

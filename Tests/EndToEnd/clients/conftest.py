@@ -9,6 +9,7 @@ from cluster import ROOT
 from commands import attempt, make_certificate, require, run
 from ports import free_port
 from remote import Driver
+from swift_programs import build
 from two_groups import TwoGroups
 from wire import Server
 
@@ -63,16 +64,39 @@ def compiled(tmp_path_factory):
     return folder
 
 
-@pytest.fixture(scope="module", params=["python", "typescript"])
-def driver(request, folder, tls, proxy_port):
-    command = [sys.executable, HERE / "driver.py"]
-    if request.param == "typescript":
-        command = ["node", HERE / "driver.mjs", request.getfixturevalue("compiled")]
+@pytest.fixture(scope="module")
+def swift_programs(folder, release):
+    return build(folder, release, ROOT)
+
+
+@pytest.fixture(scope="module")
+def start_driver(request, folder, tls, proxy_port):
     certificate = str(folder / "certificate.pem")
     environment = {name: value for name, value in os.environ.items()
                    if not name.lower().endswith("_proxy")} | {
         "PYTHONPATH": str(CLIENTS / "python"), "SSL_CERT_FILE": certificate,
         "NODE_EXTRA_CA_CERTS": certificate, "http_proxy": f"http://127.0.0.1:{proxy_port}"}
-    driver = Driver(command, environment)
-    yield driver
-    driver.end()
+
+    def start(language):
+        command = [sys.executable, HERE / "driver.py"]
+        if language == "typescript":
+            command = ["node", HERE / "driver.mjs", request.getfixturevalue("compiled")]
+        if language == "swift":
+            command = [request.getfixturevalue("swift_programs") / "till"]
+        driver = Driver(command, environment)
+        driver.language = language
+        yield driver
+        driver.end()
+
+    return start
+
+
+@pytest.fixture(scope="module", params=["python", "typescript"])
+def driver(request, start_driver):
+    yield from start_driver(request.param)
+
+
+@pytest.fixture(scope="module", params=[
+    "python", "typescript", pytest.param("swift", marks=pytest.mark.slow)])
+def till_driver(request, start_driver):
+    yield from start_driver(request.param)

@@ -5,6 +5,7 @@ import { createInterface } from "node:readline";
 
 const holdfast = await import(`${process.argv[2]}/holdfast.js`);
 const baskets = await import(`${process.argv[2]}/holdfast-basket.js`);
+const tills = await import(`${process.argv[2]}/holdfast-till.js`);
 
 const warnings = [];
 console.warn = (message) => {
@@ -32,18 +33,14 @@ class StillClock {
   }
 }
 
-async function sellBasket(client, basket, giveUp) {
-  const ask = async (name, body) => (await client.call("POST", `/till/${name}`, { body })).json;
-  const till = {
-    load: (key) => ask("load", key),
-    save: (sale) => ask("save", sale),
-    async charge(sale) {
-      const charge = await ask("charge", sale);
-      if (charge === "declined") throw new baskets.Declined();
-      return charge;
-    },
+/** Each of its methods is a request to the test. */
+function tillOf(client) {
+  const ask = (name) => async (body) => {
+    const { json } = await client.call("POST", `/till/${name}`, { body });
+    if (json === "declined") throw new baskets.Declined();
+    return json;
   };
-  return baskets.sellBasket(client, till, basket, { giveUp });
+  return new Proxy({}, { get: (_, name) => ask(name.replace(/[A-Z]/, "_$&").toLowerCase()) });
 }
 
 const clients = new Map();
@@ -73,7 +70,10 @@ async function perform(name, call, values) {
     globalThis.location = values[0] ? new URL(values[0]) : undefined;
     return null;
   }
-  if (call === "sellBasket") return sellBasket(client, ...values);
+  const [till, [sale, flag]] = [tillOf(client), values];
+  if (call === "sellBasket") return baskets.sellBasket(client, till, sale, { giveUp: flag });
+  if (call === "takePayment") return tills.takePayment(client, till, sale, { recheck: flag });
+  if (call === "payRefunds") return tills.payRefunds(client, till).then(() => null);
   const result = (await (call in client ? client : holdfast)[call](...values)) ?? null;
   if (call !== "call") return result;
   const { status, json = null, content } = result;

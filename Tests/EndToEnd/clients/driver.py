@@ -10,6 +10,7 @@ import threading
 
 import holdfast
 import holdfast_basket
+import holdfast_till
 
 
 class StillClock(holdfast.Clock):
@@ -45,25 +46,34 @@ def follow(client, count, *arguments):
     return pages
 
 
-def sell_basket(client, basket, give_up):
-    class Till:
-        def load(self, key):
-            return client.call("POST", "/till/load", key).json
+class Till:
+    """Each of its methods is a request to the test."""
 
-        def save(self, sale):
-            client.call("POST", "/till/save", sale)
+    def __init__(self, client):
+        self.client = client
 
-        def charge(self, sale):
-            if (charge := client.call("POST", "/till/charge", sale).json) == "declined":
+    def __getattr__(self, name):
+        def ask(value):
+            if (result := self.client.call("POST", f"/till/{name}", value).json) == "declined":
                 raise holdfast_basket.Declined
-            return charge
+            return result
 
-    return holdfast_basket.sell_basket(client, Till(), basket, give_up=give_up)
+        return ask
+
+
+SPECIAL_CALLS = {
+    "changes": follow, "call": general,
+    "sellBasket": lambda client, basket, give_up: holdfast_basket.sell_basket(
+        client, Till(client), basket, give_up=give_up),
+    "takePayment": lambda client, purchase, recheck: holdfast_till.take_payment(
+        client, Till(client), purchase, recheck=recheck),
+    "payRefunds": lambda client: holdfast_till.pay_refunds(client, Till(client)),
+}
 
 
 def invoke(client, call, arguments):
     """TypeScript's key and its last object are keyword arguments in Python."""
-    if special := {"changes": follow, "call": general, "sellBasket": sell_basket}.get(call):
+    if special := SPECIAL_CALLS.get(call):
         return special(client, *arguments)
     name = re.sub("[A-Z]", r"_\g<0>", call).lower()
     function = getattr(client, name, None) or getattr(holdfast, name)

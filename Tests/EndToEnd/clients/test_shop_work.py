@@ -158,19 +158,18 @@ def example(guide, word, site):
     page = (ROOT / "Sources/Documentation/Guides" / guide).read_text()
     [code] = [one for one in re.findall("```python\n(.*?)```", page, re.S) if word in one]
     return [sys.executable, "-c", f"""
-import os, sys, types
-sys.path.insert(0, "{ROOT}/Sources/Clients/python")
-import holdfast
+import os, sys
+sys.path[:0] = "{ROOT}/Sources/Clients/python", "{ROOT}/Sources/Clients/example"
+import holdfast, money
 nodes, events, event_id, basket = ["{site.url}"], sys.argv[1:], sys.argv[1], "basket"
 client = holdfast.Client(nodes, "{SELLER_KEY}", timeout={PATIENCE_SECONDS})
-def take_money(amount, currency, idempotency_key):
-    if "CRASH" in os.environ:
-        os._exit(9)
-    return types.SimpleNamespace(declined=False, id="ch_1")
-def give_back(payment_id, amount, idempotency_key):
-    if "LATE_CRASH" in os.environ:
-        os._exit(8)
-    print("back", payment_id, amount)
+class Provider:
+    def charge(self, card, amount, currency, key):
+        return os._exit(9) if "CRASH" in os.environ else f"ch_{{key}}"
+    def find_charge(self, key):
+        return None
+till, card = money.Till("shop.db", Provider()), "good"
+money.finish(client, till)
 {code}"""]
 
 
@@ -180,22 +179,9 @@ def test_the_guides_token_holds_seats(site, tmp_path):
     assert run(*command, site.show(0), cwd=tmp_path) == "customer-17\n"
 
 
-def test_the_guides_season_gives_refused_money_back_after_a_crash(site, tmp_path):
-    event = site.show(0)
-    command = [*example("SeveralShows.md", "sell_basket", site), event]
-    assert attempt("env", "CRASH=1", *command, cwd=tmp_path).returncode == 9
-    (order,) = site.ask("GET", f"/events/{event}/orders")["data"]
-    site.ask("POST", f"/payments/{order['payment']['payment_id']}", {"status": "failed"})
-    site.ask("DELETE", f"/reservations/{order['hold_id']}")
-    site.hold(event, *order["seat_ids"])
-    assert attempt("env", "LATE_CRASH=1", *command, cwd=tmp_path).returncode == 8
-    assert run(*command, cwd=tmp_path).startswith(f"back ch_1 {2 * PRICE}\n")
-    assert "back" not in run(*command, cwd=tmp_path)
-
-
 def test_the_guides_season_is_finished_by_the_next_process(site, tmp_path):
     events = [site.show(0), site.show(1)]
-    command = example("SeveralShows.md", "sell_basket", site) + events
+    command = example("SeveralShows.md", "take_payment", site) + events
     assert attempt("env", "CRASH=1", *command, cwd=tmp_path).returncode == 9
     assert run(*command, cwd=tmp_path) == f"sold {4 * PRICE} 0\n"
     for event in events:

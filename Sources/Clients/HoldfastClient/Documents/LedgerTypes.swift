@@ -40,6 +40,7 @@ public struct OwedRefund: Decodable, Hashable, Sendable {
     public let seller: String?
     public let userID: String?
     public let holder: Holder?
+    public let paymentID: String?
     public let currency: String
     public let eventID: String
     public let orderID: String
@@ -51,6 +52,7 @@ public struct OwedRefund: Decodable, Hashable, Sendable {
         case formerHolder = "former_holder"
         case id = "refund_id"
         case userID = "user_id"
+        case paymentID = "payment_id"
         case eventID = "event_id"
         case orderID = "order_id"
         case orderNumber = "order_number"

@@ -1,0 +1,384 @@
+"""Takes money with your own provider, and pays refunds. Both calls need a seller's key.
+
+Any number of processes may make them at once, and may crash at any line. The manual's
+Reference/MoneySteps.md explains the steps.
+"""
+
+import contextlib
+import copy
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any, Literal, NotRequired, Protocol, TypedDict, cast
+
+import holdfast_basket as baskets
+from holdfast import (
+    Client,
+    Hold,
+    HoldfastError,
+    Order,
+    OutcomeUnknown,
+    OwedRefund,
+    Problem,
+    Unavailable,
+)
+from holdfast_basket import Basket, Declined, _Failure, _paid_by, _read_order, _refusal_fails
+
+__all__ = ["Declined", "Purchase", "Record", "Refund", "Sale", "Till", "pay_refunds",
+           "take_payment"]
+
+# JSON, with at least a `key`, a `kind`, a `revision` and `done`.
+Record = dict[str, Any]
+
+
+class Purchase(TypedDict):
+    """One attempt to pay for a hold."""
+
+    key: str  # as hard to guess as a UUID. After a decline, take a new one
+    user_id: str
+    hold_id: str
+    expected_amount: NotRequired[int | None]  # the price that the buyer was shown
+    reference: NotRequired[str]  # of the order
+    details: NotRequired[Any]  # saved for your `charge`, such as the token of a card
+
+
+class Sale(baskets.Sale):
+    kind: Literal["sale"]
+    revision: int
+    done: bool
+    hold_id: NotRequired[str]  # unless it is a basket
+    details: NotRequired[Any]
+
+
+class Refund(TypedDict):
+    key: str
+    charge: str
+    amount: int
+    currency: str
+
+
+class Till(Protocol):
+    """Your database and your payment provider. After any exception, the step is repeated later."""
+
+    def load(self, key: str, /) -> Record | None: ...
+
+    def save(self, record: Record, /) -> bool:
+        """Stores it for good, unless its `key` has this `revision` or a higher one already."""
+
+    def unfinished(self, kind: str, /) -> list[Record]:
+        """The records of this `kind` that aren't `done`."""
+
+    def charge(self, sale: Sale, /) -> str:
+        """Takes `amount` with `key` as the idempotency key. Returns the charge's id."""
+
+    def find_charge(self, sale: Sale, /) -> str | None:
+        """The id of the charge that has succeeded for this `key`, however long ago."""
+
+    def refund(self, refund: Refund, /) -> object:
+        """Gives `amount` of `charge` back, with `key` as the idempotency key."""
+
+    def find_refunds(self, charge: str, /) -> Mapping[str, int]:
+        """The amount of each refund of this charge by its `key`, however long ago."""
+
+
+def take_payment(client: Client, till: Till, purchase: Purchase | Basket | Record, *,
+                 give_up: bool = False, recheck: bool = False) -> Sale:
+    """Returns a sale that is `sold` or `undone`. Money that has bought nothing has gone back.
+
+    After an exception or a crash, call it again with the purchase or with the saved sale. `give_up`
+    undoes a sale whose charge hasn't begun. `recheck` is for a finished sale after a restore.
+    """
+    basket = _as_basket(purchase)
+    while True:
+        saved = till.load(basket["key"]) or _new_sale(basket)
+        # A sale that `sell_basket` has saved lacks these fields.
+        defaults = {"kind": "sale", "revision": 0, "done": False}
+        sale = cast(Sale, copy.deepcopy({**defaults, **saved}))
+        if sale["kind"] != "sale" or baskets._contents(sale) != baskets._contents(basket):
+            raise ValueError("this key belongs to another purchase")
+        with contextlib.suppress(_OutdatedError):
+            _Cashier(client, till, sale).finish(give_up, recheck)
+            return sale
+
+
+def pay_refunds(client: Client, till: Till) -> None:
+    """Pays what is owed for this till's charges. Call it every minute, and after `refund.due`.
+
+    If a refund fails, the others are still paid, and the first error is raised at the end.
+    """
+    payer, errors = _Payer(client, till), []
+
+    def for_each(items: Iterable[Any], work: Callable[[Any], None]) -> None:
+        for item in items:
+            try:
+                work(item)
+            except (Unavailable, OutcomeUnknown):
+                raise
+            except Exception as error:
+                errors.append(error)
+
+    for_each(till.unfinished("refund"), payer.finish)
+    for_each(client.owed_refunds(), payer.begin)
+    if errors:
+        raise errors[0]
+
+
+def _as_basket(purchase: Mapping[str, Any]) -> Basket:
+    fields: Record = dict(purchase)
+    if "parts" not in fields:
+        amount = fields.pop("expected_amount", None)
+        part = {"hold_id": fields["hold_id"], "expected_amount": amount}
+        fields = {"reference": "", **fields, "parts": [part]}
+    return cast(Basket, fields)
+
+
+def _new_sale(basket: Basket) -> baskets.Sale:
+    if "hold_id" in basket and not basket["reference"]:  # The order keeps its hold's reference.
+        return {**baskets._new_sale({**basket, "reference": "none"}), "reference": ""}
+    return baskets._new_sale(basket)
+
+
+def _save(till: Till, record: Record) -> bool:
+    """Returns False if another process has saved the record since it was loaded."""
+    record["revision"] += 1
+    is_saved = till.save(copy.deepcopy(record))
+    if not isinstance(is_saved, bool):
+        raise ValueError("save must return whether it has stored the record")
+    return is_saved
+
+
+class _OutdatedError(Exception):
+    """Another process has saved the sale, so this one must load it again."""
+
+
+class _Cashier(baskets._Seller):
+    """A basket's steps, and what follows them. A single hold stays with its buyer if they fail."""
+
+    sale: Sale
+
+    def __init__(self, client: Client, till: Till, sale: Sale) -> None:
+        super().__init__(client, cast(baskets.Till, till), sale)
+        self.shop, self.is_basket = till, "hold_id" not in sale
+        self.may_have_charged = sale["step"] == "charging"
+
+    def finish(self, give_up: bool, recheck: bool) -> None:
+        sale = self.sale
+        if sale["done"] and not (recheck and self.reopen()):
+            return
+        self.run(give_up)
+        if sale["unbooked"]:
+            self.give_back()
+        if "charge" in sale:
+            self.remember_payments()
+        sale["done"] = True
+        self.save()
+
+    def save(self) -> None:
+        if not _save(self.shop, cast(Record, self.sale)):
+            raise _OutdatedError
+
+    def reopen(self) -> bool:
+        """Goes back to the step that a restore may have lost. Returns False if there is none."""
+        for number, part in enumerate(self.parts):
+            if "order_id" not in part:
+                continue
+            try:
+                with _refusal_fails(number):
+                    self.client.call("GET", f"/events/{part['event_id']}")
+            except _Failure:
+                return False  # The orders of a forgotten show only look lost.
+        if self.sale["step"] == "undone":
+            self.sale["step"] = "undoing"
+        elif "charge" in self.sale and self.unbooked_amount():
+            self.sale["step"] = "booking"
+        self.sale["done"] = False
+        self.save()
+        return True
+
+    def unbooked_amount(self) -> int:
+        return sum(part["amount"] for number, part in enumerate(self.parts)
+                   if not self.find_booking(number))
+
+    def check_hold(self, hold: Hold, number: int) -> None:
+        if self.is_basket:
+            super().check_hold(hold, number)
+        elif code := _payment_by_other(hold):
+            raise _Failure(code, number)
+
+    def charge(self) -> baskets.Step:
+        if self.may_have_charged:
+            # During a repair, this read fails, so no money moves.
+            _read_order(self.client, self.parts[0]["order_id"])
+            if charge := self.shop.find_charge(copy.deepcopy(self.sale)):
+                self.sale["charge"] = charge
+                return "booking"
+        return super().charge()
+
+    def is_paid_by_staff(self, order: Order, number: int) -> bool:
+        is_uncharged = "charge" not in self.sale and self.parts[number]["amount"] > 0
+        return super().is_paid_by_staff(order, number) or (
+            is_uncharged and self.booked_payment(order, number) is not None)
+
+    def release(self, number: int) -> str:
+        if self.is_basket:
+            return super().release(number)
+        # Only a sale that was interrupted while locking can have a lock that it doesn't know.
+        if self.sale["failure"] not in ("payment_pending", "hold_committed"):
+            with contextlib.suppress(_Failure), _refusal_fails(number):
+                return _payment_by_other(self.client.read_hold(self.sale["hold_id"]))
+        return ""
+
+    def give_back(self) -> None:
+        """Returns money that the ledger has refused, and so will never list as owed."""
+        sale = self.sale
+        key, made = f"back-{sale['key']}", self.shop.find_refunds(sale["charge"])
+        if key in made:
+            return
+        if self.unbooked_amount() < sale["unbooked"]:  # A repair has booked it meanwhile.
+            sale["step"], sale["owed"], sale["unbooked"] = "booking", 0, 0
+            sale.pop("failure", None)
+            sale.pop("failed_part", None)
+            self.save()
+            self.run(give_up=False)
+        # If a restore has lost the order, a part of its money may have gone back before.
+        if (amount := min(sale["unbooked"], sale["amount"] - sum(made.values()))) > 0:
+            self.shop.refund({"key": key, "charge": sale["charge"], "amount": amount,
+                              "currency": sale["currency"]})
+
+    def remember_payments(self) -> None:
+        """Saves the names by which `pay_refunds` recognizes this sale's money."""
+        charge = self.sale["charge"]
+        names: dict[str, Record] = {charge: {}} | {
+            part["payment_id"]: {"event_id": part["event_id"], "order_id": part["order_id"]}
+            for part in self.parts if "payment_id" in part}
+        for name, fields in names.items():
+            _save(self.shop, {"key": f"payment:{name}", "kind": "payment", "revision": 0,
+                              "done": True, "charge": charge, **fields})
+
+
+def _payment_by_other(hold: Hold) -> str:
+    """The code that a new payment for this hold would be refused with."""
+    codes = {"payment_pending": "payment_pending", "booked": "hold_committed"}
+    return codes.get(hold["status"], "")
+
+
+class _Payer:
+    """Saves a refund, reports it, pays it, and marks it done.
+
+    A saved refund has the `event_id` and the `order_id` of the order that was paid. Its `key` is
+    also its reference in the ledger, and its idempotency key at the provider.
+    """
+
+    def __init__(self, client: Client, till: Till) -> None:
+        self.client, self.till = client, till
+
+    def begin(self, owed: OwedRefund) -> None:
+        if owed["waits_for"] != "payout" or owed.get("method") == "cash":
+            return
+        if not (payment := self.own_payment(owed)):
+            return
+        refund = {name: payment[name] for name in ("charge", "event_id", "order_id")} | {
+            "kind": "refund", "done": False, "refund_id": owed["refund_id"],
+            "amount": owed["amount"], "currency": owed["currency"]}
+        made = self.refunds_made(refund)
+        if made:
+            payouts = self.payouts(refund, made)
+            lost = [key for key in made if key not in payouts and made[key] == owed["amount"]]
+            if lost and _unpaid(payouts, made)[1] >= owed["amount"]:
+                self.report(refund, min(lost))  # The buyer has had this money before a restore.
+                return
+        # All processes choose the same key. After a restore, a refund's id can be used again.
+        key = f"{owed['refund_id']}-{owed['amount']}"
+        while key in made:
+            key += "+"
+        revision = (self.till.load(key) or {}).get("revision", 0)
+        self.finish(refund | {"key": key, "revision": revision}, made)
+
+    def finish(self, refund: Record, made: dict[str, int] | None = None) -> None:
+        # This save also keeps a slower process from marking the refund done.
+        if not _save(self.till, refund):
+            return
+        key, made = refund["key"], self.refunds_made(refund) if made is None else made
+        if key not in made:
+            # Even a report that was accepted is repeated, because a restore may have lost it.
+            amount = self.report(refund, key)
+            if amount is None or made:
+                amount = _unpaid(self.payouts(refund, [key, *made]), made)[0].get(key, 0)
+            if amount:
+                self.till.refund({"key": key, "charge": refund["charge"], "amount": amount,
+                                  "currency": refund["currency"]})
+        _save(self.till, refund | {"done": True})
+
+    def own_payment(self, owed: OwedRefund) -> Record | None:
+        """The charge and the paid order behind a refund. None for other people's money."""
+        if "payment_id" not in owed:
+            raise HoldfastError(_NODES_TOO_OLD)
+        if saved := self.till.load(f"payment:{owed['payment_id']}"):
+            return saved
+        # A repair has given the payment a new id. Exchanges lead back to the order that has it.
+        order_id: str | None = owed["order_id"]
+        while order_id and (order := _read_order(self.client, order_id)):
+            for payment in order.get("payments", []):
+                if payment["payment_id"] == owed["payment_id"]:
+                    saved = self.till.load(f"payment:{payment.get('reference', '')}")
+                    return saved and saved | {"event_id": order["event_id"], "order_id": order_id}
+            order_id = order["exchange"].get("order_id") if "exchange" in order else None
+        return None
+
+    def report(self, refund: Record, reference: str) -> int | None:
+        """Returns the amount that the ledger has recorded, or None after a refusal."""
+        body = {"reference": reference, "expected_amount": refund["amount"]}
+        try:
+            # A strict client would be refused until all nodes know `expected_amount`.
+            answer = self.client.call("POST", f"/payments/{refund['refund_id']}/refunded", body,
+                                      headers={"Prefer": "handling=lenient"})
+        except Problem as problem:
+            if problem.code not in ("not_found", "refund_paid", "amount_changed"):
+                raise
+            return None
+        return int(answer.json.get("amount", refund["amount"]))
+
+    def is_sibling(self, key: str, refund: Record) -> bool:
+        """Whether `key` names a saved refund of the same charge and the same show."""
+        saved = self.till.load(key) or {}
+        return all(saved.get(name) == refund[name] for name in ("kind", "charge", "event_id"))
+
+    def refunds_made(self, refund: Record) -> dict[str, int]:
+        """What the provider has paid. Read it before `payouts`, or new refunds would look lost."""
+        return {key: amount for key, amount in self.till.find_refunds(refund["charge"]).items()
+                if self.is_sibling(key, refund)}
+
+    def payouts(self, refund: Record, wanted: Iterable[str]) -> dict[str, int]:
+        """What the ledger has recorded, oldest first. Searches the show if a key is missing."""
+        def read(order_ids: Iterable[str]) -> dict[str, int]:
+            orders = [cast(Record, order) for order_id in order_ids
+                      if (order := _read_order(self.client, order_id))]
+            if any("payouts" not in order for order in orders):
+                raise HoldfastError(_NODES_TOO_OLD)
+            amounts: dict[str, int] = {}
+            for row in sorted((row for order in orders for row in order["payouts"]),
+                              key=lambda row: row["at"]):
+                if (key := row["reference"]) and (key in wanted or self.is_sibling(key, refund)):
+                    amounts[key] = amounts.get(key, 0) - row["amount"]
+            return amounts
+
+        amounts = read([refund["order_id"]])
+        if all(key in amounts for key in wanted):
+            return amounts
+        paid = _paid_by(self.client, refund["event_id"], refund["charge"])
+        return read(sorted({refund["order_id"], *(order["order_id"] for order, _ in paid)}))
+
+
+_NODES_TOO_OLD = "pay_refunds needs nodes of version 0.5.0 or later"
+
+
+def _unpaid(payouts: dict[str, int], made: dict[str, int]) -> tuple[dict[str, int], int]:
+    """Returns what the provider must still pay for each payout, and the credit that is left.
+
+    A refund that the provider has made and a restore has lost is a credit. If 15 EUR were lost, and
+    the ledger then gets a payout of 45 EUR, only 30 EUR are unpaid.
+    """
+    credit, unpaid = sum(amount - payouts.get(key, 0) for key, amount in made.items()), {}
+    for key, amount in payouts.items():
+        if key not in made:
+            covered = min(max(0, credit), amount)
+            unpaid[key], credit = amount - covered, credit - covered
+    return unpaid, credit

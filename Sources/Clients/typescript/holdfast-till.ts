@@ -1,0 +1,407 @@
+// Takes money with your own provider, and pays refunds. Both calls need a seller's key.
+//
+// Any number of processes may make them at once, and may crash at any line. The manual's
+// Reference/MoneySteps.md explains the steps.
+
+import { HoldfastError, OutcomeUnknown, Problem, Unavailable } from "./holdfast.js";
+import type { Client, Hold, Order, OwedRefund } from "./holdfast.js";
+import {
+  bookedPayment, contents, Failure, failureOf, newSale, paidBy, paymentsOf, readOrder, Seller,
+} from "./holdfast-basket.js";
+import type { Basket, Part, Sale as BasketSale, Step } from "./holdfast-basket.js";
+
+export { Declined } from "./holdfast-basket.js";
+
+/** JSON. It has more fields, which your till must keep. */
+export interface TillRecord {
+  key: string;
+  kind: "sale" | "refund" | "payment";
+  revision: number;
+  done: boolean;
+}
+
+/** One attempt to pay for a hold. */
+export interface Purchase {
+  /** As hard to guess as a UUID. After a decline, take a new one. */
+  key: string;
+  user_id: string;
+  hold_id: string;
+  /** The price that the buyer was shown. */
+  expected_amount?: number | undefined;
+  /** The order's reference. */
+  reference?: string;
+  /** Saved for your `charge`, such as the token of a card. */
+  details?: unknown;
+}
+
+export interface Sale extends BasketSale, TillRecord {
+  /** Missing for a basket. */
+  hold_id?: string;
+  details?: unknown;
+}
+
+export interface Refund {
+  key: string;
+  charge: string;
+  amount: number;
+  currency: string;
+}
+
+/** Your database and your payment provider. After any exception, the step is repeated later. */
+export interface Till {
+  load(key: string): Promise<TillRecord | null | undefined>;
+  /** Stores it for good, unless its `key` has this `revision` or a higher one already. */
+  save(record: TillRecord): Promise<boolean>;
+  /** The records of this `kind` that aren't `done`. */
+  unfinished(kind: TillRecord["kind"]): Promise<TillRecord[]>;
+  /** Takes `amount` with `key` as the idempotency key. Returns the charge's id. */
+  charge(sale: Sale): Promise<string>;
+  /** The id of the charge that has succeeded for this `key`, however long ago. */
+  findCharge(sale: Sale): Promise<string | null | undefined>;
+  /** Gives `amount` of `charge` back, with `key` as the idempotency key. */
+  refund(refund: Refund): Promise<unknown>;
+  /** The amount of each refund of this charge by its `key`, however long ago. */
+  findRefunds(charge: string): Promise<Record<string, number>>;
+}
+
+/**
+ * Returns a sale that is `sold` or `undone`. Money that has bought nothing has gone back.
+ *
+ * After an exception or a crash, call it again with the purchase or with the saved sale. `giveUp`
+ * undoes a sale whose charge hasn't begun. `recheck` is for a finished sale after a restore.
+ */
+export async function takePayment(
+  client: Client, till: Till, purchase: Purchase | Basket | TillRecord,
+  { giveUp = false, recheck = false } = {},
+): Promise<Sale> {
+  const basket = asBasket(purchase as Purchase | Basket);
+  for (;;) {
+    const saved = await till.load(basket.key) ?? firstRecord(basket);
+    // A sale that `sellBasket` has saved lacks these fields.
+    const defaults = { kind: "sale", revision: 0, done: false };
+    const sale = structuredClone({ ...defaults, ...saved }) as Sale;
+    if (sale.kind !== "sale" || contents(sale) !== contents(basket)) {
+      throw new TypeError("this key belongs to another purchase");
+    }
+    try {
+      await new Cashier(client, till, sale).finish(giveUp, recheck);
+      return sale;
+    } catch (error) {
+      if (!(error instanceof OutdatedError)) throw error;
+    }
+  }
+}
+
+/**
+ * Pays what is owed for this till's charges. Call it every minute, and after `refund.due`. If a
+ * refund fails, the others are still paid, and the first error is thrown at the end.
+ */
+export async function payRefunds(client: Client, till: Till): Promise<void> {
+  const payer = new Payer(client, till), errors: unknown[] = [];
+  const keep = (error: unknown) => {
+    if (error instanceof Unavailable || error instanceof OutcomeUnknown) throw error;
+    errors.push(error);
+  };
+  for (const saved of await till.unfinished("refund")) {
+    await payer.finish(saved as SavedRefund).catch(keep);
+  }
+  for (const owed of await client.owedRefunds()) await payer.begin(owed).catch(keep);
+  if (errors.length > 0) throw errors[0];
+}
+
+function asBasket(purchase: Purchase | Basket): Basket {
+  if ("parts" in purchase) return purchase;
+  const { expected_amount: amount, reference = "", ...fields } = purchase;
+  return { ...fields, reference, parts: [{ hold_id: fields.hold_id, expected_amount: amount }] };
+}
+
+function firstRecord(basket: Basket): BasketSale {
+  if (!("hold_id" in basket) || basket.reference) return newSale(basket);
+  // The order keeps its hold's reference.
+  return { ...newSale({ ...basket, reference: "none" }), reference: "" };
+}
+
+/** Returns false if another process has saved the record since it was loaded. */
+async function save<Saved extends TillRecord>(till: Till, record: Saved): Promise<boolean> {
+  record.revision += 1;
+  const isSaved = await till.save(structuredClone(record));
+  if (typeof isSaved !== "boolean") {
+    throw new TypeError("save must return whether it has stored the record");
+  }
+  return isSaved;
+}
+
+/** Another process has saved the sale, so this one must load it again. */
+class OutdatedError extends Error {}
+
+/** A basket's steps, and what follows them. A single hold stays with its buyer if they fail. */
+class Cashier extends Seller<Sale> {
+  readonly shop: Till;
+  readonly mayHaveCharged: boolean;
+
+  constructor(client: Client, till: Till, sale: Sale) {
+    super(client, till, sale);
+    this.shop = till;
+    this.mayHaveCharged = sale.step === "charging";
+  }
+
+  async finish(giveUp: boolean, recheck: boolean): Promise<void> {
+    const { sale } = this;
+    if (sale.done && !(recheck && await this.reopen())) return;
+    await this.run(giveUp);
+    if (sale.charge && sale.unbooked) await this.giveBack(sale.charge);
+    if (sale.charge) await this.rememberPayments(sale.charge);
+    sale.done = true;
+    await this.save();
+  }
+
+  override async save(): Promise<void> {
+    if (!await save(this.shop, this.sale)) throw new OutdatedError();
+  }
+
+  /** Goes back to the step that a restore may have lost. Returns false if there is none. */
+  async reopen(): Promise<boolean> {
+    const { client, sale } = this;
+    for (const [number, { order_id: order, event_id: event }] of sale.parts.entries()) {
+      // The orders of a forgotten show only look lost.
+      if (order && await failureOf(number, client.call("GET", `/events/${event}`))) return false;
+    }
+    if (sale.step === "undone") sale.step = "undoing";
+    else if (sale.charge && await this.unbookedAmount()) sale.step = "booking";
+    sale.done = false;
+    await this.save();
+    return true;
+  }
+
+  async unbookedAmount(): Promise<number> {
+    let amount = 0;
+    for (const part of this.sale.parts) {
+      if (!await this.findBooking(part)) amount += part.amount ?? 0;
+    }
+    return amount;
+  }
+
+  override checkHold(hold: Hold, number: number): void {
+    const code = paymentByOther(hold);
+    if (!this.sale.hold_id) super.checkHold(hold, number);
+    else if (code) throw new Failure(code, number);
+  }
+
+  override async charge(): Promise<Step> {
+    if (!this.mayHaveCharged) return super.charge();
+    // During a repair, this read fails, so no money moves.
+    await readOrder(this.client, this.sale.parts[0]?.order_id);
+    const charge = await this.shop.findCharge(structuredClone(this.sale));
+    if (!charge) return super.charge();
+    this.sale.charge = charge;
+    return "booking";
+  }
+
+  override isPaidByStaff(order: Order, part: Part): boolean {
+    const isUncharged = !this.sale.charge && (part.amount ?? 0) > 0;
+    return super.isPaidByStaff(order, part) || isUncharged && !!bookedPayment(order, part);
+  }
+
+  override async release(number: number, holdId: string): Promise<string | undefined> {
+    if (!this.sale.hold_id) return super.release(number, holdId);
+    // Only a sale that was interrupted while locking can have a lock that it doesn't know.
+    if (["payment_pending", "hold_committed"].includes(this.sale.failure ?? "")) return undefined;
+    const hold = this.client.readHold(holdId);
+    return await failureOf(number, hold) ? undefined : paymentByOther(await hold);
+  }
+
+  /** Returns money that the ledger has refused, and so will never list as owed. */
+  async giveBack(charge: string): Promise<void> {
+    const { sale } = this, key = `back-${sale.key}`, made = await this.shop.findRefunds(charge);
+    if (key in made) return;
+    if (await this.unbookedAmount() < sale.unbooked) { // A repair has booked it meanwhile.
+      [sale.step, sale.owed, sale.unbooked] = ["booking", 0, 0];
+      delete sale.failure;
+      delete sale.failed_part;
+      await this.save();
+      await this.run(false);
+    }
+    // If a restore has lost the order, a part of its money may have gone back before.
+    const amount = Math.min(sale.unbooked, sale.amount - sum(Object.values(made)));
+    if (amount > 0) await this.shop.refund({ key, charge, amount, currency: sale.currency });
+  }
+
+  /** Saves the names by which `payRefunds` recognizes this sale's money. */
+  async rememberPayments(charge: string): Promise<void> {
+    const remember = (name: string, fields = {}) => save(this.shop, {
+      key: `payment:${name}`, kind: "payment", revision: 0, done: true, charge, ...fields });
+    await remember(charge);
+    for (const { payment_id: payment, event_id: event, order_id: order } of this.sale.parts) {
+      if (payment) await remember(payment, { event_id: event, order_id: order });
+    }
+  }
+}
+
+/** The code that a new payment for this hold would be refused with. */
+function paymentByOther({ status }: Hold): string | undefined {
+  return status === "booked" ? "hold_committed" : status === "payment_pending" ? status : undefined;
+}
+
+/** A charge, and the order that it has paid. */
+interface OwnPayment {
+  charge: string;
+  event_id: string;
+  order_id: string;
+}
+
+/** Its `key` is also its reference in the ledger, and its idempotency key at the provider. */
+interface SavedRefund extends TillRecord, Refund, OwnPayment {
+  refund_id: string;
+}
+
+type Amounts = Map<string, number>;
+
+const NODES_TOO_OLD = "payRefunds needs nodes of version 0.5.0 or later";
+
+/** Saves a refund, reports it, pays it, and marks it done. */
+class Payer {
+  readonly client: Client;
+  readonly till: Till;
+
+  constructor(client: Client, till: Till) {
+    this.client = client;
+    this.till = till;
+  }
+
+  async begin(owed: OwedRefund): Promise<void> {
+    if (owed.waits_for !== "payout" || owed.method === "cash") return;
+    const payment = await this.ownPayment(owed);
+    if (!payment) return;
+    const { refund_id: id = "", amount, currency } = owed;
+    const refund: SavedRefund = {
+      ...payment, key: `${id}-${amount}`, kind: "refund", revision: 0, done: false, refund_id: id,
+      amount, currency,
+    };
+    const made = await this.refundsMade(refund);
+    if (made.size > 0) {
+      const payouts = await this.payouts(refund, [...made.keys()]);
+      const [lost] = [...made.keys()].filter((key) => !payouts.has(key) && made.get(key) === amount)
+        .sort();
+      if (lost && unpaid(payouts, made).credit >= amount) {
+        await this.report(refund, lost); // The buyer has had this money before a restore.
+        return;
+      }
+    }
+    // All processes choose the same key. After a restore, a refund's id can be used again.
+    while (made.has(refund.key)) refund.key += "+";
+    refund.revision = (await this.till.load(refund.key))?.revision ?? 0;
+    await this.finish(refund, made);
+  }
+
+  async finish(refund: SavedRefund, known?: Amounts): Promise<void> {
+    // This save also keeps a slower process from marking the refund done.
+    if (!await save(this.till, refund)) return;
+    const { key, charge, currency } = refund, made = known ?? await this.refundsMade(refund);
+    if (!made.has(key)) {
+      // Even a report that was accepted is repeated, because a restore may have lost it.
+      let amount = await this.report(refund, key);
+      if (amount === undefined || made.size > 0) {
+        amount = unpaid(await this.payouts(refund, [key, ...made.keys()]), made).amounts.get(key);
+      }
+      if (amount) await this.till.refund({ key, charge, amount, currency });
+    }
+    await save(this.till, { ...refund, done: true });
+  }
+
+  /** Undefined for other people's money. */
+  async ownPayment(owed: OwedRefund): Promise<OwnPayment | undefined> {
+    const load = async (name = "") => (
+      await this.till.load(`payment:${name}`) ?? undefined) as OwnPayment | undefined;
+    if (!owed.payment_id) throw new HoldfastError(NODES_TOO_OLD);
+    const saved = await load(owed.payment_id);
+    if (saved) return saved;
+    // A repair has given the payment a new id. Exchanges lead back to the order that has it.
+    for (let order = await readOrder(this.client, owed.order_id); order;) {
+      const payment = paymentsOf(order).find((one) => one.payment_id === owed.payment_id);
+      if (payment) {
+        const own = await load(payment.reference);
+        return own && { charge: own.charge, event_id: order.event_id, order_id: order.order_id };
+      }
+      const former: string | undefined = order.exchange?.order_id;
+      order = former ? await readOrder(this.client, former) : undefined;
+    }
+    return undefined;
+  }
+
+  /** Returns the amount that the ledger has recorded, or undefined after a refusal. */
+  async report(refund: SavedRefund, reference: string): Promise<number | undefined> {
+    const body = { reference, expected_amount: refund.amount };
+    try {
+      // A strict client would be refused until all nodes know `expected_amount`.
+      const { json } = await this.client.call<{ amount?: number }>(
+        "POST", `/payments/${refund.refund_id}/refunded`,
+        { body, headers: { prefer: "handling=lenient" } });
+      return json.amount ?? refund.amount;
+    } catch (error) {
+      const refusals = ["not_found", "refund_paid", "amount_changed"];
+      if (error instanceof Problem && refusals.includes(error.code)) return undefined;
+      throw error;
+    }
+  }
+
+  /** Whether `key` names a saved refund of the same charge and the same show. */
+  async isSibling(key: string, refund: SavedRefund): Promise<boolean> {
+    const saved = await this.till.load(key) as SavedRefund | null | undefined;
+    return saved?.kind === "refund" && saved.charge === refund.charge
+      && saved.event_id === refund.event_id;
+  }
+
+  /** What the provider has paid. Read it before `payouts`, or new refunds would look lost. */
+  async refundsMade(refund: SavedRefund): Promise<Amounts> {
+    const made: Amounts = new Map();
+    for (const [key, amount] of Object.entries(await this.till.findRefunds(refund.charge))) {
+      if (await this.isSibling(key, refund)) made.set(key, amount);
+    }
+    return made;
+  }
+
+  /** What the ledger has recorded, oldest first. Searches the show if a key is missing. */
+  async payouts(refund: SavedRefund, wanted: string[]): Promise<Amounts> {
+    const read = async (orderIds: string[]) => {
+      const rows = [], amounts: Amounts = new Map();
+      for (const id of new Set(orderIds.sort())) {
+        const order = await readOrder(this.client, id);
+        if (order && !order.payouts) throw new HoldfastError(NODES_TOO_OLD);
+        rows.push(...order?.payouts ?? []);
+      }
+      rows.sort((one, other) => Date.parse(one.at) - Date.parse(other.at));
+      for (const { reference: key, amount } of rows) {
+        if (key && (wanted.includes(key) || await this.isSibling(key, refund))) {
+          amounts.set(key, (amounts.get(key) ?? 0) - amount);
+        }
+      }
+      return amounts;
+    };
+    const amounts = await read([refund.order_id]);
+    if (wanted.every((key) => amounts.has(key))) return amounts;
+    const paid = await paidBy(this.client, refund.event_id, refund.charge);
+    return read([refund.order_id, ...paid.map(({ order }) => order.order_id)]);
+  }
+}
+
+/**
+ * Returns what the provider must still pay for each payout, and the credit that is left.
+ *
+ * A refund that the provider has made and a restore has lost is a credit. If 15 EUR were lost, and
+ * the ledger then gets a payout of 45 EUR, only 30 EUR are unpaid.
+ */
+function unpaid(payouts: Amounts, made: Amounts): { amounts: Amounts; credit: number } {
+  const amounts: Amounts = new Map();
+  let credit = sum([...made].map(([key, amount]) => amount - (payouts.get(key) ?? 0)));
+  for (const [key, amount] of payouts) {
+    if (made.has(key)) continue;
+    const covered = Math.min(Math.max(0, credit), amount);
+    amounts.set(key, amount - covered);
+    credit -= covered;
+  }
+  return { amounts, credit };
+}
+
+function sum(amounts: number[]): number {
+  return amounts.reduce((total, amount) => total + amount, 0);
+}
