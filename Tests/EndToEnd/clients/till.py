@@ -146,10 +146,12 @@ class Shop:
 
         def while_down(action):
             group.do("kill", "1")
-            action()
-            group.do("start", "1")
-            group.await_ready(1)
+            try:
+                action()
+            finally:
+                group.do("start", "1")
+                group.await_ready(1)
 
-        while_down(lambda: shutil.copytree(node / "data", copy))
+        while_down(lambda: shutil.copytree(node, copy, ignore=shutil.ignore_patterns("pid")))
         yield
-        while_down(lambda: (shutil.rmtree(node / "data"), copy.rename(node / "data")))
+        while_down(lambda: (shutil.rmtree(node), copy.rename(node)))
