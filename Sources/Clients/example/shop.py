@@ -105,7 +105,8 @@ def log_in() -> Response:
 
 @app.get("/")
 def show_home() -> Response:
-    orders = money.sql(till.path, "SELECT * FROM orders WHERE user_id = ?", session["user_id"])
+    query = "SELECT id, number, status FROM orders WHERE user_id = ?"
+    orders = money.sql(till.path, query, session["user_id"])
     return render_template("home.html", events=client.read_all("/events"), orders=orders)
 
 
