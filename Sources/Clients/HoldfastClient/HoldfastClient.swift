@@ -15,7 +15,7 @@ public struct HoldfastClient: Sendable {
     let nodes: [URL]
     let key: String?
     let timeLimit: Duration
-    let isStrict: Bool
+    var isStrict: Bool
     let time: ClientClock
     let transport: Transport
     /// Nil if no node is ever probed.

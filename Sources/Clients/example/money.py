@@ -6,7 +6,6 @@ import sqlite3
 from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
-from typing import Protocol
 from uuid import NAMESPACE_URL, uuid5
 
 from holdfast import Client
@@ -15,17 +14,27 @@ from holdfast_till import Declined, Record, Refund, Sale, pay_refunds, take_paym
 log = logging.getLogger("shop")
 
 
-class Provider(Protocol):
-    """Your payment provider's library. It must keep each idempotency key with what it has made."""
+class Provider:
+    """Stands in for your provider, who must keep each idempotency key with what it has made."""
+
+    def __init__(self) -> None:
+        self.refunds: dict[str, dict[str, int]] = {}
 
     def charge(self, card: str, amount: int, currency: str, idempotency_key: str) -> str | None:
         """Returns the charge's id, or None if the card is declined."""
+        log.info("Charging %d %s for %s", amount, currency, idempotency_key)
+        if card == "good":
+            self.refunds.setdefault(f"ch_{idempotency_key}", {})
+        return self.find_charge(idempotency_key)
 
-    def find_charge(self, idempotency_key: str) -> str | None: ...
+    def find_charge(self, idempotency_key: str) -> str | None:
+        return charge if (charge := f"ch_{idempotency_key}") in self.refunds else None
 
-    def refund(self, charge: str, amount: int, idempotency_key: str) -> None: ...
+    def refund(self, charge: str, amount: int, idempotency_key: str) -> None:
+        self.refunds.setdefault(charge, {}).setdefault(idempotency_key, amount)
 
-    def find_refunds(self, charge: str) -> dict[str, int]: ...
+    def find_refunds(self, charge: str) -> dict[str, int]:
+        return dict(self.refunds.get(charge, {}))
 
 
 def sql(path: Path, query: str, *values: object) -> list[sqlite3.Row]:

@@ -28,30 +28,7 @@ def secret(name: str) -> str:
     return (FOLDER / name).read_text().strip()
 
 
-class PretendProvider:
-    """Stands in for your payment provider, and forgets everything when the shop stops."""
-
-    def __init__(self) -> None:
-        self.refunds: dict[str, dict[str, int]] = {}
-
-    def charge(self, card: str, amount: int, currency: str, idempotency_key: str) -> str | None:
-        app.logger.info("Charging %d %s for %s", amount, currency, idempotency_key)
-        if card == "good":
-            self.refunds.setdefault(f"ch_{idempotency_key}", {})
-        return self.find_charge(idempotency_key)
-
-    def find_charge(self, idempotency_key: str) -> str | None:
-        return charge if (charge := f"ch_{idempotency_key}") in self.refunds else None
-
-    def refund(self, charge: str, amount: int, idempotency_key: str) -> None:
-        app.logger.info("Paying back %d of %s for %s", amount, charge, idempotency_key)
-        self.refunds.setdefault(charge, {}).setdefault(idempotency_key, amount)
-
-    def find_refunds(self, charge: str) -> dict[str, int]:
-        return dict(self.refunds.get(charge, {}))
-
-
-till = money.Till(FOLDER / "shop.db", PretendProvider())
+till = money.Till(FOLDER / "shop.db", money.Provider())
 money.sql(till.path, "CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY, user_id, number, status)")
 client = holdfast.Client(NODES, secret("buyer-key"), strict=True)
 cashier = holdfast.Client(NODES, secret("seller-key"), strict=True)

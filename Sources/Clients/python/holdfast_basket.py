@@ -161,8 +161,8 @@ def _read_order(client: Client, order_id: str) -> Order | None:
 
 def _payments(order: Order) -> list[Payment]:
     """The answer to a commit or a report has only the deciding payment."""
-    deciding = order.get("payment")
-    return cast(list[Payment], order.get("payments") or ([deciding] if deciding else []))
+    deciding, payments = order.get("payment"), cast(list[Payment], order.get("payments", []))
+    return payments or ([deciding] if deciding else [])
 
 
 def _paid_by(client: Client, event_id: str, charge: str) -> list[tuple[Order, Payment]]:

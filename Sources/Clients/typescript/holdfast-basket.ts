@@ -381,9 +381,10 @@ export class Seller<Saved extends Sale = Sale> {
       .filter(({ payment }) => !others.includes(payment.payment_id));
     const best = found.find(({ payment }) => payment.amount === part.amount) ?? found[0];
     if (!best) return undefined;
-    [part.event_id, part.order_id] = [best.order.event_id, best.order.order_id];
-    part.payment_id = best.payment.payment_id;
-    return best.order;
+    const { order, payment } = best;
+    Object.assign(
+      part, { event_id: order.event_id, order_id: order.order_id, payment_id: payment.payment_id });
+    return order;
   }
 
   /** Staff can report the part's payment too. Only cash is surely not this sale's charge. */

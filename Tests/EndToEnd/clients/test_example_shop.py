@@ -76,7 +76,7 @@ def test_the_guides_code_for_money_is_the_examples():
     guide = (ROOT / "Sources/Documentation/Guides/OwnShop.md").read_text()
     blocks = re.findall("```python\n(.*?)```", guide.partition("### 4. Take the money")[2], re.S)
     source = (EXAMPLE / "money.py").read_text()
-    assert len(blocks) == 4 and [block for block in blocks if f"\n{block}\n" not in source] == []
+    assert len(blocks) == 3 and [block for block in blocks if f"\n{block}\n" not in source] == []
 
 
 def test_the_shop_charges_only_what_its_checkout_has_shown(checkout, site):

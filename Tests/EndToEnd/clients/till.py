@@ -64,7 +64,9 @@ class Shop:
     def serve(self, request, connection):
         replies = self.replies
         for end in [end for end in self.before if request.path.endswith(end)]:
+            interrupts, self.interrupts = self.interrupts, lambda _: False
             self.before.pop(end)(self)
+            self.interrupts = interrupts
         if not self.interrupts(request):
             reply = self.perform(request)
             if not self.interrupts(request):

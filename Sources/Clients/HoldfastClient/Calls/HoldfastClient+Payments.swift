@@ -43,6 +43,19 @@ extension HoldfastClient {
         _ = try await answer(to: Call("POST", ["payments", id, "refunded"], body))
     }
 
+    /// Records a payout if that amount is owed. Make it afterwards, unless this call is refused.
+    /// - Returns: the amount that the ledger has recorded. Nil if the node is older than 0.5.0.
+    @discardableResult
+    public func reportRefund(
+        _ id: String, reference: String? = nil, method: String? = nil, expectedAmount: Int64
+    ) async throws -> Int64? {
+        struct Payout: Decodable { let amount: Int64? }
+        let body = PaymentReport(
+            status: nil, reference: reference, method: method, expectedAmount: expectedAmount)
+        return (try await document(Call("POST", ["payments", id, "refunded"], body)) as Payout)
+            .amount
+    }
+
     /// The movements of money in all groups, from `start` until before `end`.
     public func ledger(from start: Date? = nil, to end: Date? = nil) async throws -> [LedgerEntry] {
         // Formatting rounds down, and a row's `at` may be just below its millisecond.
@@ -59,8 +72,7 @@ extension HoldfastClient {
 }
 
 private struct PaymentReport: Encodable {
-    let status: String
-    let reference, method: String?
+    let status, reference, method: String?
     let expectedAmount: Int64?
 
     private enum CodingKeys: String, CodingKey {

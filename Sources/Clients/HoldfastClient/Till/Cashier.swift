@@ -1,0 +1,286 @@
+import Primitives
+
+extension HoldfastClient {
+    /// Takes the money for a hold with your own provider. It needs a seller's key.
+    ///
+    /// After an error or a crash, call it again. Any number of processes may do so at once.
+    /// - Parameter recheck: compares a finished sale with the cluster again, after a restore.
+    /// - Returns: a sale that is `sold` or `undone`. Money that has bought nothing has gone back.
+    public func takePayment(_ purchase: Purchase, till: some Till, recheck: Bool = false)
+        async throws -> Sale
+    {
+        while true {
+            let record = try await till.load(purchase.key)
+            guard let sale = record == nil ? Sale(purchase: purchase) : try record?.sale,
+                !purchase.key.isEmpty, sale.purchase.user == purchase.user,
+                sale.purchase.hold == purchase.hold
+            else { throw TillError.invalidKey }
+            var cashier = Cashier(
+                client: lenient, till: till, sale: sale, revision: record?.revision ?? 0,
+                mayHaveCharged: sale.step == .charging)
+            do {
+                if record?.isDone == true {
+                    guard recheck, try await cashier.reopen() else { return sale }
+                }
+                try await cashier.finish()
+                return cashier.sale
+            } catch is OutdatedError {}
+        }
+    }
+}
+
+/// Another process has saved the sale, so this one must load it again.
+private struct OutdatedError: Error {}
+
+/// The sale can't succeed any more.
+private struct Failure: Error {
+    let code: String
+}
+
+/// The code of a refusal that says something about the sale. A refused key or address doesn't.
+private func finalCode(of error: any Error) -> String? {
+    guard let problem = error as? Problem else { return (error as? Failure)?.code }
+    if problem.code == "idempotency_in_progress" { return "payment_pending" }
+    let isFinal = !problem.code.isEmpty && [402, 404, 409, 410, 422].contains(problem.status)
+    return isFinal ? problem.code : nil
+}
+
+/// Nil if the call is refused for good.
+private func unlessRefused<Value>(_ call: () async throws -> Value) async throws -> Value? {
+    do { return try await call() } catch  where finalCode(of: error) != nil { return nil }
+}
+
+/// Each step is saved before it begins, can be repeated, and returns the next one.
+private struct Cashier {
+    let client: HoldfastClient
+    let till: any Till
+    var sale: Sale
+    var revision: Int
+    let mayHaveCharged: Bool
+
+    mutating func finish() async throws {
+        try await run()
+        if let charge = sale.charge, let event = sale.eventID {
+            if sale.isUnbooked { try await giveBack(charge) }
+            // By these names, `payRefunds` recognizes the sale's money.
+            let payment = OwnPayment(
+                charge: charge, eventID: sale.eventID ?? event, orderID: sale.orderID ?? "")
+            for name in [charge, sale.paymentID ?? charge] {
+                _ = try await till.save(
+                    payment, as: "payment", key: "payment:\(name)", after: 0, isDone: true)
+            }
+        }
+        try await save(isDone: true)
+    }
+
+    /// Goes back to the step that a restore may have lost. Returns false if there is none.
+    mutating func reopen() async throws -> Bool {
+        // The orders of a forgotten show only look lost.
+        guard let event = sale.eventID,
+            try await unlessRefused({ [client] in try await client.event(event) }) != nil
+        else { return false }
+        if sale.step == .undone {
+            sale.step = .undoing
+        } else if sale.charge != nil, try await findBooking() == nil {
+            sale.step = .booking
+        }
+        try await save()
+        return true
+    }
+
+    private mutating func run() async throws {
+        while true {
+            do {
+                switch sale.step {
+                case .holding: sale.step = try await checkHold()
+                case .locking: sale.step = try await lock()
+                case .charging: sale.step = try await charge()
+                case .booking: sale.step = try await book()
+                case .undoing: sale.step = try await undo()
+                case .sold, .undone: return
+                }
+            } catch {
+                // The till's own errors say nothing about the charge.
+                guard sale.step != .undoing, sale.step != .charging || error is Failure,
+                    let code = finalCode(of: error)
+                else { throw error }
+                (sale.step, sale.failure) = (.undoing, code)
+            }
+            try await save()
+        }
+    }
+
+    private mutating func save(isDone: Bool = false) async throws {
+        let key = sale.purchase.key
+        guard try await till.save(sale, as: "sale", key: key, after: revision, isDone: isDone)
+        else { throw OutdatedError() }
+        revision += 1
+    }
+
+    private mutating func checkHold() async throws -> Sale.Step {
+        let hold = try await client.readHold(sale.purchase.hold)
+        guard hold.userID == sale.purchase.user else { throw Failure(code: "other_user") }
+        if hold.status == "payment_pending" { throw Failure(code: "payment_pending") }
+        if hold.status == "booked" { throw Failure(code: "hold_committed") }
+        (sale.eventID, sale.amount, sale.currency) = (hold.eventID, hold.amount, hold.currency)
+        return .locking
+    }
+
+    private mutating func lock() async throws -> Sale.Step {
+        let expected = sale.purchase.expectedAmount ?? sale.amount
+        let order = try await commit(expecting: expected)
+        try requireSeats(order)
+        // A cluster that is being upgraded locks the seats at any price.
+        if order.status == "pending", order.amount != expected {
+            throw Failure(code: "amount_changed")
+        }
+        try await requireShow()
+        return sale.amount > 0 ? .charging : .booking
+    }
+
+    private mutating func commit(expecting amount: Int64?) async throws -> Order {
+        let purchase = sale.purchase
+        // A hash, because a hold shows its key.
+        let key = String(SHA256.first128(Array(purchase.key.utf8)), radix: 16)
+        let fields = PaymentFields(
+            paying: .init(), expectedAmount: amount, reference: purchase.reference)
+        let order = try await client.pay(for: purchase.hold, fields: fields, key: key)
+        if order.status != "pending" {
+            // Any key gets a booked hold's order. But `paid` is refused if another key booked it.
+            let paid = PaymentFields(
+                paid: .init(method: "none", reference: key, amount: 0, currency: order.currency))
+            _ = try await client.pay(for: purchase.hold, fields: paid, key: key)
+        }
+        (sale.orderID, sale.paymentID) = (order.id, order.payment?.id)
+        // The order of a booked exchange shows the new seats' whole price, and not the difference.
+        let isBookedExchange = order.exchange != nil && order.status != "pending"
+        sale.amount = isBookedExchange ? max(0, amount ?? sale.amount) : order.amount
+        return order
+    }
+
+    private mutating func charge() async throws -> Sale.Step {
+        if mayHaveCharged {
+            // During a repair, this read fails, so no money moves.
+            _ = try await client.findOrder(sale.orderID) as Order?
+            sale.charge = try await till.findCharge(sale)
+        }
+        do {
+            if sale.charge == nil { sale.charge = try await till.charge(sale) }
+        } catch is Declined {
+            throw Failure(code: "declined")
+        }
+        guard let bytes = sale.charge?.utf8, 1...128 ~= bytes.count,
+            bytes.allSatisfy({ 32...126 ~= $0 })
+        else { throw TillError.invalidCharge }
+        return .booking
+    }
+
+    private mutating func book() async throws -> Sale.Step {
+        var order: Order
+        do {
+            order =
+                if let payment = sale.paymentID {
+                    try await client.reportPayment(payment, succeeded: true, reference: sale.charge)
+                } else {
+                    try await client.order(sale.orderID ?? "")
+                }
+        } catch  where finalCode(of: error) != nil {
+            guard let found = try await findBooking() else { throw error }
+            order = found
+        }
+        try await requireShow()
+        try requireSeats(order)
+        return .sold
+    }
+
+    private mutating func undo() async throws -> Sale.Step {
+        let client = client
+        if sale.orderID == nil {
+            // Only a sale that was interrupted while locking can have a lock that it doesn't know.
+            guard sale.eventID != nil,
+                !["payment_pending", "hold_committed"].contains(sale.failure),
+                let hold = try await unlessRefused({ [id = sale.purchase.hold] in
+                    try await client.readHold(id)
+                }), ["payment_pending", "booked"].contains(hold.status),
+                try await unlessRefused({ try await commit(expecting: nil) }) != nil
+            else { return .undone }
+        }
+        var order: Order? = try await client.findOrder(sale.orderID)
+        if let known = order, let payment = sale.paymentID, bookedPayment(in: known) == nil {
+            do {
+                _ = try await client.reportPayment(payment, succeeded: false)
+                order = nil
+            } catch  where finalCode(of: error) != nil {
+                // The refusal `hold_committed` means that this payment has succeeded.
+                let isBooked = finalCode(of: error) == "hold_committed"
+                order = isBooked ? try await client.findOrder(sale.orderID) : nil
+            }
+        }
+        guard let order, !isPaidByStaff(order) else {
+            sale.isUnbooked = sale.charge != nil
+            return .undone
+        }
+        do {
+            if order.status == "confirmed" { _ = try await client.cancel(order.id) }
+        } catch let problem as Problem where problem.code == "order_replaced" {
+            // Staff have given the buyer other tickets.
+        }
+        sale.isUnbooked = false
+        return .undone
+    }
+
+    /// Returns money that the ledger has refused, and so will never list as owed.
+    private mutating func giveBack(_ charge: String) async throws {
+        let (key, made) = ("back-\(sale.purchase.key)", try await till.findRefunds(of: charge))
+        guard made[key] == nil else { return }
+        if try await findBooking() != nil {
+            // A repair has booked it meanwhile.
+            (sale.step, sale.failure, sale.isUnbooked) = (.booking, nil, false)
+            try await save()
+            try await run()
+        }
+        // If a restore has lost the order, a part of its money may have gone back before.
+        let amount = made.values.reduce(sale.amount) { $0 - min($0, max(0, $1)) }
+        guard sale.isUnbooked, amount > 0 else { return }
+        try await till.refund(amount, sale.currency, of: charge, key: key)
+    }
+
+    /// The order that has the charge. If a repair has booked it, the sale gets its ids.
+    private mutating func findBooking() async throws -> Order? {
+        guard let charge = sale.charge, let event = sale.eventID else { return nil }
+        if let own: Order = try await client.findOrder(sale.orderID), bookedPayment(in: own) != nil
+        {
+            return isPaidByStaff(own) ? nil : own
+        }
+        guard let (order, payment) = try await client.orders(paidBy: charge, at: event).first
+        else { return nil }
+        (sale.eventID, sale.orderID, sale.paymentID) = (order.eventID, order.id, payment.id)
+        return order
+    }
+
+    private func bookedPayment(in order: Order) -> Order.Payment? {
+        ((order.payments ?? []) + [order.payment].compactMap { $0 })
+            .first { $0.id == sale.paymentID && $0.status == "succeeded" }
+    }
+
+    /// Staff can report the sale's payment too. After the charge, only cash is surely other money.
+    private func isPaidByStaff(_ order: Order) -> Bool {
+        guard let payment = bookedPayment(in: order) else { return false }
+        return payment.method == "cash" || sale.charge == nil && sale.amount > 0
+    }
+
+    private func requireSeats(_ order: Order) throws {
+        if isPaidByStaff(order) { throw Failure(code: "hold_committed") }
+        if ["failed", "cancelled"].contains(order.status), order.reason != "exchanged" {
+            throw Failure(code: "order_\(order.status)")
+        }
+    }
+
+    /// A cancelled show keeps its locks, and even confirms their orders for a moment.
+    private func requireShow() async throws {
+        let path = ["events", sale.eventID ?? ""]
+        let event: Event = try await client.document(
+            Call("GET", path, query: ["consistency": "linearizable"]))
+        if event.status == "cancelled" { throw Failure(code: "event_cancelled") }
+    }
+}

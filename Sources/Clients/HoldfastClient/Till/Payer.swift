@@ -1,0 +1,181 @@
+import Foundation
+
+extension HoldfastClient {
+    /// Pays what is owed for this till's charges. Call it every minute, and after `refund.due`.
+    ///
+    /// If a refund fails, the others are still paid, and the first error is thrown at the end.
+    public func payRefunds(till: some Till) async throws {
+        let payer = Payer(client: lenient, till: till)
+        var firstError: (any Error)?
+        func attempt(_ work: () async throws -> Void) async throws {
+            do { try await work() } catch {
+                if error is NoAnswer || (error as? Problem)?.status == 503 { throw error }
+                firstError = firstError ?? error
+            }
+        }
+        for record in try await till.unfinished("refund") {
+            try await attempt {
+                guard let refund: SavedRefund = try record.value(ofKind: "refund") else { return }
+                try await payer.finish(refund, key: record.key, after: record.revision)
+            }
+        }
+        for owed in try await owedRefunds() { try await attempt { try await payer.begin(owed) } }
+        if let firstError { throw firstError }
+    }
+}
+
+/// Its key is also its reference in the ledger, and its idempotency key at the provider.
+private struct SavedRefund: Codable {
+    let id: String
+    let amount: Int64
+    let currency: String
+    let payment: OwnPayment
+}
+
+private struct Payout: Decodable {
+    let at: Date
+    /// Negative.
+    let amount: Int64
+    let reference: String?
+}
+
+/// Saves a refund, reports it, pays it, and marks it done.
+private struct Payer {
+    let client: HoldfastClient
+    let till: any Till
+
+    func begin(_ owed: OwedRefund) async throws {
+        guard owed.waitsFor == "payout", owed.method != "cash", let id = owed.id,
+            let payment = try await ownPayment(of: owed)
+        else { return }
+        let refund = SavedRefund(
+            id: id, amount: owed.amount, currency: owed.currency, payment: payment)
+        let made = try await refundsMade(of: payment)
+        if !made.isEmpty {
+            let payouts = try await payouts(of: payment, wanted: Array(made.keys))
+            let lost = made.keys.filter { key in
+                made[key] == owed.amount && !payouts.contains { $0.reference == key }
+            }
+            if let key = lost.min(), unpaid(payouts, made).credit >= owed.amount {
+                // The buyer has had this money before a restore.
+                _ = try await report(refund, as: key)
+                return
+            }
+        }
+        // All processes choose the same key. After a restore, a refund's id can be used again.
+        var key = "\(id)-\(owed.amount)"
+        while made[key] != nil { key += "+" }
+        try await finish(refund, key: key, after: till.load(key)?.revision ?? 0, made: made)
+    }
+
+    func finish(
+        _ refund: SavedRefund, key: String, after revision: Int, made known: [String: Int64]? = nil
+    ) async throws {
+        // This save also keeps a slower process from marking the refund done.
+        guard try await till.save(refund, as: "refund", key: key, after: revision, isDone: false)
+        else { return }
+        let made = if let known { known } else { try await refundsMade(of: refund.payment) }
+        if made[key] == nil {
+            // Even a report that was accepted is repeated, because a restore may have lost it.
+            var amount = try await report(refund, as: key)
+            if amount == nil || !made.isEmpty {
+                let payouts = try await payouts(of: refund.payment, wanted: [key] + made.keys)
+                amount = unpaid(payouts, made).amounts[key].map { Int64(clamping: $0) }
+            }
+            if let amount, amount > 0 {
+                try await till.refund(amount, refund.currency, of: refund.payment.charge, key: key)
+            }
+        }
+        _ = try await till.save(refund, as: "refund", key: key, after: revision + 1, isDone: true)
+    }
+
+    /// Nil for other people's money.
+    private func ownPayment(of owed: OwedRefund) async throws -> OwnPayment? {
+        func load(_ name: String) async throws -> OwnPayment? {
+            try await till.load("payment:\(name)")?.value(ofKind: "payment")
+        }
+        guard let id = owed.paymentID else { throw TillError.nodesTooOld }
+        if let saved = try await load(id) { return saved }
+        // A repair has given the payment a new id. Exchanges lead back to the order that has it.
+        var next: String? = owed.orderID
+        while let order: Order = try await client.findOrder(next) {
+            if let payment = order.payments?.first(where: { $0.id == id }) {
+                return try await load(payment.reference ?? "").map {
+                    OwnPayment(charge: $0.charge, eventID: order.eventID ?? "", orderID: order.id)
+                }
+            }
+            next = order.exchange?.orderID
+        }
+        return nil
+    }
+
+    /// Returns the amount that the ledger has recorded, or nil after a refusal.
+    private func report(_ refund: SavedRefund, as reference: String) async throws -> Int64? {
+        do {
+            return try await client.reportRefund(
+                refund.id, reference: reference, expectedAmount: refund.amount) ?? refund.amount
+        } catch let problem as Problem
+            where ["not_found", "refund_paid", "amount_changed"].contains(problem.code)
+        {
+            return nil
+        }
+    }
+
+    /// Whether `key` names a saved refund of the same charge and the same show.
+    private func isRefund(_ key: String, of payment: OwnPayment) async throws -> Bool {
+        let saved: SavedRefund? = try await till.load(key)?.value(ofKind: "refund")
+        return saved?.payment.charge == payment.charge && saved?.payment.eventID == payment.eventID
+    }
+
+    /// What the provider has paid. Read it before `payouts`, or new refunds would look lost.
+    private func refundsMade(of payment: OwnPayment) async throws -> [String: Int64] {
+        var made = try await till.findRefunds(of: payment.charge)
+        for key in made.keys.sorted() where try await !isRefund(key, of: payment) {
+            made[key] = nil
+        }
+        return made
+    }
+
+    /// What the ledger has recorded, oldest first. Searches the show if a key is missing.
+    private func payouts(of payment: OwnPayment, wanted: [String]) async throws -> [Payout] {
+        struct History: Decodable { let payouts: [Payout]? }
+        func read(_ orders: [String]) async throws -> [Payout] {
+            var own: [Payout] = []
+            for id in Set(orders).sorted() {
+                guard let history: History = try await client.findOrder(id) else { continue }
+                guard let payouts = history.payouts else { throw TillError.nodesTooOld }
+                for payout in payouts where try await isRefund(payout.reference ?? "", of: payment)
+                {
+                    own.append(payout)
+                }
+            }
+            return own.sorted { $0.at < $1.at }
+        }
+        let payouts = try await read([payment.orderID])
+        if Set(payouts.compactMap(\.reference)).isSuperset(of: wanted) { return payouts }
+        let paid = try await client.orders(paidBy: payment.charge, at: payment.eventID)
+        return try await read([payment.orderID] + paid.map(\.0.id))
+    }
+}
+
+/// Returns what the provider must still pay for each payout, and the credit that is left.
+///
+/// A refund that the provider has made and a restore has lost is a credit. If 15 EUR were lost, and
+/// the ledger then gets a payout of 45 EUR, only 30 EUR are unpaid. The sums can't overflow,
+/// because they have twice the amounts' width.
+private func unpaid(_ payouts: [Payout], _ made: [String: Int64])
+    -> (amounts: [String: Int128], credit: Int128)
+{
+    var credit = made.reduce(Int128(0)) { $0 + Int128($1.value) }
+    var amounts: [String: Int128] = [:]
+    for payout in payouts where made[payout.reference ?? ""] != nil {
+        credit += Int128(payout.amount)
+    }
+    for payout in payouts {
+        guard let key = payout.reference, made[key] == nil else { continue }
+        let covered = min(max(0, credit), -Int128(payout.amount))
+        amounts[key, default: 0] += -Int128(payout.amount) - covered
+        credit -= covered
+    }
+    return (amounts, credit)
+}
