@@ -83,7 +83,9 @@ def start_driver(request, folder, tls, proxy_port):
             command = ["node", HERE / "driver.mjs", request.getfixturevalue("compiled")]
         if language == "swift":
             command = [request.getfixturevalue("swift_programs") / "till"]
-        driver = Driver(command, environment)
+        # Foundation uses the environment's proxy, unless it is told otherwise.
+        exemption = {"no_proxy": "127.0.0.1"} if language == "swift" else {}
+        driver = Driver(command, environment | exemption)
         driver.language = language
         yield driver
         driver.end()

@@ -6,10 +6,9 @@ import uuid
 import pytest
 from cluster import wait_until
 from remote import expect
-from test_retries import problem
 from till import Shop
 from two_groups import PRICE
-from wire import Server
+from wire import Server, answer
 
 TOTAL, BOTH_SEATS = 2 * PRICE, {"S-A-1": "ann", "S-A-2": "ann"}
 
@@ -25,6 +24,10 @@ def shop(till_driver, site):
             till_driver.restart()
     for connection in shop.abandoned:
         connection.close()
+
+
+def problem(status, code, **headers):
+    return answer(status, {"status": status, "code": code, "detail": ""}, **headers)
 
 
 def report(shop, **body):

@@ -104,6 +104,8 @@ class Shop:
         client = Client(self.driver, [self.url], SELLER_KEY, PATIENCE_SECONDS, strict=True)
         self.driver.send(client.name, name, arguments, self.replies)
         reply, self.replies = self.replies.get(timeout=STUCK_SECONDS), outer
+        if reply.get("error") == "Crash" and self.driver.language == "swift":
+            self.driver.restart()  # Its clock is real, so the caller would try again.
         return reply
 
     def pay(self, recheck=False, **fields):
