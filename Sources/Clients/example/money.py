@@ -49,6 +49,7 @@ class Till:
         sql(path, "CREATE TABLE IF NOT EXISTS till (key PRIMARY KEY, kind, revision, done, json)")
         sql(path, "CREATE INDEX IF NOT EXISTS unfinished ON till (kind, done)")
         sql(path, "CREATE TABLE IF NOT EXISTS hooks (id PRIMARY KEY, body)")
+        sql(path, "CREATE TABLE IF NOT EXISTS restores (id INTEGER PRIMARY KEY AUTOINCREMENT)")
 
     def load(self, key: str) -> Record | None:
         rows = sql(self.path, "SELECT json FROM till WHERE key = ?", key)
@@ -91,6 +92,9 @@ def pay(cashier: Client, till: Till, user_id: str, hold_id: str, form_key: str,
 
 def finish(cashier: Client, till: Till) -> bool:
     """Returns whether everything has worked. The next run repeats whatever hasn't."""
+    for restore in sql(till.path, "SELECT id FROM restores"):
+        if attempt(recheck_sales, cashier, till):
+            sql(till.path, "DELETE FROM restores WHERE id = ?", restore["id"])
     results = [attempt(take_payment, cashier, till, sale) for sale in till.unfinished("sale")]
     return attempt(pay_refunds, cashier, till) and all(results)
 
@@ -111,6 +115,8 @@ def recheck_sales(cashier: Client, till: Till) -> None:
 
 def store_webhook(till: Till, hook_id: str, body: bytes) -> None:
     sql(till.path, "INSERT OR IGNORE INTO hooks VALUES (?, ?)", hook_id, body.decode())
+    if json.loads(body)["type"] == "cluster.restored":
+        sql(till.path, "INSERT INTO restores DEFAULT VALUES")
 
 
 def webhook_bodies(till: Till) -> list[str]:

@@ -154,7 +154,7 @@ def receive_webhook() -> Response:
     except holdfast.InvalidWebhook:
         abort(400)
     money.store_webhook(till, hook["id"], request.get_data())
-    if hook["type"] == "refund.due":
+    if hook["type"] in ("refund.due", "cluster.restored"):
         has_news.set()
     if hook["type"].startswith("order."):
         # A webhook may be late or repeated, so the shop reads the order as it is now.
