@@ -100,6 +100,7 @@ def test_node_that_returns_too_late_keeps_the_sale_and_the_runbook_finds_it(outa
     (tmp_path / "template").write_text(drill.replace("8190", str(http)).replace("9190", str(raft)))
     columns = "id,Amount,Amount Refunded,Currency,holdfast_attempt (metadata)\n"
     (tmp_path / "payments.csv").write_text(columns)
+    (tmp_path / "webhook-secret").write_text((shop.folder / "webhook-secret").read_text())
     (tmp_path / "admin-key").write_text(shop.key)
     script = "\n".join([
         f'PATH={PROGRAMS}:$PATH USER=$(id -un); sudo() {{ "$@"; }}; trap "kill %1" EXIT',
@@ -111,6 +112,6 @@ def test_node_that_returns_too_late_keeps_the_sale_and_the_runbook_finds_it(outa
     ]).replace(":8190", f":{http}")
     run("bash", "-c", script, cwd=tmp_path)
     compare = recipe("Restore.md", r"Who has paid since the backup\?")
-    words = compare.replace("http://NODE:8101", outage.others[0]).split()[1:]
-    report = attempt(HOLDFAST, *words, cwd=tmp_path).stdout
-    assert re.search(r"honour.*S-A-7001|S-A-7001.*honour", report), report
+    command = compare.replace("http://NODE:8101", outage.others[0]).replace("repair-", "admin-")
+    report = run("bash", "-c", f"PATH={PROGRAMS}:$PATH\n{command}", cwd=tmp_path)
+    assert re.search(rf"{outage.order} +/#order/", report), report

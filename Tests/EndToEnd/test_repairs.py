@@ -1,4 +1,4 @@
-"""After a restore, an operator who only follows `holdfast order compare` puts everything right."""
+"""After a restore, `holdfast order compare --apply` puts everything right."""
 
 import contextlib
 import hmac
@@ -6,9 +6,12 @@ import itertools
 import json
 import random
 import re
-import shlex
+import subprocess
+import threading
 import time
 from collections import Counter
+from http.client import HTTPConnection
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.request import Request, urlopen
 
 import pytest
@@ -114,6 +117,17 @@ class Theatre:
         charges = self.cluster.provider.call("GET", "/charges").json["data"]
         return seats, owed, {one["payment_id"]: one["amount_refunded"] for one in charges}
 
+    def takings(self):
+        """What the ledger has from each cash payment and payout, by their references."""
+        sums = Counter()
+        for row in self.ask("GET", "/ledger")["data"]:
+            if row["method"] == "cash":
+                sums[row["reference"]] += row["amount"]
+        return sums
+
+    def changes(self):
+        return self.ask("GET", "/changes?limit=1000")["data"]
+
     def disputes(self):
         return {dispute["reference"]: dispute["status"] for order in self.orders()
                 for payment in order["payments"] for dispute in payment.get("disputes", [])}
@@ -123,62 +137,85 @@ def person(document):
     return " ".join([document["user_id"], *document.get("holder", {}).values()])
 
 
-class Operator:
-    """Knows nothing but the manual's table, and what the command prints."""
-
-    def __init__(self, theatre, changes):
-        self.theatre, self.changes, self.folder = theatre, changes, theatre.cluster.folder
-        charges = theatre.cluster.provider.call("GET", "/charges").json
-        (self.folder / "charges").write_text(json.dumps(charges))
-        self.followed = []
-
-    def holdfast(self, *words):
-        return run(HOLDFAST, *words, "--url", self.theatre.cluster.url, "--key-file", "admin-key",
-                   cwd=self.folder)
-
-    def repair(self):
-        """Returns the lines that remain."""
-        self.follow_all()
-        for show in self.theatre.shows:
-            self.holdfast("event", "resume", show)
-        return [line for line in self.follow_all("--honour") if not line["new_order_id"]]
-
-    def follow_all(self, *options):
-        for _ in range(10):
-            self.theatre.owed()
-            output = self.holdfast("order", "compare", "charges", "--changes", self.changes,
-                                   "--keep-for", "paid", "--json", *options)
-            lines = json.loads(output)["data"]
-            followed = [line["advice"] for line in lines if self.follow(line)]
-            print(*(f"{line['order_id']} {line['advice']}" for line in lines), sep="\n", end="\n\n")
-            self.followed += followed
-            if not followed:
-                return lines
-        raise AssertionError(f"these lines come again and again: {followed}")
-
-    def follow(self, line):
-        # Nobody else works during this repair.
-        advice = re.sub(DOUBT, "", line["advice"])
-        if command := re.search(r"run: holdfast (.*)", advice):
-            self.holdfast(*shlex.split(command[1]))
-        elif call := re.search(r"send: (\w+) (\S+) (.*)", advice):
-            self.theatre.ask(call[1], call[2], json.loads(call[3]))
-        elif handover := re.fullmatch(r"give (\S+) to (\S+) again", advice):
-            self.holdfast("order", "give", *handover.groups())
-        elif advice.startswith("cancel "):
-            steps = r"cancel (?:([^,]+) of )?(\S+) again(?: with (--refund [\d.]+))?"
-            for seats, order, refund in re.findall(steps, advice):
-                self.holdfast("order", "cancel", order, *seats.split(), *refund.split(), "--yes")
-        else:
-            return False
-        return True
+def comparison(cluster, *words, key="repair-key", url=None):
+    """Starts `order compare` in the cluster's folder."""
+    access = ["--url", url or cluster.url, "--key-file", key]
+    return subprocess.Popen([HOLDFAST, "order", "compare", *words, *access], cwd=cluster.folder,
+                            stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
 
 
-def cents(text):
-    return int(text.replace(".", ""))
+def compare(cluster, *words, **options):
+    """Returns the exit code, the lines that are left, and the messages."""
+    process = comparison(cluster, *words, "--json", **options)
+    output, messages = process.communicate()
+    lines = json.loads(output or '{"data": []}')["data"]
+    print(messages, *(f"{line['order_id']} {line['advice']}" for line in lines), sep="\n")
+    return process.returncode, [line for line in lines if not line["new_order_id"]], messages
 
 
-def lose_and_repair(theatre, play, from_feed=False):
+def crash(cluster, words, writes):
+    """Kills the command before it hears the answer to this write. False if it ends earlier."""
+    counted = itertools.count(1)
+
+    class Relay(BaseHTTPRequestHandler):
+        def relay(self):
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            with contextlib.closing(HTTPConnection(cluster.url.removeprefix("http://"))) as node:
+                node.request(self.command, self.path, body, dict(self.headers))
+                answer = node.getresponse()
+                body = answer.read()
+            if self.command != "GET" and next(counted) == writes:
+                process.kill()
+                return
+            self.send_response(answer.status)
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+        do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = relay
+
+        def log_message(self, *_):
+            pass
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Relay) as server:
+        threading.Thread(target=server.serve_forever, args=[0.01]).start()
+        process = comparison(cluster, *words, url=f"http://127.0.0.1:{server.server_port}")
+        process.communicate()
+        server.shutdown()
+    return process.returncode < 0
+
+
+def is_locked(cluster):
+    return any(key.get("repair") for key in cluster.ask("GET", "/keys")["data"])
+
+
+def repair(cluster, *words, crashes=False):
+    """Returns the lines that need a person."""
+    charges = cluster.provider.call("GET", "/charges").json
+    (cluster.folder / "charges").write_text(json.dumps(charges))
+    words = ["charges", *words, "--apply", "--secret-file", "webhook-secret"]
+    for writes in itertools.count(1) if crashes else []:
+        if not crash(cluster, words, writes) or not is_locked(cluster):
+            break
+    if not is_locked(cluster):
+        return []
+    code, lines, messages = compare(cluster, *words)
+    assert (code, is_locked(cluster)) == ((3, True) if lines else (0, False))
+    if lines:
+        assert messages.endswith(" --unlock\n")
+        code, again, messages = compare(cluster, *words, "--unlock")
+        assert (code, len(again), is_locked(cluster)) == (0, len(lines), False)
+    return lines
+
+
+def restore_for_repair(cluster, source, *options):
+    (cluster.folder / "repair-key").unlink(missing_ok=True)
+    listed = restore_cluster(cluster, source, *options, "--repair", cluster.folder / "repair-key")
+    cluster.await_ready(1)
+    return listed
+
+
+def lose_and_repair(theatre, play, from_feed=False, crashes=False, twice=False):
     """Restores to before `play`, repairs, and checks. Returns the restore's list and the lines."""
     cluster, folder = theatre.cluster, theatre.cluster.folder.parent / "backup"
     theatre.owed()
@@ -187,26 +224,28 @@ def lose_and_repair(theatre, play, from_feed=False):
         kept = state(cluster)[0]
         play()
         (seats, owed, refunded), disputes = theatre.books(), theatre.disputes()
-        (cluster.folder / "feed").write_text(json.dumps(cluster.ask("GET", "/changes?limit=1000")))
+        takings, changes = theatre.takings(), theatre.changes()
         await_backup(cluster, folder)
-    listed = restore_cluster(cluster, folder, "--before", kept + 1)
-    cluster.await_ready(1)
-    operator = Operator(theatre, "feed" if from_feed else re.search(r"--changes (\S+)", listed)[1])
-    remaining, told = operator.repair(), {}
-    for line in remaining:
-        if debt := re.fullmatch(r"pay out (\S+) EUR to (.*): it was still due", line["advice"]):
-            owed[debt[2]] -= cents(debt[1])
-        elif bank := re.match(r"note that the buyer's bank (has|may)", line["advice"]):
-            told[line["reference"]] = {"has": "lost", "may": "open"}[bank[1]]
-        else:
-            assert line["advice"].startswith("set "), line
-    found = theatre.books()
-    assert (found[0] - seats, seats - found[0]) == (set(), set())
-    assert (found[1] - owed, owed - found[1], -owed) == ({}, {}, {})
-    assert found[2] == refunded
-    found = theatre.disputes() | told
-    assert {name: found.get(name, "won") for name in disputes} == disputes
-    return listed, operator.followed + [line["advice"] for line in remaining]
+    for _ in range(2 if twice else 1):
+        (cluster.folder / "feed").write_text(json.dumps(changes))
+        listed = restore_for_repair(cluster, folder, "--before", kept + 1)
+        source = "feed" if from_feed else re.search(r"--changes (\S+)", listed)[1]
+        remaining, told = repair(cluster, "--changes", source, crashes=crashes), {}
+        for line in remaining:
+            if bank := re.match(r"note that the buyer's bank (has|may)", line["advice"]):
+                told[line["reference"]] = {"has": "lost", "may": "open"}[bank[1]]
+            else:
+                assert line["advice"].startswith("set "), line
+        found = theatre.books()
+        assert (found[0] - seats, seats - found[0]) == (set(), set())
+        assert found[1:] == (owed, refunded)
+        assert theatre.takings() == takings
+        found = theatre.disputes() | told
+        assert {name: found.get(name, "won") for name in disputes} == disputes
+        for show in theatre.shows:
+            assert theatre.ask("GET", f"/events/{show}")["status"] == "on_sale"
+        changes += theatre.changes()
+    return listed, [line["advice"] for line in remaining]
 
 
 @pytest.fixture
@@ -260,8 +299,9 @@ def test_restore_and_comparison_name_reservations_disputes_payouts_and_blocks(th
     for ticket in tickets:
         theatre.ask("POST", f"/events/{show}/admissions", {"code": ticket["code"]})
     assert theatre.ask("GET", f"/events/{show}")["prices"] == {"S": 4500}
-    counts = theatre.ask("GET", f"/events/{show}/seatmap")["availability"]["counts"]
-    assert counts["blocked"] == 2
+    # The seats of the orders that were sold and cancelled again are back on sale.
+    seatmap = f"/events/{show}/seatmap"
+    wait_until(lambda: theatre.ask("GET", seatmap)["availability"]["counts"]["blocked"] == 2)
     assert any(line.startswith("set the allotment fans again") for line in lines)
 
 
@@ -339,21 +379,23 @@ def test_comparison_doubts_only_the_lines_that_would_undo_a_change_since_the_res
     run(HOLDFAST, "backup", cluster.url, "--to", backup, "--key-file", cluster.folder / "admin-key")
     theatre.release(untouched)
     theatre.act(reissued, "reissue")
-    (cluster.folder / "feed").write_text(json.dumps(theatre.ask("GET", "/changes")))
+    for order in (shrunk, renamed):
+        theatre.amend(order, holder={"name": "Yan"})
+    theatre.hand_over(handed)
+    theatre.ask("PATCH", f"/events/{show}", {"prices": {"S": 4200}})
+    (cluster.folder / "feed").write_text(json.dumps(theatre.changes()))
     restore_cluster(cluster, backup)
     cluster.await_ready(1)
-    theatre.amend(shrunk, release_seat_ids=SEATS[:1])
+    theatre.amend(shrunk, tickets={SEATS[0]: "child"})
     theatre.amend(renamed, holder={"name": "Zoe"})
     for order in (handed, reissued):
         theatre.hand_over(order)
     theatre.ask("PATCH", f"/events/{show}", {"prices": {"S": 4500}})
     changed = [show, *(order["order_id"] for order in (shrunk, renamed, handed, reissued))]
-    for status in ("paused", "on_sale", "ended"):
-        theatre.ask("PATCH", f"/events/{show}", {"status": status})
-        output = Operator(theatre, "feed").holdfast(
-            "order", "compare", "charges", "--changes", "feed")
-        assert sorted(re.findall(DOUBT, output)) == sorted(changed), output
-        assert f"order release {untouched['order_id']}" in output
+    code, lines, _ = compare(cluster, "--changes", "feed", "--apply", key="admin-key")
+    doubted = [re.match(DOUBT, line["advice"])[1] for line in lines]
+    assert (code, sorted(doubted)) == (3, sorted(changed))
+    assert theatre.read(untouched)["status"] == "failed"
 
 
 def play_step(theatre, chance, moves):
@@ -418,5 +460,5 @@ def test_everybody_has_their_seats_or_their_money_after_a_random_restore(theatre
                 play_step(theatre, chance, moves=seed > 1)
 
     play()
-    _, lines = lose_and_repair(theatre, play, from_feed=seed % 2 == 0)
-    assert lines
+    lose_and_repair(
+        theatre, play, from_feed=seed % 2 == 0, crashes=seed % 5 == 0, twice=seed % 4 == 0)

@@ -311,6 +311,8 @@ class Change(TypedDict):
     refund: NotRequired[dict[str, Any]]
     refunded_order_id: NotRequired[str]
     creditor: NotRequired[dict[str, Any]]
+    seller: NotRequired[str]
+    seller_organization: NotRequired[str]
 
 
 class ChangePage(TypedDict):

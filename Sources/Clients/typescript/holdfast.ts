@@ -293,6 +293,8 @@ export interface Change {
   refund?: Fields;
   refunded_order_id?: string;
   creditor?: Fields;
+  seller?: string;
+  seller_organization?: string;
 }
 
 /** Save the changes and `next` in one transaction. */

@@ -21,9 +21,10 @@ package enum OrderCommand {
           dispute ID PAYMENT DISPUTE STATUS AMOUNT
                              record a dispute that is open, lost or won, as the provider would
           erase USER         erase the user's names, email addresses and metadata, in all groups
-          compare CHARGES    after a restore, find lost orders, and orders that were cancelled or
-                             refunded since the backup. CHARGES is the payments export from
-                             Stripe's or Razorpay's dashboard
+          compare [CHARGES]  after a restore, list what the cluster has lost. It needs --changes, or
+                             CHARGES, or both. CHARGES is the payments export from Stripe's or
+                             Razorpay's dashboard, or a CSV of your own provider's charges and
+                             refunds with the columns reference, amount, currency and refund_of
 
         OPTIONS
           --status WORD      `list`: only pending, confirmed, failed or cancelled orders
@@ -35,10 +36,13 @@ package enum OrderCommand {
           --yes              `cancel`, `erase`: don't ask for confirmation
           --method WORD      `paid`: how the seller was paid, such as cash
           --reference TEXT   `paid`: the seller's own id for the payment
-          --secret-file FILE `dispute`: the nodes' `webhook_secret_file`
-          --changes FILE     `compare`: the shop's copy of `GET /changes`, a JSON document or one
-                             per line. It adds buyers, seats, and orders that no payment provider
-                             knows
+          --secret-file FILE `dispute`, `compare`: the nodes' `webhook_secret_file`, for disputes
+          --changes FILE     `compare`: the webhooks' bodies that the shop has stored, its copy of
+                             `GET /changes`, or left-out.json. You can give several files
+          --apply            `compare`: do everything that needs no decision. With the key of
+                             `restore --repair`, then resume the sales and end the lock. Exits with
+                             3 if lines are left for you. After any other failure, run it again
+          --unlock           `compare --apply`: end the lock even if lines are left
           --keep-for NAME    `compare`: keep the seats of lost orders in an allotment with a code,
                              so that nobody else gets them, and report seats that are taken
           --honour           `compare`: sell or reserve the kept seats again, and list whom to
@@ -76,7 +80,7 @@ package enum OrderCommand {
                         try OrganizerClient(arguments).create(order, body, key: nil), arguments)
                 },
                 .init("refund", ["ID", "AMOUNT"], options: ["--key"], refund),
-                .init("erase", ["USER"], flags: ["--yes"], erase),
+                .init("erase", ["USER"], flags: ["--yes"], eraseUser),
                 OrderComparison.verb,
             ] + OrderRepairs.verbs)
     }
@@ -103,14 +107,19 @@ package enum OrderCommand {
         writeToStandardOutput(textTable(head, rows))
     }
 
-    private static func erase(_ arguments: ParsedArguments) throws {
+    private static func eraseUser(_ arguments: ParsedArguments) throws {
         let (client, user) = (try OrganizerClient(arguments), arguments.words[0])
         if !arguments.has("--yes") {
             try confirm("Erase the personal data of \(user) for good?", arguments)
         }
+        try erase(user, client, in: Array(0..<client.groups.count))
+        if arguments.form == .text { writeToStandardOutput("erased\n") }
+    }
+
+    static func erase(_ user: String, _ client: OrganizerClient, in numbers: [Int]) throws {
         let groups = client.groups
         var failures: [String] = []
-        for group in 0..<groups.count {
+        for group in numbers {
             let end = groups.count > 1 ? "/personal-data?group=\(group)" : "/personal-data"
             do throws(CommandFailure) {
                 _ = try client.sendWrite(.delete, path("/users", user, end))
@@ -120,7 +129,6 @@ package enum OrderCommand {
             }
         }
         guard failures.isEmpty else { throw CommandFailure(failures.joined(separator: "\n")) }
-        if arguments.form == .text { writeToStandardOutput("erased\n") }
     }
 
     private static func cancel(_ arguments: ParsedArguments) throws {

@@ -10,7 +10,7 @@ enum OrderRepairs {
         [
             verb("change", ["JSON"], [], change),
             verb("paid", ["AMOUNT"], ["--method", "--reference"], reportPayment),
-            verb("release", [], [], release),
+            verb("release", [], []) { order, client, _ in try release(order, client) },
             verb(
                 "dispute", ["PAYMENT", "DISPUTE", "STATUS", "AMOUNT"], ["--secret-file"],
                 reportDispute),
@@ -20,26 +20,26 @@ enum OrderRepairs {
     /// A verb that acts on an order, and then shows it.
     private static func verb(
         _ name: String, _ words: [String], _ options: Set<String>,
-        _ act: @escaping (JSONValue, OrganizerClient, ParsedArguments) throws -> Void
+        _ act: @escaping (OrderState, OrganizerClient, ParsedArguments) throws -> Void
     ) -> Subcommand.Verb {
         .init(name, ["ID"] + words, options: options) { arguments in
             let client = try OrganizerClient(arguments)
             let order = path("/orders", arguments.words[0])
-            try act(try client.read(order).document ?? .null, client, arguments)
+            try act(try OrderState(client.read(order).document ?? .null), client, arguments)
             OrderCommand.printOrder(try client.read(order), arguments)
         }
     }
 
     private static func change(
-        _ order: JSONValue, _ client: OrganizerClient, _ arguments: ParsedArguments
+        _ order: OrderState, _ client: OrganizerClient, _ arguments: ParsedArguments
     ) throws {
-        let isPayLater = order["status"]?.text == "pending"
-        let target = isPayLater ? hold(of: order) : path("/orders", arguments.words[0])
+        let target =
+            order.status == .pending ? hold(of: order) : path("/orders", arguments.words[0])
         _ = try client.sendWrite(.patch, target, Array(arguments.words[1].utf8))
     }
 
     private static func reportPayment(
-        _ order: JSONValue, _ client: OrganizerClient, _ arguments: ParsedArguments
+        _ order: OrderState, _ client: OrganizerClient, _ arguments: ParsedArguments
     ) throws {
         let amount = try order.currency.minorUnits(of: arguments.words[1])
         let body = jsonBody { object in
@@ -52,9 +52,7 @@ enum OrderRepairs {
     }
 
     /// A failed payment gives the hold back to its buyer, so the hold is released as well.
-    private static func release(
-        _ order: JSONValue, _ client: OrganizerClient, _: ParsedArguments
-    ) throws {
+    static func release(_ order: OrderState, _ client: OrganizerClient) throws {
         let body = jsonBody { $0.field("status", "failed") }
         _ = try client.sendWrite(.post, payment(of: order), body)
         do throws(CommandFailure) {
@@ -64,21 +62,31 @@ enum OrderRepairs {
         }
     }
 
-    /// Only a payment program can report a dispute, so this signs the notice as one does.
     private static func reportDispute(
-        _ order: JSONValue, _ client: OrganizerClient, _ arguments: ParsedArguments
+        _ order: OrderState, _ client: OrganizerClient, _ arguments: ParsedArguments
     ) throws {
         let words = arguments.words
-        guard let status = ProviderDispute.Status(rawValue: words[3]) else {
+        guard let status = Dispute.Status(rawValue: words[3]) else {
             throw CommandFailure.misused("STATUS must be open, lost or won")
         }
-        guard let paid = order.list("payments").first(where: { $0["payment_id"]?.text == words[1] })
-        else { throw CommandFailure("\(words[0]) has no payment \(words[1])") }
+        let amount = try order.currency.minorUnits(of: words[4])
+        try report(
+            Dispute(id: words[2], status: status, amount: amount), of: words[1], of: order,
+            secretFile: try arguments.needed("--secret-file"), client)
+    }
+
+    /// Only a payment program can report a dispute, so this signs the notice as one does.
+    static func report(
+        _ known: Dispute, of payment: String, of order: OrderState, secretFile: String,
+        _ client: OrganizerClient
+    ) throws {
+        guard let paid = order.payments.first(where: { $0.id == payment }),
+            let status = ProviderDispute.Status(rawValue: known.status.rawValue)
+        else { throw CommandFailure("\(order.id) has no payment \(payment)") }
         let dispute = ProviderDispute(
-            reference: words[2], payment: words[1], paymentReference: paid["reference"]?.text ?? "",
-            status: status, amount: try order.currency.minorUnits(of: words[4]),
-            currency: order.currency.code)
-        let secret = SavedSecret(file: try readFile(try arguments.needed("--secret-file")))
+            reference: known.id, payment: payment, paymentReference: paid.reference ?? "",
+            status: status, amount: known.amount, currency: order.currency.code)
+        let secret = SavedSecret(file: try readFile(secretFile))
         let now = SystemClock.wallNow()
         let body = PaymentEvent.dispute(dispute).body(id: "evt_repeated", at: now)
         let signature = WebhookSignature(body, secret: secret, at: now)
@@ -86,15 +94,13 @@ enum OrderRepairs {
             ["t=" + String(decoding: signature.timestamp, as: UTF8.self)]
             + signature.codes.map { "v1=" + Hex.encode($0) }
         _ = try client.sendWrite(
-            .post, path("/payments/webhooks", paid["provider"]?.text ?? ""), body,
+            .post, path("/payments/webhooks", paid.provider), body,
             headers: [("Stripe-Signature", parts.joined(separator: ","))])
     }
 
-    private static func hold(of order: JSONValue) -> String {
-        path("/reservations", order["hold_id"]?.text ?? "")
-    }
+    private static func hold(of order: OrderState) -> String { path("/reservations", order.hold) }
 
-    private static func payment(of order: JSONValue) -> String {
-        path("/payments", order.list("payments").last?["payment_id"]?.text ?? "")
+    private static func payment(of order: OrderState) -> String {
+        path("/payments", order.payments.last?.id ?? "")
     }
 }

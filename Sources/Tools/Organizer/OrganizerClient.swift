@@ -97,6 +97,8 @@ struct OrganizerClient {
         return elements
     }
 
+    func wait(_ span: Milliseconds) { client.wait(span) }
+
     var groups: ReachedGroups { client.groups(at: url) }
     var groupsThatKnowKey: ReachedGroups { client.groupsThatKnowKey(at: url) }
 

@@ -68,6 +68,7 @@ struct ChargeFileTests {
     }
 
     private static let head = "id,amount,amount_refunded,currency,order_id\n"
+    private static let ownHead = "reference,amount,currency,refund_of\n"
 
     /// Otherwise a charge would be misread.
     @Test(
@@ -77,6 +78,12 @@ struct ChargeFileTests {
             (head + "a,1.00,0,eur,b\nc,\"1,200\",0,eur,d", "line 3"),
             (head + "a,1.00,0,eur,\"b\nc,1.00,0,eur,d", "line 2"), (head + "a,,0,eur,b", "line 2"),
             (#"{"data":[{"payment_id":"a"}]}"#, "without an amount"),
+            (#"{"data":[{"amount":1}]}"#, "or an id"), (head + ",1.00,0,eur,b", "no id"),
+            (#"{"data":[{"payment_id":"a","amount":1,"amount_refunded":"1"}]}"#, "an amount"),
+            (#"{"data":[],"has_more":true}"#, "first page"),
+            (ownHead + "re_1,1.00,EUR,ch_1", "not that charge"),
+            (ownHead + "ch_1,1.00,EUR,\nch_1,1.00,EUR,", "twice"),
+            (ownHead + "ch_1,1,50,EUR,", "line 2"),
         ])
     func missingColumnOrValueIsAnError(_ text: String, _ reason: String) {
         let error = #expect(throws: CommandFailure.self) { try read(text) }

@@ -62,8 +62,10 @@ struct OrderComparisonTests {
     /// The cluster knows the orders 1 and 2, the sellers' order 9, and one that was exchanged.
     private static let orders = [
         order(1, "ann", ["A-1", "A-2"]), order(2, "bob", ["B-1", "B-2", "B-3"]),
-        order(9, "joe", ["C-1"], by: "external"), order(11, "ann", ["E-1"], exchange),
-        order(13, "eve", ["F-1"], status: "failed"),
+        order(9, "joe", ["C-1"], by: "external")
+            .replacing(#""external""#, with: #""external","reference":"pi_12""#),
+        order(11, "ann", ["E-1"], exchange), order(13, "eve", ["F-1"], status: "failed"),
+        order(14, "ann", ["G-1"], status: "cancelled", by: "external"),
     ]
     private static let payments =
         [1, 2].map {
@@ -80,9 +82,7 @@ struct OrderComparisonTests {
     private func shell(
         _ blocks: @escaping (Int) -> StubServer.Answer = { _ in .json(.ok, "{}") }
     ) throws -> Shell {
-        var (asked, pages) = (0, 0)
-        // The restored moment, the only change since then, and the end of the feed.
-        let feed = ["", #"{"type":"refund.succeeded","refund":{"refund_id":"ref_new"}}"#, ""]
+        var asked = 0
         return try Shell { request in
             switch request.path {
             case let path where path.hasSuffix("/blocks"):
@@ -91,11 +91,11 @@ struct OrderComparisonTests {
             case "/events/evt_1/payments", "/events/evt_1/orders":
                 let rows = request.path.hasSuffix("/orders") ? Self.orders : Self.payments
                 return .json(.ok, #"{"data":[\#(rows.joined(separator: ","))]}"#)
-            case let path where path.hasPrefix("/changes"):
-                defer { pages += 1 }
-                return .json(.ok, #"{"data":[\#(feed[pages % feed.count])],"next":"c"}"#)
-            case "/events/evt_1": return .json(.ok, #"{"status":"on_sale"}"#)
-            case let path where path.contains("/allotments"): return .json(.ok, #"{"data":[]}"#)
+            case "/events/evt_1": return .json(.ok, #"{"event_id":"evt_1","status":"on_sale"}"#)
+            case let path
+            where ["/changes", "/allotments", "/log", "/reservations"].contains(
+                where: path.contains):
+                return .json(.ok, #"{"data":[]}"#)
             case "/events/evt_2/payments": return .json(.forbidden, "{}")
             case let path where path.hasPrefix("/events/"):
                 return .json(.notFound, #"{"code":"not_found"}"#)
@@ -121,8 +121,8 @@ struct OrderComparisonTests {
         return try shell.run { () -> [String] in
             do {
                 let arguments = try ParsedArguments(words, OrderComparison.verb.syntax)
-                return try OrderComparison.compare(try ChargeFile(file), arguments).findings
-                    .map(\.advice)
+                var (repair, _) = try OrderComparison.prepare(arguments)
+                return try repair.run().lines.map(\.advice)
             } catch {
                 return ["error: \(error)"]
             }
@@ -136,7 +136,7 @@ struct OrderComparisonTests {
         #expect(
             try advice([Self.charge(1, refunded: 900), Self.charge(2, refunded: 300)], in: shell)
                 == [
-                    "cancel ord_1; its money was refunded",
+                    "cancel ord_1 again; its money was refunded",
                     Self.unclear("3.00", of: 2),
                 ])
     }
@@ -154,7 +154,7 @@ struct OrderComparisonTests {
                 [Self.charge(1), Self.charge(2, refunded: 600)], changes: changes, in: shell)
                 == [
                     "cancel ord_1 again",
-                    "cancel B-2 of ord_2 again, then cancel B-3 of ord_2 again",
+                    "cancel B-2 of ord_2 again", "cancel B-3 of ord_2 again",
                 ])
         // The buyer has the seats, and a part of the money.
         #expect(
@@ -182,13 +182,13 @@ struct OrderComparisonTests {
         ]
         #expect(
             try advice([Self.charge(2, refunded: 500)], changes: changes, in: shell()) == [
-                "cancel B-2 of ord_2 again, then cancel B-3 of ord_2 again with --refund 2.00, "
-                    + "then cancel B-1 of ord_2 again with --refund 0.00"
+                "cancel B-2 of ord_2 again", "cancel B-3 of ord_2 again with --refund 2.00",
+                "cancel B-1 of ord_2 again with --refund 0.00",
             ])
     }
 
     /// A seat of 450 became one of 1,350, and then one of 400. The second payment refunded 900.
-    @Test func seatThatWasExchangedTwiceIsCancelled() throws {
+    @Test func seatThatWasExchangedTwiceIsExchangedTwiceAgain() throws {
         let first = Self.exchange("A-1", of: 1)
         let changes = [
             Self.order(1, ["A-2"], 450, refunded: 0),
@@ -200,8 +200,9 @@ struct OrderComparisonTests {
         let charges = [Self.charge(1, refunded: 50), Self.charge(3, refunded: 900)]
         #expect(
             try advice(charges, changes: changes, in: shell()) == [
-                "cancel A-1 of ord_1 again with --refund 0.50",
-                "honour: the seats are kept, after the cancellation of ord_1",
+                "honour: the seats are kept, in exchange for A-1 of ord_1",
+                "honour: the seats are kept, in exchange for D-1 of ord_3, "
+                    + "after the lines of ord_3",
             ])
     }
 
@@ -257,6 +258,7 @@ struct OrderComparisonTests {
             try advice(charges, changes: changes, in: shell) == [
                 "honour: the seats are kept", "refund: somebody else has the seats",
                 "unclear: joe has C-1 from ord_9. Does that honour this order?",
+                "unclear: joe has C-1 from ord_9. Does that honour this order?",
                 "unclear: bob has B-1 from ord_2. Does that honour this order?",
                 "refund: the order was cancelled",
                 "unclear: no order is known. Ask the buyer for the seats",
@@ -281,7 +283,7 @@ struct OrderComparisonTests {
     /// The manual payment names the charge, regardless of who has the seats now.
     @Test func anOrderIsHonouredOnce() throws {
         let shell = try shell()
-        let changes = [Self.order(12, "eve", ["C-1"])]
+        let changes = [Self.order(12, "joe", ["C-1"])]
         #expect(try advice([Self.charge(12)], changes: changes, in: shell) == [])
         let exchanged = [Self.order(3, "ann", ["E-1"], Self.exchange)]
         #expect(try advice([], changes: exchanged, in: shell) == [])
@@ -293,8 +295,8 @@ struct OrderComparisonTests {
             try advice(
                 [Self.charge(3), Self.charge(1, refunded: 900)],
                 changes: [Self.order(3, "eve", ["A-1"])], in: shell()) == [
-                    "cancel ord_1; its money was refunded",
-                    "unclear: settle ord_1 first, then compare again",
+                    "cancel ord_1 again; its money was refunded",
+                    "honour: the seats are kept, after the lines of ord_1",
                 ])
     }
 
@@ -339,7 +341,7 @@ struct OrderComparisonTests {
     func comparisonKnowsEveryKindOfChange(_ kind: FeedKind) throws {
         let change = FeedChange(position: .end(of: .zero), at: .zero, kind: kind)
         let json = try JSONValue(parsing: change.json(in: .none, of: .first))
-        #expect(ChangeType(of: json) != nil, "\(json)")
+        #expect(ChangeType(rawValue: json["type"]?.text ?? "") != nil, "\(json)")
     }
 
     /// The refund of a lost order was covered by a dispute, and became due again after a late win.
@@ -364,7 +366,10 @@ struct OrderComparisonTests {
 
     @Test func aLostHandoverIsReported() throws {
         let changes = ["ann", "zoe"].map { Self.order(1, $0, ["A-1", "A-2"]) }
-        #expect(try advice([], changes: changes, in: try shell()) == ["give ord_1 to zoe again"])
+        #expect(
+            try advice([], changes: changes, in: try shell()) == [
+                #"give ord_1 to zoe again; run: holdfast order change ord_1 '{"user_id":"zoe"}'"#
+            ])
     }
 
     /// An earlier repair has honoured order 3 as order 4, which its buyer has cancelled since.
@@ -377,7 +382,7 @@ struct OrderComparisonTests {
     }
 
     /// As above, but order 3 was an exchange for a seat that the cluster still has in order 1.
-    @Test func aSecondRestoreFollowsTheLatestExchange() throws {
+    @Test func aSecondRestoreRepeatsAnExchangeOnce() throws {
         let exchange = Self.exchange("A-2", of: 1)
         let honoured = ["confirmed", "cancelled"].map {
             Self.order(4, "ann", ["D-1"], exchange, status: $0, by: "external")
@@ -385,13 +390,26 @@ struct OrderComparisonTests {
         }
         let changes = [Self.order(1, "ann", ["A-1"]), Self.order(3, "ann", ["D-1"], exchange)]
         let lines = try advice([], changes: changes + honoured, in: try shell())
-        #expect(lines.count == 1 && lines[0].hasPrefix("cancel A-2 of ord_1 again"))
+        #expect(lines == ["honour: the seats are kept, in exchange for A-2 of ord_1"])
     }
 
     @Test func aLostEventsAdviceNamesItsTicketTypes() throws {
-        let event = #","event":{"event_id":"evt_3","ticket_types":[{"id":"type-08a5e6"}]}"#
-        let change = Self.order(3, "cy", ["D-1"]).replacing("evt_1", with: "evt_3") + event
-        let lines = try advice([], changes: [change], in: try shell())
+        let event = #"null,"event":{"event_id":"evt_3","ticket_types":[{"id":"type-08a5e6"}]}"#
+        let change = Self.order(3, "cy", ["D-1"]).replacing("evt_1", with: "evt_3")
+        let lines = try advice([], changes: [change, event], in: try shell())
         #expect(lines.first?.contains("the ticket types type-08a5e6") == true)
+    }
+
+    @Test(arguments: ["A\nB", "AB", "[A,\nB]", #"{"data":[A]}{"data":[B]}"#, "\u{FEFF}A\r\nU\r\nB"])
+    func changesAreReadInEveryLayout(_ layout: String) throws {
+        let change = #"{"type":"order.confirmed",\#n"order":\#(Self.order(3, #"}\""#, ["d-1"]))}"#
+        let text = layout.replacing("U", with: #"{"type":"seat.painted","cursor":"c"}"#)
+            .replacing("B", with: #"{"type":"order.confirmed","data":A}"#)
+            .replacing("A", with: change)
+        let folder = try TemporaryDirectory()
+        let file = try withExtendedLifetime(folder) {
+            try ChangeFile(try folder.write("all", text))
+        }
+        #expect(file.changes.map(\.ownerID) == ["evt_1", "evt_1"])
     }
 }

@@ -26,6 +26,8 @@ public struct Change: Decodable, Hashable, Sendable {
     public let refund: Refund?
     public let refundedOrderID: String?
     public let creditor: Creditor?
+    public let seller: String?
+    public let sellerOrganization: String?
 
     public struct Creditor: Decodable, Hashable, Sendable {
         public let userID: String
@@ -82,13 +84,14 @@ public struct Change: Decodable, Hashable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
         case cursor, at, type, order, reason, event, blocked, allotment, wish, outcome, refund
-        case creditor
+        case creditor, seller
         case movedTo = "moved_to"
         case seats = "seat_ids"
         case ticketsChanged = "tickets_changed"
         case formerStartsAt = "former_starts_at"
         case paymentID = "payment_id"
         case refundedOrderID = "refunded_order_id"
+        case sellerOrganization = "seller_organization"
     }
 }
 

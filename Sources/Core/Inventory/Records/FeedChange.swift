@@ -34,6 +34,8 @@ package struct FeedChange: Sendable {
     package var refund: RefundView?
     package var payment: PaymentID?
     package var creditor: Creditor?
+    /// The key that has sold a confirmed order. The repair after a restore sells it in that name.
+    package var seller: String?
     /// The order whose seats the refund is for, if that isn't the order that was paid.
     package var refundedOrder: OrderID? { creditor?.order == order?.id ? nil : creditor?.order }
     /// The order that has replaced seats, if that is the change.

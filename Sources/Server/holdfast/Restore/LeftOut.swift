@@ -4,6 +4,7 @@ import HTTPProtocol
 import Inventory
 import NodeCore
 import NodeDirectory
+import Organizer
 import Primitives
 import Raft
 import Storage
@@ -20,7 +21,8 @@ final class LeftOut {
     private var applying: LogIndex?
     /// How often each command occurs, so that those without a line of their own are named too.
     private var commands: [String: Int] = [:]
-    private var erasures: Set<ErasePersonalData> = []
+    /// When each erasure last had a step.
+    private var erasures: [ErasePersonalData: WallTime] = [:]
     private var advice: Set<String> = []
 
     /// Gets the changes, one on each line.
@@ -47,14 +49,22 @@ final class LeftOut {
             finish([:], "Entry \(applying.rawValue) traps, so no money has moved from there on.")
             exitAtOnce(ExitCode.success)
         }
-        var caveat: String?
+        var (users, caveat): ([UInt128: String], String?) = ([:], nil)
         do {
             try read(take)
+            users = inventory.users(withDigests: Set(erasures.keys.map(\.user)))
+            for (erasure, at) in erasures.sorted(by: { $0.value < $1.value }) {
+                guard let user = users[erasure.user] else { continue }
+                try write(.userErased, at: at) {
+                    $0.field("user_id", user)
+                    $0.field("organization", erasure.organization)
+                }
+            }
             try disk.sync(file)
         } catch {
             caveat = "The list is INCOMPLETE: \(error)"
         }
-        finish(inventory.users(withDigests: Set(erasures.map(\.user))), caveat)
+        finish(users, caveat)
     }
 
     private func take(_ entry: Entry) throws {
@@ -68,13 +78,18 @@ final class LeftOut {
         for command in batch.commands {
             commands[command.word, default: 0] += 1
             switch command.trace {
-            case .erasure(let erasure): erasures.insert(erasure)
+            case .erasure(let erasure): erasures[erasure] = inventory.clock
+            case .holderErasure(let order):
+                say(
+                    ["name erased", order.text, #"ERASE IT AGAIN: PATCH it with "holder": null"#],
+                    entry)
             case .advice(let line): advice.insert(line.lineForTerminal)
             case .revocation(let revocation):
                 guard let key = keys[revocation.key]?.content else { continue }
                 say(
                     ["key revoked", key.name, "REVOKE IT AGAIN: DELETE /keys/\(key.id.text)"], entry
                 )
+                try write(.keyRevoked, at: inventory.clock) { $0.field("key_id", key.id.text) }
             case .feed, .count: break
             }
         }
@@ -88,12 +103,28 @@ final class LeftOut {
             position = last
             for change in page.changes {
                 let json = change.json(in: inventory.history, of: group)
-                try disk.write(file, at: bytes, json + [0x0A])
-                bytes += json.count + 1
+                try write(json)
                 let document = try JSONValue(parsing: json)
                 say([document["type"]?.text ?? ""] + change.kind.words(of: document), entry)
             }
         }
+    }
+
+    /// Writes a change that the feed doesn't have.
+    private func write(
+        _ type: ChangeType, at: WallTime, _ fields: (inout JSONObjectWriter) -> Void
+    ) throws {
+        let json = jsonBody { change in
+            change.field("at", at.text)
+            change.field("type", type.rawValue)
+            fields(&change)
+        }
+        try write(json)
+    }
+
+    private func write(_ json: [UInt8]) throws {
+        try disk.write(file, at: bytes, json + [0x0A])
+        bytes += json.count + 1
     }
 
     private func say(_ words: [String], _ entry: Entry) {
@@ -103,7 +134,7 @@ final class LeftOut {
 
     /// - Parameter users: by their digests, which is all that the log has of an erasure.
     private func finish(_ users: [UInt128: String], _ caveat: String?) {
-        let erased = erasures.map { erasure in
+        let erased = erasures.keys.map { erasure in
             let user = users[erasure.user].map(percentEncoded) ?? "{a user without orders}"
             let owner = erasure.organization.map { ", with a key of \($0.lineForTerminal)" } ?? ""
             return
@@ -117,7 +148,8 @@ final class LeftOut {
             commands.isEmpty
                 ? "The source ends there. Any later sale is missing, and can't be listed.\n"
                 : lines.map { "  \($0)\n" }.joined()
-                    + "To settle these, run `holdfast order compare` with --changes \(path)\n")
+                    + "To settle these, run `holdfast order compare` with --changes \(path)\n"
+        )
         // An empty list would tell `order compare` that nothing is lost.
         if commands.isEmpty { try? disk.remove(path) }
         if let caveat { writeToStandardOutput("\(caveat)\n") }

@@ -1,6 +1,7 @@
 import CommandSupport
 import HTTPProtocol
 import Inventory
+import Primitives
 
 // Neither switch has a default, so that a new command or change can't go missing in a restore.
 
@@ -11,6 +12,8 @@ extension Command {
         /// begins or fails without such a change, `LeftOutMoney` names it.
         case feed
         case erasure(ErasePersonalData)
+        /// `"holder": null`. Its change in the feed doesn't say that a name is gone.
+        case holderErasure(OrderID)
         case revocation(RevokeKey)
         /// By one line for all commands of its kind.
         case advice(String)
@@ -43,6 +46,9 @@ extension SystemCommand {
 extension ShardCommand {
     fileprivate var trace: Command.Trace {
         switch self {
+        case .giveOrder(let change)
+        where change.user == nil && change.annotations?.holder?.namesSomebody == false:
+            .holderErasure(change.order)
         case .createEvent, .amendEvent, .setBlocked, .giveOrder, .feature(.allotments),
             .feature(.resend), .feature(.waitingRoom(.set)), .amendHold, .beginPayment, .bookPaid,
             .observePayment, .observeDispute, .settlePayment, .cancelOrder, .cancelSeats,

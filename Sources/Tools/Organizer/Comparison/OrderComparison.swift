@@ -3,29 +3,119 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// `holdfast order compare`: after a restoration, finds orders that the cluster has lost, and those
-/// whose seats or money were given back since.
+/// `holdfast order compare`: after a restore, finds what the cluster has lost, and repeats it.
 enum OrderComparison {
+    /// The exit code of `--apply` if lines are left for a person.
+    private static let unfinishedExitCode: Int32 = 3
+
     static var verb: Subcommand.Verb {
-        .init(
-            "compare", ["CHARGES"], options: ["--changes", "--keep-for"], repeatable: ["--event"],
-            flags: ["--honour"], run)
+        let syntax = CommandSyntax(
+            words: ["[CHARGES]"], options: ["--keep-for", "--secret-file"],
+            repeatable: ["--changes", "--event", "--url", "--key-file"],
+            flags: ["--honour", "--apply", "--unlock", "--json"])
+        return .init("compare", syntax, run)
     }
 
-    private static func run(_ arguments: ParsedArguments) throws {
-        let file = try ChargeFile(arguments.words[0])
-        let comparison = try compare(file, arguments)
-        let (findings, honoured) = (comparison.findings, comparison.honoured)
-        guard arguments.form == .text else {
-            return writeList((findings + (arguments.has("--honour") ? honoured : [])).map(json))
+    private static func run(_ arguments: ParsedArguments) throws -> Int32 {
+        var (repair, summary) = try prepare(arguments)
+        let comparison = try repair.run()
+        let (lines, codes) = (comparison.lines, repair.keeper?.codes ?? [:])
+        let applies = arguments.has("--apply")
+        if arguments.form == .json {
+            let honoured = applies || arguments.has("--honour") ? comparison.honoured : []
+            writeList((lines + honoured).map { json($0, codes) })
+        } else {
+            print(comparison, summary, codes: applies ? [:] : codes)
         }
+        guard applies else { return ExitCode.success }
+        func say(_ text: String) {
+            arguments.form == .json ? writeToStandardError(text) : writeToStandardOutput(text)
+        }
+        guard lines.isEmpty || arguments.has("--unlock") else {
+            let command = shellLine(CommandLine.arguments.dropFirst() + ["--unlock"])
+            let locked =
+                "Shops and tills stay locked out. To resume the sales and end the lock in spite of "
+                + "these lines, run:\n  holdfast \(command)\n"
+            let unlocked = "Lost orders are sold again only after `holdfast event resume`.\n"
+            say("Settle these lines, and run the command again.\n")
+            say(comparison.input.lock.isHeld ? locked : comparison.bookings.isEmpty ? "" : unlocked)
+            return unfinishedExitCode
+        }
+        say(try repair.finish(comparison))
+        return ExitCode.success
+    }
+
+    /// Reads the files and the cluster.
+    /// - Returns: also what the files contain, such as `3 charges, 40 changes`.
+    static func prepare(_ arguments: ParsedArguments) throws -> (Repair, summary: String) {
+        let paths = arguments.values("--changes")
+        let (applies, honours) = (arguments.has("--apply"), arguments.has("--honour"))
+        let allotment =
+            arguments.value("--keep-for") ?? (applies ? SeatKeeper.defaultAllotment : nil)
+        let misuses = [
+            (arguments.words.isEmpty && paths.isEmpty, "give CHARGES, --changes, or both"),
+            (honours && allotment == nil, "--honour needs --keep-for"),
+            (arguments.has("--unlock") && !applies, "--unlock needs --apply"),
+        ]
+        if let misuse = misuses.first(where: \.0) { throw CommandFailure.misused(misuse.1) }
+        let export = try arguments.words.first.map(ChargeFile.init)
+        let files = try paths.map(ChangeFile.init)
+        // A download that has failed leaves an empty file.
+        guard export?.isBlank == false || files.contains(where: { !$0.isBlank }) else {
+            throw CommandFailure("\((arguments.words + paths).joined(separator: ", ")): no content")
+        }
+        let client = try OrganizerClient(arguments)
+        // Groups may share an account and a shop, and what another group has isn't lost.
+        let groups = client.groupsThatKnowKey
+        func isCompared(_ id: String?) -> Bool {
+            let group = Int(GroupID(ofID: (id ?? "").utf8)?.rawValue ?? .max)
+            return group >= groups.count || groups.numbers.contains(group)
+        }
+        let (allCharges, allChanges) = (export?.charges ?? [], files.flatMap(\.changes))
+        let charges = allCharges.filter { $0.names.allSatisfy(isCompared) }
+        let changes = allChanges.filter { isCompared($0.ownerID) }
+        let skipped = [
+            ("charges", allCharges.count - charges.count),
+            ("changes", allChanges.count - changes.count),
+        ]
+        for (kind, count) in skipped where count > 0 {
+            writeToStandardError(
+                "\(count) of the \(kind) are NOT compared, because this address or key doesn't "
+                    + "reach their groups. Compare them there.\n")
+        }
+        let (foreign, unknown) = (export?.foreignCount ?? 0, files.map(\.unknownCount).reduce(0, +))
+        let summary = [
+            export == nil ? nil : "\(allCharges.count) charges",
+            foreign > 0 ? "\(foreign) of other shops ignored" : nil,
+            files.isEmpty ? nil : "\(allChanges.count) changes",
+            unknown > 0 ? "\(unknown) of unknown types skipped" : nil,
+        ]
+        let input = Comparison.Input(
+            shop: ShopRecords(changes), charges: charges, allotment: allotment,
+            lock: try RepairLock(client))
+        let repair = try Repair(
+            client, input, scope: applies ? .everything : honours ? .lostOrders : .none,
+            events: arguments.values("--event"), secretFile: arguments.value("--secret-file"))
+        return (repair, summary.compactMap(\.self).joined(separator: ", "))
+    }
+
+    private static func print(_ comparison: Comparison, _ summary: String, codes: [String: String])
+    {
+        let (lines, honoured) = (comparison.lines, comparison.honoured)
         let head = ["PAYMENT", "AMOUNT", "PAID", "BUYER", "EVENT", "SEATS", "CONTACT", "DO"]
-        if !findings.isEmpty { writeToStandardOutput(textTable(head, findings.map(row))) }
-        let foreign = file.foreignCount > 0 ? ", \(file.foreignCount) of other shops ignored" : ""
-        writeToStandardOutput(
-            "\(file.charges.count) charges\(foreign); \(findings.count) lines need your attention\n"
-        )
-        printCodes(of: findings)
+        if !lines.isEmpty { writeToStandardOutput(textTable(head, lines.map(row))) }
+        writeToStandardOutput("\(summary); \(lines.count) lines need your attention\n")
+        let events = Set(comparison.bookings.map(\.order.event))
+        let needed = codes.filter { events.contains($0.key) }.map { "  \($0)  \($1)\n" }.sorted()
+        if !needed.isEmpty {
+            writeToStandardOutput(
+                """
+                To honour the orders, resume their events and add --honour. To do it yourself, hold
+                the seats with the allotment and its code, and commit with `paid` and the first
+                column as its `reference`. Then send each buyer the new order's link. The codes:
+
+                """ + needed.joined())
+        }
         guard !honoured.isEmpty else { return }
         let rows = honoured.map {
             [$0.order?.user ?? "", $0.contact, $0.order?.id ?? "", "/#order/\($0.newOrder ?? "")"]
@@ -35,75 +125,23 @@ enum OrderComparison {
                 + textTable(["BUYER", "CONTACT", "OLD ORDER", "NEW LINK"], rows))
     }
 
-    private static func printCodes(of findings: [Comparison.Finding]) {
-        let codes = Dictionary(
-            findings.compactMap { finding in
-                finding.code.map { (finding.order?.event ?? "", $0) }
-            }
-        ) { first, _ in first }
-        guard !codes.isEmpty else { return }
-        writeToStandardOutput(
-            """
-            To honour the orders, resume their events and add --honour. To do it yourself, hold the
-            seats with the allotment and its code, and commit with `paid` and the first column as
-            its `reference`. Then send each buyer the new order's link. The codes:
-
-            """)
-        for (event, code) in codes.sorted(by: { $0.key < $1.key }) {
-            writeToStandardOutput("  \(event)  \(code)\n")
-        }
-    }
-
-    static func compare(_ file: ChargeFile, _ arguments: ParsedArguments) throws -> Comparison {
-        let client = try OrganizerClient(arguments)
-        // Groups may share an account and a shop, and what another group has isn't lost.
-        let groups = client.groupsThatKnowKey
-        let isCompared = { (id: String) in
-            let group = Int(GroupID(ofID: id.utf8)?.rawValue ?? .max)
-            return group >= groups.count || groups.numbers.contains(group)
-        }
-        let charges = file.charges.filter { $0.names.allSatisfy(isCompared) }
-        if charges.count < file.charges.count {
-            writeToStandardError(
-                "\(file.charges.count - charges.count) of the charges are NOT compared, because "
-                    + "this address or key doesn't reach their groups. Compare them there.\n")
-        }
-        let shop =
-            try arguments.value("--changes").map { try ShopRecords($0, keeping: isCompared) }
-            ?? ShopRecords()
-        let keeper = arguments.value("--keep-for").map {
-            SeatKeeper(client, allotment: $0, books: arguments.has("--honour"))
-        }
-        guard keeper != nil || !arguments.has("--honour") else {
-            throw CommandFailure.misused("--honour needs --keep-for")
-        }
-        // An exchange frees seats that another lost order may wait for, and its order may have
-        // later changes.
-        while true {
-            let books = try ClusterBooks(
-                client, named: arguments.values("--event"), others: Set(shop.events.keys))
-            var comparison = Comparison(shop, books, charges, keeper: keeper)
-            try comparison.run()
-            if !comparison.hasBooked { return comparison }
-        }
-    }
-
-    private static func row(_ finding: Comparison.Finding) -> [String] {
-        let (charge, order) = (finding.charge, finding.order)
+    private static func row(_ line: Comparison.Line) -> [String] {
+        let (charge, order) = (line.charge, line.order)
         let currency = charge?.currency ?? order?.currency
         let amount = charge.map { $0.amount - $0.refunded } ?? order?.amount
         let money = currency.flatMap { code in amount.map { "\(code.text($0)) \(code.code)" } }
+        let receipt = [order?.payment?.method, order?.payment?.reference].compactMap(\.self)
         return [
-            finding.id, money ?? "", charge?.paidAt ?? order?.payment ?? "",
+            line.id, money ?? "", charge?.paidAt ?? receipt.joined(separator: " "),
             order?.user ?? charge?.payer ?? "", order?.event ?? "",
-            order?.seats.joined(separator: " ") ?? "", finding.contact, finding.advice,
+            order?.listedSeats.joined(separator: " ") ?? "", line.contact, line.advice,
         ]
     }
 
-    private static func json(_ finding: Comparison.Finding) -> JSONValue {
-        let (charge, order) = (finding.charge, finding.order)
+    private static func json(_ line: Comparison.Line, _ codes: [String: String]) -> JSONValue {
+        let (charge, order) = (line.charge, line.order)
         let bytes = jsonBody { object in
-            object.field("reference", finding.id)
+            object.field("reference", line.id)
             object.field("charge", charge?.id)
             object.field("amount", charge?.amount ?? order?.amount)
             object.field("amount_refunded", charge?.refunded)
@@ -111,14 +149,19 @@ enum OrderComparison {
             object.field("order_id", order?.id)
             object.field("event_id", order?.event)
             object.field("user_id", order?.user)
-            object.array("seat_ids") { array in
-                for seat in order?.seats ?? [] { array.element(seat) }
-            }
-            object.field("code", finding.code)
-            object.field("contact", finding.contact.isEmpty ? nil : finding.contact)
-            object.field("new_order_id", finding.newOrder)
-            object.field("advice", finding.advice)
+            object.field("seat_ids", JSONValue.texts(order?.listedSeats ?? []))
+            object.field("code", order.flatMap { codes[$0.event] })
+            object.field("contact", line.contact.isEmpty ? nil : line.contact)
+            object.field("new_order_id", line.newOrder)
+            object.field("advice", line.advice)
         }
         return (try? JSONValue(parsing: bytes)) ?? .null
+    }
+}
+
+extension Comparison.Line {
+    /// Whom to write to.
+    fileprivate var contact: String {
+        [order?.holder.contact, charge?.payer].compactMap(\.self).first { !$0.isEmpty } ?? ""
     }
 }

@@ -84,6 +84,9 @@ extension NamedSchema {
         fields.maybe("refund", change.refundAtChange, .refund)
         fields.maybe("refunded_order_id", change.refundedOrder)
         fields.maybe("creditor", change.creditor, .creditor)
+        let seller = change.seller.map { Owner($0) }
+        fields.maybe("seller", seller?.name)
+        fields.maybe("seller_organization", seller?.organization)
     }
 
     fileprivate static let changePage = ResponseBody<(FeedPage, GroupID)>("ChangePage") {

@@ -102,6 +102,7 @@ extension EventShard {
         order.status = row.status
         order.refunded = row.refunded
         var change = FeedChange(position: position, at: row.at, kind: row.kind, order: order)
+        if row.kind == .orderConfirmed { change.seller = seller(ofOrder: index) }
         switch row.kind.subject {
         case .none, .event: break
         case .exchange:

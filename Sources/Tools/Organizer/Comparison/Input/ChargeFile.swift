@@ -16,21 +16,30 @@ struct Charge {
     var currency: Currency
     /// Whether a Holdfast cluster certainly created the charge.
     var isOurs = true
+    /// Whether it is from the shop's own provider. The cluster then has `id` as a reference.
+    var isOwn = false
+    /// Only the export of the shop's own provider lists the refunds one by one.
+    var refunds: [(reference: String, amount: Int64)] = []
     var paidAt = ""
     var payer = ""
 }
 
-/// A list of charges: a CSV from Stripe's or Razorpay's dashboard, or the JSON of `GET /charges`
-/// from the simulated provider and the stand-ins.
+/// A list of charges: a CSV from Stripe's or Razorpay's dashboard or from the shop's own provider,
+/// or the JSON of `GET /charges` from the simulated provider and the stand-ins.
 struct ChargeFile {
     private(set) var charges: [Charge] = []
     /// The number of charges that don't come from a Holdfast cluster.
     private(set) var foreignCount = 0
+    /// Whether the file has nothing at all.
+    private(set) var isBlank = false
 
     init(_ path: String) throws {
         let bytes = try readFile(path == "-" ? "/dev/stdin" : path)
         let text = bytes.decodedText ?? bytes
-        if text.first(where: { $0 > 0x20 }) == UInt8(ascii: "{") {
+        let first = text.first { $0 > 0x20 }
+        if first == nil {
+            isBlank = true
+        } else if first == UInt8(ascii: "{") {
             try read(JSONValue(parsing: text), path)
         } else {
             // A spreadsheet with decimal commas separates fields with semicolons.
@@ -45,14 +54,18 @@ struct ChargeFile {
         guard case .array? = report["data"] else {
             throw CommandFailure("\(path) has no list of charges, `data`")
         }
+        guard report["has_more"] != .boolean(true) else {
+            throw CommandFailure("\(path) has only the first page of the charges")
+        }
         charges = try report.list("data").map { charge throws(CommandFailure) in
-            guard let amount = charge["amount"]?.integer else {
-                throw CommandFailure("\(path) has a charge without an amount")
-            }
             let names = ["attempt_id", "payment_id"].compactMap { charge[$0]?.text }
+            let refunded = charge["amount_refunded"] == nil ? 0 : charge.money("amount_refunded")
+            guard let amount = charge.money("amount"), let refunded, !names.isEmpty else {
+                throw CommandFailure("\(path) has a charge without an amount or an id")
+            }
             return Charge(
                 id: names.last ?? "", names: names, amount: amount,
-                refunded: charge["amount_refunded"]?.integer ?? 0,
+                refunded: refunded,
                 currency: Currency(charge["currency"]?.text ?? ""),
                 isOurs: charge["attempt_id"]?.text != nil)
         }
@@ -60,10 +73,17 @@ struct ChargeFile {
 
     private mutating func read(_ table: DelimitedText, _ path: String) throws(CommandFailure) {
         var table = table
-        let columns = try ChargeColumns(table.next()?.cells ?? [], path)
+        let head = (table.next()?.cells ?? []).map { $0.lowercased().replacing(" ", with: "_") }
+        let columns = Set(Self.ownColumns).isSubset(of: head) ? nil : try ChargeColumns(head, path)
+        var rows: [OwnRow] = []
         while let record = table.next() {
             do throws(CommandFailure) {
                 guard !record.isOpen else { throw CommandFailure("unclosed quote") }
+                guard record.cells.contains(where: { !$0.isEmpty }) else { continue }
+                guard let columns else {
+                    rows.append(try OwnRow(record.cells, head))
+                    continue
+                }
                 guard let charge = try columns.charge(record.cells) else { continue }
                 if columns.identifiesForeignCharges, !charge.isOurs {
                     foreignCount += 1
@@ -73,6 +93,47 @@ struct ChargeFile {
             } catch {
                 throw CommandFailure("\(path), line \(record.line): \(error)")
             }
+        }
+        try addOwnCharges(rows, path)
+    }
+
+    // MARK: the shop's own provider
+
+    private static let ownColumns = ["reference", "amount", "currency", "refund_of"]
+
+    /// A charge, or a refund of the charge that `refundOf` names.
+    private struct OwnRow {
+        let reference, refundOf: String
+        let currency: Currency
+        let amount: Int64
+
+        init(_ cells: [String], _ head: [String]) throws(CommandFailure) {
+            let row = Dictionary(zip(head, cells)) { first, _ in first }
+            (reference, refundOf) = (row["reference"] ?? "", row["refund_of"] ?? "")
+            currency = Currency(row["currency"] ?? "")
+            amount = try currency.minorUnits(inTable: row["amount"] ?? "")
+            guard !reference.isEmpty, currency.code.count == 3, cells.count <= head.count else {
+                throw CommandFailure("this line lacks its reference or currency, or has more cells")
+            }
+        }
+    }
+
+    private mutating func addOwnCharges(_ rows: [OwnRow], _ path: String) throws(CommandFailure) {
+        var refunds = Dictionary(grouping: rows.filter { !$0.refundOf.isEmpty }, by: \.refundOf)
+        var seen: Set<String> = []
+        for row in rows where row.refundOf.isEmpty {
+            guard seen.insert(row.reference).inserted else {
+                throw CommandFailure("\(path) has the charge \(row.reference) twice")
+            }
+            let own = refunds.removeValue(forKey: row.reference) ?? []
+            charges.append(
+                Charge(
+                    id: row.reference, names: [row.reference], amount: row.amount,
+                    refunded: own.sum(\.amount), currency: row.currency, isOwn: true,
+                    refunds: own.map { ($0.reference, $0.amount) }))
+        }
+        if let charge = refunds.keys.min() {
+            throw CommandFailure("\(path) has a refund of \(charge), but not that charge")
         }
     }
 }
@@ -93,15 +154,16 @@ private struct ChargeColumns {
         "failed", "canceled", "cancelled", "blocked", "created", "authorized", "uncaptured",
     ]
 
-    init(_ head: [String], _ path: String) throws(CommandFailure) {
-        let names = head.map { $0.lowercased().replacing(" ", with: "_") }
+    init(_ names: [String], _ path: String) throws(CommandFailure) {
         places = Dictionary(zip(names, names.indices)) { first, _ in first }
         let isRazorpays = places[Self.orderIDColumn] != nil
         // Razorpay's report has no refund column. Its status shows what was refunded.
         let refunds = isRazorpays ? [] : [Self.refundColumns]
         for names in [Self.idColumns, ["amount"], ["currency"]] + refunds
         where !names.contains(where: { places[$0] != nil }) {
-            throw CommandFailure("\(path) has no column \(names[0]); export all columns")
+            throw CommandFailure(
+                "\(path) has no column \(names[0]); export all columns. Your own provider's list "
+                    + "needs the columns reference, amount, currency and refund_of")
         }
         guard identifiesForeignCharges || isRazorpays else {
             throw CommandFailure(
@@ -122,6 +184,11 @@ private struct ChargeColumns {
         }
         let id = cell(Self.idColumns)
         let status = cell(["status"]).lowercased()
+        // Stripe lists an attempt that has charged nothing without an id.
+        guard !id.isEmpty || !["", "paid", "succeeded", "captured", "refunded"].contains(status)
+        else {
+            throw CommandFailure("this charge has no id")
+        }
         guard !id.isEmpty, !["false", "0"].contains(cell(["captured"]).lowercased()),
             !Self.unpaid.contains(status)
         else { return nil }

@@ -1,0 +1,277 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// The `type` of a change. A test requires a case for each `FeedKind`, and the compiler then
+/// requires `Change` to handle it.
+package enum ChangeType: String, CaseIterable {
+    case orderConfirmed = "order.confirmed"
+    case orderCancelled = "order.cancelled"
+    case orderChanged = "order.changed"
+    case orderReserved = "order.reserved"
+    case orderReleased = "order.released"
+    case ticketsRequested = "tickets.requested"
+    case paymentOverdue = "payment.overdue"
+    case paymentDisputed = "payment.disputed"
+    case disputeClosed = "payment.dispute_closed"
+    case refundDue = "refund.due"
+    case refundSucceeded = "refund.succeeded"
+    case refundFailed = "refund.failed"
+    case eventCreated = "event.created"
+    case eventChanged = "event.changed"
+    case seatsBlocked = "seats.blocked"
+    case allotmentChanged = "allotment.changed"
+    case queueChanged = "queue.changed"
+    case wishOffered = "wish.offered"
+    // The feed doesn't announce these, so only `left-out.json` has them.
+    case userErased = "user.erased"
+    case keyRevoked = "key.revoked"
+}
+
+/// When a change was made. Stamps sort as their changes were made, also across a restore.
+struct Stamp: Comparable {
+    let at: String
+    /// The log's index, the shard and the step. Empty if the change has no cursor.
+    private(set) var position: [UInt64] = []
+    /// Each restore begins a new history. Nil if the change has no cursor.
+    private(set) var history: UInt32?
+
+    /// Reads the cursor as the API's `FeedCursor` writes it.
+    init(at: String?, cursor: String?) {
+        self.at = at ?? ""
+        var reader = ByteReader(Base32.decode((cursor ?? "").utf8) ?? [])
+        guard (try? reader.u8()) != nil, let history = try? reader.u32(),
+            let index = try? reader.u64(), let shard = try? reader.u8(),
+            let step = try? reader.u32()
+        else { return }
+        (self.history, position) = (history, [index, UInt64(shard), UInt64(step)])
+    }
+
+    static func == (a: Stamp, b: Stamp) -> Bool { a.at == b.at && a.position == b.position }
+
+    static func < (a: Stamp, b: Stamp) -> Bool {
+        a.at == b.at ? a.position.lexicographicallyPrecedes(b.position) : a.at < b.at
+    }
+}
+
+/// A change of the feed.
+struct Change {
+    enum Subject {
+        case order(OrderState)
+        case refund(Refund, of: OrderState)
+        case event(EventState, EventEdit?)
+        case erasure(user: String, organization: String?)
+        case revocation(key: String)
+    }
+
+    /// A change to an event that the event's document doesn't show.
+    enum EventEdit {
+        case seats([String], SeatUse)
+        case allotment(String)
+        case waitingRoom
+
+        /// - Parameter fields: a change of the feed, or the `changes` of an event's log entry.
+        init?(_ type: ChangeType?, _ fields: JSONValue) {
+            let allotment = fields["allotment"]?.text
+            if type == .seatsBlocked {
+                let isBlocked = fields["blocked"] == .boolean(true)
+                let blocked = allotment.map(SeatUse.allotted) ?? .blocked
+                self = .seats(fields.seatIDs, isBlocked ? blocked : .onSale)
+            } else if type == .allotmentChanged, let allotment {
+                self = .allotment(allotment)
+            } else if type == .queueChanged {
+                self = .waitingRoom
+            } else {
+                return nil
+            }
+        }
+    }
+
+    let type: ChangeType
+    let stamp: Stamp
+    let subject: Subject
+    /// The order that has replaced seats, if that is the change.
+    let movedTo: String?
+    let seller: Seller?
+    /// The payment whose dispute was won, if that is the change.
+    let wonPayment: String?
+
+    /// The id of its event, which tells its group. Nil if it concerns every group.
+    var ownerID: String? {
+        switch subject {
+        case .order(let order), .refund(_, let order): order.event
+        case .event(let event, _): event.id
+        case .revocation(let key): key
+        case .erasure: nil
+        }
+    }
+
+    /// Nil if the change has a type that this version doesn't know.
+    init?(_ change: JSONValue) throws(CommandFailure) {
+        let (order, event) = (change.value("order"), change["event"])
+        let isOurs = order?["order_id"] != nil || event?["event_id"] != nil
+        // A shop's own records may have no types.
+        let implied: ChangeType? =
+            order == nil ? .eventChanged : change["refund"] == nil ? .orderChanged : .refundDue
+        let name = change["type"]?.text
+        guard let type = name.map(ChangeType.init) ?? (isOurs ? implied : nil) else {
+            guard name != nil, isOurs || change["cursor"] != nil else {
+                throw CommandFailure("this is neither a change, nor a webhook's body, nor a page")
+            }
+            return nil
+        }
+        self.type = type
+        stamp = Stamp(at: change["at"]?.text, cursor: change["cursor"]?.text)
+        movedTo = change["moved_to"]?.text
+        seller = change["seller"]?.text.map {
+            Seller(name: $0, organization: change["seller_organization"]?.text)
+        }
+        wonPayment = change["outcome"]?.text == "won" ? change["payment_id"]?.text : nil
+        func needed(_ text: String?, _ name: String) throws(CommandFailure) -> String {
+            guard let text else { throw CommandFailure("this \(type.rawValue) has no \(name)") }
+            return text
+        }
+        switch type {
+        case .orderConfirmed, .orderCancelled, .orderChanged, .orderReserved, .orderReleased,
+            .ticketsRequested, .paymentOverdue, .paymentDisputed, .disputeClosed:
+            subject = .order(try OrderState(order ?? .null))
+        case .refundDue, .refundSucceeded, .refundFailed:
+            let paid = try OrderState(order ?? .null)
+            subject = .refund(try Refund(in: change, of: paid.id, stamp), of: paid)
+        case .eventCreated, .eventChanged, .seatsBlocked, .allotmentChanged, .queueChanged,
+            .wishOffered:
+            _ = try needed(event?["event_id"]?.text, "event")
+            subject = .event(EventState(event ?? .null), EventEdit(type, change))
+        case .userErased:
+            let user = try needed(change["user_id"]?.text, "user_id")
+            subject = .erasure(user: user, organization: change["organization"]?.text)
+        case .keyRevoked:
+            subject = .revocation(key: try needed(change["key_id"]?.text, "key_id"))
+        }
+    }
+}
+
+/// The key that has sold an order. No other seller may cancel it, or pay its refunds out.
+struct Seller {
+    let name: String
+    let organization: String?
+}
+
+enum SeatUse: Hashable {
+    case onSale
+    case blocked
+    case allotted(String)
+}
+
+/// A refund as a change shows it.
+struct Refund {
+    enum Status: String {
+        case due, succeeded, failed
+    }
+
+    let id: String
+    let payment: String
+    /// The order whose seats it is for. After an exchange, that isn't the order that was paid.
+    let beneficiary: String
+    var amount: Int64
+    let status: Status
+    let reference: String
+    let method: String?
+    let isGoodwill: Bool
+    /// False for money that has bought nothing, such as a second payment.
+    let isForSeats: Bool
+    /// Whether a seller took the payment.
+    let isExternal: Bool
+    /// Whether a person has to return the money, because no provider can.
+    var isByHand: Bool
+    /// Whether it became due again, because a lost dispute that had covered it was won.
+    var isRenewed = false
+    var creditor: Holder?
+    let dueAt: String
+    let stamp: Stamp
+
+    var toWhom: String { creditor.map { " to \($0.text)" } ?? "" }
+
+    fileprivate init(in change: JSONValue, of order: String, _ stamp: Stamp) throws(CommandFailure)
+    {
+        guard let refund = change["refund"], let id = refund["refund_id"]?.text,
+            let status = Status(rawValue: refund["status"]?.text ?? ""),
+            let amount = refund.money("amount")
+        else { throw CommandFailure("a refund lacks its id, status or amount") }
+        (self.id, self.status, self.amount, self.stamp) = (id, status, amount, stamp)
+        payment = refund["payment_id"]?.text ?? ""
+        beneficiary = change["refunded_order_id"]?.text ?? order
+        (reference, method) = (refund["reference"]?.text ?? "", refund["method"]?.text)
+        isGoodwill = refund["reason"]?.text == "goodwill"
+        isForSeats = isGoodwill || refund["reason"]?.text == "order_cancelled"
+        isExternal = refund["provider"]?.text == "external"
+        isByHand = isExternal || status == .failed || change["type"]?.text == "refund.failed"
+        creditor = change["creditor"].map(Holder.init)
+        dueAt = refund["created_at"]?.text ?? stamp.at
+    }
+}
+
+/// A file with changes, webhooks' bodies or pages of the feed, one after another or in arrays.
+struct ChangeFile {
+    private(set) var changes: [Change] = []
+    /// How many changes have a type that this version doesn't know.
+    private(set) var unknownCount = 0
+    /// Whether the file has nothing at all, as after a download that has failed.
+    private(set) var isBlank = true
+
+    init(_ path: String) throws {
+        let bytes = try readFile(path)
+        for (line, text) in Self.documents(in: bytes.decodedText ?? bytes) {
+            isBlank = false
+            do {
+                guard let document = try? JSONValue(parsing: Array(text)) else {
+                    throw CommandFailure("this is not JSON")
+                }
+                try read(document)
+            } catch {
+                throw CommandFailure("\(path), line \(line): \(error)")
+            }
+        }
+    }
+
+    private mutating func read(_ document: JSONValue) throws(CommandFailure) {
+        if case .array(let elements) = document["data"] ?? document {
+            for element in elements { try read(element) }
+        } else if let body = document.text.flatMap({ try? JSONValue(parsing: Array($0.utf8)) }) {
+            // A database exports a column of bodies as texts.
+            try read(body)
+        } else if document["type"]?.text != "webhooks.checked" {
+            let change = try Change(document["data"] ?? document)
+            if let change { changes.append(change) } else { unknownCount += 1 }
+        }
+    }
+
+    /// Cuts the text where a line, an object or an array ends outside of any brackets. So
+    /// `{"a":1}{"b":2}` is two documents, and an object that is spread over ten lines is one.
+    private static func documents(in bytes: [UInt8]) -> [(line: Int, text: ArraySlice<UInt8>)] {
+        var documents: [(line: Int, text: ArraySlice<UInt8>)] = []
+        var first: (offset: Int, line: Int)?
+        var (line, depth, isInText, isEscaped) = (1, 0, false, false)
+        for (offset, byte) in bytes.enumerated() {
+            if first == nil, byte > 0x20 { first = (offset, line) }
+            var ends = byte == UInt8(ascii: "\n")
+            if ends { line += 1 }
+            switch Unicode.Scalar(byte) {
+            case _ where isEscaped: isEscaped = false
+            case "\\": isEscaped = true
+            case "\"": isInText.toggle()
+            case _ where isInText: break
+            case "{", "[": depth += 1
+            case "}", "]": (depth, ends) = (depth - 1, true)
+            default: break
+            }
+            guard let start = first, ends && depth <= 0 || offset == bytes.count - 1 else {
+                continue
+            }
+            documents.append((start.line, bytes[start.offset...offset]))
+            first = nil
+        }
+        return documents
+    }
+}

@@ -1,0 +1,224 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+
+/// The restored cluster's events, orders and money.
+struct ClusterBooks {
+    struct Payment {
+        let id, order, buyer: String
+        let reference: String?
+        let amount: Int64
+        /// Whether a seller took the money.
+        let isExternal: Bool
+        let hasFailed: Bool
+        let disputes: [Dispute]
+        var refunds: [PaymentRefund] = []
+    }
+
+    struct PaymentRefund {
+        let id, reference: String
+        let amount: Int64
+        /// Nil until the buyer has the money.
+        let settledAt: String?
+    }
+
+    /// An entry in an event's log.
+    struct LogEntry {
+        let at: String
+        let keyName: String?
+        /// The names of the event's fields that it has set.
+        let fields: [String]
+        /// The status of the sale afterwards, if the entry has set it.
+        let status: String?
+        let edit: Change.EventEdit?
+    }
+
+    private let client: OrganizerClient
+    private var sales: [String: (orders: [OrderState], payments: [Payment])] = [:]
+    private(set) var events: [String: EventState] = [:]
+    private(set) var orders: [String: OrderState] = [:]
+    /// The order that has a seat, by event and seat.
+    private(set) var owners: [[String]: String] = [:]
+    /// By their ids and by their references. A basket's payments share one reference.
+    private(set) var payments: [String: [Payment]] = [:]
+    private(set) var paymentsByOrder: [String: [Payment]] = [:]
+    /// The events that were created in place of lost ones, by the lost events' ids.
+    private(set) var replacements: [String: String] = [:]
+
+    /// Reads all events that the cluster lists, and those that the shop's records name.
+    /// - Parameter named: further events that the user has named. A missing one is an error.
+    init(_ client: OrganizerClient, named: [String], _ shop: ShopRecords) throws {
+        self.client = client
+        for event in named { _ = try client.read(path("/events", event)) }
+        let listed = try client.listInAllGroups("/events", [("limit", "200"), ("listed", "any")])
+        try reload(shop.eventIDs.union(named).union(listed.map { EventState($0).id }))
+        for (id, lost) in shop.events where events[id] == nil {
+            replacements[id] = try replacement(of: lost.state)
+        }
+    }
+
+    mutating func reload(_ ids: Set<String>) throws {
+        for id in ids.sorted() {
+            guard let rows = try client.listIfKnown(path("/events", id, "/payments")) else {
+                continue
+            }
+            let orders = try client.list(path("/events", id, "/orders"))
+            sales[id] = (try orders.map(OrderState.init), Self.payments(in: rows))
+            events[id] = EventState(try client.read(path("/events", id)).document ?? .null)
+        }
+        (orders, owners, payments, paymentsByOrder) = ([:], [:], [:], [:])
+        for (event, sale) in sales.sorted(by: { $0.key < $1.key }) {
+            for order in sale.orders {
+                orders[order.id] = order
+                // A pending exchange may list a seat that the old order still has.
+                for seat in order.seats where order.isBooked || owners[[event, seat]] == nil {
+                    owners[[event, seat]] = order.id
+                }
+            }
+            for payment in sale.payments {
+                paymentsByOrder[payment.order, default: []].append(payment)
+                for name in [payment.id, payment.reference].compactMap(\.self) {
+                    payments[name, default: []].append(payment)
+                }
+            }
+        }
+    }
+
+    /// - Parameter rows: each refund comes after its payment.
+    private static func payments(in rows: [JSONValue]) -> [Payment] {
+        var payments: [Payment] = []
+        for row in rows {
+            let (status, amount) = (row["status"]?.text, row.money("amount") ?? 0)
+            if let id = row["refund_id"]?.text {
+                let index = payments.lastIndex { $0.id == row["payment_id"]?.text }
+                let refund = PaymentRefund(
+                    id: id, reference: row["reference"]?.text ?? "", amount: amount,
+                    settledAt: status == "succeeded" ? row["settled_at"]?.text ?? "" : nil)
+                if let index { payments[index].refunds.append(refund) }
+                continue
+            }
+            payments.append(
+                Payment(
+                    id: row["payment_id"]?.text ?? "", order: row["order_id"]?.text ?? "",
+                    buyer: row["user_id"]?.text ?? "", reference: row["reference"]?.text,
+                    amount: amount, isExternal: row["provider"]?.text == "external",
+                    hasFailed: ["declined", "cancelled"].contains(status),
+                    disputes: row.list("disputes").compactMap(Dispute.init)))
+        }
+        return payments
+    }
+
+    /// Oldest first. An order that has replaced another comes after it, whatever their times are.
+    var ordersByAge: [OrderState] {
+        func exchangeCount(_ order: OrderState) -> Int {
+            Array(sequence(first: order) { $0.exchange.flatMap { orders[$0.order] } }).count
+        }
+        return orders.values.map { (exchangeCount($0), $0) }
+            .sorted { ($0.0, $0.1.createdAt, $0.1.id) < ($1.0, $1.1.createdAt, $1.1.id) }.map(\.1)
+    }
+
+    /// Nil if the cluster has lost the payment, or if it has failed there.
+    func payment(_ id: String) -> Payment? { payments[id]?.first { !$0.hasFailed } }
+
+    /// The event that somebody has created in place of a lost one. It has the same name and start,
+    /// and the same venue unless that was lost too.
+    private func replacement(of lost: EventState) throws -> String? {
+        var alike = events.values.filter { $0.name == lost.name && $0.startsAt == lost.startsAt }
+        if alike.contains(where: { $0.venue != lost.venue }),
+            try client.readIfKnown(path("/venues", lost.venue)) != nil
+        {
+            alike.removeAll { $0.venue != lost.venue }
+        }
+        return alike.count == 1 ? alike[0].id : nil
+    }
+
+    func log(of event: String) throws -> [LogEntry] {
+        try client.list(path("/events", event, "/log")).map { entry in
+            let type = ChangeType(rawValue: entry["type"]?.text ?? "")
+            let changes = entry["changes"] ?? .null
+            var fields: [String] = []
+            var status: String?
+            if type == .eventCreated || type == .eventChanged, case .object(let all) = changes {
+                fields = all.map(\.key)
+                status = changes["status"]?.text ?? (type == .eventCreated ? "on_sale" : nil)
+                if changes.value("cancel_at") != nil { status = "paused" }
+            }
+            return LogEntry(
+                at: entry["at"]?.text ?? "", keyName: entry["key_name"]?.text, fields: fields,
+                status: status, edit: Change.EventEdit(type, changes))
+        }
+    }
+}
+
+/// The cluster's own feed. It tells which of the shop's changes the restore has lost, and what has
+/// happened since, because tills work even while a sale is paused.
+struct ClusterFeed {
+    private let client: OrganizerClient
+    /// For each group: the path of its feed, how far it was read, and the restored moment.
+    private var groups: [(path: String, next: String, restored: [UInt64]?)] = []
+    private var oldest: Stamp?
+    /// The last change of each order and event that the restore has kept.
+    private var kept: [String: Stamp] = [:]
+    private(set) var restoredAt = ""
+    /// The orders and refunds that have had a change since the restore.
+    private(set) var recent: Set<String> = []
+    /// When an order was last edited between the restore and the start of this command.
+    private(set) var edits: [String: String] = [:]
+
+    init(_ client: OrganizerClient) throws {
+        self.client = client
+        let reached = client.groupsThatKnowKey
+        for group in reached.numbers {
+            let feed = "/changes?limit=1000" + (reached.count > 1 ? "&group=\(group)" : "")
+            let cursor = try client.readIfKnown("\(feed)&rewind=restore")?["next"]?.text
+            groups.append((feed, "", cursor.map { Stamp(at: nil, cursor: $0).position }))
+        }
+        try follow(recordsEdits: true)
+    }
+
+    mutating func follow(recordsEdits: Bool = false) throws {
+        for (index, group) in groups.enumerated() {
+            while true {
+                let after = "\(group.path)&after=\(percentEncoded(groups[index].next))"
+                let page = try client.read(after).document ?? .null
+                for document in page.list("data") {
+                    guard let change = try Change(document) else { continue }
+                    let isNew = group.restored?.lexicographicallyPrecedes(change.stamp.position)
+                    record(change, isNew: isNew ?? false, recordsEdits)
+                }
+                let next = page["next"]?.text ?? groups[index].next
+                if next == groups[index].next || page.list("data").isEmpty { break }
+                groups[index].next = next
+            }
+        }
+    }
+
+    private mutating func record(_ change: Change, isNew: Bool, _ recordsEdits: Bool) {
+        oldest = min(oldest ?? change.stamp, change.stamp)
+        var id = change.ownerID ?? ""
+        if case .order(let order) = change.subject { id = order.id }
+        if case .refund(let refund, let order) = change.subject {
+            id = refund.id
+            if !isNew { kept[order.id] = change.stamp }
+        }
+        guard isNew else {
+            (kept[id], restoredAt) = (change.stamp, max(restoredAt, change.stamp.at))
+            return
+        }
+        recent.insert(id)
+        if recordsEdits, [.orderReserved, .orderChanged].contains(change.type),
+            change.movedTo == nil
+        {
+            edits[id] = change.stamp.at
+        }
+    }
+
+    /// Whether the restored order or event is older than this change. It may be newer, because
+    /// webhooks come late. Then the change must not be repeated.
+    func hasLost(_ stamp: Stamp, of id: String) -> Bool {
+        stamp.at.isEmpty || (kept[id] ?? oldest).map { $0 < stamp } ?? true
+    }
+
+    /// Whether this is the last change that the restored order has had.
+    func ends(with stamp: Stamp, of id: String) -> Bool { kept[id] == stamp }
+}

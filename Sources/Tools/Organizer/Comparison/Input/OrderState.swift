@@ -1,0 +1,211 @@
+import CommandSupport
+import HTTPProtocol
+
+/// An order's document, from a change or from the cluster.
+struct OrderState {
+    enum Status: String {
+        case pending, confirmed, failed, cancelled
+    }
+
+    struct Fare: Equatable {
+        let seat: String
+        let amount: Int64?
+        let ticketType: String?
+    }
+
+    struct Payment {
+        let id: String
+        let provider: String
+        let method: String?
+        let reference: String?
+        let amount: Int64?
+        let isPayLater: Bool
+        let createdAt: String
+        let disputes: [Dispute]
+
+        /// Whether a seller takes the money, and not the cluster's provider.
+        var isExternal: Bool { provider == "external" }
+    }
+
+    /// The seats of another order that this order has replaced.
+    struct Exchange {
+        let order: String
+        let seats: [String]
+        let isReissue: Bool
+    }
+
+    struct OpenRefund {
+        let id: String
+        let amount: Int64
+        let creditor: Holder
+        /// Whether a person has to pay it.
+        let isPayout: Bool
+    }
+
+    let id: String
+    var event: String
+    let hold: String
+    let status: Status
+    /// A cancelled or failed order still lists its last seats.
+    let listedSeats: [String]
+    let fares: [Fare]
+    let amount: Int64
+    let refunded: Int64?
+    let currency: Currency
+    var holder: Holder
+    let reference: JSONValue?
+    var metadata: JSONValue?
+    let payments: [Payment]
+    /// The payment that has paid for the order, or else the last one. Nil for a reissue, which only
+    /// shows the payments of the order that it replaces.
+    let payment: Payment?
+    let exchange: Exchange?
+    let openRefunds: [OpenRefund]
+    let createdAt: String
+    /// Whether money was given back for a seat that the order still has.
+    let hasRebate: Bool
+
+    var user: String { holder.user }
+    /// The seats that the buyer has, or is about to pay for.
+    var seats: [String] { status == .confirmed || status == .pending ? listedSeats : [] }
+    var isBooked: Bool { status == .confirmed || status == .cancelled }
+    var isPayLater: Bool { status == .pending && payment?.isPayLater == true }
+    /// Whether a seller has yet to report its payment.
+    var awaitsSeller: Bool { status == .pending && payment?.isExternal == true }
+
+    func money(_ amount: Int64) -> String { "\(currency.text(amount)) \(currency.code)" }
+
+    init(_ order: JSONValue) throws(CommandFailure) {
+        guard let id = order["order_id"]?.text, let event = order["event_id"]?.text,
+            let status = Status(rawValue: order["status"]?.text ?? ""),
+            let amount = order.money("amount"), order["user_id"]?.text != nil,
+            case .array? = order["seat_ids"]
+        else { throw CommandFailure("an order lacks its ids, status, seats or amount") }
+        (self.id, self.event, self.status, self.amount) = (id, event, status, amount)
+        hold = order["hold_id"]?.text ?? ""
+        listedSeats = order.seatIDs
+        fares = order.list("seats").map {
+            Fare(
+                seat: $0["seat_id"]?.text ?? "", amount: $0.money("amount"),
+                ticketType: $0["ticket_type"]?.text)
+        }
+        hasRebate = order.list("seats").contains { $0["refunded"] != nil }
+        (refunded, currency, holder) = (order.money("refunded"), order.currency, Holder(order))
+        (reference, metadata) = (order.value("reference"), order.value("metadata"))
+        let exchange = order["exchange"].flatMap { old in
+            old["order_id"]?.text.map {
+                Exchange(order: $0, seats: old.seatIDs, isReissue: old["reissued"] != nil)
+            }
+        }
+        let payments = order.list("payments").map(Payment.init)
+        let deciding = order.value("payment").map(Payment.init)
+        let detailed = payments.first { $0.id == deciding?.id }
+        payment = exchange?.isReissue == true ? nil : detailed ?? deciding
+        (self.exchange, self.payments) = (exchange, payments)
+        openRefunds = order.list("open_refunds").map {
+            OpenRefund(
+                id: $0["refund_id"]?.text ?? "", amount: $0.money("amount") ?? 0,
+                creditor: Holder($0),
+                isPayout: ["payout", "review"].contains($0["waits_for"]?.text))
+        }
+        createdAt = order["confirmed_at"]?.text ?? payments.first?.createdAt ?? ""
+    }
+}
+
+extension OrderState.Payment {
+    fileprivate init(_ payment: JSONValue) {
+        self.init(
+            id: payment["payment_id"]?.text ?? "", provider: payment["provider"]?.text ?? "",
+            method: payment["method"]?.text, reference: payment["reference"]?.text,
+            amount: payment.money("amount"), isPayLater: payment["reservation"] != nil,
+            createdAt: payment["created_at"]?.text ?? "",
+            disputes: payment.list("disputes").compactMap(Dispute.init))
+    }
+}
+
+/// Somebody who has an order, or whom a refund is owed to.
+struct Holder {
+    let user: String
+    /// Their name and email address. Nil if they have none, or if these were erased.
+    var details: JSONValue?
+
+    var name: String? { details?["name"]?.text }
+    var contact: String {
+        [name, details?["email"]?.text].compactMap(\.self).joined(separator: " ")
+    }
+    var text: String { contact.isEmpty ? user : "\(user) \(contact)" }
+
+    init(_ document: JSONValue) {
+        (user, details) = (document["user_id"]?.text ?? "", document.value("holder"))
+    }
+
+    /// Missing details make no difference, because they may have been erased.
+    func differs(from known: Holder) -> Bool {
+        user != known.user || details != nil && details != known.details
+    }
+
+    /// Like `differs`, but a corrected address is still the same person's.
+    func isSamePerson(as other: Holder) -> Bool {
+        user == other.user && (name == nil || other.name == nil || name == other.name)
+    }
+}
+
+struct Dispute {
+    /// In the order in which a dispute goes through them. A lost dispute can still be won.
+    enum Status: String, CaseIterable {
+        case open, lost, won
+
+        var stage: Int { Self.allCases.firstIndex(of: self) ?? 0 }
+    }
+
+    /// The provider's id.
+    let id: String
+    let status: Status
+    let amount: Int64
+}
+
+extension Dispute {
+    init?(_ dispute: JSONValue) {
+        guard let status = Status(rawValue: dispute["status"]?.text ?? "") else { return nil }
+        let amount = dispute.money("amount") ?? 0
+        self.init(id: dispute["reference"]?.text ?? "", status: status, amount: amount)
+    }
+}
+
+/// An event's document.
+struct EventState {
+    /// The fields that `PATCH /events/{id}` can set again.
+    private static let settingNames = [
+        "name", "starts_at", "ends_at", "on_sale_at", "off_sale_at", "prices", "ticket_types",
+        "hold_ttl_seconds", "max_seats_per_user", "description", "image_url", "listed",
+    ]
+
+    let id, name, startsAt, venue, status: String
+    let ticketTypes: [String]
+    let holdSecondsMax: Int64?
+    let settings: [JSONValue.Member]
+
+    init(_ event: JSONValue) {
+        func text(_ key: String) -> String { event[key]?.text ?? "" }
+        (id, name, startsAt) = (text("event_id"), text("name"), text("starts_at"))
+        (venue, status) = (text("venue_id"), text("status"))
+        ticketTypes = event.list("ticket_types").compactMap { $0["id"]?.text }
+        holdSecondsMax = event["hold_ttl_seconds"]?["max"]?.integer
+        settings = Self.settingNames.compactMap { key in event[key].map { .init(key, $0) } }
+    }
+}
+
+extension JSONValue {
+    /// A member that is an amount. Nil if it is missing, or beyond what a cluster can take.
+    func money(_ key: String) -> Int64? {
+        self[key]?.integer.flatMap { 0...100_000_000_000_000 ~= $0 ? $0 : nil }
+    }
+
+    /// A member, unless it is null.
+    func value(_ key: String) -> JSONValue? { self[key].flatMap { $0 == .null ? nil : $0 } }
+}
+
+extension Sequence {
+    /// Wraps instead of trapping, because the amounts come from files.
+    func sum(_ amount: (Element) -> Int64) -> Int64 { reduce(0) { $0 &+ amount($1) } }
+}

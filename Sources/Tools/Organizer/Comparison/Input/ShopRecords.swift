@@ -1,0 +1,152 @@
+import CommandSupport
+
+/// What the shop's copy of `GET /changes` says about each order and event. A change that comes
+/// twice does no harm, because each change only tells a state.
+struct ShopRecords {
+    /// An order at the time of a change. Its status, seats and amounts are those of that time. Its
+    /// other fields are those of the moment when the shop read the change.
+    struct Snapshot {
+        var order: OrderState
+        let stamp: Stamp
+        /// False for a change that reports a refund, which can come before the order loses seats.
+        let isFinal: Bool
+        let isBooking: Bool
+        /// The order that has replaced the seats that this change has taken.
+        let movedTo: String?
+    }
+
+    struct Order {
+        /// Oldest first, and never empty.
+        var snapshots: [Snapshot] = []
+        var seller: Seller?
+        /// The refunds of its own payments, each as of its last change.
+        var refunds: [Refund] = []
+        /// Those that have reached the buyer. A refund that was paid twice is here twice.
+        var settledRefunds: [Refund] = []
+        /// When refunds for its seats became due, and to whom.
+        var creditors: [(at: String, holder: Holder)] = []
+        var hasGoodwill = false
+    }
+
+    struct Event {
+        var state: EventState
+        var stamp: Stamp
+        /// Nil unless the event is cancelled.
+        var cancelledAt: String?
+        var edits = EventEdits()
+    }
+
+    private(set) var orders: [String: Order] = [:]
+    private(set) var events: [String: Event] = [:]
+    private(set) var erasures: [(user: String, organization: String?, at: String)] = []
+    private(set) var revokedKeys: Set<String> = []
+    /// The last order that has booked or reserved a seat, by event and seat.
+    private(set) var takers: [[String]: String] = [:]
+    /// When a dispute was last won, by payment.
+    private var wins: [String: String] = [:]
+
+    /// - Parameter changes: in any order. Those without a time and a cursor keep their order.
+    init(_ changes: [Change]) {
+        for change in changes.sorted(by: { $0.stamp < $1.stamp }) { record(change) }
+        // A refund's change may name an order that no change describes.
+        orders = orders.filter { !$0.value.snapshots.isEmpty }
+        let erasedAt = Dictionary(erasures.map { ($0.user, $0.at) }) { _, last in last }
+        if !erasedAt.isEmpty { orders = orders.mapValues { $0.erasing(erasedAt) } }
+    }
+
+    /// Every event that a change names.
+    var eventIDs: Set<String> {
+        Set(events.keys).union(orders.values.map { $0.snapshots[0].order.event })
+    }
+
+    private mutating func record(_ change: Change) {
+        let at = change.stamp.at
+        if let payment = change.wonPayment { wins[payment] = at }
+        switch change.subject {
+        case .order(let order):
+            record(order, in: change, isFinal: true)
+        case .refund(let refund, let order):
+            record(order, in: change, isFinal: false)
+            record(refund, of: order.id)
+        case .event(let state, let edit):
+            var event = events[state.id] ?? Event(state: state, stamp: change.stamp)
+            (event.state, event.stamp) = (state, change.stamp)
+            // A cancelled event can't change, so its last change is the cancellation.
+            if change.type == .eventChanged {
+                event.cancelledAt = state.status == "cancelled" ? at : nil
+            }
+            if let edit { event.edits.record(edit, at: at) }
+            events[state.id] = event
+        case .erasure(let user, let organization): erasures.append((user, organization, at))
+        case .revocation(let key): revokedKeys.insert(key)
+        }
+    }
+
+    private mutating func record(_ order: OrderState, in change: Change, isFinal: Bool) {
+        orders[order.id, default: Order()].snapshots.append(
+            Snapshot(
+                order: order, stamp: change.stamp, isFinal: isFinal,
+                isBooking: change.type == .orderConfirmed, movedTo: change.movedTo))
+        if order.hasRebate { orders[order.id]?.hasGoodwill = true }
+        if let seller = change.seller { orders[order.id]?.seller = seller }
+        guard change.type == .orderConfirmed || change.type == .orderReserved else { return }
+        for seat in order.seats {
+            takers[[order.event, seat]] = order.id
+            events[order.event]?.edits.seats[seat] = nil
+        }
+    }
+
+    private mutating func record(_ new: Refund, of order: String) {
+        var refund = new
+        let former = orders[order]?.refunds.first { $0.id == new.id }
+        if former?.isByHand == true { refund.isByHand = true }
+        refund.isRenewed = former?.isRenewed ?? (wins[new.payment] == new.dueAt)
+        if refund.isGoodwill { orders[new.beneficiary, default: Order()].hasGoodwill = true }
+        if let creditor = refund.creditor {
+            orders[new.beneficiary, default: Order()].creditors.append((new.dueAt, creditor))
+        }
+        orders[order]?.refunds.removeAll { $0.id == new.id }
+        orders[order]?.refunds.append(refund)
+        // A provider's refund can bounce after it has succeeded.
+        orders[order]?.settledRefunds.removeAll {
+            $0.id == new.id && new.status != .due && ($0.reference == new.reference || !$0.isByHand)
+        }
+        if refund.status == .succeeded { orders[order]?.settledRefunds.append(refund) }
+    }
+}
+
+extension ShopRecords.Order {
+    /// Removes the names that were erased later, so that the repair doesn't bring them back.
+    /// - Parameter erasedAt: the time of each user's last erasure.
+    fileprivate func erasing(_ erasedAt: [String: String]) -> Self {
+        func isErased(_ user: String?, _ at: String) -> Bool {
+            user.flatMap { erasedAt[$0] }.map { at <= $0 } ?? false
+        }
+        var order = self
+        for (index, old) in snapshots.enumerated() where isErased(old.order.user, old.stamp.at) {
+            order.snapshots[index].order.holder.details = nil
+            order.snapshots[index].order.metadata = nil
+        }
+        for (index, old) in creditors.enumerated() where isErased(old.holder.user, old.at) {
+            order.creditors[index].holder.details = nil
+        }
+        return order
+    }
+}
+
+/// When each seat, each allotment and the waiting room of an event were last changed.
+struct EventEdits {
+    var seats: [String: (use: SeatUse, at: String)] = [:]
+    /// By their names in a line, such as `the allotment fans`.
+    private(set) var settings: [String: String] = [:]
+
+    mutating func record(_ edit: Change.EventEdit, at: String) {
+        switch edit {
+        case .seats(let ids, let use): for seat in ids { seats[seat] = (use, at) }
+        case .allotment(let name): settings[Self.setting(ofAllotment: name)] = at
+        case .waitingRoom: settings["the waiting room"] = at
+        }
+    }
+
+    static func setting(ofAllotment name: String) -> String { "the allotment \(name)" }
+}

@@ -1,0 +1,268 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// The keys that `holdfast restore --repair` has left. A group with one keeps shops out.
+struct RepairLock {
+    static let keyName = "repair"
+
+    private var keys: [String] = []
+    /// The ids of all issued keys. Nil if the command's key may not list them.
+    private(set) var validKeys: Set<String>?
+
+    var isHeld: Bool { !keys.isEmpty }
+
+    init(_ client: OrganizerClient) throws {
+        let groups = client.groupsThatKnowKey
+        var all: [JSONValue] = []
+        do throws(CommandFailure) {
+            for group in groups.numbers {
+                all += try client.list("/keys", groups.count > 1 ? [("group", "\(group)")] : [])
+            }
+        } catch {
+            guard error.problemCode == "forbidden" else { throw error }
+            return
+        }
+        validKeys = Set(all.compactMap { $0["key_id"]?.text })
+        keys = all.filter { $0["repair"] == .boolean(true) }.compactMap { $0["key_id"]?.text }
+    }
+
+    /// Whether the group of this order or event is locked.
+    func covers(_ id: String) -> Bool {
+        keys.contains { GroupID(ofID: $0.utf8) == GroupID(ofID: id.utf8) }
+    }
+
+    func end(_ client: OrganizerClient) throws {
+        for key in keys {
+            do throws(CommandFailure) {
+                _ = try client.sendWrite(.delete, path("/keys", key))
+            } catch {
+                // The key has revoked itself with an attempt whose answer was lost.
+                guard error.problemCode == "unauthenticated" else { throw error }
+            }
+        }
+    }
+}
+
+/// Compares, takes the steps that are ready, and compares again until nothing more can be done.
+/// Each step is derived from the cluster as it is, so a run that was killed leaves nothing to undo.
+struct Repair {
+    enum Scope {
+        /// Only `--keep-for` changes something.
+        case none
+        /// `--honour`: the lost orders are sold again, and their later changes are repeated.
+        case lostOrders
+        /// `--apply`
+        case everything
+    }
+
+    /// The most holds that wait for their commits, so that none expires.
+    private static let holdsMax = 500
+    /// An exchange between two events, and its refund, take the cluster a few more entries.
+    private static let settlingTime = Milliseconds.seconds(1)
+
+    private let client: OrganizerClient
+    private let scope: Scope
+    private let secretFile: String?
+    private var input: Comparison.Input
+    private var books: ClusterBooks
+    private var feed: ClusterFeed
+    private(set) var keeper: SeatKeeper?
+    /// Each step is taken once, even if the next comparison asks for it again.
+    private var taken: Set<String> = []
+    private var refusals: [String: String] = [:]
+    private var hasWarned = false
+
+    init(
+        _ client: OrganizerClient, _ input: Comparison.Input, scope: Scope, events: [String],
+        secretFile: String?
+    ) throws {
+        (self.client, self.input, self.scope, self.secretFile) = (client, input, scope, secretFile)
+        books = try ClusterBooks(client, named: events, input.shop)
+        feed = try ClusterFeed(client)
+        keeper = input.allotment.map { SeatKeeper(client, allotment: $0) }
+    }
+
+    /// - Returns: the last comparison, whose lines are those that are left.
+    mutating func run() throws -> Comparison {
+        var hasProgressed = false
+        while true {
+            var comparison = try Comparison(input, books, feed)
+            try keepSeats(&comparison)
+            let ready = comparison.lines.filter { isWanted($0, comparison) }
+            let early = ready.filter { $0.step?.comesLast != true }
+            if !ready.isEmpty {
+                let count = taken.count
+                try take(early.isEmpty ? ready : early)
+                hasProgressed = hasProgressed || taken.count > count
+                writeToStandardError("holdfast order: \(taken.count) steps taken\n")
+            } else if hasProgressed, !comparison.lines.isEmpty {
+                // A step that was refused may succeed now that others were taken.
+                (hasProgressed, refusals) = (false, [:])
+                client.wait(Self.settlingTime)
+            } else {
+                for (index, line) in comparison.lines.enumerated() {
+                    guard let reason = refusals[line.key] else { continue }
+                    comparison.lines[index].note += ". That can't be done now: \(reason)"
+                }
+                return comparison
+            }
+            let named = comparison.lines.compactMap { $0.order?.event }
+            try books.reload(input.shop.eventIDs.union(named).union(books.replacements.values))
+            try feed.follow()
+        }
+    }
+
+    private func isWanted(_ line: Comparison.Line, _ comparison: Comparison) -> Bool {
+        guard line.isReady, !taken.contains(line.key), refusals[line.key] == nil else {
+            return false
+        }
+        switch scope {
+        case .none: return false
+        case .everything: return true
+        case .lostOrders:
+            if case .honour? = line.step { return true }
+            let id = line.order?.id
+            return id.map { comparison.origin(of: $0) != $0 } ?? false
+        }
+    }
+
+    private mutating func keepSeats(_ comparison: inout Comparison) throws {
+        for booking in comparison.bookings {
+            do {
+                try keeper?.keep(booking, books)
+            } catch let failure as CommandFailure {
+                let notes = [
+                    "event_archived": "unclear: the event is archived",
+                    "seats_unavailable": SeatKeeper.contestedNote,
+                ]
+                guard let note = notes[failure.problemCode ?? ""] else {
+                    throw CommandFailure(
+                        "\(failure)\n  This happened at \(booking.order.id). Run the command "
+                            + "again. Until it succeeds, you can't know who gets seats. Seats that "
+                            + "it has set aside stay that way")
+                }
+                for (index, line) in comparison.lines.enumerated() {
+                    guard case .honour(let own, _)? = line.step, own.order.id == booking.order.id
+                    else { continue }
+                    (comparison.lines[index].step, comparison.lines[index].note) = (nil, note)
+                }
+            }
+        }
+    }
+
+    /// The sales come first. Other steps may free seats that a lost order needs, and these must be
+    /// kept before a sale is opened again, or a waiting list would get them.
+    private mutating func take(_ lines: [Comparison.Line]) throws {
+        if !input.lock.isHeld, !hasWarned {
+            hasWarned = true
+            writeToStandardError(
+                "WARNING: this cluster was restored without --repair, so shops and tills can reach "
+                    + "it. A repeated cancellation makes its refund due again until this command "
+                    + "closes it. If they aren't stopped, they may pay it twice.\n")
+        }
+        var sales: [(line: Comparison.Line, booking: Booking)] = []
+        var others: [Comparison.Line] = []
+        for line in lines {
+            guard case .honour(let booking, _)? = line.step else {
+                others.append(line)
+                continue
+            }
+            if sales.count < Self.holdsMax { sales.append((line, booking)) }
+        }
+        try sell(sales)
+        for line in others {
+            let (client, secretFile) = (client, secretFile)
+            guard try attempt(line, { try line.step?.take(with: client, secretFile: secretFile) })
+            else { continue }
+            taken.insert(line.key)
+            if case .eraseUser(let user)? = line.step { input.erasedUsers.insert(user) }
+            if case .revokeKey? = line.step { input.lock = try RepairLock(client) }
+        }
+    }
+
+    /// A paused sale refuses holds, but lets them be paid. So under the lock, which keeps the
+    /// public out, a sale is opened just for its holds. Without the lock, a person must resume it.
+    private mutating func sell(_ sales: [(line: Comparison.Line, booking: Booking)]) throws {
+        guard let keeper else { return }
+        var holds: [(line: Comparison.Line, booking: Booking, hold: SeatKeeper.Hold)] = []
+        let byEvent = Dictionary(grouping: sales, by: \.booking.order.event)
+        for (id, sales) in byEvent.sorted(by: { $0.key < $1.key }) {
+            let event = books.events[id]
+            let opens = input.lock.covers(id) && ["paused", "on_sale"].contains(event?.status)
+            // If the event can't be opened, its holds fail with the reason.
+            if opens { try? set("on_sale", ofEvent: id) }
+            for (line, booking) in sales {
+                _ = try attempt(line) {
+                    let hold = try keeper.hold(booking, seconds: event?.holdSecondsMax)
+                    holds.append((line, booking, hold))
+                }
+            }
+            if opens { try set("paused", ofEvent: id) }
+        }
+        for (line, booking, hold) in holds {
+            if try attempt(line, { try keeper.commit(hold, as: booking) }) {
+                taken.insert(line.key)
+            } else {
+                _ = try? client.sendWrite(.delete, path("/reservations", hold.id))
+            }
+        }
+    }
+
+    /// - Returns: false if the cluster refuses the step. Its line then tells why.
+    private mutating func attempt(_ line: Comparison.Line, _ act: () throws -> Void) throws -> Bool
+    {
+        do {
+            try act()
+            return true
+        } catch let failure as CommandFailure where failure.isRefusal {
+            refusals[line.key] = failure.reason
+            return false
+        }
+    }
+
+    private func set(_ status: String, ofEvent id: String) throws {
+        let body = JSONValue.fields(["status": .string(status)]).bytes
+        _ = try client.sendWrite(.patch, path("/events", id), body)
+    }
+
+    /// Gives the kept seats that no order needs back to the public. Under the lock, also resumes
+    /// the sales that the restore has paused, and ends the lock.
+    /// - Returns: what it has done, for the operator.
+    func finish(_ comparison: Comparison) throws -> String {
+        var report = ""
+        let needed = Set(comparison.bookings.map(\.order.event))
+        let sold = input.shop.eventIDs.union(books.replacements.values)
+        for event in books.events.values.sorted(by: { $0.id < $1.id }) {
+            if sold.contains(event.id), !needed.contains(event.id) {
+                try keeper?.close(in: event.id)
+            }
+            guard input.lock.covers(event.id), ["paused", "on_sale"].contains(event.status) else {
+                continue
+            }
+            let name = "\(event.id) (\(event.name.lineForTerminal))"
+            if try comparison.wasOnSale(event) {
+                if event.status == "paused" { try set("on_sale", ofEvent: event.id) }
+                report += "\(name) is on sale again.\n"
+            } else if event.status == "paused" {
+                report += "\(name) stays paused, because it wasn't on sale before the restore.\n"
+            } else if try books.log(of: event.id).last(where: { $0.status != nil })?.keyName
+                == RepairLock.keyName
+            {
+                // A run was killed while it had opened the sale.
+                try set("paused", ofEvent: event.id)
+            }
+        }
+        try input.lock.end(client)
+        return input.lock.isHeld ? report + "The repair is finished, and its key is revoked.\n" : ""
+    }
+}
+
+extension Comparison.Line {
+    /// Tells a step from the same step at a later point of its order's life.
+    fileprivate var key: String {
+        let stage = order.map { "\($0.id) \($0.refunded ?? 0) \($0.seats.count)" }
+        return "\(id) \(stage ?? "") \(step?.text ?? "")"
+    }
+}

@@ -1,0 +1,230 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+
+/// One thing to do in the cluster. A line prints it, and `--apply` takes it. Orders are the
+/// cluster's, as they are before the step.
+enum Step {
+    case cancel(OrderState, seats: [String], refund: Int64?)
+    /// The key keeps a repeated request from giving the money back twice.
+    case refund(OrderState, Int64, key: String)
+    case give(OrderState, to: Holder)
+    case annotate(OrderState, [JSONValue.Member])
+    case eraseHolder(OrderState)
+    case reissue(OrderState, to: Holder, Seller?)
+    case changeReservation(OrderState, [JSONValue.Member])
+    case recordPayment(OrderState, as: OrderState, Seller?)
+    case release(OrderState)
+    case honour(Booking, isKept: Bool)
+    case confirmRefund(String, Payout)
+    case recordDispute(OrderState, payment: String, Dispute)
+    case changeEvent(String, [JSONValue.Member])
+    case block(String, [String], SeatUse)
+    case eraseUser(String)
+    case revokeKey(String)
+
+    /// The most seats that one request can block.
+    static let blockedSeatsMax = 1_000
+
+    var text: String {
+        switch self {
+        case .cancel(let order, let seats, let refund):
+            let part = seats == order.seats ? "" : seats.joined(separator: " ") + " of "
+            let fee = refund.map { " with --refund \(order.currency.text($0))" } ?? ""
+            return "cancel \(part)\(order.id) again\(fee)"
+        case .refund(let order, let amount, let key):
+            return "record again what was given back"
+                + Self.run("order refund", order.id, order.currency.text(amount), "--key", key)
+        case .give(let order, let holder):
+            return "give \(order.id) to \(holder.user) again" + change(order)
+        case .annotate(let order, _): return "change \(order.id) again" + change(order)
+        case .eraseHolder(let order): return "erase the names on \(order.id) again" + change(order)
+        case .reissue(let order, let holder, _):
+            return "reissue again" + Self.run("order reissue", order.id, holder.user)
+        case .changeReservation(let order, _): return "change the reservation" + change(order)
+        case .recordPayment(let order, let paid, _):
+            let options = [
+                ("--method", paid.payment?.method), ("--reference", paid.payment?.reference),
+            ]
+            .flatMap { name, value in value.map { [name, $0] } ?? [] }
+            let sum = order.currency.text(paid.payment?.amount ?? paid.amount)
+            return "record that it was paid" + Self.run("order paid", [order.id, sum] + options)
+        case .release(let order):
+            return "release the unpaid order" + Self.run("order release", order.id)
+        case .honour(let booking, let isKept): return booking.text(isKept: isKept)
+        case .confirmRefund(let id, let payout):
+            return payout.text(isDue: true) + "; send: POST /payments/\(id)/refunded \(body.line)"
+        case .recordDispute(let order, let payment, let dispute):
+            let sum = order.currency.text(dispute.amount)
+            return "record the dispute"
+                + Self.run(
+                    "order dispute", order.id, payment, dispute.id, dispute.status.rawValue, sum,
+                    "--secret-file", "webhook-secret")
+        case .changeEvent(let id, _):
+            return "change this event again; send: PATCH /events/\(id) \(body.line)"
+        case .block(let id, let seats, let use):
+            let (verb, name): (String, [String]) =
+                switch use {
+                case .onSale: ("unblock", [])
+                case .blocked: ("block", [])
+                case .allotted(let name): ("allot", [name])
+                }
+            return "\(verb) these seats again" + Self.run("event \(verb)", [id] + name + seats)
+        case .eraseUser(let user): return "erase this user again" + Self.run("order erase", user)
+        case .revokeKey(let id): return "revoke this key again; send: DELETE /keys/\(id)"
+        }
+    }
+
+    /// The fields of the step's request.
+    private var body: JSONValue {
+        switch self {
+        case .cancel(let order, let seats, let refund):
+            .fields([
+                "seat_ids": seats == order.seats ? nil : .texts(seats),
+                "refund": refund.map(JSONValue.integer),
+            ])
+        case .refund(_, let amount, _): .fields(["amount": .integer(amount)])
+        case .give(_, let holder), .reissue(_, let holder, _):
+            .fields(["user_id": .string(holder.user), "holder": holder.details])
+        case .annotate(_, let fields), .changeReservation(_, let fields),
+            .changeEvent(_, let fields):
+            .object(fields)
+        case .eraseHolder: .fields(["holder": .null])
+        case .recordPayment(_, let paid, _):
+            .fields([
+                "status": .string("succeeded"),
+                "expected_amount": .integer(paid.payment?.amount ?? paid.amount),
+                "method": paid.payment?.method.map(JSONValue.string),
+                "reference": paid.payment?.reference.map(JSONValue.string),
+            ])
+        case .confirmRefund(_, let payout):
+            .fields([
+                "reference": .string(payout.reference),
+                "method": payout.method.map(JSONValue.string),
+            ])
+        case .block(_, let seats, .allotted(let name)):
+            .fields(["seat_ids": .texts(seats), "allotment": .string(name)])
+        case .block(_, let seats, let use):
+            .fields(["seat_ids": .texts(seats), "blocked": .boolean(use == .blocked)])
+        case .release, .honour, .recordDispute, .eraseUser, .revokeKey: .null
+        }
+    }
+
+    /// - Parameter secretFile: the nodes' `webhook_secret_file`, which signs a dispute.
+    func take(with client: OrganizerClient, secretFile: String?) throws {
+        func send(
+            _ method: HTTPMethod, _ path: String, key: String? = nil, as seller: Seller? = nil
+        ) throws {
+            var headers = seller?.headers ?? []
+            if let key { headers.append(("Idempotency-Key", key)) }
+            _ = try client.sendWrite(
+                method, path, body == .null ? [] : body.bytes, headers: headers)
+        }
+        switch self {
+        case .cancel(let order, _, _): try send(.post, path("/orders", order.id, "/cancel"))
+        case .refund(let order, _, let key):
+            try send(.post, path("/orders", order.id, "/refunds"), key: key)
+        case .give(let order, _), .annotate(let order, _), .eraseHolder(let order):
+            try send(.patch, path("/orders", order.id))
+        case .reissue(let order, _, let seller):
+            try send(.post, path("/orders", order.id, "/reissue"), key: order.id, as: seller)
+        case .changeReservation(let order, _): try send(.patch, path("/reservations", order.hold))
+        case .recordPayment(let order, _, let seller):
+            try send(.post, path("/payments", order.payment?.id ?? ""), as: seller)
+        case .release(let order): try OrderRepairs.release(order, client)
+        case .honour: preconditionFailure("`SeatKeeper` sells lost orders, many at a time")
+        case .confirmRefund(let id, _): try send(.post, path("/payments", id, "/refunded"))
+        case .recordDispute(let order, let payment, let dispute):
+            guard let secretFile else {
+                throw CommandFailure.refused("pass the nodes' webhook secret with --secret-file")
+            }
+            try OrderRepairs.report(dispute, of: payment, of: order, secretFile: secretFile, client)
+        case .changeEvent(let id, _): try send(.patch, path("/events", id))
+        case .block(let id, _, _): try send(.post, path("/events", id, "/blocks"))
+        case .eraseUser(let user):
+            try OrderCommand.erase(user, client, in: client.groupsThatKnowKey.numbers)
+        case .revokeKey(let id): try send(.delete, path("/keys", id))
+        }
+    }
+
+    /// Whether the step could keep a lost order from being sold as it was, as a lower limit would.
+    var comesLast: Bool {
+        if case .changeEvent = self { return true }
+        if case .block = self { return true }
+        return false
+    }
+
+    private func change(_ order: OrderState) -> String {
+        Self.run("order change", order.id, body.line)
+    }
+
+    private static func run(_ verb: String, _ words: String...) -> String { run(verb, words) }
+
+    /// The end of a line that names a command of `holdfast`.
+    private static func run(_ verb: String, _ words: [String]) -> String {
+        "; run: holdfast \(verb) \(shellLine(words))"
+    }
+}
+
+/// Money that a buyer has already got.
+struct Payout {
+    let sum, order, reference: String
+    var method: String?
+    var toWhom = ""
+
+    func text(isDue: Bool) -> String {
+        "confirm the refund of \(sum) for \(order) with the reference \"\(reference)\""
+            + "\(isDue ? "" : " once it is due"). It was paid out\(toWhom), so don't pay again"
+    }
+}
+
+/// The words, quoted for pasting into a shell.
+func shellLine(_ words: [String]) -> String {
+    words.map { word in
+        let isPlain = word.allSatisfy { $0.isLetter || $0.isNumber || "_-./:".contains($0) }
+        return isPlain && !word.isEmpty ? word : "'\(word.replacing("'", with: #"'\''"#))'"
+    }.joined(separator: " ")
+}
+
+extension Seller {
+    /// With these, a call of the repair's key counts as this seller's. Other keys can't use them.
+    var headers: [(name: StaticString, value: String)] {
+        var headers: [(name: StaticString, value: String)] = [("Holdfast-Seller", name)]
+        if let organization { headers.append(("Holdfast-Organization", organization)) }
+        return headers.allSatisfy { HTTPHeaderValue($0.value) != nil } ? headers : []
+    }
+}
+
+extension CommandFailure {
+    /// A step that can't be taken now, although the cluster answers.
+    static func refused(_ reason: String) -> CommandFailure {
+        var failure = CommandFailure(reason)
+        failure.problemCode = "refused"
+        return failure
+    }
+
+    var isRefusal: Bool { problemCode != nil && problemCode != "unauthenticated" && !isOfNode }
+}
+
+extension JSONValue {
+    /// An object of the fields that have a value.
+    static func fields(_ fields: KeyValuePairs<String, JSONValue?>) -> JSONValue {
+        .object(members(fields))
+    }
+
+    static func members(_ fields: KeyValuePairs<String, JSONValue?>) -> [Member] {
+        fields.compactMap { key, value in value.map { Member(key, $0) } }
+    }
+
+    static func texts(_ texts: [String]) -> JSONValue { .array(texts.map(JSONValue.string)) }
+
+    /// An object as a request's body.
+    var bytes: [UInt8] {
+        guard case .object(let members) = self else { return [] }
+        return jsonBody { object in
+            for member in members { object.field(key: member.key, member.value) }
+        }
+    }
+
+    fileprivate var line: String { String(decoding: bytes, as: UTF8.self) }
+}

@@ -1,0 +1,142 @@
+import CommandSupport
+
+/// Orders that the cluster has lost.
+extension Comparison {
+    /// Sells them again in the order in which they were sold, so a seat that was sold, returned and
+    /// sold again goes the same way.
+    /// - Parameter ordered: by the time of their booking.
+    mutating func compareLostOrders(_ ordered: [OrderHistory]) {
+        // The first lost order that needs each seat, by event and seat.
+        var claims: [[String]: String] = [:]
+        for history in ordered {
+            let charge = charge(of: history.booking.order)
+            var line = Line(id: charge?.id ?? history.id, charge: charge)
+            if let new = history.current, new.id != history.id, !new.seats.isEmpty {
+                (line.order, line.newOrder) = (history.last.order, new.id)
+                line.note = "tell the buyer: only /#order/\(new.id) and its ticket codes work"
+                if isRepairsOrder(new) { honoured.append(line) }
+            }
+            guard isLost(history) else { continue }
+            let booking = booking(of: history)
+            line = Line(id: line.id, charge: charge, order: booking.order)
+            let places = booking.order.listedSeats.map { [booking.order.event, $0] }
+            if let conflict = conflict(with: booking, of: history) {
+                // Nobody is missing seats, and `comparePayouts` finds the money that is still due.
+                let isAlone = history.successors.isEmpty && booking.order.exchange == nil
+                if isAlone, history.last.order.seats.isEmpty { continue }
+                line.note = conflict
+                add(blocking: line)
+                continue
+            }
+            let owners = booking.seatsToKeep.compactMap { books.owners[[booking.order.event, $0]] }
+            let first = owners.first ?? places.compactMap { claims[$0] }.first
+            advise(&line, booking, of: history, after: first)
+            for place in places where claims[place] == nil { claims[place] = history.id }
+            if books.events[booking.order.event] != nil { bookings.append(booking) }
+            add(blocking: line)
+        }
+    }
+
+    /// The buyer has already heard of an order that an earlier repair has made.
+    private func isRepairsOrder(_ order: OrderState) -> Bool {
+        feed.recent.contains(order.id) || input.shop.orders[order.id] == nil
+    }
+
+    /// Whether the order must be sold again.
+    private func isLost(_ history: OrderHistory) -> Bool {
+        let (order, last) = (history.booking.order, history.last.order)
+        guard history.current == nil || outgrown.contains(history.id), !order.listedSeats.isEmpty
+        else { return false }
+        guard order.isBooked else {
+            // The reservation may have ended in the cluster, or without a change before level 12.
+            let hasEnded = history.failed.map {
+                Set(order.seats).isSubset(of: $0.listedSeats) && !hasGrown(history, $0.id)
+            }
+            return order.isPayLater && hasEnded != true
+                && order.seats.allSatisfy { input.shop.takers[[order.event, $0]] == order.id }
+        }
+        guard order.exchange == nil else { return true }
+        let successors = history.successors.compactMap { histories[$0] }
+        if last.seats.isEmpty, successors.allSatisfy({ $0.current != nil }) {
+            // Only money is left. The cluster could record a provider's only as a seller's.
+            return successors.isEmpty && order.payment?.isExternal == true
+        }
+        // The changes end before the order's cancellation, but the provider has made its refund.
+        let isRefunded = charge(of: order).map { $0.refunded >= $0.amount } ?? false
+        return !isRefunded || !history.record.refunds.isEmpty || !successors.isEmpty
+    }
+
+    private func booking(of history: OrderHistory) -> Booking {
+        var order = history.booking.order
+        order.event = books.replacements[order.event] ?? order.event
+        // A name that was corrected or erased later isn't written again.
+        if history.last.order.user == order.user { order.holder = history.last.order.holder }
+        order.metadata = history.last.order.metadata
+        let former = order.exchange.flatMap { current(of: $0.order) }
+        let reference = order.payment?.reference ?? charge(of: order)?.id ?? history.id
+        return Booking(
+            order: order, former: former?.status == .failed ? nil : former, reference: reference,
+            seller: history.record.seller)
+    }
+
+    /// Says why the order can't have its seats. Nil if they are free, or if other lines free them.
+    ///
+    /// Eve's lost order has A-1. If Bob has bought that seat by card since the restore, Eve gets
+    /// her money back. If a till has sold it, a person must check whether that was for Eve.
+    private mutating func conflict(with booking: Booking, of history: OrderHistory) -> String? {
+        let order = booking.order
+        for seat in booking.seatsToKeep {
+            guard let owner = books.owners[[order.event, seat]].flatMap({ books.orders[$0] }),
+                !unsettled.contains(origin(of: owner.id))
+            else { continue }
+            let isOlder = owner.createdAt < history.booking.stamp.at
+            // No change reports that a seller's payment has failed. But its seats were sold again.
+            if owner.awaitsSeller, isOlder {
+                release(owner)
+                continue
+            }
+            let seats = owner.seats.filter(order.listedSeats.contains).joined(separator: " ")
+            let fact = "unclear: \(owner.user) has \(seats) from \(owner.id)"
+            if !owner.isBooked, !owner.isPayLater { return SeatKeeper.contestedNote }
+            if isOlder || origin(of: owner.id) != owner.id {
+                return "\(fact), and the change that has freed them is missing"
+            }
+            if owner.isBooked, !order.isPayLater,
+                owner.payment?.isExternal == true || owner.user == order.user
+            {
+                return "\(fact). Does that honour this order?"
+            }
+            return "\(order.isPayLater ? "tell the guest" : "refund"): somebody else has the seats"
+        }
+        return nil
+    }
+
+    /// - Parameter first: an order that must give up some of the seats first.
+    private func advise(
+        _ line: inout Line, _ booking: Booking, of history: OrderHistory, after first: String?
+    ) {
+        let order = booking.order
+        var first = first
+        if let exchange = order.exchange {
+            let old = histories[origin(of: exchange.order)]
+            if let old, isLost(old) || old.current != nil && !dueExchanges.contains(history.id) {
+                first = old.current?.id ?? old.id
+            } else if let former = booking.former, !Set(exchange.seats).isSubset(of: former.seats) {
+                let seats = exchange.seats.joined(separator: " ")
+                line.note = "unclear: these seats replace \(seats) of \(former.id), which are gone"
+                return
+            }
+        }
+        if let former = booking.former, order.exchange?.isReissue == true {
+            line.step = .reissue(former, to: order.holder, booking.seller)
+            line.doubt = doubt(about: former)
+        } else if books.events[order.event] == nil {
+            line.note = "honour once the event exists"
+        } else {
+            line.step = .honour(booking, isKept: input.allotment != nil)
+        }
+        guard let first else { return }
+        line.waits = true
+        line.note += ", after the lines of \(first)"
+    }
+}

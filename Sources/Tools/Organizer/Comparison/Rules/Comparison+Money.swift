@@ -1,0 +1,398 @@
+import CommandSupport
+
+/// Disputes, refunds that were paid, and the provider's export.
+extension Comparison {
+    /// Limits the search for a refund's parts, which doubles with each candidate.
+    private static let sumsMax = 10_000
+
+    /// A provider reports a dispute only once, and nodes never ask for it.
+    ///
+    /// A dispute that is lost in the records and open in the cluster is recorded as lost.
+    mutating func compareDisputes(of history: OrderHistory) {
+        let order = history.last.order
+        for (id, dispute) in disputes(of: history) {
+            guard let payment = books.payment(id) else {
+                guard dispute.status != .won else { continue }
+                let note =
+                    "note that the buyer's bank "
+                    + "\(dispute.status == .lost ? "has returned" : "may return") "
+                    + "\(order.money(dispute.amount)). Don't refund that, even if you honour the "
+                    + "order and cancel it later"
+                lines.append(Line(id: dispute.id, order: order, note: note))
+                continue
+            }
+            // A reissued order shows the payments of the order before it, too.
+            let known = payment.disputes.first { $0.id == dispute.id }
+            guard known?.status.stage ?? -1 < dispute.status.stage,
+                let paid = books.orders[payment.order],
+                !lines.contains(where: { $0.id == dispute.id })
+            else { continue }
+            let step = Step.recordDispute(paid, payment: id, dispute)
+            add(blocking: Line(id: dispute.id, order: paid, step: step))
+            disputedFamilies.insert(family(of: paid.id))
+        }
+    }
+
+    /// The disputes of the order's own payments, each as far as it has gone.
+    private func disputes(of history: OrderHistory) -> [(payment: String, dispute: Dispute)] {
+        var latest: [String: (payment: String, dispute: Dispute)] = [:]
+        for order in history.record.snapshots.map(\.order) where order.exchange?.isReissue != true {
+            for payment in order.payments {
+                for new in payment.disputes
+                where latest[new.id]?.dispute.status.stage ?? -1 < new.status.stage {
+                    latest[new.id] = (payment.id, new)
+                }
+            }
+        }
+        return latest.sorted { $0.key < $1.key }.map(\.value)
+    }
+
+    // MARK: payouts
+
+    /// Closes the refunds that a person has paid. No provider remembers them, so a restored cluster
+    /// would have them paid again.
+    ///
+    /// The records show a payout of 15 EUR as P-1. If the cluster owes the same person 15 EUR, that
+    /// refund is confirmed as P-1. If it has the refund as paid with P-2, money has moved twice.
+    mutating func comparePayouts(of ordered: [OrderHistory]) {
+        let byFamily = Dictionary(grouping: ordered) { family(of: $0.id) }
+        for (family, members) in byFamily.sorted(by: { $0.key < $1.key }) {
+            let orders = families[family] ?? []
+            let known = orders.flatMap { books.paymentsByOrder[$0.id] ?? [] }.flatMap(\.refunds)
+            var open = orders.flatMap(\.openRefunds).filter(\.isPayout)
+            let isSettled = !unsettledFamilies.contains(family)
+            let payouts = members.flatMap { history in
+                self.payouts(of: history).map { ($0, history) }
+            }
+            var lost = lostPayouts(among: payouts, known)
+            // An id is derived from what is refunded, so a repeated refund often has the same id.
+            lost.removeAll { payout, history in
+                guard let same = open.first(where: { $0.id == payout.id && payout.isOwed(as: $0) })
+                else { return false }
+                open.removeAll { $0.id == same.id }
+                confirm(payout, of: history, as: [same])
+                return true
+            }
+            for (payout, history) in lost {
+                let own = books.paymentsByOrder[history.current?.id ?? ""]?.flatMap(\.refunds) ?? []
+                let owed = open.filter(payout.isOwed)
+                let ofPayment = owed.filter { refund in own.contains { $0.id == refund.id } }
+                let parts =
+                    isSettled
+                    ? Self.parts(of: payout.amount, in: ofPayment)
+                        ?? Self.parts(of: payout.amount, in: owed)
+                    : ofPayment.first { $0.amount == payout.amount }.map { [$0] }
+                open.removeAll { refund in parts?.contains { $0.id == refund.id } == true }
+                if parts != nil || !isSettled {
+                    confirm(payout, of: history, as: parts ?? [])
+                } else if history.current.map({ !isPartial($0, of: history) }) == true {
+                    reportSurplus(payout, of: history, known)
+                }
+            }
+            for history in members { compareUnpaidRefunds(of: history, hasOpen: !open.isEmpty) }
+        }
+    }
+
+    /// The refunds that reached the buyer, and that the cluster's provider won't report. These
+    /// include the provider's refunds of a lost payment, which the repair books as a seller's.
+    private func payouts(of history: OrderHistory) -> [Refund] {
+        let disputes = disputes(of: history).map(\.dispute)
+        let isBooked = history.current != nil || unsettled.contains(history.id)
+        return history.record.settledRefunds.filter { refund in
+            // A lost dispute settles a refund, with its own id as the reference.
+            let dispute = disputes.first { $0.id == refund.reference }
+            return books.payment(refund.payment) != nil
+                ? refund.isByHand && dispute == nil
+                : isBooked && refund.isForSeats && dispute?.status != .won
+        }
+    }
+
+    /// The payouts with the amounts that the cluster still lacks. A repeated cancellation may give
+    /// a refund another id, split it, or merge it with others. So a later payout with the same
+    /// reference stands for a lost one, unless both were made between the same two restores.
+    private func lostPayouts(
+        among payouts: [(refund: Refund, history: OrderHistory)],
+        _ known: [ClusterBooks.PaymentRefund]
+    ) -> [(refund: Refund, history: OrderHistory)] {
+        var lost = payouts.filter { payout, _ in
+            !known.contains {
+                $0.id == payout.id && $0.settledAt != nil
+                    && ($0.reference == payout.reference || $0.reference.isEmpty)
+            }
+        }.sorted { $0.refund.stamp < $1.refund.stamp }
+        // If a person has merged refunds, one reference stands for them all.
+        var surplus: Int64 = 0
+        func subtract(_ amount: Int64, where isRepeated: (Refund) -> Bool) {
+            let alike = lost.indices.filter { isRepeated(lost[$0].refund) }
+            var rest = amount
+            for index in alike.filter({ lost[$0].refund.amount == amount }) + alike {
+                let part = min(rest, lost[index].refund.amount)
+                lost[index].refund.amount -= part
+                rest -= part
+            }
+            if !alike.isEmpty { surplus &+= rest }
+        }
+        for later in lost.map(\.refund) {
+            subtract(later.amount) {
+                $0.reference == later.reference && $0.stamp < later.stamp
+                    && $0.stamp.history != later.stamp.history
+            }
+        }
+        for later in known {
+            guard let settledAt = later.settledAt else { continue }
+            let recorded = payouts.first {
+                $0.refund.id == later.id && $0.refund.reference == later.reference
+            }
+            subtract(later.amount) { payout in
+                payout.reference == later.reference
+                    && (feed.recent.contains(later.id) || settledAt >= payout.stamp.at)
+                    && recorded.map { $0.refund.stamp.history != payout.stamp.history } ?? true
+            }
+        }
+        return surplus >= lost.sum(\.refund.amount) ? [] : lost.filter { $0.refund.amount > 0 }
+    }
+
+    /// The fewest open refunds that add up to the amount. Nil if none do.
+    private static func parts(
+        of amount: Int64, in open: [OrderState.OpenRefund]
+    ) -> [OrderState.OpenRefund]? {
+        var sums: [Int64: [OrderState.OpenRefund]] = [0: []]
+        for refund in open where sums.count < sumsMax {
+            for (sum, parts) in sums
+            where sum + refund.amount <= amount
+                && parts.count + 1 < sums[sum + refund.amount]?.count ?? .max
+            {
+                sums[sum + refund.amount] = parts + [refund]
+            }
+        }
+        return sums[amount]
+    }
+
+    /// - Parameter parts: the cluster's open refunds that stand for it. Empty if none is due yet.
+    private mutating func confirm(
+        _ payout: Refund, of history: OrderHistory, as parts: [OrderState.OpenRefund]
+    ) {
+        let order = history.current ?? history.last.order
+        let paid = Payout(
+            sum: order.money(payout.amount), order: order.id, reference: payout.reference,
+            method: payout.method, toWhom: payout.toWhom)
+        // The line of a lost order stands for all that follows from it.
+        if parts.isEmpty, history.current != nil {
+            lines.append(Line(id: payout.id, order: order, note: paid.text(isDue: false)))
+        }
+        for part in parts {
+            add(blocking: Line(id: payout.id, order: order, step: .confirmRefund(part.id, paid)))
+        }
+    }
+
+    private mutating func reportSurplus(
+        _ payout: Refund, of history: OrderHistory, _ known: [ClusterBooks.PaymentRefund]
+    ) {
+        guard let order = history.current else { return }
+        let others = known.filter {
+            $0.settledAt != nil && $0.reference != payout.reference
+                && ($0.id == payout.id || $0.amount == payout.amount)
+        }
+        let first =
+            "\(order.money(payout.amount)) for \(order.id) was paid out\(payout.toWhom) as "
+            + "\"\(payout.reference)\""
+        let note = (others.first { $0.id == payout.id } ?? others.last).map {
+            "paid twice: \(first), and also as \"\($0.reference)\". Ask for one of them back"
+        }
+        let other = "unclear: \(first), but the cluster owes no such refund. Was it paid twice?"
+        add(blocking: Line(id: payout.id, order: order, note: note ?? other))
+    }
+
+    /// Finds the refunds that were still due, and that the ledger can't show as they are.
+    /// - Parameter hasOpen: whether the cluster lists a payout for the order's family.
+    private mutating func compareUnpaidRefunds(of history: OrderHistory, hasOpen: Bool) {
+        let order = history.last.order
+        guard !unsettled.contains(history.id) else { return }
+        for refund in history.record.refunds where refund.status != .succeeded {
+            let (sum, payment) = (order.money(refund.amount), books.payment(refund.payment))
+            let isRepeated = history.current != nil && refund.isForSeats
+            var note: String?
+            if let known = payment?.refunds.first(where: { $0.id == refund.id }) {
+                guard refund.status == .failed, known.settledAt != nil,
+                    feed.hasLost(refund.stamp, of: refund.id),
+                    !feed.recent.contains(refund.id)
+                        || known.reference == refund.reference
+                else { continue }
+                note = "unclear: this refund of \(sum) failed. Was it paid out?"
+            } else if payment != nil
+                || history.record.settledRefunds.contains(where: {
+                    $0.id == refund.id
+                })
+            {
+                continue
+            } else if refund.isExternal, !isRepeated {
+                note = "pay out \(sum)\(refund.toWhom): it was still due"
+            } else if !refund.isByHand, charge(of: history.booking.order) == nil,
+                !isRepeated || hasOpen
+            {
+                note = "unclear: has the provider refunded \(sum)? Compare with its export"
+            }
+            if let note { lines.append(Line(id: refund.id, order: order, note: note)) }
+        }
+    }
+
+    // MARK: the provider's export
+
+    /// Handles a refund by the cluster's provider for which no change shows a returned seat.
+    mutating func compareProvidersRefunds(of charge: Charge) {
+        guard let payment = payments(of: charge).first, !payment.isExternal else { return }
+        explain(charge.refunded - payment.refunds.sum(\.amount), of: charge, [payment])
+    }
+
+    private func payments(of charge: Charge) -> [ClusterBooks.Payment] {
+        let named = charge.names.compactMap { books.payments[$0] }.first ?? []
+        return named.filter { !$0.isExternal || !$0.hasFailed }
+    }
+
+    /// Says what to do about money that the provider has refunded, and the ledger hasn't.
+    ///
+    /// If all of a charge went back, its order is cancelled. A part may have been for any seat.
+    private mutating func explain(
+        _ excess: Int64, of charge: Charge, _ payments: [ClusterBooks.Payment]
+    ) {
+        let ids = payments.map { family(of: $0.order) }
+        guard excess > 0, unsettledFamilies.isDisjoint(with: ids) else { return }
+        let holders = ids.flatMap { families[$0] ?? [] }.filter { $0.isBooked && !$0.seats.isEmpty }
+        let sum = "\(charge.currency.text(excess)) \(charge.currency.code)"
+        guard let order = holders.first else {
+            guard payments[0].isExternal else { return }
+            let note = "paid twice: the provider has refunded \(sum) more than was due"
+            return lines.append(Line(id: charge.id, charge: charge, note: note))
+        }
+        var line = Line(id: charge.id, charge: charge, order: order)
+        if excess == charge.amount, holders.count == 1, order.id == payments[0].order,
+            order.exchange == nil, histories[origin(of: order.id)] == nil
+        {
+            line.step = .cancel(order, seats: order.seats, refund: nil)
+            line.note = "; its money was refunded"
+        } else {
+            line.note =
+                "unclear: \(sum) of \(order.id) was refunded. For which seats, if any? If Holdfast "
+                + "refunded them, cancel them with --refund \(charge.currency.text(excess))"
+        }
+        add(blocking: line)
+    }
+
+    /// Handles the charges that the cluster has as a seller's money, or not at all.
+    mutating func compareCharges(with ordered: [OrderHistory]) {
+        var paid: [String: [OrderHistory]] = [:]
+        for history in ordered where history.booking.order.exchange?.isReissue != true {
+            let names = history.record.snapshots.flatMap {
+                [$0.order.payment] + $0.order.payments.map(Optional.some)
+            }
+            .flatMap { [$0?.id, $0?.reference] }
+            for id in Set(names.compactMap { $0.flatMap { charges[$0]?.id } }) {
+                paid[id, default: []].append(history)
+            }
+        }
+        for charge in input.charges {
+            let orders = paid[charge.id] ?? []
+            var payments = payments(of: charge)
+            if payments.isEmpty {
+                // A sale by hand may have the lost order's id as its reference.
+                payments = orders.filter { self.charge(of: $0.booking.order)?.id == charge.id }
+                    .flatMap { books.paymentsByOrder[$0.current?.id ?? ""] ?? [] }
+                    .filter { $0.isExternal && !$0.hasFailed }
+            }
+            let ids = orders.map(\.id) + payments.map(\.order)
+            guard unsettledFamilies.isDisjoint(with: ids.map(family)) else { continue }
+            if payments.isEmpty {
+                compareLostCharge(charge, orders.first)
+            } else if payments[0].isExternal {
+                compareSellersCharge(charge, payments)
+            }
+        }
+    }
+
+    /// Closes the refunds that only the export shows as paid, because their webhooks never came.
+    ///
+    /// A charge of 80 EUR has two refunds of 15 EUR, and the ledger has one. If the cluster owes
+    /// another 15 EUR from that charge, that refund is confirmed with the export's reference.
+    private mutating func compareSellersCharge(_ charge: Charge, _ payments: [ClusterBooks.Payment])
+    {
+        let refunds = payments.flatMap(\.refunds)
+        let settled = refunds.filter { $0.settledAt != nil }
+        // A basket's money goes back at once for the seats that couldn't be booked.
+        let unbooked = max(0, charge.amount - payments.sum(\.amount))
+        var excess = charge.refunded - settled.sum(\.amount) - unbooked
+        var open = payments.flatMap { families[family(of: $0.order)] ?? [] }.flatMap(\.openRefunds)
+            .filter { refund in refunds.contains { $0.id == refund.id } }
+        var rows = charge.refunds.filter { row in
+            !settled.contains { $0.reference == row.reference }
+        }
+        if charge.refunds.isEmpty { rows = [(charge.id, excess)] }
+        for row in rows where row.amount > 0 && row.amount <= excess {
+            guard let parts = Self.parts(of: row.amount, in: open),
+                let order = books.orders[payments[0].order]
+            else { continue }
+            let paid = Payout(
+                sum: order.money(row.amount), order: order.id, reference: row.reference)
+            for part in parts {
+                let step = Step.confirmRefund(part.id, paid)
+                add(blocking: Line(id: charge.id, charge: charge, order: order, step: step))
+                open.removeAll { $0.id == part.id }
+            }
+            excess -= row.amount
+        }
+        explain(excess, of: charge, payments)
+        guard charge.isOwn, unbooked > charge.refunded else { return }
+        let sum = "\(charge.currency.text(unbooked - charge.refunded)) \(charge.currency.code)"
+        let note = "unclear: no order is known for \(sum) of this. Ask the buyer for the seats"
+        lines.append(Line(id: charge.id, charge: charge, note: note))
+    }
+
+    /// Handles money whose order isn't sold again.
+    ///
+    /// A lost order of 90 EUR was cancelled with a fee of 10 EUR. If the export shows no refund,
+    /// the line says to refund 80 EUR.
+    private mutating func compareLostCharge(_ charge: Charge, _ history: OrderHistory?) {
+        guard charge.amount > charge.refunded else { return }
+        var line = Line(id: charge.id, charge: charge, order: history?.last.order)
+        guard let history, let order = line.order else {
+            line.note =
+                charge.isOurs
+                ? "unclear: no order is known. Ask the buyer for the seats"
+                : "unclear: is it for an order in this list, or another shop's?"
+            return lines.append(line)
+        }
+        let refunds = history.record.refunds.filter {
+            charge.isOwn || charge.names.contains($0.payment)
+        }
+        // `compareUnpaidRefunds` has a line for each of a seller's refunds.
+        guard !refunds.contains(where: \.isExternal) else { return }
+        let disputes = disputes(of: history).map(\.dispute)
+        let chargedBack = disputes.filter { $0.status == .lost }.sum(\.amount)
+        let paidOut = refunds.filter { refund in
+            refund.isByHand && refund.status == .succeeded
+                && !disputes.contains { $0.id == refund.reference }
+        }
+        let due = min(charge.amount, refunds.filter { !$0.isRenewed }.sum(\.amount))
+        let owed = due &- chargedBack &- paidOut.sum(\.amount) &- charge.refunded
+        if owed > 0 {
+            line.note =
+                disputes.contains { $0.status == .open }
+                ? "unclear: \(order.money(owed)) is due only if you win the dispute"
+                : "refund \(order.money(owed)): it was still due"
+        } else if order.seats.isEmpty, history.successors.isEmpty, refunds.isEmpty,
+            order.status == .failed || order.refunded != 0, chargedBack < charge.amount
+        {
+            // With `refunded` at 0, the seller has kept all of the money as a fee.
+            line.note =
+                order.amount == charge.amount
+                ? "refund: the order was cancelled"
+                : "unclear: the order was cancelled. Should all of the money be refunded?"
+        }
+        if !line.note.isEmpty { lines.append(line) }
+    }
+}
+
+extension Refund {
+    fileprivate func isOwed(as open: OrderState.OpenRefund) -> Bool {
+        creditor?.isSamePerson(as: open.creditor) ?? true
+    }
+}

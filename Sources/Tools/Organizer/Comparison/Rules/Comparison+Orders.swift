@@ -1,0 +1,285 @@
+import CommandSupport
+import HTTPProtocol
+
+/// Later changes to the orders that the cluster has, also to those that the repair has sold.
+extension Comparison {
+    mutating func compareBookedOrder(_ history: OrderHistory) {
+        guard let order = history.current, order.isBooked else { return }
+        compareCourse(of: history, with: order)
+        comparePayment(of: history, with: order)
+    }
+
+    mutating func compareOpenOrder(_ history: OrderHistory) {
+        guard let order = history.current, !order.isBooked else { return }
+        if order.awaitsSeller {
+            compareUnpaidOrder(history, with: order)
+        } else if history.booking.order.isBooked {
+            let note = "unclear: the cluster is still asking its provider. Compare again later"
+            add(blocking: Line(id: order.id, order: order, note: note))
+        }
+    }
+
+    /// Repeats the handovers, cancellations and refunds in their order, because a refund belongs to
+    /// the person who has the order at that moment. An exchange is a line of the new order, so the
+    /// steps end there until it is made.
+    ///
+    /// Ann's order has A-1 and A-2 for 45 EUR each. The records show that A-2 was cancelled with a
+    /// refund of 40 EUR to Bob, and that Zoe has the order now. The steps are: give the order to
+    /// Bob, cancel A-2 with a refund of 40 EUR, give the order to Zoe.
+    private mutating func compareCourse(of history: OrderHistory, with order: OrderState) {
+        var replay = Replay(order: order)
+        let exchanges = history.successors.compactMap { histories[$0] }
+        // An earlier version sold only what was left of a lost order, at what it was still worth.
+        let repeatsGoodwill = history.record.hasGoodwill && !isPartial(order, of: history)
+        var previous: OrderState?
+        for snapshot in history.course {
+            let state = snapshot.order
+            // What has gone back with this change. If the change before is missing, the cluster's
+            // order stands in for it.
+            let isNext = previous.map { Set($0.seats) == Set(replay.seats) } ?? false
+            let before = isNext ? max(previous?.refunded ?? 0, replay.refunded) : replay.refunded
+            let refund = state.refunded.map { max(0, $0 - before) }
+            let creditor = refund ?? 0 > 0 ? history.creditor(at: snapshot.stamp.at) : nil
+            let lost = replay.seats.filter { !state.seats.contains($0) }
+            replay.at = snapshot.stamp.at
+            if !lost.isEmpty {
+                replay.give(to: creditor ?? (state.seats.isEmpty ? state.holder : nil))
+                let next = exchanges.first {
+                    $0.booking.order.exchange?.seats.contains(where: lost.contains) == true
+                }
+                guard next == nil, snapshot.movedTo == nil else {
+                    return awaitExchange(next, of: lost, after: replay)
+                }
+                replay.cancel(lost, leaving: state.seats.isEmpty ? 0 : state.amount, refund: refund)
+            } else if repeatsGoodwill, let refund, refund > 0, snapshot.movedTo == nil,
+                snapshot.isFinal, !snapshot.isBooking, Set(state.seats) == Set(replay.seats),
+                isNext || previous == nil
+            {
+                replay.give(to: creditor)
+                replay.giveBack(refund)
+            }
+            if snapshot.isFinal { previous = state }
+        }
+        if let next = exchanges.first(where: { $0.current?.isBooked != true }) {
+            return awaitExchange(next, of: [], after: replay)
+        }
+        if feed.hasLost(history.last.stamp, of: order.id) {
+            replay.annotate(as: history.last)
+        }
+        if feed.hasLost(history.last.stamp, of: order.id)
+            || feed.ends(with: history.last.stamp, of: order.id)
+        {
+            replay.erase(as: history.last)
+        }
+        add(replay)
+    }
+
+    private mutating func awaitExchange(
+        _ next: OrderHistory?, of seats: [String], after replay: Replay
+    ) {
+        let order = replay.order
+        add(replay)
+        markUnsettled(order.id)
+        let next = next?.booking.order.listedSeats.isEmpty == true ? nil : next
+        if let next, next.current?.isBooked != true {
+            if replay.steps.isEmpty { dueExchanges.insert(next.id) }
+            return
+        }
+        let note =
+            "unclear: \(seats.joined(separator: " ")) of \(order.id) were exchanged, but "
+            + (next == nil ? "the changes lack the new order" : "this order still has them")
+        lines.append(Line(id: order.id, order: order, note: note))
+    }
+
+    private mutating func add(_ replay: Replay) {
+        let order = replay.order
+        // The lines after a handover depend on it, because they make refunds due to the holder.
+        var doubt = replay.overwrites ? doubt(about: order) : ""
+        if doubt.isEmpty, replay.namesNobodysOrder, !input.lock.covers(order.id) {
+            doubt = "unclear: was the name on \(order.id) erased since the restore? If not, "
+        }
+        for (index, (step, at)) in replay.steps.enumerated() {
+            var line = Line(id: order.id, order: order, step: step, doubt: doubt)
+            line.waits = index > 0 || disputedFamilies.contains(family(of: order.id))
+            // The restore may have been made to undo the show's cancellation.
+            if let cancelledAt = input.shop.events[order.event]?.cancelledAt, at >= cancelledAt,
+                books.events[order.event]?.status != "cancelled"
+            {
+                line.doubt = "unclear: does the event stay cancelled? If so, "
+            }
+            add(blocking: line)
+        }
+    }
+
+    /// Whether the order that repeats a lost one was booked for another amount.
+    func isPartial(_ order: OrderState, of history: OrderHistory) -> Bool {
+        let paid = history.booking.order.payment
+        return order.id != history.id && (paid == nil || paid?.amount != nil)
+            && order.payment?.amount ?? 0 != paid?.amount ?? 0
+    }
+
+    /// Finds money that was taken twice, and money that changes are missing for.
+    ///
+    /// A guest paid their reservation under the receipt R-1, which the restore has lost. If a till
+    /// has taken R-2 for it since, the guest has paid twice.
+    private mutating func comparePayment(of history: OrderHistory, with order: OrderState) {
+        let (booked, paid) = (history.booking.order, history.booking.order.payment)
+        var note: String?
+        if booked.isBooked, let first = paid?.reference, let second = order.payment?.reference,
+            order.payment?.isExternal == true, paid?.isExternal == true, first != second,
+            ![history.id, charge(of: booked)?.id].contains(second)
+        {
+            note =
+                "paid twice: \(order.money(paid?.amount ?? booked.amount)) was taken for "
+                + "\(order.id) as \"\(first)\", and again as \"\(second)\". Return the first"
+        } else if unsettled.contains(history.id) || !booked.isBooked {
+            return
+        } else if isPartial(order, of: history) {
+            guard order.payment?.reference == paid?.reference else { return }
+            note =
+                "unclear: \(order.money(paid?.amount ?? 0)) was paid, but changes are missing, "
+                + "so \(order.id) was booked for \(order.money(order.payment?.amount ?? 0))"
+        } else if let latest = history.record.snapshots.last?.order, let total = latest.refunded,
+            Set(latest.seats) == Set(order.seats), total > order.refunded ?? total
+        {
+            note =
+                "unclear: \(order.money(total - (order.refunded ?? 0))) more of \(order.id) was "
+                + "refunded, but the change that says what for is missing"
+        }
+        if let note { lines.append(Line(id: order.id, order: order, note: note)) }
+    }
+
+    // MARK: pay-later orders
+
+    /// Repeats what has happened to a pay-later order, or to another payment that a seller has
+    /// open. The order keeps its link and its ticket codes.
+    ///
+    /// A guest has reserved A-1 and A-2, and has later paid for A-1 alone. The steps are: release
+    /// A-2, record the payment. If they have added A-3, the order is released and sold again
+    /// instead, because no seat can be added while the sale is paused.
+    private mutating func compareUnpaidOrder(_ history: OrderHistory, with order: OrderState) {
+        let agreed = history.booking.order
+        guard agreed.isBooked || feed.hasLost(history.last.stamp, of: order.id) else { return }
+        let seats = Set(agreed.listedSeats)
+        guard agreed.status != .failed, agreed.payment?.isExternal ?? true,
+            !hasGrown(history, order.id),
+            seats.isSubset(of: order.seats), order.isPayLater || seats.count == order.seats.count
+        else {
+            outgrown.insert(history.id)
+            return release(order)
+        }
+        let change = order.isPayLater ? Self.change(from: order, to: agreed) : []
+        var line = Line(id: order.id, order: order)
+        if !change.isEmpty {
+            (line.step, line.doubt) = (.changeReservation(order, change), doubt(about: order))
+            add(blocking: line)
+        }
+        guard agreed.isBooked else { return }
+        let former = agreed.exchange.flatMap { histories[origin(of: $0.order)] }
+        line.step = .recordPayment(order, as: agreed, history.record.seller)
+        line.waits = !change.isEmpty || former != nil && !dueExchanges.contains(history.id)
+        add(blocking: line)
+    }
+
+    /// Whether a lost change has added a seat to the pay-later order with this id. Another order
+    /// may have had that seat in between, even if this one had it before.
+    func hasGrown(_ history: OrderHistory, _ id: String) -> Bool {
+        history.record.snapshots.contains {
+            $0.order.id == id && $0.order.status == .pending && feed.hasLost($0.stamp, of: id)
+                && !Set(history.booking.order.listedSeats).isSubset(of: $0.order.seats)
+        }
+    }
+
+    mutating func release(_ order: OrderState) {
+        let doubt = doubt(about: order)
+        add(blocking: Line(id: order.id, order: order, step: .release(order), doubt: doubt))
+    }
+
+    /// The fields of `PATCH /reservations/{id}` that make a pay-later order as it was agreed.
+    private static func change(from order: OrderState, to agreed: OrderState) -> [JSONValue.Member]
+    {
+        var change = Booking.fields(of: agreed.fares.filter { !order.fares.contains($0) })
+        let dropped = order.seats.filter { !agreed.listedSeats.contains($0) }
+        if !dropped.isEmpty { change.append(.init("release_seat_ids", .texts(dropped))) }
+        guard agreed.user == order.user else { return change }
+        let fields = [
+            ("holder", agreed.holder.details, order.holder.details),
+            ("reference", agreed.reference, order.reference),
+            ("metadata", agreed.metadata, order.metadata),
+        ]
+        return change + fields.filter { $1 != $2 }.map { .init($0.0, $0.1 ?? .null) }
+    }
+}
+
+/// The steps for one of the cluster's orders, and the order as they leave it.
+private struct Replay {
+    let order: OrderState
+    private(set) var seats: [String]
+    private(set) var refunded: Int64
+    private var amount: Int64
+    private var holder: Holder
+    /// The time of the change that is being repeated.
+    var at = ""
+    private(set) var steps: [(step: Step, at: String)] = []
+    /// Whether a step could undo a newer change.
+    private(set) var overwrites = false
+    /// Whether a step gives a name to an order that has none.
+    private(set) var namesNobodysOrder = false
+
+    init(order: OrderState) {
+        (self.order, seats, holder) = (order, order.seats, order.holder)
+        (amount, refunded) = (order.amount, order.refunded ?? 0)
+    }
+
+    mutating func give(to new: Holder?) {
+        // An order without seats can't be handed over.
+        guard let new, new.differs(from: holder), !seats.isEmpty || new.user == holder.user else {
+            return
+        }
+        if new.user == order.user, order.holder.details == nil { namesNobodysOrder = true }
+        (holder, overwrites) = (new, true)
+        steps.append((.give(order, to: new), at))
+    }
+
+    /// - Parameter refund: nil if the records don't say.
+    mutating func cancel(_ lost: [String], leaving rest: Int64, refund: Int64?) {
+        let price = amount - rest
+        let lower = refund.flatMap { $0 < price ? $0 : nil }
+        steps.append((.cancel(order, seats: lost, refund: lower), at))
+        seats.removeAll(where: lost.contains)
+        (amount, refunded) = (rest, refunded + (lower ?? price))
+    }
+
+    mutating func giveBack(_ sum: Int64) {
+        steps.append(
+            (.refund(order, sum, key: "repair-\(order.id)-\(refunded)-\(seats.count)"), at))
+        refunded += sum
+    }
+
+    /// Repeats the last handover, and the last change of the shop's own fields.
+    mutating func annotate(as last: ShopRecords.Snapshot) {
+        give(to: last.order.holder)
+        let fields = [
+            ("reference", last.order.reference, order.reference),
+            ("metadata", last.order.metadata, order.metadata),
+        ]
+        // A shop's own records, which have no cursors, may leave fields out.
+        let changed = fields.filter { $1 != $2 && ($1 != nil || last.stamp.history != nil) }
+        guard !changed.isEmpty else { return }
+        overwrites = true
+        steps.append((.annotate(order, changed.map { .init($0.0, $0.1 ?? .null) }), at))
+    }
+
+    /// Repeats `"holder": null`, which erases the names of the holder and of all former holders.
+    mutating func erase(as last: ShopRecords.Snapshot) {
+        let creditors = last.order.openRefunds.map(\.creditor)
+        guard last.stamp.history != nil, last.order.holder.details == nil,
+            last.order.user == holder.user,
+            holder.details != nil
+                || !creditors.isEmpty && creditors.allSatisfy({ $0.details == nil })
+                    && order.openRefunds.contains(where: { $0.creditor.details != nil })
+        else { return }
+        overwrites = true
+        steps.append((.eraseHolder(order), at))
+    }
+}

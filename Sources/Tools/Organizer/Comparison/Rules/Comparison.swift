@@ -1,0 +1,166 @@
+import CommandSupport
+
+/// Compares a restored cluster with the shop's records and the provider's export, and changes
+/// nothing. Its lines repeat the lost history step by step, so that every payment and refund gets
+/// back into the ledger. Refunds and freed seats can't be undone, so a doubt goes to a person.
+struct Comparison {
+    /// What stays the same from one comparison to the next.
+    struct Input {
+        let shop: ShopRecords
+        let charges: [Charge]
+        /// The allotment that keeps the seats of lost orders. Nil if the command only reads.
+        let allotment: String?
+        var lock: RepairLock
+        /// The users that this command has erased.
+        var erasedUsers: Set<String> = []
+    }
+
+    /// Something that the cluster lacks, and what to do about it.
+    struct Line {
+        /// The reference that a payment by hand should have.
+        var id: String
+        var charge: Charge?
+        var order: OrderState?
+        /// Nil if a person has to decide.
+        var step: Step?
+        /// What to do without a step, or what to know besides it.
+        var note = ""
+        /// A question that a person must answer before the step is taken.
+        var doubt = ""
+        /// Whether other steps have to come first.
+        var waits = false
+        /// The order that honours a lost one.
+        var newOrder: String?
+
+        var advice: String { doubt + (step?.text ?? "") + note }
+        var isReady: Bool { step != nil && doubt.isEmpty && !waits }
+    }
+
+    let input: Input
+    let books: ClusterBooks
+    let feed: ClusterFeed
+    let histories: [String: OrderHistory]
+    private let origins: [String: String]
+    /// The cluster's orders, by family.
+    private(set) var families: [String: [OrderState]] = [:]
+    /// The charges by their names.
+    let charges: [String: Charge]
+
+    /// In the order in which to follow them.
+    var lines: [Line] = []
+    /// The lost orders that have been sold again. Their buyers need the new tickets.
+    var honoured: [Line] = []
+    /// The lost orders whose seats must be kept from the public.
+    var bookings: [Booking] = []
+    /// The histories that have a line, and their families.
+    private(set) var unsettled: Set<String> = []
+    private(set) var unsettledFamilies: Set<String> = []
+    /// The families that must get a dispute first, because it may cover their refunds.
+    var disputedFamilies: Set<String> = []
+    /// The exchanges whose old order is as it was when they were made.
+    var dueExchanges: Set<String> = []
+    /// The cluster's unpaid orders that must be released, and then sold again.
+    var outgrown: Set<String> = []
+
+    init(_ input: Input, _ books: ClusterBooks, _ feed: ClusterFeed) throws {
+        (self.input, self.books, self.feed) = (input, books, feed)
+        let names = input.charges.flatMap { charge in charge.names.map { ($0, charge) } }
+        charges = Dictionary(names) { first, _ in first }
+        let matcher = OrderMatcher(input.shop, books, feed, chargeIDs: charges.mapValues(\.id))
+        (histories, origins) = (matcher.histories, matcher.origins)
+        let families = Dictionary(grouping: books.ordersByAge) { family(of: $0.id) }
+        self.families = families
+        let ordered = histories.values.sorted {
+            ($0.booking.stamp, $0.id) < ($1.booking.stamp, $1.id)
+        }
+        compareErasuresAndKeys()
+        for history in ordered { compareDisputes(of: history) }
+        for history in ordered { compareBookedOrder(history) }
+        for history in ordered { compareOpenOrder(history) }
+        for charge in input.charges { compareProvidersRefunds(of: charge) }
+        compareLostOrders(ordered)
+        comparePayouts(of: ordered)
+        compareCharges(with: ordered)
+        try compareEvents()
+    }
+
+    /// The id of an order's history.
+    func origin(of id: String) -> String { origins[id] ?? id }
+
+    /// The cluster's order with this id, or the one that has repeated it.
+    func current(of id: String) -> OrderState? {
+        histories[origin(of: id)]?.current ?? books.orders[id]
+    }
+
+    /// Orders that exchanges link are a family, because they share their payments. It has the id of
+    /// its first order.
+    func family(of id: String) -> String {
+        var (first, seen) = (origin(of: id), Set<String>())
+        while seen.insert(first).inserted,
+            let former = (histories[first]?.booking.order ?? books.orders[first])?.exchange?.order
+        {
+            first = origin(of: former)
+        }
+        return first
+    }
+
+    func charge(of order: OrderState) -> Charge? {
+        [order.payment?.id, order.payment?.reference].compactMap { $0.flatMap { charges[$0] } }
+            .first
+    }
+
+    /// Adds a line that other lines about the same order, its seats or its money must wait for.
+    mutating func add(blocking line: Line) {
+        lines.append(line)
+        guard let order = line.order else { return }
+        markUnsettled(order.id)
+    }
+
+    mutating func markUnsettled(_ order: String) {
+        unsettled.insert(origin(of: order))
+        unsettledFamilies.insert(family(of: order))
+    }
+
+    /// The beginning of a line that would overwrite what somebody has done since the restore. It is
+    /// empty if nobody has, which the repair's lock guarantees.
+    /// - Parameter editedAt: nil if the order or event hasn't changed since the restore.
+    func doubt(about id: String, editedAt: String?) -> String {
+        guard let editedAt, !input.lock.covers(id) else { return "" }
+        return "unclear: has somebody else changed \(id) since the restore? Its last change was at "
+            + "\(editedAt). If not, "
+    }
+
+    func doubt(about order: OrderState) -> String {
+        doubt(about: order.id, editedAt: feed.edits[order.id])
+    }
+
+    /// Repeats the erasures and revocations in `left-out.json`.
+    ///
+    /// If Ann was erased at 15:00, the line stays while one of her older orders shows a name. A
+    /// name that she has given since then stays, or a later step brings it back.
+    private mutating func compareErasuresAndKeys() {
+        for (user, organization, at) in input.shop.erasures {
+            let isShown = books.orders.values.contains { order in
+                let changedAt = histories[origin(of: order.id)]?.last.stamp.at ?? order.createdAt
+                let people = [order.holder] + order.openRefunds.map(\.creditor)
+                return changedAt <= at && !feed.recent.contains(order.id)
+                    && (people.contains { $0.user == user && $0.details != nil }
+                        || order.user == user && order.metadata != nil)
+            }
+            // No order shows a former holder's name.
+            guard isShown || input.lock.isHeld && !input.erasedUsers.contains(user) else {
+                continue
+            }
+            var line = Line(id: user, step: .eraseUser(user))
+            if let organization {
+                guard isShown else { continue }
+                line.doubt = "with a key of the organization \(organization), "
+            }
+            lines.append(line)
+        }
+        for key in input.shop.revokedKeys.sorted() where input.lock.validKeys?.contains(key) ?? true
+        {
+            lines.append(Line(id: key, step: .revokeKey(key)))
+        }
+    }
+}

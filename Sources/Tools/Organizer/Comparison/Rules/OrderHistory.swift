@@ -1,0 +1,195 @@
+/// An order through its life and through all restores. The repair sells a lost order again under
+/// a new id, and a second restore may lose that order too. So one history can have several ids.
+struct OrderHistory {
+    typealias Snapshot = ShopRecords.Snapshot
+
+    /// The order's first id.
+    let id: String
+    private(set) var record: ShopRecords.Order
+    /// Its states from the booking on. Each has fewer seats or more refunds, or is a handover.
+    private(set) var course: [Snapshot] = []
+    /// The cluster's order, unless that has failed.
+    var current: OrderState?
+    /// The cluster's order, if that has failed.
+    var failed: OrderState?
+    /// The histories of the orders that have replaced some of its seats, oldest first.
+    var successors: [String] = []
+
+    /// The order as it must be sold again: as it was booked, or else as it was last reserved.
+    var booking: Snapshot { course.first ?? last }
+    var last: Snapshot { course.last ?? record.snapshots[record.snapshots.count - 1] }
+
+    init(_ id: String, _ record: ShopRecords.Order) {
+        (self.id, self.record) = (id, record)
+        extendCourse(by: record.snapshots)
+    }
+
+    /// Adds the records of the order that has repeated this one.
+    mutating func append(_ other: ShopRecords.Order) {
+        record.snapshots += other.snapshots
+        record.refunds += other.refunds
+        record.settledRefunds += other.settledRefunds
+        record.creditors += other.creditors
+        record.hasGoodwill = record.hasGoodwill || other.hasGoodwill
+        record.seller = record.seller ?? other.seller
+        extendCourse(by: other.snapshots)
+    }
+
+    /// Leaves out the states that a repair has gone through again. If the order went from A-1 and
+    /// and a repair then did the same, the course has just these two states.
+    private mutating func extendCourse(by snapshots: [Snapshot]) {
+        for next in snapshots where next.order.isBooked {
+            if let last = course.last {
+                let (before, after) = (Set(last.order.seats), Set(next.order.seats))
+                let isBehind = next.order.refunded ?? 0 < last.order.refunded ?? 0
+                guard after.isStrictSubset(of: before) || after == before && next.isFinal,
+                    after != before || !isBehind || !last.isFinal
+                else { continue }
+                if after == before, !last.isFinal { course.removeLast() }
+            }
+            course.append(next)
+        }
+    }
+
+    /// Whom the refund belongs to that a change has made due. If another event's payment has the
+    /// money, the refund becomes due there a moment later.
+    func creditor(at: String) -> Holder? {
+        record.creditors.filter { $0.at >= at }.min { $0.at < $1.at }?.holder
+    }
+}
+
+/// Finds the order that repeats a lost one. It has another id, so these facts must identify it:
+///
+/// | the lost order | its repetition has |
+/// |---|---|
+/// | was an exchange or a reissue | replaced the same seats of the same order |
+/// | was paid for | the same seats and the same reference, or the lost order's id as reference |
+/// | was free, or is to be paid later | the same seats and the same user |
+struct OrderMatcher {
+    private(set) var histories: [String: OrderHistory] = [:]
+    /// The history of each id.
+    private(set) var origins: [String: String] = [:]
+    /// The histories that have a fact.
+    private var index: [[String]: [String]] = [:]
+    /// Each history has at most one order between two restores.
+    private var eras: [String: Set<UInt32>] = [:]
+    /// The references that several orders of an event have, such as `box office: cash`.
+    private var sharedReferences: Set<[String]> = []
+    /// The seats that each of the cluster's orders has exchanged, because it no longer lists them.
+    private var exchangedSeats: [String: [String]] = [:]
+    private let books: ClusterBooks
+
+    /// - Parameter chargeIDs: the provider's ids, by payment. A sale by hand has them as reference.
+    init(
+        _ shop: ShopRecords, _ books: ClusterBooks, _ feed: ClusterFeed, chargeIDs: [String: String]
+    ) {
+        self.books = books
+        let all = books.ordersByAge
+        for exchange in all.compactMap(\.exchange) {
+            exchangedSeats[exchange.order, default: []] += exchange.seats
+        }
+        let recorded = shop.orders.map(OrderHistory.init).sorted {
+            ($0.record.snapshots[0].stamp, $0.id) < ($1.record.snapshots[0].stamp, $1.id)
+        }
+        findSharedReferences(in: all.map { ($0, nil) })
+        findSharedReferences(in: recorded.map { ($0.booking.order, $0.booking.stamp.history) })
+        for history in recorded { add(history, chargeIDs) }
+        for order in all
+        where origins[order.id] == nil && order.status != .failed
+            || origins[order.id] == nil && order.payment?.isPayLater == true
+        {
+            let buyer = books.paymentsByOrder[order.id]?.first?.buyer
+            let origin = match(order, users: [order.user, buyer ?? order.user]) { lost in
+                lost.current == nil
+                    && (feed.recent.contains(order.id) || order.createdAt >= lost.booking.stamp.at)
+            }
+            if let origin { attach(order.id, to: origin) }
+        }
+        for history in recorded where histories[history.id] != nil {
+            guard history.booking.order.isBooked, let former = history.booking.order.exchange?.order
+            else { continue }
+            histories[origins[former] ?? former]?.successors.append(history.id)
+        }
+    }
+
+    private mutating func findSharedReferences(in orders: [(order: OrderState, era: UInt32?)]) {
+        var seen: Set<[String]> = []
+        for (order, era) in orders {
+            guard let reference = order.payment?.reference else { continue }
+            if !seen.insert([order.event, reference, "\(era ?? 0)"]).inserted {
+                sharedReferences.insert([order.event, reference])
+            }
+        }
+    }
+
+    private mutating func add(_ new: OrderHistory, _ chargeIDs: [String: String]) {
+        let (order, era) = (new.booking.order, new.booking.stamp.history)
+        let users = new.record.snapshots.map(\.order.user)
+        let origin = match(order, users: users) { [eras, books] earlier in
+            // The cluster's order was sold before the restore if the same era has both.
+            era.map { eras[earlier.id]?.contains($0) != true } ?? true
+                && (earlier.current == nil || books.orders[new.id] == nil)
+        }
+        if let origin { histories[origin]?.append(new.record) } else { histories[new.id] = new }
+        let id = origin ?? new.id
+        attach(new.id, to: id)
+        if let era { eras[id, default: []].insert(era) }
+        let names = [new.id, chargeIDs[order.payment?.id ?? ""]].compactMap(\.self)
+        for fact in facts(of: order) + names.map({ ["named", $0] }) {
+            index[fact, default: []].append(id)
+        }
+    }
+
+    private mutating func attach(_ id: String, to origin: String) {
+        origins[id] = origin
+        guard let order = books.orders[id] else { return }
+        if order.status == .failed {
+            histories[origin]?.failed = order
+        } else {
+            histories[origin]?.current = order
+        }
+    }
+
+    private func facts(of order: OrderState) -> [[String]] {
+        let event = books.replacements[order.event] ?? order.event
+        let seats = order.listedSeats + (exchangedSeats[order.id] ?? [])
+        var facts: [[String]] = []
+        if let exchange = order.exchange, order.isBooked {
+            let former = origins[exchange.order] ?? exchange.order
+            facts.append(["exchange", event, former] + exchange.seats.sorted())
+        }
+        if let reference = order.payment?.reference, order.isBooked {
+            facts += seats.map { ["paid", event, reference, $0] }
+        }
+        if order.exchange == nil, order.payment?.isPayLater ?? true {
+            facts += seats.map { ["unpaid", event, $0] }
+        }
+        return facts
+    }
+
+    /// The oldest history that the order may repeat.
+    private func match(
+        _ order: OrderState, users: [String], where isPossible: (OrderHistory) -> Bool
+    ) -> String? {
+        let reference = order.payment?.isExternal == true ? order.payment?.reference : nil
+        let isShared = sharedReferences.contains([order.event, reference ?? ""])
+        for fact in facts(of: order) + [["named", reference ?? ""]] {
+            // A seat or a shared reference identifies an order only together with its user.
+            let isWeak = fact[0] == "unpaid" || fact[0] == "paid" && isShared
+            for id in index[fact] ?? [] {
+                guard let lost = histories[id], isPossible(lost) else { continue }
+                if !isWeak { return id }
+                let booking = lost.booking.order
+                let isAlike =
+                    fact[0] == "paid" || booking.isPayLater && order.payment != nil
+                    || booking.isBooked && booking.payment == nil && order.payment == nil
+                if isAlike, lost.current == nil,
+                    lost.record.snapshots.contains(where: { users.contains($0.order.user) })
+                {
+                    return id
+                }
+            }
+        }
+        return nil
+    }
+}
