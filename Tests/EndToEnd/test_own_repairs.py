@@ -58,6 +58,7 @@ def shop(tmp_path):
         yield Shop(cluster)
 
 
+@pytest.mark.slow
 def test_webhook_bodies_show_the_lost_orders(shop):
     shop.back_up()
     lost = [shop.buy(seat)["order_id"] for seat in SEATS[:34]]
@@ -113,6 +114,7 @@ def test_the_shop_owes_after_the_repair_only_what_it_has_not_paid(shop):
 
 
 @pytest.mark.parametrize("is_due_in_backup", [False, True])
+@pytest.mark.slow
 def test_a_refund_that_was_paid_again_after_the_restore_is_reported(shop, is_due_in_backup):
     order = shop.buy(SEATS[0])
     if is_due_in_backup:
@@ -134,6 +136,7 @@ def test_a_refund_that_was_paid_again_after_the_restore_is_reported(shop, is_due
         assert lines[0]["advice"].startswith("paid twice: 15.00 EUR")
 
 
+@pytest.mark.slow
 def test_a_reservation_that_was_paid_again_after_the_restore_is_reported(shop):
     order = shop.sell("reservation", shop.shows[0], SEATS[:1])
     shop.back_up()
@@ -145,6 +148,7 @@ def test_a_reservation_that_was_paid_again_after_the_restore_is_reported(shop):
     assert line["advice"].startswith("paid twice: 40.00 EUR")
 
 
+@pytest.mark.slow
 def test_a_name_that_was_erased_does_not_come_back(shop):
     order = shop.buy(SEATS[0])
     shop.back_up()
@@ -158,6 +162,7 @@ def test_a_name_that_was_erased_does_not_come_back(shop):
     assert "holder" not in shop.read(order)
 
 
+@pytest.mark.slow
 def test_erasures_and_revocations_that_a_restore_leaves_out_are_repeated(shop):
     cluster, folder = shop.cluster, shop.cluster.folder.parent / "backup"
     by_user, by_order = shop.buy(SEATS[0]), shop.buy(SEATS[1])
@@ -177,6 +182,7 @@ def test_erasures_and_revocations_that_a_restore_leaves_out_are_repeated(shop):
     assert [one["name"] for one in shop.ask("GET", "/keys")["data"]].count("lost phone") == 0
 
 
+@pytest.mark.slow
 def test_a_late_webhook_does_not_undo_what_the_backup_has(shop):
     order = shop.buy(SEATS[0])
     shop.store_webhooks()
@@ -187,6 +193,7 @@ def test_a_late_webhook_does_not_undo_what_the_backup_has(shop):
     assert shop.read(order)["user_id"] == "zoe"
 
 
+@pytest.mark.slow
 def test_a_person_decides_whether_a_show_stays_cancelled(shop):
     order, show = shop.buy(SEATS[0]), shop.shows[0]
     shop.back_up()

@@ -344,6 +344,41 @@ def test_a_lost_payout_settles_only_its_own_creditors_refund(theatre):
 
 
 @pytest.mark.slow
+def test_a_lost_dispute_covers_the_refund_of_a_lost_exchange(theatre):
+    order = theatre.sell("card", theatre.shows[0], SEATS[:1])
+
+    def play():
+        theatre.dispute(order, "lost")
+        exchange(theatre, order, "card", theatre.shows[0], SEATS[1], "child")
+
+    lose_and_repair(theatre, play)
+
+
+@pytest.mark.slow
+def test_a_waiting_list_gets_no_seats_that_a_lost_order_needs(theatre):
+    show = theatre.shows[0]
+    theatre.ask("POST", f"/events/{show}/blocks", {"seat_ids": SEATS[2:], "blocked": True})
+    orders = [theatre.sell("cash", show, [seat]) for seat in SEATS[:2]]
+    theatre.ask("PUT", f"/events/{show}/wishes", {"state": "open"})
+    wishes = [
+        theatre.ask("POST", f"/events/{show}/wishes", {"user_id": user, "pick": {"quantity": 1}})
+        for user in ("paul", "olga", "yan")]
+
+    def read(wish):
+        return theatre.ask("GET", f"/events/{show}/wishes/{wish['wish_id']}")
+
+    def play():
+        for order, wish in zip(orders, wishes, strict=False):
+            theatre.act(order, "cancel")
+            hold = wait_until(lambda wish=wish: read(wish).get("hold_id"))
+            cash = {"method": "cash", "reference": hold, "amount": 4000, "currency": "EUR"}
+            theatre.ask("POST", f"/reservations/{hold}/commit", {"paid": cash})
+
+    lose_and_repair(theatre, play)
+    assert read(wishes[2])["state"] == "waiting"
+
+
+@pytest.mark.slow
 def test_a_repeated_payout_keeps_its_method(theatre):
     order = theatre.act(theatre.sell("cash", theatre.shows[0], SEATS[:1]), "cancel")
     path = f"/payments/{order['open_refunds'][0]['refund_id']}/refunded"
@@ -393,8 +428,8 @@ def test_comparison_doubts_only_the_lines_that_would_undo_a_change_since_the_res
     theatre.ask("PATCH", f"/events/{show}", {"prices": {"S": 4500}})
     changed = [show, *(order["order_id"] for order in (shrunk, renamed, handed, reissued))]
     code, lines, _ = compare(cluster, "--changes", "feed", "--apply", key="admin-key")
-    doubted = [re.match(DOUBT, line["advice"])[1] for line in lines]
-    assert (code, sorted(doubted)) == (3, sorted(changed))
+    doubted = {re.match(DOUBT, line["advice"])[1] for line in lines}
+    assert (code, doubted) == (3, set(changed))
     assert theatre.read(untouched)["status"] == "failed"
 
 

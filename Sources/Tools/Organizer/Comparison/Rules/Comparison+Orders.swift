@@ -82,7 +82,8 @@ extension Comparison {
         markUnsettled(order.id)
         let next = next?.booking.order.listedSeats.isEmpty == true ? nil : next
         if let next, next.current?.isBooked != true {
-            if replay.steps.isEmpty { dueExchanges.insert(next.id) }
+            let isDisputed = disputedFamilies.contains(family(of: order.id))
+            if replay.steps.isEmpty, !isDisputed { dueExchanges.insert(next.id) }
             return
         }
         let note =
