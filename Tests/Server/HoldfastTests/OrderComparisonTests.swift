@@ -179,7 +179,7 @@ struct OrderComparisonTests {
             Self.order(2, ["B-1", "B-3"], 600, refunded: 300),
             Self.order(2, ["B-1"], 300, refunded: 500),
             Self.order(2, ["B-1"], 300, refunded: 500, status: "cancelled"),
-        ]
+        ].map { $0.replacing("ann", with: "bob") }
         #expect(
             try advice([Self.charge(2, refunded: 500)], changes: changes, in: shell()) == [
                 "cancel B-2 of ord_2 again", "cancel B-3 of ord_2 again with --refund 2.00",
@@ -221,6 +221,7 @@ struct OrderComparisonTests {
 
     @Test func cashThatWasPaidOutIsNotPaidAgain() throws {
         let order = Self.order(9, ["C-1"], 900, refunded: 900, status: "cancelled")
+            .replacing("ann", with: "joe")
         let changes = [order, order + Self.refund(900, of: 9, "succeeded", by: "external")]
         let advice = try advice([], changes: changes, in: shell())
         #expect(advice.count == 2 && advice.first == "cancel ord_9 again")
@@ -394,7 +395,8 @@ struct OrderComparisonTests {
     }
 
     @Test func aLostEventsAdviceNamesItsTicketTypes() throws {
-        let event = #"null,"event":{"event_id":"evt_3","ticket_types":[{"id":"type-08a5e6"}]}"#
+        let event =
+            #"null,"event":{"event_id":"evt_3","name":"X","ticket_types":[{"id":"type-08a5e6"}]}"#
         let change = Self.order(3, "cy", ["D-1"]).replacing("evt_1", with: "evt_3")
         let lines = try advice([], changes: [change, event], in: try shell())
         #expect(lines.first?.contains("the ticket types type-08a5e6") == true)

@@ -132,7 +132,7 @@ enum Step {
         case .recordPayment(let order, _, let seller):
             try send(.post, path("/payments", order.payment?.id ?? ""), as: seller)
         case .release(let order): try OrderRepairs.release(order, client)
-        case .honour: preconditionFailure("`SeatKeeper` sells lost orders, many at a time")
+        case .honour: throw CommandFailure("only `SeatKeeper` sells lost orders")
         case .confirmRefund(let id, _): try send(.post, path("/payments", id, "/refunded"))
         case .recordDispute(let order, let payment, let dispute):
             guard let secretFile else {
