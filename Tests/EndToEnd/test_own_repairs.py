@@ -204,9 +204,9 @@ def test_a_person_decides_whether_a_show_stays_cancelled(shop):
     ledger = shop.ledger()
     shop.store_webhooks()
     restore_for_repair(shop.cluster, shop.backup)
-    code, lines, _ = compare(shop.cluster, "--changes", "hooks", "--apply")
-    assert (code, lines[-1]["advice"].endswith(f"holdfast event cancel {show}")) == (3, True)
-    assert [line["advice"] for line in lines if line["advice"].startswith("cancel")] == []
+    code, (line,), _ = compare(shop.cluster, "--changes", "hooks", "--apply")
+    assert (code, line["advice"].endswith(f"holdfast event cancel {show}")) == (3, True)
+    assert "1 of its refunds were paid out" in line["advice"]
     repairer = shop.cluster.client((shop.cluster.folder / "repair-key").read_text().strip())
     assert repairer.call("GET", f"/orders/{order['order_id']}").json["status"] == "confirmed"
     repairer.call("PATCH", f"/events/{show}", {"status": "cancelled"})

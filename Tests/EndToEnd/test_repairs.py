@@ -229,7 +229,7 @@ def lose_and_repair(theatre, play, from_feed=False, crashes=False, twice=False):
     for _ in range(2 if twice else 1):
         (cluster.folder / "feed").write_text(json.dumps(changes))
         listed = restore_for_repair(cluster, folder, "--before", kept + 1)
-        source = "feed" if from_feed else re.search(r"--changes (\S+)", listed)[1]
+        source = "feed" if from_feed else re.search(r"--changes (\S+json)", listed)[1]
         remaining, told = repair(cluster, "--changes", source, crashes=crashes), {}
         for line in remaining:
             if bank := re.match(r"note that the buyer's bank (has|may)", line["advice"]):

@@ -62,7 +62,7 @@ struct OrderComparisonTests {
     /// The cluster knows the orders 1 and 2, the sellers' order 9, and one that was exchanged.
     private static let orders = [
         order(1, "ann", ["A-1", "A-2"]), order(2, "bob", ["B-1", "B-2", "B-3"]),
-        order(9, "joe", ["C-1"], by: "external")
+        order(9, "joe", ["C-1"], #","currency":"EUR""#, by: "external")
             .replacing(#""external""#, with: #""external","reference":"pi_12""#),
         order(11, "ann", ["E-1"], exchange), order(13, "eve", ["F-1"], status: "failed"),
         order(14, "ann", ["G-1"], status: "cancelled", by: "external"),

@@ -51,9 +51,10 @@ extension Comparison {
         guard event.status != was, let verb = ["cancelled": "cancel", "ended": "end"][was] else {
             return
         }
+        let paid = cancelledPayouts[id].map { ", and \($0) of its refunds were paid out" } ?? ""
         let note =
-            "this event was \(was) after the backup. Unless that was a mistake, settle its other "
-            + "lines, then run: holdfast event \(verb) \(id)"
+            "this event was \(was) after the backup\(paid). Unless that was a mistake, settle its "
+            + "other lines, then run: holdfast event \(verb) \(id)"
         lines.append(Line(id: id, note: note))
     }
 

@@ -176,8 +176,11 @@ extension Comparison {
         let paid = Payout(
             sum: order.money(payout.amount), order: order.id, reference: payout.reference,
             method: payout.method, toWhom: payout.toWhom)
-        // The line of a lost order stands for all that follows from it.
-        if parts.isEmpty, history.current != nil {
+        // The line of a lost order or of a cancelled show stands for all that follows from it.
+        if parts.isEmpty, cancelledFamilies.contains(family(of: order.id)) {
+            let show = histories[origin(of: payout.beneficiary)]?.last.order.event ?? order.event
+            cancelledPayouts[show, default: 0] += 1
+        } else if parts.isEmpty, history.current != nil {
             lines.append(Line(id: payout.id, order: order, note: paid.text(isDue: false)))
         }
         for part in parts {

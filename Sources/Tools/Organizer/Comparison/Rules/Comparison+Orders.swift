@@ -106,7 +106,8 @@ extension Comparison {
             if let cancelledAt = input.shop.events[order.event]?.cancelledAt, at >= cancelledAt,
                 books.events[order.event]?.status != "cancelled"
             {
-                line.doubt = "unclear: does the event stay cancelled? If so, "
+                cancelledFamilies.insert(family(of: order.id))
+                return markUnsettled(order.id)
             }
             add(blocking: line)
         }

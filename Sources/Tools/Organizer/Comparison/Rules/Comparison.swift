@@ -57,6 +57,10 @@ struct Comparison {
     private(set) var unsettledFamilies: Set<String> = []
     /// The families that must get a dispute first, because it may cover their refunds.
     var disputedFamilies: Set<String> = []
+    /// The families that a show's lost cancellation has cancelled. The show's line stands for them.
+    var cancelledFamilies: Set<String> = []
+    /// How many of their refunds were already paid, by show.
+    var cancelledPayouts: [String: Int] = [:]
     /// The exchanges whose old order is as it was when they were made.
     var dueExchanges: Set<String> = []
     /// The cluster's unpaid orders that must be released, and then sold again.
