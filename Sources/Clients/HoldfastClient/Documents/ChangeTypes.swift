@@ -28,6 +28,8 @@ public struct Change: Decodable, Hashable, Sendable {
     public let refund: Refund?
     public let refundedOrderID: String?
     public let creditor: Creditor?
+    public let seller: String?
+    public let sellerOrganization: String?
 
     public struct Creditor: Decodable, Hashable, Sendable {
         public let userID: String
@@ -84,7 +86,7 @@ public struct Change: Decodable, Hashable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
         case cursor, at, type, order, reason, event, blocked, allotment, wish, outcome, refund
-        case creditor
+        case creditor, seller
         case movedTo = "moved_to"
         case seats = "seat_ids"
         case ticketsChanged = "tickets_changed"
@@ -93,6 +95,7 @@ public struct Change: Decodable, Hashable, Sendable {
         case venueChanged = "venue_changed"
         case paymentID = "payment_id"
         case refundedOrderID = "refunded_order_id"
+        case sellerOrganization = "seller_organization"
     }
 }
 
