@@ -30,7 +30,15 @@ package struct PosixDisk: Disk, Sendable {
             let name = withUnsafeBytes(of: &entry.pointee.d_name) {
                 String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
             }
-            if try !isDirectory("\(directory)/\(name)") { names.append(name) }
+            do {
+                if try !isDirectory("\(directory)/\(name)") { names.append(name) }
+            } catch {
+                // Another program may share the directory, and may have removed its file just now.
+                var status = stat()
+                guard lstat("\(directory)/\(name)", &status) != 0, errno == ENOENT else {
+                    throw error
+                }
+            }
         }
     }
 
