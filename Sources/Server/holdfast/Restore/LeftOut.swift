@@ -35,6 +35,8 @@ final class LeftOut {
     init(after state: consuming Inventory, in configuration: NodeConfiguration) throws {
         files = Shelves(directory: DirectoryLayout(configuration.dataDirectory).shardDirectory)
         inventory = state
+        // The cursors tell a later repair between which two restores a change was made.
+        inventory.adoptHistoryOfMembers()
         group = configuration.group
         path = "\(configuration.dataDirectory)/left-out.json"
         if FileSystem.exists(path) { try disk.remove(path) }

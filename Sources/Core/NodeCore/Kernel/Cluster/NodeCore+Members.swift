@@ -99,6 +99,11 @@ extension Inventory {
         members.flatMap { ClusterMembership(decoding: $0) }
     }
 
+    /// Gives a state that was read from files the history that its cluster had.
+    package mutating func adoptHistoryOfMembers() {
+        history = membership.flatMap { HistoryID($0) } ?? history
+    }
+
     /// Whether the state was restored, directly or not, from the cluster that this node founded.
     package func continuesCluster(foundedBy founder: NodeInstance) -> Bool {
         shares(.zero, with: HistoryID(founder: founder))
