@@ -144,3 +144,11 @@ def test_the_commands_print_each_webhook_once_and_recheck_the_sales(checkout):
     assert [json.loads(line)["data"] for line in lines] == changes
     assert commands.invoke(args="recheck").exit_code == 0
     assert checkout.provider.money() == [[PRICE], []]
+
+
+def test_the_job_rechecks_the_sales_once_after_a_restore(checkout, monkeypatch):
+    rechecks = []
+    monkeypatch.setattr(checkout.shop.money, "recheck_sales", lambda *_: rechecks.append(1))
+    checkout.deliver([{"cursor": "1", "type": "cluster.restored"}])
+    checkout.run_job()
+    assert rechecks == [1]

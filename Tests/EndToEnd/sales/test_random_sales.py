@@ -92,6 +92,7 @@ class Sale:
         (self.folder / "secret").write_text(SECRET)
         (self.folder / "webhooks-key").write_text(self.keys["webhooks"])
         self.programs.enter_context(following(self.cluster, self.backup))
+        # The cursor shares its folder with the shop's database, whose journal comes and goes.
         self.programs.enter_context(running(
             HOLDFAST, "webhooks", "--to", f"http://127.0.0.1:{self.receiver.server_port}/",
             "--url", self.node, "--key-file", "webhooks-key", "--secret-file", "secret",
@@ -328,6 +329,7 @@ class Sale:
         self.cluster.await_ready(1)
         self.start_programs()
         self.repair(key_file)
+        self.make_certain()
         self.run_jobs(self.job("recheck_sales"))
         self.run_jobs(self.job("recheck_sales", may_die=False))
         if self.source == "webhooks":
