@@ -94,6 +94,24 @@ def test_any_till_changes_a_reservation_and_nobody_takes_the_old_amount(cluster,
         ("order.reserved", 8000), *[("order.reserved", 4900)] * 2, ("order.confirmed", 4900)]
 
 
+def test_a_reservation_from_a_closed_allotment_gains_only_public_seats(cluster, tills, event):
+    till = tills[0]
+    cluster.ask("POST", f"/events/{event}/blocks",
+                {"seat_ids": ["S-A-1", "S-A-2"], "blocked": True, "allotment": "club"})
+    held = till.hold(event, key="k", user_id="u", seat_ids=["S-A-1"], allotment="club")
+    made, path = reserve(till, held), f"/reservations/{held['hold_id']}"
+    cluster.ask("PUT", f"/events/{event}/allotments/club", {"closes_at": in_days(-1)})
+    with refused("not_on_sale"):
+        till.call("PATCH", path, {"add_seat_ids": ["S-A-2", "S-A-3"]})
+    for change in ({"add_seat_ids": ["S-A-3"]}, {"tickets": {"S-A-1": "school"}}):
+        till.call("PATCH", path, change)
+    order = report(till, made, "succeeded", expected_amount=2900)
+    order = till.call("POST", f"/orders/{order['order_id']}/reissue", {}).json
+    exchange = {name: order[name] for name in ("order_id", "seat_ids")}
+    offer = till.hold(event, key="x", user_id="u", seat_ids=["S-A-1", "S-A-4"], exchange=exchange)
+    assert (order["seat_ids"], offer["status"]) == (["S-A-1", "S-A-3"], "held")
+
+
 @pytest.mark.parametrize("way", ["report", "last seat", "lapse", "cancellation"])
 def test_the_end_of_a_reservation_is_announced(cluster, tills, event, way):
     till = tills[0]

@@ -137,6 +137,10 @@ extension FeatureLevel {
     var followsCorrections: Bool { self >= .twelfth }
     /// Whether a seller's report that they have the money gets the same answer each time.
     var hasFinalReports: Bool { self >= .thirteenth }
+    /// Whether each seat that a hold takes follows the hours of its own allotment, or the public's.
+    var appliesHoursBySeat: Bool { self >= .thirteenth }
+    /// Whether a new unmatched webhook replaces the oldest one once their limit is reached.
+    var evictsWebhooks: Bool { self >= .thirteenth }
 }
 
 // Features that a leader leaves out until every member has them.

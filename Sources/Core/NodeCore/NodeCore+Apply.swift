@@ -163,9 +163,9 @@ extension NodeCore {
         case .nobody:
             break
         case .provider(let request):
-            // The payment was forgotten after the notice arrived. If the notice arrives again, it
-            // is kept.
-            if case .refused(.notFound) = outcome {
+            // An earlier command has changed or forgotten the payment since the notice arrived. If
+            // the notice arrives again, it is kept.
+            if case .refused = outcome {
                 return answer(request, .outcomeUnknown, &effects)
             }
             answer(request, .outcome(.done), &effects)

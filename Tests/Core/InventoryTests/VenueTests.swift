@@ -146,13 +146,16 @@ func aLayoutIsCutIntoPartsThatJoinAgain(_ size: Int, _ count: UInt32) {
     }
 }
 
-@Test func numberOfUnmatchedWebhooksIsLimited() {
+@Test(arguments: [(FeatureLevel.twelfth, UInt128(10_000)), (.current, 0)])
+func oldestUnmatchedWebhookMakesRoomFromLevel13(level: FeatureLevel, missing: UInt128) {
     var inventory = Inventory(shardCount: 1)
-    inventory.beginEntry(LogIndex(1), stamp: World.start, level: .current)
+    inventory.beginEntry(LogIndex(1), stamp: World.start, level: level)
     for hash in 0..<UInt128(10_001) {
         _ = inventory.apply(
             .system(.keepWebhook(KeepWebhook(provider: "p", bodyHash: hash, body: []))))
     }
     inventory.endEntry()
     #expect(inventory.unmatchedWebhooks == 10_000)
+    let stored = inventory.takeDelta(of: .system, idle: .skip)?.changes.webhooks ?? []
+    #expect(stored.map(\.content.bodyHash) == (0...10_000).filter { $0 != missing })
 }

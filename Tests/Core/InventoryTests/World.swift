@@ -41,9 +41,10 @@ struct World {
 
     /// A world with the venue and one event in it.
     static func withEvent(
-        onSaleAt: WallTime? = nil, maxSeatsPerUser: UInt32? = nil
+        onSaleAt: WallTime? = nil, maxSeatsPerUser: UInt32? = nil, level: FeatureLevel = .current
     ) -> (World, EventID) {
         var world = World()
+        world.level = level
         world.makeVenue()
         let event = world.newEvent("e", onSaleAt: onSaleAt, maxSeatsPerUser: maxSeatsPerUser)
         let outcome = world.apply(event)

@@ -87,6 +87,54 @@ import Testing
         #expect(checkout.inventory.unmatchedWebhooks == 1)
     }
 
+    @Test(arguments: [
+        (FeatureLevel.eleventh, ProviderDispute.Status.lost, ProviderDispute.Status.won),
+        (.current, .won, .lost),
+    ])
+    func decisionThatAClosedDisputeCannotTakeIsKeptAsUnmatched(
+        level: FeatureLevel, first: ProviderDispute.Status, second: ProviderDispute.Status
+    ) {
+        var checkout = Self.checkout(oldest: level)
+        checkout.commit()
+        for (status, kept) in [(first, 0), (first, 0), (second, 1)] {
+            #expect(checkout.cluster.answer(to: Self.dispute(checkout, status)).word == "done")
+            #expect(checkout.inventory.unmatchedWebhooks == kept)
+        }
+    }
+
+    /// Both notices pass the leader's check, and only the log shows that the second comes too late.
+    @Test func winRightBehindALossIsNotAcknowledgedAtLevel11() {
+        var checkout = Self.checkout(oldest: .eleventh)
+        checkout.commit()
+        checkout.cluster.submit(Self.dispute(checkout, .lost), to: checkout.leader)
+        let win = Self.dispute(checkout, .won)
+        #expect(checkout.cluster.answer(to: win)?.isFinal == false)
+        #expect(checkout.cluster.answer(to: win).word == "done")
+        #expect(checkout.inventory.unmatchedWebhooks == 1)
+    }
+
+    /// The buyer has the money twice, which the ledger or an operator must learn.
+    @Test(arguments: [(FeatureLevel.tenth, false), (.current, false), (.current, true)])
+    func providersRefundAfterAPayoutIsRecordedOrKept(level: FeatureLevel, isRestored: Bool) {
+        var checkout = Checkout { ($0.featureLevel, $0.beganWithBackup) = (level, isRestored) }
+        checkout.cluster.run(for: .seconds(6))
+        checkout.commit()
+        let payment = checkout.sale.paymentID(2)
+        checkout.cluster.provider.plant(payment, amount: 5_000, currency: "EUR", status: .cancelled)
+        _ = checkout.cluster.answer(to: .cancelOrder(checkout.sale.orderID(2), refundBits: 9))
+        checkout.cluster.run(for: .seconds(2))
+        let payout = WriteOperation.payOutRefund(payment.refund, reference: "box office: cash")
+        #expect(checkout.cluster.answer(to: payout).word == "done")
+        let notice = ProviderNotice(
+            provider: "simulated", subject: .refund(payment.refund, reference: "r", amount: 5_000),
+            body: [1], refundBits: 0)
+        #expect(checkout.cluster.answer(to: .webhook(notice)).word == "done")
+        var page = LedgerPage(from: LedgerPosition(at: .zero), limit: .max)
+        while !page.isComplete { checkout.inventory.fill(&page) }
+        #expect(page.entries.contains { $0.kind == .refund } == level.keepsLedger)
+        #expect(checkout.inventory.unmatchedWebhooks == (level.keepsLedger ? 0 : 1))
+    }
+
     /// The payment may belong to another history, or to a purged event.
     @Test func disputeOfAnUnknownPaymentIsKeptAsUnmatched() {
         var checkout = Self.checkout()

@@ -5,7 +5,7 @@ import Testing
 /// Seats that are reserved for a group of buyers.
 @Suite struct AllotmentTests {
     private var world: World
-    private let event: EventID
+    private var event: EventID
     private let fans = AllotmentKey(name: "fans", code: "F4N")
 
     init() { (world, event) = World.withEvent(onSaleAt: WallTime(2_000_000)) }
@@ -54,6 +54,31 @@ import Testing
                 == "refused wish allotmentClosed")
         #expect(world.amend(hold.id, adding: [1]).tag == "refused wish allotmentClosed")
         #expect(set { $0.opensAt = .some(now) }.tag == "refused wish allotmentWithoutTime")
+    }
+
+    @Test(arguments: [
+        (FeatureLevel.twelfth, "refused wish allotmentClosed"), (.current, "hold held"),
+    ])
+    mutating func holdFromAClosedAllotmentGainsAPublicSeatFromLevel13(
+        level: FeatureLevel, tag: String
+    ) throws {
+        (world, event) = World.withEvent(level: level)
+        _ = allot([0, 1], to: "fans")
+        let hold = try #require(world.hold(event, seats: [0], allotment: fans).hold)
+        _ = set { $0.closesAt = .some(World.start) }
+        #expect(world.amend(hold.id, adding: [1, 2]).tag == "refused wish allotmentClosed")
+        #expect(world.amend(hold.id, adding: [2]).tag == tag)
+    }
+
+    @Test(arguments: [(FeatureLevel.twelfth, "hold held"), (.current, "refused not on sale")])
+    mutating func publicSeatDoesNotOpenAnAllotmentEarlyFromLevel13(
+        level: FeatureLevel, tag: String
+    ) throws {
+        (world, event) = World.withEvent(level: level)
+        _ = allot([0, 1], to: "fans")
+        _ = set { $0.opensAt = .some(World.start + .seconds(60)) }
+        let hold = try #require(world.hold(event, seats: [3], allotment: fans).hold)
+        #expect(world.amend(hold.id, adding: [1, 4]).tag == tag)
     }
 
     /// Two codes may look the same. The organizer reads back the one that was set last.

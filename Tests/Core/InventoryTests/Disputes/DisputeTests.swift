@@ -27,7 +27,7 @@ extension World {
         ([.open], ["paymentDisputed"], .open),
         ([.open, .open, .won], ["paymentDisputed", "disputeWon"], .won),
         ([.lost, .open, .lost], ["disputeLost"], .lost),
-        ([.lost, .won, .lost, .open], ["disputeLost", "disputeWon"], .won),
+        ([.lost, .won, .won, .open], ["disputeLost", "disputeWon"], .won),
     ] as [([Dispute.Status], [String], Dispute.Status)])
 func disputeIsReportedOnceAndOnlyMovesForward(
     _ words: [Dispute.Status], _ told: [String], _ end: Dispute.Status

@@ -3,14 +3,20 @@ import Primitives
 /// Rules for holding an allotment's seats.
 extension Allotments {
     /// The allotment's own opening time, if it has one. That time may be before the event's sale
-    /// opens, so it applies only if all the seats belong to the allotment.
+    /// opens, so it applies only if all the seats belong to the allotment. If only some do, the
+    /// later of the two times applies.
     func opening(
         ofAllotment number: UInt8, _ seats: [SeatIndex], _ index: EventIndex, at now: WallTime,
         _ kernel: some AllotmentKernel
     ) throws(Refusal) -> WallTime? {
         let row = self[index].rows[AllotmentIndex(number: number)]
         if let closesAt = row.closesAt, closesAt <= now { throw .optionRefused(.allotmentClosed) }
-        return has(seats, allotment: number, ofEvent: index, kernel) ? row.opensAt : nil
+        if has(seats, allotment: number, ofEvent: index, kernel) { return row.opensAt }
+        if Mutant.allotmentOpenedEarly.isPlanted { return nil }
+        guard kernel.level.appliesHoursBySeat, let opensAt = row.opensAt,
+            seats.contains(where: { has([$0], allotment: number, ofEvent: index, kernel) })
+        else { return nil }
+        return max(opensAt, kernel.events[index].row.content.onSaleAt ?? opensAt)
     }
 
     /// Whether all the seats belong to the allotment. Ignores seats that the event doesn't have,

@@ -11,7 +11,8 @@ extension EventShard {
     }
 
     /// The provider's messages can arrive twice, late or out of order. So a dispute only moves
-    /// forward, from open to lost to won, and any of these may be left out.
+    /// forward, from open to lost to won, and any of these may be left out. A decision that can't be
+    /// recorded is refused, so that the leader keeps its notice for the operators.
     func decideDispute(_ command: ObserveDispute) -> Decision<DisputePlan> {
         guard let index = paymentIndex(command.payment),
             isKnown(event: orders[orderIndex(ofPayment: index)].row.eventIndex)
@@ -29,7 +30,10 @@ extension EventShard {
             case .lost: command.dispute.status == .won && level.reversesDisputes
             case .won: false
             }
-        return isNews ? .perform(DisputePlan(payment: index, place: place)) : .answer(.done)
+        if isNews { return .perform(DisputePlan(payment: index, place: place)) }
+        if Mutant.earlyNoticeDropped.isPlanted { return .answer(.done) }
+        let isKnown = command.dispute.status == .open || command.dispute == disputes[place]
+        return isKnown ? .answer(.done) : .refuse(.idempotencyKeyReused)
     }
 
     mutating func performDispute(

@@ -143,7 +143,7 @@ extension EventShard {
         {
             throw refusal
         }
-        try checkOpening(of: seats, for: pool, ofEvent: index, at: now)
+        try checkOpening(ofAdded: seats, keeping: kept, for: pool, ofEvent: index, at: now)
         guard plan.seats.count <= command.seatsMax else {
             throw .limitExceeded(.seatsPerHold(max: command.seatsMax))
         }
@@ -155,6 +155,23 @@ extension EventShard {
         {
             throw .limitExceeded(.seatsPerUser(max: max))
         }
+    }
+
+    /// A hold may outlast the presale that it came from, and can then still gain public seats. A
+    /// seat that an exchange keeps is already the buyer's, so it needn't be on sale.
+    private func checkOpening(
+        ofAdded seats: [SeatIndex], keeping kept: [SeatIndex], for pool: UInt8,
+        ofEvent index: EventIndex, at now: WallTime
+    ) throws(Refusal) {
+        var isBySeat = level.appliesHoursBySeat
+        if Mutant.closedAllotmentBindsHold.isPlanted { isBySeat = false }
+        guard isBySeat else {
+            return try checkOpening(of: seats, for: pool, ofEvent: index, at: now)
+        }
+        let taken = seats.filter { !kept.contains($0) }
+        guard !taken.isEmpty else { return }
+        let arePublic = taken.allSatisfy { events[index].pools.number(of: $0) == 0 }
+        try checkOpening(of: taken, for: arePublic ? 0 : pool, ofEvent: index, at: now)
     }
 
     mutating func performHoldChange(_ plan: AmendPlan, at now: WallTime) -> Outcome {

@@ -121,8 +121,10 @@ extension EventShard {
         case .confirmed: return .holdCommitted(row.id)
         case .pending, .failed, .cancelled: break
         }
+        let pool = level.hasFinalReports ? pool(ofHold: row.holdNumber) : 0
         let conflicts = row.seats.compactMap { seat in
-            conflict(at: seat, ofEvent: event, at: now).map { SeatConflict(seat: seat, state: $0) }
+            conflict(at: seat, ofEvent: event, for: pool, at: now)
+                .map { SeatConflict(seat: seat, state: $0) }
         }
         guard conflicts.isEmpty else { return .seatsUnavailable(conflicts, in: layout) }
         if Mutant.limitToldAsRelease.isPlanted { return .holdReleased }

@@ -265,10 +265,12 @@ struct SystemShard: Sendable {
 
     private func decideWebhook(_ command: KeepWebhook) -> Decision<Void> {
         let isNew = !webhookHashes.contains(command.bodyHash)
-        return isNew && webhooks.count < WebhookLimits.countMax ? .perform(()) : .answer(.done)
+        let hasRoom = level.evictsWebhooks || webhooks.count < WebhookLimits.countMax
+        return isNew && hasRoom ? .perform(()) : .answer(.done)
     }
 
     private mutating func keep(_ row: WebhookRow) {
+        if webhooks.count >= WebhookLimits.countMax { forgetWebhooks(oldest: 1) }
         let place = webhooks.partitionIndex {
             ($0.receivedAt, $0.content.bodyHash) > (row.receivedAt, row.content.bodyHash)
         }
@@ -301,14 +303,17 @@ struct SystemShard: Sendable {
         let old = webhooks.prefix(Int(remaining)).prefix {
             $0.receivedAt + WebhookLimits.ageMax <= now
         }
-        guard !old.isEmpty else { return .done }
-        for row in old { excludedDigest &-= RowHash.webhook(row) }
-        let hashes = old.map(\.content.bodyHash)
-        webhooks.removeFirst(hashes.count)
+        if !old.isEmpty { forgetWebhooks(oldest: old.count) }
+        return .done
+    }
+
+    private mutating func forgetWebhooks(oldest count: Int) {
+        for row in webhooks.prefix(count) { excludedDigest &-= RowHash.webhook(row) }
+        let hashes = webhooks.prefix(count).map(\.content.bodyHash)
+        webhooks.removeFirst(count)
         webhookHashes.subtract(hashes)
         changes.webhooks.removeAll { !webhookHashes.contains($0.content.bodyHash) }
         changes.forgottenWebhooks += hashes
-        return .done
     }
 }
 
@@ -333,6 +338,5 @@ enum VenueLimits {
 
 enum WebhookLimits {
     static let ageMax = Milliseconds.seconds(30 * 86_400)
-    /// Above this number, new webhooks are not kept. Operators were alerted long before.
     static let countMax = 10_000
 }

@@ -293,19 +293,23 @@ extension NodeCore {
             }
             return proposal(.observePayment(word), of: id, .payment)
         case .refund(let refund, let reference, let amount, let hasFailed):
-            // A refund with this id may have paid only a part, so the provider is asked (`heed`).
-            if isRestored, !hasFailed, isOurs(refund), inventory.refund(refund) != nil {
-                return .answer(.outcome(.done))
-            }
-            // If part of a refund failed, it is treated like a failure of the whole refund, because
-            // a person has to look at it.
-            guard isOurs(refund), let due = inventory.refund(refund),
-                hasFailed || due.amount == amount
-            else { return keep(notice) }
+            guard isOurs(refund), let due = inventory.refund(refund) else { return keep(notice) }
             let observation = ObserveRefund(
                 refund: refund, reference: reference, word: hasFailed ? .failed : .succeeded,
                 wait: notice.isDisputed ? .dispute : nil
             ).readable(at: members.featureLevel)
+            let command = Command.shard(refund.shard, .observeRefund(observation))
+            let isNews = inventory.judge(command, at: .zero, by: .current) == nil
+            // After a restore, a refund with this id may have paid only a part, so the provider is
+            // asked (`heed`). Nobody asks about a refund that a person or a bank has settled.
+            if isRestored, !hasFailed, due.status == .due || !isNews {
+                return .answer(.outcome(.done))
+            }
+            // If part of a refund failed, it is treated like a failure of the whole refund, because
+            // a person has to look at it.
+            guard hasFailed || due.amount == amount else { return keep(notice) }
+            // Only a later feature level could record it.
+            if isNews, judge(command) != nil { return keep(notice) }
             return proposal(.observeRefund(observation), of: refund, .refund)
         case .dispute(let id, let found):
             // Providers disable an endpoint that doesn't accept their webhooks for a day.
@@ -313,7 +317,7 @@ extension NodeCore {
                 let payment = inventory.payment(id)
             else { return keep(notice) }
             let command = ObserveDispute(payment: id, dispute: Dispute(found, of: payment))
-            // The event was forgotten, or there are too many disputes.
+            // The event was forgotten, there are too many disputes, or this one is closed.
             if case .refused? = judge(.shard(id.shard, .observeDispute(command))) {
                 return keep(notice)
             }
