@@ -47,9 +47,12 @@ struct AllotmentAudit {
         return seats[seat] != nil || moved.contains(seat)
     }
 
-    /// When the hold's allotment opens. Nil if it opens with the event.
+    /// When the hold's allotment opens. Nil if it opens with the event, or has none of the seats.
     func opening(of hold: HoldRow, _ number: UInt8?) -> WallTime? {
-        row(number ?? 0, of: hold)?.opensAt
+        guard let row = row(number ?? 0, of: hold) else { return nil }
+        let places = hold.firstSeats.map { Seat(eventNumber: hold.eventNumber, seat: $0) }
+        if changed.contains(row) || places.contains(where: moved.contains) { return .zero }
+        return places.contains { seats[$0] == row.number } ? row.opensAt : nil
     }
 
     /// Whether the seats belong to an allotment that has a code or its own opening time.

@@ -65,6 +65,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case refusalStays = "a declined payment keeps its reason"
         /// Only a lost dispute can still be won.
         case disputeCloses = "a closed dispute stays closed"
+        case noticesKept = "an acknowledged notice is applied or kept"
         case payLaterAmountFollows = "a reservation costs what its seats do"
         case lastWordEnds = "a payment's final result closes it"
         case onceIsEnough = "a repeated command has no further effect"

@@ -62,6 +62,8 @@ package struct AnswerCheck {
     private var holdsByUser: [String: [HoldID]] = [:]
     /// Notices that are kept because they match nothing.
     private var keptNotices: Set<UInt128> = []
+    /// The entry that has recorded each payment's won dispute.
+    private var wonDisputes: [PaymentID: LogIndex] = [:]
     private let finality: FinalityCheck
     private var open: [Open] = []
     private var waiting: ArraySlice<Open> = []
@@ -140,10 +142,8 @@ package struct AnswerCheck {
     ) {
         guard case .write(let write) = call.operation, case .outcome(let outcome)? = call.answer
         else { return }
-        if case .webhook(let notice) = write, case .unmatched = notice.subject,
-            !keptNotices.contains(notice.bodyHash)
-        {
-            return violate("a notice was confirmed, and is in no log: \(notice)")
+        if case .webhook(let notice) = write, isLost(notice, answeredBy: call.through) {
+            return violations.append(Violation(.noticesKept, "\(notice) is in no log"))
         }
         guard
             case .shard(_, .amendHold(let command))? =
@@ -154,6 +154,13 @@ package struct AnswerCheck {
         case .notFound, .eventArchived: break
         default: violate("\(command) was done at \(index), and then refused: \(refusal)")
         }
+    }
+
+    private func isLost(_ notice: ProviderNotice, answeredBy last: LogIndex?) -> Bool {
+        if keptNotices.contains(notice.bodyHash) { return false }
+        if case .unmatched = notice.subject { return true }
+        guard let payment = notice.subject.wonPayment else { return false }
+        return wonDisputes[payment].map { $0 > last ?? $0 } ?? true
     }
 
     private mutating func violate(_ open: Open) {
@@ -313,6 +320,9 @@ package struct AnswerCheck {
             let key = "\(wish.event.event.event.bits) \(wish.user)"
             holdsByUser[key, default: []].append(wish.id.offeredHold)
         case (.system(.keepWebhook(let notice)), _): keptNotices.insert(notice.bodyHash)
+        case (.shard(_, .observeDispute(let report)), .done)
+        where report.dispute.status == .won && level >= .twelfth:
+            wonDisputes[report.payment] = wonDisputes[report.payment] ?? index
         case (_, _): break
         }
     }

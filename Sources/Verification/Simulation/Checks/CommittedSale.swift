@@ -62,6 +62,9 @@ package struct CommittedSale {
         }
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
         books?.hasTillRules = batch.featureLevel >= .twelfth
+        if batch.featureLevel >= .thirteenth, books?.upgradedAt == nil {
+            books?.upgradedAt = entry.index
+        }
         for command in batch.commands {
             if books?.apply(command, to: &inventory, in: entry.index) == nil {
                 _ = inventory.apply(command)

@@ -1,5 +1,6 @@
 import Inventory
 import NodeCore
+import PaymentProtocol
 import Primitives
 
 /// Takes payments back and bounces refunds. It may also change its mind about a dispute. The
@@ -8,7 +9,12 @@ struct Bank {
     private var random: PRNG
     private var notices: [(subject: ProviderNotice.Subject, requests: [RequestID])] = []
 
-    init(_ random: PRNG) { self.random = random }
+    /// Whether it often takes back payments whose refunds wait for a till.
+    private let disputesDebts: Bool
+
+    init(_ random: PRNG, disputesDebts: Bool) {
+        (self.random, self.disputesDebts) = (random, disputesDebts)
+    }
 
     var isHeard: Bool { notices.isEmpty }
 
@@ -20,12 +26,21 @@ struct Bank {
                 switch random.next(below: 8) {
                 case 0: cluster.provider.chargeBack(recent.pick(&random), opens: books != nil)
                 case 1: cluster.provider.bounce { _ in true }
-                case 2 where books?.hasTillRules == true: reverseDispute(&cluster)
+                case 3 where disputesDebts: cluster.provider.bounce { _ in true }
+                case 2 where books != nil: reverseDispute(&cluster)
+                case 4 where disputesDebts: disputeDebt(&cluster)
                 default: cluster.provider.bounce { books?.isPartlyForgotten($0, inventory) == true }
                 }
             notices += news.map { ($0, []) }
         }
         repeatNotices(&cluster)
+    }
+
+    private func disputeDebt(_ cluster: inout NodeCluster) -> [ProviderNotice.Subject] {
+        let debt = cluster.safety.sale.inventory.dueRefunds().last {
+            $0.isByHand && cluster.provider.payments[$0.payment]?.chargedBack == 0
+        }
+        return debt.map { cluster.provider.chargeBack($0.payment, opens: false) } ?? []
     }
 
     /// That takes weeks, so the nodes know of the loss, and no call for a covered refund is still
@@ -44,17 +59,35 @@ struct Bank {
         return [cluster.provider.winDispute(of: lost[place])]
     }
 
+    /// Level 11 keeps the notice of a won dispute as unmatched, so an operator sends it again.
+    private static func awaitsUpgrade(_ subject: ProviderNotice.Subject, _ log: CommittedSale)
+        -> Bool
+    {
+        guard let id = subject.wonPayment, let payment = log.inventory.payment(id) else {
+            return false
+        }
+        return log.inventory.order(payment.order) != nil && log.books?.chargedBack(of: id) != 0
+    }
+
     mutating func repeatNotices(_ cluster: inout NodeCluster) {
         notices.removeAll { notice in
             notice.requests.suffix(20).contains {
                 if case .outcome? = cluster.replies[$0]?.answer { true } else { false }
-            }
+            } && !Self.awaitsUpgrade(notice.subject, cluster.safety.sale)
         }
         for place in notices.indices {
             let notice = ProviderNotice(
                 provider: NodeSale.provider, subject: notices[place].subject, body: [2],
+                bodyHash: notices[place].subject.wonPayment.map { ~$0.bits },
                 refundBits: 0)
             notices[place].requests.append(cluster.submit(.webhook(notice), by: &random))
         }
+    }
+}
+
+extension ProviderNotice.Subject {
+    /// The payment whose dispute the notice reports as won.
+    var wonPayment: PaymentID? {
+        if case .dispute(let id, let dispute) = self, dispute.status == .won { id } else { nil }
     }
 }

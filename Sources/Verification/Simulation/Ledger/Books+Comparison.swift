@@ -186,7 +186,8 @@ extension Books {
         return flaws.map { Violation(.ledgerNamesPeople, $0) }
     }
 
-    /// Compares the answers that no entry explains: the feed's creditors, and repeated payouts.
+    /// Compares the answers that no entry explains: the feed's creditors, refused changes, and
+    /// repeated payouts.
     func flaws(in history: NodeHistory, _ inventory: Inventory) -> [Violation] {
         let judged = Set(judgedChains(inventory).flatMap(\.refunds))
         var flaws: [Violation] = []
@@ -202,6 +203,13 @@ extension Books {
                     flaws.append(
                         Violation(.oneCreditor, "the feed has \(change.creditor as Any): \(debt)"))
                 }
+            }
+            if case .write(.by(_, .amendHold(let change))) = call.operation,
+                case .outcome(.refused(.optionRefused(.allotmentClosed)))? = call.answer,
+                let upgradedAt, upgradedAt <= call.from,
+                !change.addSeats.contains(where: Agency.presaleSeats.contains)
+            {
+                flaws.append(Violation(.trueRefusal, "\(change) takes no seat of the presale"))
             }
             guard
                 case .write(.by(let key, .payOutRefund(let id, let reference, _, _))) = call

@@ -107,6 +107,8 @@ struct Books {
     private var heirs: [HoldID: ErasePersonalData] = [:]
     /// Whether the current entry has the rules that level 12 has added for tills.
     var hasTillRules = false
+    /// The first entry of level 13.
+    var upgradedAt: LogIndex?
 
     mutating func expect(_ holds: Bool, _ rule: Violation.Rule, _ what: @autoclosure () -> String) {
         if !holds { violations.append(Violation(rule, what())) }

@@ -95,7 +95,10 @@ package struct Scenario: Sendable {
             limits.featureLevelAtFirst = seed % 128 == 118 ? .eleventh : .current
         }
         if seed % 32 == 19 { addPostponements(&random) }
-        if [33, 34, 49, 58].contains(seed % 64) { addTills() }
+        if [33, 34, 49, 58].contains(seed % 64) {
+            addTills()
+            clientLoad.hasVariedTills = seed % 128 >= 64
+        }
         if seed % 128 == 26 { addWaverer() }
         if seed % 128 == 122 { limits.featureLevelAtFirst = .eleventh }
         limits.losesPaymentProgram = seed % 128 == 54
@@ -359,6 +362,8 @@ package struct ClientLoad: Hashable, Sendable {
     package var hasAgency = false
     /// Whether those sellers also reserve seats, set prices and pay refunds out.
     package var hasTills = false
+    /// Whether those tills also sell presales, leave out optional fields, and keep older lists.
+    var hasVariedTills = false
     /// Whether somebody exchanges each of their seats for another show, and then cancels it.
     package var hasWaverer = false
     /// Whether a hold changes while somebody pays for it.

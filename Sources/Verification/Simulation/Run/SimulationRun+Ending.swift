@@ -170,7 +170,7 @@ extension SimulationRun {
     private mutating func heal() {
         let end = convergenceDeadline
         var readmitsAt = cluster.time
-        cluster.bringPaymentProgramBack()
+        cluster.restartOutdatedNodes()
         while cluster.time < end, cluster.safety.violations.isEmpty {
             if cluster.time >= readmitsAt {
                 cluster.readmitAbsent()

@@ -60,7 +60,8 @@ package struct SimulationRun {
         // In blocks of seeds, so that the seeds which catch planted bugs share one kind.
         cluster.provider.confirmsAtOnce = scenario.seed / 1_024 % 2 == 1
         cluster.provider.hasPartialDisputes =
-            scenario.clientLoad.hasTills && cluster.provider.confirmsAtOnce
+            scenario.clientLoad.hasVariedTills
+            || scenario.clientLoad.hasTills && cluster.provider.confirmsAtOnce
         cluster.provider.isTroubled = scenario.seed % 128 == 65
         // Separate generators, so that a fault's draws don't affect the clients.
         var random = PRNG(seed: ~scenario.seed)
@@ -72,7 +73,9 @@ package struct SimulationRun {
         let hasTills = scenario.clientLoad.hasTills
         if hasTills { cluster.safety.sale.books = Books() }
         if hasTills || scenario.seed / 512 % 2 == 1 && scenario.seed % 8 < 5 {
-            bank = Bank(PRNG(seed: mix64(scenario.seed ^ 0xBA2C)))
+            bank = Bank(
+                PRNG(seed: mix64(scenario.seed ^ 0xBA2C)),
+                disputesDebts: scenario.clientLoad.hasVariedTills)
             people.append(Accountant(PRNG(seed: mix64(scenario.seed ^ 0xACC7)), hasTills: hasTills))
         }
         serials = Array(repeating: 0, count: clients.count)

@@ -17,6 +17,8 @@ struct Inbox {
     /// The orders that waited for a seller's report, as they were then.
     private(set) var unpaidOrders: [OrderView] = []
     private(set) var owed: [OpenRefund] = []
+    /// The provider's failed refunds, as they were first listed. A dispute may have changed them.
+    private(set) var owedEarlier: [OpenRefund] = []
 
     mutating func expect(_ request: RequestID) { awaited.append(request) }
 
@@ -32,7 +34,14 @@ struct Inbox {
                 orders.append(order)
                 unpaidOrders = unpaidOrders.suffix(7) + [order]
             }
-            if case .feature(.openRefunds(let page)) = answer { owed = page.rows.map(\.refund) }
+            if case .feature(.openRefunds(let page)) = answer {
+                owed = page.rows.map(\.refund)
+                let new = owed.filter { refund in
+                    refund.wait == .payout && refund.provider != PaymentRow.external
+                        && !owedEarlier.contains { $0.id == refund.id }
+                }
+                owedEarlier = (owedEarlier + new).suffix(4)
+            }
             return true
         }
         // A request to a node that has stopped is never answered.
@@ -66,7 +75,7 @@ extension ClientLoad {
             (changesEvents, Organizer(PRNG(seed: mix64(~seed)))),
             (postponesShows, Postponer(PRNG(seed: mix64(seed ^ 0x9057)))),
             (hasBoxOffice, BoxOffice(PRNG(seed: mix64(seed ^ 0x5EA75)), usher)),
-            (hasAgency, Agency(PRNG(seed: mix64(seed ^ 0xA6E7C1)), hasTills: hasTills)),
+            (hasAgency, Agency(PRNG(seed: mix64(seed ^ 0xA6E7C1)), self)),
             (hasWaverer, Waverer(PRNG(seed: mix64(seed ^ 0x3A7E)))),
             (hasCouple, Couple(PRNG(seed: mix64(seed ^ 0xC0091E)))),
             (hasOwnCheckout, OwnCheckout(PRNG(seed: mix64(seed ^ 0xC4EC)))),

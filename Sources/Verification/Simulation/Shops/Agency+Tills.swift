@@ -59,10 +59,15 @@ extension Agency {
             let rebate = OrderCorrection(order: order.id, key: "a\(step)", .refund(200))
             writes = [.correctOrder(rebate)]
         case (27...29, _, _, _):
-            guard let refund = any(of: inbox.owed.filter { $0.wait == .payout }[...]),
+            var list = inbox.owed.filter { $0.wait == .payout }
+            if hasVariedTills {
+                list =
+                    list.filter { $0.provider == PaymentRow.external }.suffix(4) + inbox.owedEarlier
+            }
+            guard let refund = any(of: list[...]),
                 !log.bouncedRefunds.contains(refund.id)
             else { return [] }
-            writes = (0..<random.next(in: 1...2)).map { _ in payout(of: refund.id) }
+            writes = (0..<random.next(in: 1...2)).map { _ in payout(of: refund) }
         case (30...33, _, _, _): return [read()]
         case (34, _, _, _) where sales.count > 2 && random.next(below: 5) == 0:
             var change = AmendEvent(event: sales.dropFirst().dropLast().last?.event ?? sale.event)
@@ -173,10 +178,11 @@ extension Agency {
         return .correctOrder(OrderCorrection(order: order, key: "a\(step)", .reissue(reissue)))
     }
 
-    private mutating func payout(of refund: RefundID) -> WriteOperation {
+    private mutating func payout(of refund: OpenRefund) -> WriteOperation {
         .payOutRefund(
-            refund, reference: ["", "slip 1", "slip 2"].pick(&random),
-            method: [nil, "cash", "transfer"].pick(&random))
+            refund.id, reference: ["", "slip 1", "slip 2"].pick(&random),
+            method: [nil, "cash", "transfer"].pick(&random),
+            expectedAmount: hasVariedTills && random.next(below: 3) > 0 ? refund.amount : nil)
     }
 
     /// The list of debts, or an order in it.

@@ -13,19 +13,31 @@ struct Agency: Participant {
 
     /// Whether every second step is one of `Agency+Tills.swift`.
     private let hasTills: Bool
+    /// Whether the tills also sell presales, leave out optional fields, and keep older lists.
+    let hasVariedTills: Bool
+    private var lastPresale: EventID?
     var random: PRNG
     private(set) var inbox = Inbox()
     private var keys: [IssueKey] = []
     private(set) var step = 0
 
-    init(_ random: PRNG, hasTills: Bool) {
+    init(_ random: PRNG, _ load: ClientLoad) {
         self.random = random
-        self.hasTills = hasTills
+        (hasTills, hasVariedTills) = (load.hasTills, load.hasVariedTills)
     }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
         inbox.collect(from: cluster)
         step += 1
+        if hasVariedTills, let sale = sales.last, sale.event != lastPresale {
+            lastPresale = sale.event
+            cluster.submit(Self.beginPresale(at: sale), by: &random)
+        } else if hasVariedTills, step % 8 == 0 {
+            let change = changeOfPresale(
+                at: sales.suffix(Self.salesMax).pick(&random),
+                level: cluster.safety.sale.inventory.appliedLevel)
+            cluster.submit(change, by: &random)
+        }
         if hasTills, keys.count >= 2, step % 2 == 0 {
             for operation in workAtTills(sales, cluster.safety.sale) {
                 inbox.expect(cluster.submit(operation, by: &random))
@@ -70,7 +82,34 @@ struct Agency: Participant {
         return .keys(.issue(key))
     }
 
-    mutating func signed(_ operation: WriteOperation) -> WriteOperation { .by(anyKey(), operation) }
+    mutating func signed(_ operation: WriteOperation) -> WriteOperation {
+        .by(anyKey(), hasVariedTills ? varied(operation) : operation)
+    }
+
+    /// Names the presale, and leaves out each optional field in one call of three.
+    private mutating func varied(_ operation: WriteOperation) -> WriteOperation {
+        func omits() -> Bool { random.next(below: 3) == 0 }
+        func thin(_ annotations: inout Annotations?) {
+            if omits() { annotations?.holder?.email = nil }
+            if omits() { annotations = nil }
+        }
+        if case .hold(var hold) = operation {
+            namePresale(in: &hold)
+            thin(&hold.annotations)
+            if omits() { hold.ttlSeconds = nil }
+            return .hold(hold)
+        }
+        if case .settlePayment(var report) = operation {
+            if omits() { report.reference = "" }
+            if omits() { report.method = nil }
+            return .settlePayment(report)
+        }
+        if case .giveOrder(var change) = operation, change.user != nil {
+            thin(&change.annotations)
+            return .giveOrder(change)
+        }
+        return operation
+    }
 
     mutating func anyKey() -> Requester {
         if hasTills, random.next(below: 8) == 0 { return [Self.shop, Self.rival].pick(&random) }

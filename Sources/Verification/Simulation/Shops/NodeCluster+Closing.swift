@@ -13,10 +13,14 @@ extension NodeCluster {
         }
     }
 
-    /// Only the payment program can end the provider's open payments.
-    mutating func bringPaymentProgramBack() {
+    /// Only the payment program can end the provider's open payments, and the books only balance
+    /// once an upgraded cluster has recorded the won disputes.
+    mutating func restartOutdatedNodes() {
         losesPaymentProgram = false
-        for id in ids where self[id].isUp && !self[id].configuration.hasPaymentProgram {
+        for id in ids where self[id].isUp {
+            let settings = self[id].configuration
+            let needsUpgrade = safety.sale.books != nil && settings.featureLevel < .current
+            guard needsUpgrade || !settings.hasPaymentProgram else { continue }
             crash(id, .killed)
             start(id)
         }

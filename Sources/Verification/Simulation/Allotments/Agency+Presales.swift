@@ -1,0 +1,38 @@
+import Inventory
+import NodeCore
+import Primitives
+
+// In some seeds, each of the theatre's shows has a presale, whose hours change while the tills sell
+// its seats.
+extension Agency {
+    private static let presale = "club"
+    /// No other seat is ever in an allotment.
+    static let presaleSeats = (0..<10).map(NodeSale.seat)
+
+    static func beginPresale(at sale: NodeSale) -> WriteOperation {
+        .setBlocked(event: sale.event, seats: presaleSeats, target: .blocked, allotment: presale)
+    }
+
+    /// Opens the presale, closes it, or puts it off.
+    mutating func changeOfPresale(at sale: NodeSale, level: FeatureLevel) -> WriteOperation {
+        var terms = SetAllotment(event: sale.event, name: Self.presale)
+        (terms.opensAt, terms.closesAt) = (.some(nil), .some(nil))
+        switch random.next(below: 16) {
+        case 0: (terms.closesAt, terms.then) = (WallTime(1), .public)
+        case 1...5: terms.closesAt = WallTime(1)
+        // Below level 13, one public seat in a hold gets around the opening time.
+        case 6...8 where level >= .thirteenth: terms.opensAt = NodeCluster.epoch + .seconds(86_400)
+        default: break
+        }
+        return .setAllotment(terms)
+    }
+
+    /// Most holds with one of the presale's seats name the presale.
+    mutating func namePresale(in hold: inout NewHold) {
+        guard hold.seats.contains(where: Self.presaleSeats.contains), random.next(below: 8) > 0
+        else { return }
+        var options = hold.options ?? NewHoldOptions()
+        options.allotment = AllotmentKey(name: Self.presale)
+        hold.options = options
+    }
+}
