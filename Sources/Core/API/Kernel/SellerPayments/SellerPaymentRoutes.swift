@@ -35,13 +35,11 @@ extension RouteGroup {
                 let body = try request.body(PayoutBody())
                 if body.method != nil { request.incoming.notes.newField = "method" }
                 // The newer field is dropped first, because older members may know the other one.
-                if body.expectedAmount != nil {
-                    request.incoming.notes.newField = "expected_amount"
-                }
+                let amount = try request.expectedAmount(body.expectedAmount)
                 return .write(
                     .payOutRefund(
                         refund, reference: body.reference ?? "", method: body.method,
-                        expectedAmount: body.expectedAmount))
+                        expectedAmount: amount))
             },
         ],
         documents: [.paymentOutcome, .payout, .paidOut])
@@ -68,13 +66,13 @@ private struct PaymentOutcomeBody: RequestBody {
 /// `POST /payments/{id}/refunded`
 private struct PayoutBody: RequestBody {
     var reference, method: String?
-    var expectedAmount: Int64?
+    var expectedAmount: ExpectedAmount?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("reference", &reference, .idOrEmpty)
         fields.added {
             $0.nullable("method", &method, .id)
-            $0.nullable("expected_amount", &expectedAmount, IntegerKind(-Int64.max...Int64.max))
+            $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind())
         }
     }
 }
