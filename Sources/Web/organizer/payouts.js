@@ -153,7 +153,10 @@ const changedNews = "Pay nothing. This refund was paid out or has changed in the
 async function record(payout, isRecorded = false) {
   const { id, reference, method, what, amount, currency } = payout;
   let news = `Recorded. Now pay ${what} (${ways.get(method)}).`;
-  /** A cluster that is being upgraded records what is owed by now. @param {object} body */
+  /**
+   * A cluster that is being upgraded records what is owed by now.
+   * @param {object} body
+   */
   async function send(body) {
     const { body: answer } = await ask("POST", `/payments/${id}/refunded`, { body });
     if (!currency || (answer.amount ?? amount) === amount) return;
