@@ -106,7 +106,7 @@ def test_a_reservation_from_a_closed_allotment_gains_only_public_seats(cluster, 
     for change in ({"add_seat_ids": ["S-A-3"]}, {"tickets": {"S-A-1": "school"}}):
         till.call("PATCH", path, change)
     order = report(till, made, "succeeded", expected_amount=2900)
-    order = till.call("POST", f"/orders/{order['order_id']}/reissue", {}).json
+    order = till.call("POST", f"/orders/{order['order_id']}/reissue", {}, key="r").json
     exchange = {name: order[name] for name in ("order_id", "seat_ids")}
     offer = till.hold(event, key="x", user_id="u", seat_ids=["S-A-1", "S-A-4"], exchange=exchange)
     assert (order["seat_ids"], offer["status"]) == (["S-A-1", "S-A-3"], "held")

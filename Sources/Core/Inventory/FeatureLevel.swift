@@ -141,6 +141,8 @@ extension FeatureLevel {
     var appliesHoursBySeat: Bool { self >= .thirteenth }
     /// Whether a new unmatched webhook replaces the oldest one once their limit is reached.
     var evictsWebhooks: Bool { self >= .thirteenth }
+    /// Whether late money for a refund always settles the refunds that have renewed it.
+    var confirmsRenewals: Bool { self >= .thirteenth }
 }
 
 // Features that a leader leaves out until every member has them.

@@ -157,6 +157,8 @@
     case sellersTypeUnguarded = "sellers-type-unguarded"
     /// The shop keeps the money of a cancelled order after it has won the dispute.
     case wonDisputeKept = "won-dispute-kept"
+    /// A refund is paid out from an older list, and its renewal after a won dispute stays owed.
+    case renewalPaidAgain = "renewal-paid-again"
     /// The notice of a won dispute is dropped while the cluster's level can't apply it.
     case earlyNoticeDropped = "early-notice-dropped"
     /// A hold from an allotment that has closed can't gain a seat that is on public sale.

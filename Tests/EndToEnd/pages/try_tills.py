@@ -289,7 +289,7 @@ def test_a_till_with_an_older_list_never_pays_its_amount(till, theatre, is_upgra
     page.route("**/ledger/owed*", lambda route: route.fulfill(json=owed))
     page.route("**/orders/*", lambda route: route.fulfill(json=older))
     refusal = {"errors": [{"field": "expected_amount"}]}
-    page.route("**/refunded", lambda route: route.fulfill(status=400, json=refusal)
+    page.route("**/refunded", lambda route: route.fulfill(status=422, json=refusal)
                if "expected_amount" in route.request.post_data_json and not is_upgraded
                else route.continue_())
     page.reload()

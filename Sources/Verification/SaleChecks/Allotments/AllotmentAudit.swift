@@ -68,11 +68,13 @@ struct AllotmentAudit {
             }
     }
 
-    /// Checks a new hold that was made for allotment `number` by a buyer who gave `key`.
+    /// Checks a new hold by a buyer who gave `key`. An exchange may keep any of its own seats.
     func check(
-        _ hold: HoldRow, _ number: UInt8, _ key: AllotmentKey?, _ expect: (Bool, String) -> Void
+        _ hold: HoldRow, _ terms: HoldTermsRow?, _ key: AllotmentKey?,
+        _ expect: (Bool, String) -> Void
     ) {
-        for seat in hold.requestedSeats {
+        let number = terms?.pool ?? 0
+        for seat in hold.requestedSeats where terms?.exchangedSeats.contains(seat) != true {
             let place = Seat(eventNumber: hold.eventNumber, seat: seat)
             expect(
                 seats[place].map { $0 == number } ?? true || moved.contains(place),

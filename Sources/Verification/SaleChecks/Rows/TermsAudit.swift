@@ -78,7 +78,7 @@ struct TermsAudit {
         func expect(_ holds: Bool, _ what: String) {
             if !holds { violations.append(Violation(.termsOfSale, "\(hold): \(what)")) }
         }
-        allotments.check(hold, holds[hold.number]?.pool ?? 0, options?.allotment, expect)
+        allotments.check(hold, holds[hold.number], options?.allotment, expect)
         if words.keepsHolders, options?.exchange?.changesHands == false {
             let order = holds[hold.number]?.exchangedOrder ?? 0
             expect(

@@ -27,6 +27,22 @@ extension Agency {
         return .setAllotment(terms)
     }
 
+    /// Adds a seat that the map shows as free to an unpaid order or a hold from the presale.
+    func growth(in inventory: Inventory) -> WriteOperation? {
+        let ids = inbox.holds.map(\.id) + inbox.unpaidOrders.map(\.hold)
+        let hold = ids.compactMap { inventory.hold($0) }.last {
+            $0.terms?.allotment != nil && [.held, .paymentPending].contains($0.status)
+        }
+        guard let hold, let map = inventory.seatMap(hold.event.content.event.event),
+            let seat = map.states.lastIndex(of: .available)
+        else { return nil }
+        var change = HoldAmendment(
+            hold: hold.id, extendSeconds: nil, releaseSeats: [], addSeats: [NodeSale.seat(seat)],
+            seatsMax: 6, key: nil)
+        change.isBySeller = true
+        return .amendHold(change)
+    }
+
     /// Most holds with one of the presale's seats name the presale.
     mutating func namePresale(in hold: inout NewHold) {
         guard hold.seats.contains(where: Self.presaleSeats.contains), random.next(below: 8) > 0

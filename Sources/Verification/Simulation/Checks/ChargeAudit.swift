@@ -32,7 +32,10 @@ package struct ChargeAudit {
             if isForgotten, isCaptured, payment.status != .succeeded { continue }
             if isForgotten, charge.isReversed { unjudged.insert(payment.order) }
             // A payout may have been for a part of its refund. `Books` knows the amounts.
-            if charge.hasWonDispute, log.amountPaidOut(of: id) > 0 {
+            // Level 11 keeps a won dispute as an unmatched webhook.
+            if charge.hasWonDispute,
+                log.amountPaidOut(of: id) > 0 || log.inventory.appliedLevel < .twelfth
+            {
                 unjudged.insert(payment.order)
             }
             orders[payment.order] = log.account(of: id)?.order

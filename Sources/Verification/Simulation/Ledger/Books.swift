@@ -139,7 +139,10 @@ struct Books {
                 heirs[hold.id] = ErasePersonalData(user: hold.user)
             }
         case (.giveOrder(let change), .order):
-            if let order { handOver(order, change) }
+            guard let order else { break }
+            // An exchange whose payment has failed may get an address of its own.
+            if change.annotations?.holder != nil { heirs[order.hold] = nil }
+            handOver(order, change)
         case (.cancelOrder(let word), .order(_, .first)):
             settle(word.order, inventory, refunding: word.amount)
         case (.cancelSeats(let word), .order(_, .first)):

@@ -23,6 +23,8 @@ struct LedgerAudit {
         }
         for id in provider.created where isKnown(id) {
             guard let charge = provider.payments[id] else { continue }
+            // A dead member keeps the cluster at level 11, where a win stays an unmatched webhook.
+            if charge.hasWonDispute, inventory.appliedLevel < .twelfth { continue }
             let kept =
                 charge.status == .succeeded
                 ? charge.amount - charge.refunded - charge.chargedBack : 0

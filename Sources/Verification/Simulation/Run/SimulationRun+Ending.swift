@@ -179,7 +179,8 @@ extension SimulationRun {
             runWithoutClients(for: Milliseconds(50))
             repeatNotice(at: cluster.leader ?? NodeID(1))
             cluster.closeTills()
-            bank?.repeatNotices(&cluster)
+            // A dead member can prevent the upgrade that a notice waits for.
+            if cluster.time + 5_000_000_000 < end { bank?.repeatNotices(&cluster) }
             if reversals.isEmpty, bank?.isHeard != false, cluster.hasConverged { break }
         }
         guard cluster.safety.violations.isEmpty else { return }

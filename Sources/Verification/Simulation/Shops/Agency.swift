@@ -37,6 +37,10 @@ struct Agency: Participant {
                 at: sales.suffix(Self.salesMax).pick(&random),
                 level: cluster.safety.sale.inventory.appliedLevel)
             cluster.submit(change, by: &random)
+        } else if hasVariedTills, step % 8 == 4,
+            let change = growth(in: cluster.safety.sale.inventory)
+        {
+            inbox.expect(cluster.submit(signed(change), by: &random))
         }
         if hasTills, keys.count >= 2, step % 2 == 0 {
             for operation in workAtTills(sales, cluster.safety.sale) {

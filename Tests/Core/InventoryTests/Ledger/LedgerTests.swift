@@ -208,6 +208,19 @@ func refundThatWasPaidOutBesideALostDisputeIsNotOwedAgain(isReportedLast: Bool) 
     #expect(books.owed.isEmpty && books.entries.reduce(0) { $0 + $1.amount } == 0)
 }
 
+@Test(arguments: [FeatureLevel.twelfth, .current])
+func latePayoutSettlesItsRenewalBesideAnotherRefund(level: FeatureLevel) throws {
+    var books = try Books(level: level)
+    let rebate = OrderCorrection(order: books.payment.order, key: "k", .refund(300))
+    _ = books.world.apply(.shard(books.event.shard, .correctOrder(rebate)))
+    books.cancel()
+    books.dispute(.lost, 900)
+    books.dispute(.won, 900)
+    books.report(.paidOut)
+    let order = try #require(books.world.inventory.order(books.payment.order))
+    #expect(order.refundOwed == (level == .current ? 700 : 800))
+}
+
 @Test func otherLostDisputeStillCoversItsPart() throws {
     var books = try Books()
     books.dispute(.lost, 300)

@@ -109,7 +109,8 @@ extension EventShard {
     ) -> Outcome {
         let row = refunds[index].row
         let isSettled = isSettledOtherwise(row)
-        post(movement(for: command, index, at: now), to: row.paymentIndex) { shard in
+        let money = movement(for: command, index, at: now)
+        post(money, to: row.paymentIndex) { shard in
             switch command.word {
             case .delayed: shard.updateRefund(index) { $0.wait = command.wait }
             case .succeeded where isSettled, .paidOut where isSettled: break
@@ -124,8 +125,25 @@ extension EventShard {
             }
         }
         if let method = command.method { updateRefund(index) { $0.payoutMethod = method } }
+        if isSettled, let money { confirmRenewals(of: row, upTo: -money.amount, at: now) }
         confirmChargedBack(ofPayment: row.paymentIndex, at: now)
         return outcome(of: command, row, .first)
+    }
+
+    /// Suppose that a lost dispute has settled a refund, and the dispute was then won, so a new
+    /// refund owes that money again. If the old refund is paid after all, the new one is paid too.
+    private mutating func confirmRenewals(of row: RefundRow, upTo paid: Int64, at now: WallTime) {
+        if Mutant.renewalPaidAgain.isPlanted { return }
+        guard level.confirmsRenewals, row.renewed > 0 else { return }
+        var left = paid
+        for index in payments[row.paymentIndex].refunds {
+            let renewal = refunds[index].row
+            guard renewal.original == row.original ?? row.number, renewal.status == .due,
+                renewal.netAmount <= left
+            else { continue }
+            left -= renewal.netAmount
+            post(nil, to: row.paymentIndex) { $0.settle(refund: index, row.reference, at: now) }
+        }
     }
 
     private func movement(
