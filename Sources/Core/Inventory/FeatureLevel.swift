@@ -139,6 +139,12 @@ extension FeatureLevel {
     var hasFinalReports: Bool { self >= .thirteenth }
     /// Whether the feed reports a show's new end, and a change of its venue.
     var reportsEndsAndVenues: Bool { self >= .thirteenth }
+    /// Whether each seat that a hold takes follows the hours of its own allotment, or the public's.
+    var appliesHoursBySeat: Bool { self >= .thirteenth }
+    /// Whether a new unmatched webhook replaces the oldest one once their limit is reached.
+    var evictsWebhooks: Bool { self >= .thirteenth }
+    /// Whether late money for a refund always settles the refunds that have renewed it.
+    var confirmsRenewals: Bool { self >= .thirteenth }
 }
 
 // Features that a leader leaves out until every member has them.

@@ -47,9 +47,12 @@ struct AllotmentAudit {
         return seats[seat] != nil || moved.contains(seat)
     }
 
-    /// When the hold's allotment opens. Nil if it opens with the event.
+    /// When the hold's allotment opens. Nil if it opens with the event, or has none of the seats.
     func opening(of hold: HoldRow, _ number: UInt8?) -> WallTime? {
-        row(number ?? 0, of: hold)?.opensAt
+        guard let row = row(number ?? 0, of: hold) else { return nil }
+        let places = hold.firstSeats.map { Seat(eventNumber: hold.eventNumber, seat: $0) }
+        if changed.contains(row) || places.contains(where: moved.contains) { return .zero }
+        return places.contains { seats[$0] == row.number } ? row.opensAt : nil
     }
 
     /// Whether the seats belong to an allotment that has a code or its own opening time.
@@ -65,11 +68,13 @@ struct AllotmentAudit {
             }
     }
 
-    /// Checks a new hold that was made for allotment `number` by a buyer who gave `key`.
+    /// Checks a new hold by a buyer who gave `key`. An exchange may keep any of its own seats.
     func check(
-        _ hold: HoldRow, _ number: UInt8, _ key: AllotmentKey?, _ expect: (Bool, String) -> Void
+        _ hold: HoldRow, _ terms: HoldTermsRow?, _ key: AllotmentKey?,
+        _ expect: (Bool, String) -> Void
     ) {
-        for seat in hold.requestedSeats {
+        let number = terms?.pool ?? 0
+        for seat in hold.requestedSeats where terms?.exchangedSeats.contains(seat) != true {
             let place = Seat(eventNumber: hold.eventNumber, seat: seat)
             expect(
                 seats[place].map { $0 == number } ?? true || moved.contains(place),

@@ -107,6 +107,8 @@ struct Books {
     private var heirs: [HoldID: ErasePersonalData] = [:]
     /// Whether the current entry has the rules that level 12 has added for tills.
     var hasTillRules = false
+    /// The first entry of level 13.
+    var upgradedAt: LogIndex?
 
     mutating func expect(_ holds: Bool, _ rule: Violation.Rule, _ what: @autoclosure () -> String) {
         if !holds { violations.append(Violation(rule, what())) }
@@ -137,7 +139,10 @@ struct Books {
                 heirs[hold.id] = ErasePersonalData(user: hold.user)
             }
         case (.giveOrder(let change), .order):
-            if let order { handOver(order, change) }
+            guard let order else { break }
+            // An exchange whose payment has failed may get an address of its own.
+            if change.annotations?.holder != nil { heirs[order.hold] = nil }
+            handOver(order, change)
         case (.cancelOrder(let word), .order(_, .first)):
             settle(word.order, inventory, refunding: word.amount)
         case (.cancelSeats(let word), .order(_, .first)):
