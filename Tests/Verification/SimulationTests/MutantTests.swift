@@ -97,7 +97,7 @@ import TestSupport
             Regression(mutant: .anyRefundPaidOut, seed: 34),
             Regression(mutant: .sellersTypeUnguarded, seed: 34),
             Regression(mutant: .wonDisputeKept, seed: 34),
-            Regression(mutant: .renewalPaidAgain, seed: 9826),
+            Regression(mutant: .renewalPaidAgain, seed: 13553),
             Regression(mutant: .earlyNoticeDropped, seed: 122),
             Regression(mutant: .closedAllotmentBindsHold, seed: 113),
             Regression(mutant: .allotmentOpenedEarly, seed: 113),

@@ -95,10 +95,8 @@ package struct Scenario: Sendable {
             limits.featureLevelAtFirst = seed % 128 == 118 ? .eleventh : .current
         }
         if seed % 32 == 19 { addPostponements(&random) }
-        if [33, 34, 49, 58].contains(seed % 64) {
-            addTills()
-            clientLoad.hasVariedTills = seed % 128 >= 64
-        }
+        if [33, 34, 49, 58].contains(seed % 64) { addTills() }
+        clientLoad.hasVariedTills = [97, 113, 122].contains(seed % 128)
         if seed % 128 == 26 { addWaverer() }
         if seed % 128 == 122 { limits.featureLevelAtFirst = .eleventh }
         limits.losesPaymentProgram = seed % 128 == 54
