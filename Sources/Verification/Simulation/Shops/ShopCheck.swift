@@ -7,7 +7,8 @@ import SaleChecks
 /// told.
 struct ShopCheck {
     private(set) var violations: [Violation] = []
-    /// When each revocation was acknowledged.
+    /// When each new key and each revocation was acknowledged.
+    private var issued: [KeyID: UInt64] = [:]
     private var revoked: [KeyID: UInt64] = [:]
     /// The keys that have asked to pay for each hold, or to take the money of its pay-later order.
     private var sellers: [HoldID: Set<String>] = [:]
@@ -68,7 +69,10 @@ struct ShopCheck {
         // A correction may repeat a name that was erased.
         case (.by(_, .giveOrder(let change)), _):
             named[change.annotations?.holder?.name ?? ""] = nil
-        case (.keys(.revoke(let revocation)), _?):
+        case (.keys(.issue(let key)), _?): issued[key.id] = call.endedAt
+        // Until its call is answered, another attempt may issue the key again.
+        case (.keys(.revoke(let revocation)), _?)
+        where issued[revocation.key] ?? .max <= call.calledAt:
             revoked[revocation.key] = revoked[revocation.key] ?? call.endedAt
         case (.erasePersonalData(let erasure), _?): erased[erasure.user] = call.calledAt
         case (_, _): break
