@@ -147,7 +147,7 @@ func aLayoutIsCutIntoPartsThatJoinAgain(_ size: Int, _ count: UInt32) {
 }
 
 @Test(arguments: [(FeatureLevel.twelfth, UInt128(10_000)), (.current, 0)])
-func oldestUnmatchedWebhookMakesRoomFromLevel13(level: FeatureLevel, missing: UInt128) {
+func oldestUnmatchedWebhookIsEvictedFromLevel13(level: FeatureLevel, missing: UInt128) {
     var inventory = Inventory(shardCount: 1)
     inventory.beginEntry(LogIndex(1), stamp: World.start, level: level)
     for hash in 0..<UInt128(10_001) {

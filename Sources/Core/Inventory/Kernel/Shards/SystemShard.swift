@@ -265,8 +265,8 @@ struct SystemShard: Sendable {
 
     private func decideWebhook(_ command: KeepWebhook) -> Decision<Void> {
         let isNew = !webhookHashes.contains(command.bodyHash)
-        let hasRoom = level.evictsWebhooks || webhooks.count < WebhookLimits.countMax
-        return isNew && hasRoom ? .perform(()) : .answer(.done)
+        let fits = level.evictsWebhooks || webhooks.count < WebhookLimits.countMax
+        return isNew && fits ? .perform(()) : .answer(.done)
     }
 
     private mutating func keep(_ row: WebhookRow) {
