@@ -162,7 +162,7 @@
     /// The notice of a won dispute is dropped while the cluster's level can't apply it.
     case earlyNoticeDropped = "early-notice-dropped"
     /// A hold from an allotment that has closed can't gain a seat that is on public sale.
-    case closedAllotmentBindsHold = "closed-allotment-binds-hold"
+    case closedPoolBindsHold = "closed-pool-binds-hold"
     /// An allotment's seats are sold before it opens, if the hold also takes a public seat.
     case allotmentOpenedEarly = "allotment-opened-early"
     /// An event doesn't learn that another event's refund for its order has bounced.

@@ -99,7 +99,7 @@ import TestSupport
             Regression(mutant: .wonDisputeKept, seed: 34),
             Regression(mutant: .renewalPaidAgain, seed: 13553),
             Regression(mutant: .earlyNoticeDropped, seed: 122),
-            Regression(mutant: .closedAllotmentBindsHold, seed: 113),
+            Regression(mutant: .closedPoolBindsHold, seed: 113),
             Regression(mutant: .allotmentOpenedEarly, seed: 113),
             Regression(mutant: .bounceNotPassedBack, seed: 26),
             Regression(mutant: .correctionLost, seed: 34),

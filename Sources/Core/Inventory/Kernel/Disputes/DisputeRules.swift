@@ -11,8 +11,8 @@ extension EventShard {
     }
 
     /// The provider's messages can arrive twice, late or out of order. So a dispute only moves
-    /// forward, from open to lost to won, and any of these may be left out. A decision that can't be
-    /// recorded is refused, so that the leader keeps its notice for the operators.
+    /// forward, from open to lost to won, and any of these may be left out. A decision that can't
+    /// be recorded is refused, so that the leader keeps its notice for the operators.
     func decideDispute(_ command: ObserveDispute) -> Decision<DisputePlan> {
         guard let index = paymentIndex(command.payment),
             isKnown(event: orders[orderIndex(ofPayment: index)].row.eventIndex)

@@ -164,7 +164,7 @@ extension EventShard {
         ofEvent index: EventIndex, at now: WallTime
     ) throws(Refusal) {
         var isBySeat = level.appliesHoursBySeat
-        if Mutant.closedAllotmentBindsHold.isPlanted { isBySeat = false }
+        if Mutant.closedPoolBindsHold.isPlanted { isBySeat = false }
         guard isBySeat else {
             return try checkOpening(of: seats, for: pool, ofEvent: index, at: now)
         }
