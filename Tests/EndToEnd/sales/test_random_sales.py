@@ -244,7 +244,7 @@ class Sale:
             self.book(Checkout(hold["event_id"], hold["seat_ids"], hold["user_id"], account, old))
 
     def change_an_order(self):
-        self.learn_of_purchases()
+        self.make_certain()
         if orders := self.orders():
             order = self.random.choice(orders)
             change = self.random.choice([

@@ -20,6 +20,8 @@ struct ClusterBooks {
         let amount: Int64
         /// Nil until the buyer has the money.
         let settledAt: String?
+        /// Whether it went back in another way than the money came, such as in cash for a card.
+        let hasOtherMethod: Bool
     }
 
     /// An entry in an event's log.
@@ -87,16 +89,20 @@ struct ClusterBooks {
     /// - Parameter rows: each refund comes after its payment.
     private static func payments(in rows: [JSONValue]) -> [Payment] {
         var payments: [Payment] = []
+        var methods: [String?] = []
         for row in rows {
+            let method = row.list("movements").last?["method"]?.text
             let (status, amount) = (row["status"]?.text, row.money("amount") ?? 0)
             if let id = row["refund_id"]?.text {
                 let index = payments.lastIndex { $0.id == row["payment_id"]?.text }
                 let refund = PaymentRefund(
                     id: id, reference: row["reference"]?.text ?? "", amount: amount,
-                    settledAt: status == "succeeded" ? row["settled_at"]?.text ?? "" : nil)
+                    settledAt: status == "succeeded" ? row["settled_at"]?.text ?? "" : nil,
+                    hasOtherMethod: index.map { methods[$0] != method } ?? false)
                 if let index { payments[index].refunds.append(refund) }
                 continue
             }
+            methods.append(method)
             payments.append(
                 Payment(
                     id: row["payment_id"]?.text ?? "", order: row["order_id"]?.text ?? "",

@@ -319,7 +319,12 @@ extension Comparison {
     private mutating func compareSellersCharge(_ charge: Charge, _ payments: [ClusterBooks.Payment])
     {
         let refunds = payments.flatMap(\.refunds)
-        let settled = refunds.filter { $0.settledAt != nil }
+        // The provider doesn't know of a refund that staff have paid in cash.
+        let settled = refunds.filter { refund in
+            refund.settledAt != nil
+                && (!refund.hasOtherMethod
+                    || charge.refunds.contains { $0.reference == refund.reference })
+        }
         // A basket's money goes back at once for the seats that couldn't be booked.
         let unbooked = max(0, charge.amount - payments.sum(\.amount))
         var excess = charge.refunded - settled.sum(\.amount) - unbooked

@@ -75,7 +75,7 @@ struct OrderMatcher {
     private var eras: [String: Set<UInt32>] = [:]
     /// The references that several orders of an event have, such as `box office: cash`.
     private var sharedReferences: Set<[String]> = []
-    /// The seats that each of the cluster's orders has exchanged, because it no longer lists them.
+    /// The seats that each order has exchanged, because it no longer lists them.
     private var exchangedSeats: [String: [String]] = [:]
     private let books: ClusterBooks
 
@@ -85,25 +85,30 @@ struct OrderMatcher {
     ) {
         self.books = books
         let all = books.ordersByAge
-        for exchange in all.compactMap(\.exchange) {
-            exchangedSeats[exchange.order, default: []] += exchange.seats
-        }
         let recorded = shop.orders.map(OrderHistory.init).sorted {
             ($0.record.snapshots[0].stamp, $0.id) < ($1.record.snapshots[0].stamp, $1.id)
         }
+        for exchange in (all + recorded.map(\.booking.order)).compactMap(\.exchange) {
+            exchangedSeats[exchange.order, default: []] += exchange.seats
+        }
         findSharedReferences(in: all.map { ($0, nil) })
         findSharedReferences(in: recorded.map { ($0.booking.order, $0.booking.stamp.history) })
-        for history in recorded { add(history, chargeIDs) }
-        for order in all
-        where origins[order.id] == nil && order.status != .failed
-            || origins[order.id] == nil && order.payment?.isPayLater == true
-        {
-            let buyer = books.paymentsByOrder[order.id]?.first?.buyer
-            let origin = match(order, users: [order.user, buyer ?? order.user]) { lost in
-                lost.current == nil
-                    && (feed.recent.contains(order.id) || order.createdAt >= lost.booking.stamp.at)
+        findSharedReferences(amongBuyersOf: recorded.map(\.booking).filter(\.isBooking))
+        // An exchange is known by the order that it replaces, so that order is matched first. The
+        // records may not have it, or only its end, if an earlier repair has made it.
+        let byID = Dictionary(recorded.map { ($0.id, $0) }) { first, _ in first }
+        var seen: Set<String> = []
+        for newest in recorded.map(\.id) + all.map(\.id) {
+            let chain = sequence(first: newest) {
+                (byID[$0]?.booking.order ?? books.orders[$0])?.exchange?.order
             }
-            if let origin { attach(order.id, to: origin) }
+            for id in Array(chain.prefix { seen.insert($0).inserted }).reversed() {
+                if let history = byID[id] {
+                    add(history, chargeIDs)
+                } else if let order = books.orders[id] {
+                    attachIfRepetition(order, feed)
+                }
+            }
         }
         for history in recorded where histories[history.id] != nil {
             guard history.booking.order.isBooked, let former = history.booking.order.exchange?.order
@@ -120,6 +125,29 @@ struct OrderMatcher {
                 sharedReferences.insert([order.event, reference])
             }
         }
+    }
+
+    /// A repair keeps the buyer. So two buyers' orders are two sales, also across a restore.
+    private mutating func findSharedReferences(amongBuyersOf bookings: [ShopRecords.Snapshot]) {
+        var buyers: [[String]: String] = [:]
+        for order in bookings.map(\.order) {
+            guard let reference = order.payment?.reference else { continue }
+            let key = [order.event, reference]
+            if buyers.updateValue(order.user, forKey: key) ?? order.user != order.user {
+                sharedReferences.insert(key)
+            }
+        }
+    }
+
+    /// - Parameter order: one of the cluster's that the records don't have.
+    private mutating func attachIfRepetition(_ order: OrderState, _ feed: ClusterFeed) {
+        guard order.status != .failed || order.payment?.isPayLater == true else { return }
+        let buyer = books.paymentsByOrder[order.id]?.first?.buyer
+        let origin = match(order, users: [order.user, buyer ?? order.user]) { lost in
+            lost.current == nil
+                && (feed.recent.contains(order.id) || order.createdAt >= lost.booking.stamp.at)
+        }
+        if let origin { attach(order.id, to: origin) }
     }
 
     private mutating func add(_ new: OrderHistory, _ chargeIDs: [String: String]) {
@@ -172,7 +200,9 @@ struct OrderMatcher {
         _ order: OrderState, users: [String], where isPossible: (OrderHistory) -> Bool
     ) -> String? {
         let reference = order.payment?.isExternal == true ? order.payment?.reference : nil
-        let isShared = sharedReferences.contains([order.event, reference ?? ""])
+        let isShared =
+            order.payment?.method == "cash"
+            || sharedReferences.contains([order.event, reference ?? ""])
         for fact in facts(of: order) + [["named", reference ?? ""]] {
             // A seat or a shared reference identifies an order only together with its user.
             let isWeak = fact[0] == "unpaid" || fact[0] == "paid" && isShared

@@ -1,0 +1,94 @@
+"""Repairs that the random sales have got wrong. Most come after an earlier restore."""
+
+import re
+import secrets
+import shutil
+
+import pytest
+import test_restore
+from cluster import Cluster
+from test_own_repairs import Shop
+from test_repairs import SEATS, compare, restore_for_repair
+from test_restore import await_backup, following, state
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def shop(tmp_path, monkeypatch):
+    monkeypatch.setattr(test_restore, "with_new_id", lambda config: re.sub(
+        r'(?<="cluster_id": ")\w+', secrets.token_hex(16), config))
+    with Cluster(tmp_path / "cluster", 1, ["--payments", "own"]) as cluster:
+        shop = Shop(cluster)
+        shop.files = []
+        yield shop
+
+
+def lose_and_repair(shop, play):
+    """Repairs with this restore's `left-out.json`, and with those of the earlier ones."""
+    cluster = shop.cluster
+    folder = cluster.folder.parent / f"backup-{len(shop.files)}"
+    with following(cluster, folder):
+        await_backup(cluster, folder)
+        kept = state(cluster)[0]
+        play()
+        await_backup(cluster, folder)
+    ledger, seats = shop.ledger(), sold_seats(shop)
+    restore_for_repair(cluster, folder, "--before", kept + 1)
+    saved = shutil.copy(cluster.folder / "node-1/left-out.json", folder.with_suffix(".json"))
+    shop.files += ["--changes", saved]
+    assert compare(cluster, *shop.files, "--apply")[:2] == (0, [])
+    assert (shop.ledger(), sold_seats(shop)) == (ledger, seats)
+
+
+def sold_seats(shop):
+    return sorted((order["user_id"], order["seat_ids"]) for order in shop.orders()
+                  if order["status"] == "confirmed")
+
+
+def newest(shop):
+    (order,) = [order for order in shop.orders() if order["status"] == "confirmed"]
+    return order
+
+
+def exchange(shop, seat):
+    old = newest(shop)
+    shop.sell("cash", shop.shows[0], [seat], user_id=old["user_id"],
+              exchange={"order_id": old["order_id"], "seat_ids": old["seat_ids"]})
+
+
+def test_an_order_that_was_sold_again_is_not_booked_twice_after_its_refund_is_lost(shop):
+    lose_and_repair(shop, lambda: shop.act(shop.buy(SEATS[0]), "cancel"))
+    lose_and_repair(shop, lambda: shop.pay_out(shop.owed()[0]))
+
+
+def test_an_order_that_was_sold_again_is_reissued_again(shop):
+    lose_and_repair(shop, lambda: shop.buy(SEATS[0]))
+    lose_and_repair(shop, lambda: shop.act(newest(shop), "reissue"))
+
+
+def test_an_exchange_that_was_made_again_is_exchanged_again(shop):
+    lose_and_repair(shop, lambda: (shop.buy(SEATS[0]), exchange(shop, SEATS[1])))
+    lose_and_repair(shop, lambda: exchange(shop, SEATS[2]))
+
+
+def test_two_sales_of_a_seat_with_one_reference_are_both_kept(shop):
+    shop.act(shop.buy(SEATS[0]), "cancel")
+    lose_and_repair(shop, lambda: shop.act(shop.buy(SEATS[1]), "cancel"))
+    lose_and_repair(shop, lambda: shop.buy(SEATS[1]))
+
+
+def test_a_payout_in_cash_does_not_hide_a_refund_that_only_the_export_has(shop):
+    order = shop.buy(*SEATS[:2])
+    shop.back_up()
+    for seat in SEATS[:2]:
+        shop.act(order, "cancel", seat_ids=[seat])
+    first, second = shop.owed()
+    shop.ask("POST", f"/payments/{first['refund_id']}/refunded", {"method": "cash"})
+    shop.store_webhooks()
+    shop.pay_out(second, "re_1")
+    (shop.cluster.folder / "export.csv").write_text(
+        f"reference,amount,currency,refund_of\nch_{SEATS[0]},80,EUR,\nre_1,40,EUR,ch_{SEATS[0]}\n")
+    restore_for_repair(shop.cluster, shop.backup)
+    assert compare(shop.cluster, "export.csv", "--changes", "hooks", "--apply")[:2] == (0, [])
+    assert shop.owed() == []
