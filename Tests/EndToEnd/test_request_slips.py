@@ -208,6 +208,8 @@ def test_a_second_till_is_still_refused(shop: Shop) -> None:
     "?seat_ids=SEAT0", "?seat_ids=SEAT0,SEAT1", "?seat_ids[]=SEAT0&seat_ids[]=SEAT1",
     "?seat_ids=SEAT0+SEAT1", "?seat_ids=[%22SEAT0%22]", "?ticket_code=CODE0", "?lines[SEAT0]=1",
     "?x=%zz&seat=SEAT0", "?seat=A1", "?quantity=1", "?refund=0", "?amount=1500",
+    '{"item_1": "SEAT0", "item_2": "SEAT1"}', '{"item": "SEAT0", "kept_items": "SEAT1,SEAT2"}',
+    "?seat1=SEAT0&seat2=SEAT1", "?seat1=A1&seat2=A2", "?seats=A1,A2", "?seat=12",
     "?refund=false", "?no_refund=1", "?refund[amount]=15.00",
 ])
 def test_a_slip_does_not_cancel_more_than_it_names(shop: Shop, slip: str) -> None:
@@ -229,6 +231,9 @@ def test_a_slip_does_not_cancel_more_than_it_names(shop: Shop, slip: str) -> Non
     "?seat_ids=SEAT0,SEAT1", "?seat_ids=SEAT0&seat_ids=SEAT1", "?seat_ids=", "?seats=2",
     "?seat_ids[0]=SEAT0&seat_ids[1]=SEAT1", "?reason=SEAT0", "?amount=2000", "?amount=20",
     "?refund=1", "?refund=full", "?cancellation_fee=0", "?x=%zz",
+    '{"item_1": "SEAT0", "item_2": "SEAT1"}', '{"ticket1": "CODE0", "ticket2": "CODE1"}',
+    "?seat1=SEAT0&seat2=SEAT1", "?seat1=11&seat2=12", "?seats=A1,A2", "?seat_ids=null",
+    "?seat_ids=undefined", "?seat_ids=None", "?seat_ids=[]", "?seats=true", "?seats=all",
 ])
 def test_a_cancellation_that_means_all_seats_works_with_a_warning(shop: Shop, extra: str) -> None:
     path, order = shop.sell()

@@ -30,7 +30,7 @@ struct CancellationLimits {
             .invalid(key, "is not a query parameter; send \(known) in the body")
         }
         if let number = value.text.flatMap({ Int64($0) }) {
-            noticeSeats(key, .integer(number), refusal)
+            noticeSeats(key, .integer(number), parameter: value.text, refusal)
             noticeRefund(
                 key, value.asFlag.map { $0 ? .boolean(true) : value } ?? .number("\(number).0"),
                 refusal)
@@ -39,12 +39,15 @@ struct CancellationLimits {
             mentions.notice(key, value, refusal: refusal("seat_ids"))
             noticeRefund(key, value, refusal)
         } else if value.text != "" {
-            notice(key, value, refusal: refusal)
+            noticeSeats(key, value, parameter: value.text, refusal)
+            noticeRefund(key, value, refusal)
         }
     }
 
+    /// - Parameter parameter: the value's text, if it comes from the query.
     private mutating func noticeSeats(
-        _ key: String, _ value: JSONValue, _ refusal: (StaticString) -> Problem
+        _ key: String, _ value: JSONValue, parameter: String? = nil,
+        _ refusal: (StaticString) -> Problem
     ) {
         let name = FieldName(key)
         let isPlain =
@@ -57,12 +60,21 @@ struct CancellationLimits {
             switch value {
             case .string(let text) where isCount: Int64(text)
             case .integer(let number) where isCount || isPlain && name.isPlural: number
-            case .integer where isSure, .object where isPlain: 1
+            case .integer where isSure && parameter == nil, .object where isPlain: 1
             default: nil
             }
         if let count { onCount.append((refusal("seat_ids"), count)) }
-        let isSeatText = isSure && !isCount && value.text.map { $0.lowercased() != "all" } == true
-        mentions.notice(key, value, isSure: isSeatText, refusal: refusal("seat_ids"))
+        let isSeatText = isSure && !isCount && count == nil
+        if let parameter {
+            // A query has words such as `null` or `[]` for no list, so a seat needs a digit.
+            let parts: [String] = parameter.split(whereSeparator: ",;|".contains).map { String($0) }
+            let labels: [String] = parts.filter { part in part.contains { $0.isNumber } }
+            mentions.notice(
+                key, value, labels: isSeatText ? labels : [], refusal: refusal("seat_ids"))
+        } else {
+            let isNamed = isSeatText && value.text.map { $0.lowercased() != "all" } == true
+            mentions.notice(key, value, isSure: isNamed, refusal: refusal("seat_ids"))
+        }
     }
 
     private mutating func noticeRefund(

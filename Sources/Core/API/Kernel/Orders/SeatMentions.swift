@@ -13,24 +13,30 @@ struct SeatMentions {
         /// Whether the field is about seats even if it names none that exist.
         var isSure = false
         var texts: Set<String> = []
+        /// Seats in the sender's own spelling, such as `A1`, which can only be counted.
+        var labels: Set<String> = []
     }
 
-    /// By the name of the field, because a parameter may be repeated.
+    /// By the field's name without its digits, because `seat1` and `seat2` are one list.
     private var mentions: [String: Mention] = [:]
 
     var isEmpty: Bool { mentions.isEmpty }
 
     mutating func notice(
-        _ name: String, _ value: JSONValue, isSure: Bool = false,
+        _ name: String, _ value: JSONValue, isSure: Bool = false, labels: [String] = [],
         refusal: @autoclosure () -> Problem
     ) {
         // Programs send these back with the rest of an answer.
         guard name != "exchange", name != "admitted_seat_ids" else { return }
         let texts = Self.texts(name, value, isAboutSeats: false)
-        guard isSure || !texts.isEmpty else { return }
+        guard isSure || !texts.isEmpty || !labels.isEmpty else { return }
         // Seats that are keys of the body itself count together.
-        let key = Self.candidates(in: name).isEmpty ? name : ""
-        mentions[key, default: Mention(refusal: refusal(), isSure: isSure)].texts.formUnion(texts)
+        let key: String = Self.candidates(in: name).isEmpty ? name.filter { !$0.isNumber } : ""
+        var mention = mentions.removeValue(forKey: key) ?? Mention(refusal: refusal())
+        mention.isSure = mention.isSure || isSure
+        mention.texts.formUnion(texts)
+        mention.labels.formUnion(labels)
+        mentions[key] = mention
     }
 
     /// Throws if a field names some of the seats, but not all.
@@ -48,7 +54,8 @@ struct SeatMentions {
         }
         for (_, mention) in mentions.sorted(by: { $0.key < $1.key }) {
             let named = spellings.count { $0.contains(where: mention.texts.contains) }
-            if named < seats.count, named > 0 || mention.isSure && !areChosen {
+            let isPart = mention.isSure || (1..<seats.count).contains(mention.labels.count)
+            if named < seats.count, named > 0 || isPart && !areChosen {
                 throw mention.refusal
             }
         }
