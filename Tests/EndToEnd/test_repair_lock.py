@@ -54,7 +54,7 @@ def shop(tmp_path_factory):
         shop.event = shop.make_event("Show", HALL, {"S": 1000})
         shop.keys = {
             role: shop.ask("POST", "/keys", {"name": role, "role": role})["key"]
-            for role in ["seller", "door"]
+            for role in ["seller", "door", "organizer", "buyer"]
         }
         shop.order = sell(shop, shop.keys["seller"], "S-A-1")
         shop.backup, shop.key_file = folder / "backup", folder / "repair-key"
@@ -78,7 +78,8 @@ def test_a_repair_ends_only_when_its_key_is_revoked(shop):
     assert len(routes) > 40
     public_reads = re.compile("GET /events/{id}/(queue|wishes|certificates)")
     assert {route for route in served if not public_reads.match(route)} == {
-        "POST /payments/webhooks/{provider}", "POST /payments/window/return"}
+        "POST /payments/webhooks/{provider}", "POST /payments/window/return",
+        "GET /events", "GET /events/{id}", "GET /venues/{id}"}
 
     shop.do("kill", "1")
     shop.do("start", "1")
@@ -95,6 +96,14 @@ def test_a_repair_ends_only_when_its_key_is_revoked(shop):
     scan = {"code": order["tickets"][0]["code"]}
     admitted = send(shop.url, door, "POST", f"/events/{shop.event}/admissions", scan)
     assert admitted[0] == 200, admitted
+
+    # The door's page reads its show with any key that may admit guests.
+    venue = send(shop.url, door, "GET", f"/events/{shop.event}")[1]["venue_id"]
+    for path in ["/events?listed=any", f"/events/{shop.event}", f"/venues/{venue}"]:
+        statuses = {role: send(shop.url, key, "GET", path)[0] for role, key in shop.keys.items()}
+        assert statuses == {
+            "door": 200, "organizer": 200, "repair": 200, "seller": 503, "buyer": 503}
+    assert send(shop.url, shop.keys["organizer"], "GET", f"/orders/{order['order_id']}")[0] == 503
 
     own = sell(shop, repair, "S-A-2")
     honoured = sell(shop, repair, "S-A-3", Holdfast_Seller="seller")

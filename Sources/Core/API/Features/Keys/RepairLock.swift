@@ -15,9 +15,11 @@ extension Route {
         let isAboutKeys = endpoint == .issueKey || endpoint == .listKeys || endpoint == .revokeKey
         let isAboutSales =
             !(access == .open || isAboutCluster || isAboutKeys || endpoint == .reportHealth)
+        // The door's page reads its show, with any key that may admit guests.
+        let isReadByDoor = grants.contains(.doorKeys) && credential.role?.permits(.door) == true
         // Guests open their tickets without a key.
         let isForDoor =
-            access == .door || credential.role == .door
+            access == .door || credential.role == .door || isReadByDoor
             || credential.role == nil && grants.contains(.openReads)
         guard isAboutSales, !isForDoor, !credential.isRepair, !credential.isUnconfirmed else {
             return
