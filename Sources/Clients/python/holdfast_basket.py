@@ -27,6 +27,13 @@ from holdfast import (
 Step = Literal["holding", "locking", "charging", "booking", "undoing", "sold", "undone"]
 
 
+class StaffReport(TypedDict):
+    """How the ledger knows a charge that staff have reported first."""
+
+    reference: str
+    seat_ids: list[str]
+
+
 class Part(TypedDict, total=False):
     """Give `event_id` and `hold`, or the `hold_id` of a hold that exists. The rest is filled in."""
 
@@ -37,6 +44,7 @@ class Part(TypedDict, total=False):
     order_id: str
     payment_id: str
     amount: int
+    staff_report: StaffReport
 
 
 class Basket(TypedDict):
@@ -165,8 +173,11 @@ def _payments(order: Order) -> list[Payment]:
     return payments or ([deciding] if deciding else [])
 
 
-def _paid_by(client: Client, event_id: str, charge: str) -> list[tuple[Order, Payment]]:
-    """What a charge has paid for. A repair gives lost orders new ids, but keeps this reference."""
+def _paid_by(client: Client, event_id: str, *references: str) -> list[tuple[Order, Payment]]:
+    """The payments with one of these references, which a repair keeps when it gives new ids.
+
+    A payment without a reference gets the id of its lost order as one.
+    """
     def read(event: str) -> list[Order]:
         path = f"/events/{event}/orders?consistency=linearizable"
         return cast(list[Order], client.read_all(path))
@@ -180,7 +191,7 @@ def _paid_by(client: Client, event_id: str, charge: str) -> list[tuple[Order, Pa
         events = client.read_all("/events?consistency=linearizable")
         orders = [order for event in events for order in read(event["event_id"])]
     return [(order, payment) for order in orders for payment in _payments(order)
-            if payment["status"] == "succeeded" and payment.get("reference") == charge]
+            if payment["status"] == "succeeded" and payment.get("reference") in references]
 
 
 class _Seller:
@@ -308,7 +319,9 @@ class _Seller:
         # All parts hear of the money even if one fails, so that the ledger has it.
         for number in range(len(self.parts)):
             try:
-                self.require_seats(self.book_part(number), number)
+                order = self.book_part(number)
+                self.note_staff_report(order, number)
+                self.require_seats(order, number)
             except _Failure as failure:
                 failures.append(failure)
         self.require_shows()
@@ -329,6 +342,14 @@ class _Seller:
                 return order
             raise
 
+    def note_staff_report(self, order: Order, number: int) -> None:
+        payment = self.booked_payment(order, number)
+        if (payment and payment.get("reference") != self.sale.get("charge")
+                and not self.is_paid_by_staff(order, number)):
+            self.parts[number].setdefault("staff_report", {
+                "reference": payment.get("reference") or order["order_id"],
+                "seat_ids": order["seat_ids"]})
+
     def find_booking(self, number: int) -> Order | None:
         """The order that has a part's money. If a repair has booked it, the part gets its ids."""
         part = self.parts[number]
@@ -338,15 +359,32 @@ class _Seller:
         if order and self.booked_payment(order, number):
             return None if self.is_paid_by_staff(order, number) else order
         others = [other.get("payment_id") for other in self.parts if other is not part]
+        references = [self.sale["charge"], part["order_id"]]
+        if "staff_report" in part:
+            references.append(part["staff_report"]["reference"])
         found = [(order, payment) for order, payment
-                 in _paid_by(self.client, part["event_id"], self.sale["charge"])
-                 if payment["payment_id"] not in others]
+                 in _paid_by(self.client, part["event_id"], *references)
+                 if payment["payment_id"] not in others and self.is_own(order, payment, part)]
         if not found:
             return None
-        order, payment = min(found, key=lambda one: one[1].get("amount") != part["amount"])
+        order, payment = min(found, key=lambda one: (
+            one[1].get("amount") != part["amount"], one[0]["user_id"] != self.sale["user_id"]))
         part["event_id"], part["order_id"] = order["event_id"], order["order_id"]
         part["payment_id"] = payment["payment_id"]
         return order
+
+    def is_own(self, order: Order, payment: Payment, part: Part) -> bool:
+        """Staff may use one reference for many sales, so the amount and seats must agree too."""
+        if payment.get("reference") == self.sale["charge"]:
+            return True
+        if payment.get("method") == "cash" or payment.get("amount") != part["amount"]:
+            return False
+        report = part.get("staff_report")
+        if not report or payment.get("reference") != report["reference"]:
+            return True
+        if not order["seat_ids"]:  # They were all exchanged.
+            return order["user_id"] == self.sale["user_id"]
+        return not set(order["seat_ids"]).isdisjoint(report["seat_ids"])
 
     def booked_payment(self, order: Order, number: int) -> Payment | None:
         """The part's own payment, if it has succeeded."""

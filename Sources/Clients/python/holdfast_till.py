@@ -246,9 +246,13 @@ class _Cashier(baskets._Seller):
     def remember_payments(self) -> None:
         """Saves the names by which `pay_refunds` recognizes this sale's money."""
         charge = self.sale["charge"]
-        names: dict[str, Record] = {charge: {}} | {
-            part["payment_id"]: {"event_id": part["event_id"], "order_id": part["order_id"]}
-            for part in self.parts if "payment_id" in part}
+        names: dict[str, Record] = {charge: {}}
+        for part in self.parts:
+            if "payment_id" in part:
+                fields = {"event_id": part["event_id"], "order_id": part["order_id"]}
+                if "staff_report" in part:
+                    fields["reference"] = part["staff_report"]["reference"]
+                names[part["payment_id"]] = fields
         for name, fields in names.items():
             _save(self.shop, {"key": f"payment:{name}", "kind": "payment", "revision": 0,
                               "done": True, "charge": charge, **fields})
@@ -275,7 +279,8 @@ class _Payer:
             return
         if not (payment := self.own_payment(owed)):
             return
-        refund = {name: payment[name] for name in ("charge", "event_id", "order_id")} | {
+        names = ("charge", "event_id", "order_id", "reference")
+        refund = {name: payment[name] for name in names if name in payment} | {
             "kind": "refund", "done": False, "refund_id": owed["refund_id"],
             "amount": owed["amount"], "currency": owed["currency"]}
         made = self.refunds_made(refund)
@@ -363,7 +368,8 @@ class _Payer:
         amounts = read([refund["order_id"]])
         if all(key in amounts for key in wanted):
             return amounts
-        paid = _paid_by(self.client, refund["event_id"], refund["charge"])
+        paid = _paid_by(self.client, refund["event_id"], refund["charge"], refund["order_id"],
+                        refund.get("reference") or refund["charge"])
         return read(sorted({refund["order_id"], *(order["order_id"] for order, _ in paid)}))
 
 

@@ -18,6 +18,8 @@ export interface Part {
   order_id?: string;
   payment_id?: string;
   amount?: number;
+  /** How the ledger knows a charge that staff have reported first. */
+  staff_report?: { reference: string; seat_ids: string[] };
 }
 
 export interface Basket {
@@ -187,9 +189,12 @@ export function paymentsOf({ payment, payments }: Order): Payment[] {
   return (payments ?? (payment ? [payment] : [])) as Payment[];
 }
 
-/** What a charge has paid for. A repair gives lost orders new ids, but keeps this reference. */
+/**
+ * The payments with one of these references, which a repair keeps when it gives new ids. A payment
+ * without a reference gets the id of its lost order as one.
+ */
 export async function paidBy(
-  client: Client, eventId: string, charge: string,
+  client: Client, eventId: string, references: (string | undefined)[],
 ): Promise<{ order: Order; payment: Payment }[]> {
   const read = (id: string) =>
     client.readAll<Order>(`/events/${id}/orders?consistency=linearizable`);
@@ -203,7 +208,7 @@ export async function paidBy(
     return lists.flat();
   });
   return orders.flatMap((order) => paymentsOf(order)
-    .filter(({ status, reference }) => status === "succeeded" && reference === charge)
+    .filter((one) => one.status === "succeeded" && references.includes(one.reference ?? ""))
     .map((payment) => ({ order, payment })));
 }
 
@@ -349,9 +354,10 @@ export class Seller<Saved extends Sale = Sale> {
     let first: Failure | undefined;
     // All parts hear of the money even if one fails, so that the ledger has it.
     for (const [number, part] of this.sale.parts.entries()) {
-      const call = this.bookPart(number, part);
-      const failure = await failureOf(
-        number, call.then((order) => this.requireSeats(order, number, part)));
+      const failure = await failureOf(number, this.bookPart(number, part).then((order) => {
+        this.noteStaffReport(order, part);
+        this.requireSeats(order, number, part);
+      }));
       first ??= failure;
     }
     await this.requireShows();
@@ -370,6 +376,14 @@ export class Seller<Saved extends Sale = Sale> {
     return order;
   }
 
+  noteStaffReport(order: Order, part: Part): void {
+    const payment = bookedPayment(order, part);
+    if (!payment || payment.reference === this.sale.charge) return;
+    if (this.isPaidByStaff(order, part)) return;
+    const reference = payment.reference ?? order.order_id;
+    part.staff_report ??= { reference, seat_ids: order.seat_ids };
+  }
+
   /** The order that has a part's money. If a repair has booked it, the part gets its ids. */
   async findBooking(part: Part): Promise<Order | undefined> {
     const { client, sale } = this;
@@ -377,14 +391,28 @@ export class Seller<Saved extends Sale = Sale> {
     const own = await readOrder(client, part.order_id);
     if (own && bookedPayment(own, part)) return this.isPaidByStaff(own, part) ? undefined : own;
     const others = sale.parts.filter((other) => other !== part).map((other) => other.payment_id);
-    const found = (await paidBy(client, part.event_id ?? "", sale.charge))
-      .filter(({ payment }) => !others.includes(payment.payment_id));
+    const references = [sale.charge, part.order_id, part.staff_report?.reference];
+    const isOthers = (order: Order) => Number(order.user_id !== sale.user_id);
+    const found = (await paidBy(client, part.event_id ?? "", references))
+      .filter(({ payment }) => !others.includes(payment.payment_id))
+      .filter(({ order, payment }) => this.isOwn(order, payment, part))
+      .sort((one, other) => isOthers(one.order) - isOthers(other.order));
     const best = found.find(({ payment }) => payment.amount === part.amount) ?? found[0];
     if (!best) return undefined;
     const { order, payment } = best;
     Object.assign(
       part, { event_id: order.event_id, order_id: order.order_id, payment_id: payment.payment_id });
     return order;
+  }
+
+  /** Staff may use one reference for many sales, so the amount and the seats must agree too. */
+  isOwn(order: Order, payment: Payment, { amount, staff_report: report }: Part): boolean {
+    if (payment.reference === this.sale.charge) return true;
+    if (payment.method === "cash" || payment.amount !== amount) return false;
+    if (!report || payment.reference !== report.reference) return true;
+    // An order whose seats were all exchanged has none.
+    if (order.seat_ids.length === 0) return order.user_id === this.sale.user_id;
+    return order.seat_ids.some((seat) => report.seat_ids.includes(seat));
   }
 
   /** Staff can report the part's payment too. Only cash is surely not this sale's charge. */

@@ -231,8 +231,10 @@ class Cashier extends Seller<Sale> {
     const remember = (name: string, fields = {}) => save(this.shop, {
       key: `payment:${name}`, kind: "payment", revision: 0, done: true, charge, ...fields });
     await remember(charge);
-    for (const { payment_id: payment, event_id: event, order_id: order } of this.sale.parts) {
-      if (payment) await remember(payment, { event_id: event, order_id: order });
+    for (const part of this.sale.parts) {
+      const { payment_id: payment, event_id: event, order_id: order, staff_report: report } = part;
+      const staff = report && { reference: report.reference };
+      if (payment) await remember(payment, { event_id: event, order_id: order, ...staff });
     }
   }
 }
@@ -247,6 +249,8 @@ interface OwnPayment {
   charge: string;
   event_id: string;
   order_id: string;
+  /** That of a part's `staff_report`. */
+  reference?: string;
 }
 
 /** Its `key` is also its reference in the ledger, and its idempotency key at the provider. */
@@ -379,7 +383,8 @@ class Payer {
     };
     const amounts = await read([refund.order_id]);
     if (wanted.every((key) => amounts.has(key))) return amounts;
-    const paid = await paidBy(this.client, refund.event_id, refund.charge);
+    const references = [refund.charge, refund.order_id, refund.reference];
+    const paid = await paidBy(this.client, refund.event_id, references);
     return read([refund.order_id, ...paid.map(({ order }) => order.order_id)]);
   }
 }

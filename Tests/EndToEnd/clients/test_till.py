@@ -313,11 +313,11 @@ def test_no_money_moves_during_a_repair(shop, story, path_end):
     check(shop, story)
 
 
-def book_again(shop):
-    """The repair books a lost order with new ids, and with its charge as the reference."""
+def book_again(shop, reference=None):
+    """The repair books a lost order with new ids, and with its payment's reference."""
     shop.site.ask("DELETE", f"/reservations/{shop.hold}")
     return shop.seller().buy(shop.site.hold(shop.event, *BOTH_SEATS), key="repair", paid={
-        "method": "card", "reference": shop.provider.charges[0][0], "amount": TOTAL,
+        "method": "card", "reference": reference or shop.provider.charges[0][0], "amount": TOTAL,
         "currency": "EUR"})["order_id"]
 
 
@@ -339,6 +339,43 @@ def test_a_lost_sale_keeps_its_money_only_if_the_repair_has_booked_it(
         assert (sale["step"], sale["parts"][0]["order_id"]) == ("sold", order)
         cancel(shop, order)
         check_refund(shop, "cancelled")
+
+
+def sell_with_staff_report(shop, **fields):
+    shop.before = {"/till/charge": lambda _: report(shop, status="succeeded", **fields)}
+    return sell(shop)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_repaired", [True, False], ids=["repaired", "not-repaired"])
+@pytest.mark.parametrize("fields", [{"reference": "R-1"}, {}], ids=["named", "unnamed"])
+def test_a_lost_sale_that_staff_have_reported_is_found_by_their_reference(
+        shop, fields, is_repaired):
+    with shop.lost():
+        lost = sell_with_staff_report(shop, **fields)
+    # The same buyer's other seats have the same reference and the same price.
+    shop.seller().buy(shop.site.hold(shop.event, "S-A-5", "S-A-6"), key="till", paid={
+        "method": "card", "reference": "R-1", "amount": TOTAL, "currency": "EUR"})
+    order = is_repaired and book_again(shop, fields.get("reference", lost))
+    for _ in range(2):
+        sale = shop.pay(recheck=True)["result"]
+        assert shop.provider.money() == [[TOTAL], [] if is_repaired else [TOTAL]]
+    if is_repaired:
+        assert (sale["step"], sale["parts"][0]["order_id"]) == ("sold", order)
+        cancel(shop, order)
+        check_refund(shop, "cancelled")
+
+
+@pytest.mark.slow
+def test_a_payout_that_the_repair_has_booked_under_staffs_reference_is_paid(shop):
+    with shop.lost():
+        cancel(shop, sell_with_staff_report(shop, reference="R-1"))
+        shop.interrupt_at(0, "/till/refund")
+        expect(shop.pay_refunds(), error="Crash")
+        [(key, _)] = shop.payouts()
+    cancel(shop, book_again(shop, "R-1"))
+    shop.site.ask("POST", f"/payments/{shop.owed()[0]['refund_id']}/refunded", {"reference": key})
+    check_refund(shop, "cancelled")
 
 
 @pytest.mark.slow

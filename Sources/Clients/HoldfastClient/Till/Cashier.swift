@@ -64,7 +64,8 @@ private struct Cashier {
             if sale.isUnbooked { try await giveBack(charge) }
             // By these names, `payRefunds` recognizes the sale's money.
             let payment = OwnPayment(
-                charge: charge, eventID: sale.eventID ?? event, orderID: sale.orderID ?? "")
+                charge: charge, eventID: sale.eventID ?? event, orderID: sale.orderID ?? "",
+                reference: sale.staffReport?.reference)
             for name in [charge, sale.paymentID ?? charge] {
                 _ = try await till.save(
                     payment, as: "payment", key: "payment:\(name)", after: 0, isDone: true)
@@ -188,6 +189,12 @@ private struct Cashier {
             guard let found = try await findBooking() else { throw error }
             order = found
         }
+        if sale.staffReport == nil, let payment = bookedPayment(in: order),
+            payment.reference != sale.charge, !isPaidByStaff(order)
+        {
+            sale.staffReport = StaffReport(
+                reference: payment.reference ?? order.id, seats: order.seats)
+        }
         try await requireShow()
         try requireSeats(order)
         return .sold
@@ -252,10 +259,26 @@ private struct Cashier {
         {
             return isPaidByStaff(own) ? nil : own
         }
-        guard let (order, payment) = try await client.orders(paidBy: charge, at: event).first
+        let references: [String?] = [charge, sale.orderID, sale.staffReport?.reference]
+        let user: String? = sale.purchase.user
+        let paid = try await client.orders(paidBy: references, at: event)
+        let found = paid.filter { isOwn($0.1, in: $0.0) }
+        guard let (order, payment) = found.first(where: { $0.0.userID == user }) ?? found.first
         else { return nil }
         (sale.eventID, sale.orderID, sale.paymentID) = (order.eventID, order.id, payment.id)
         return order
+    }
+
+    /// Staff may use one reference for many sales, so the amount and the seats must agree too.
+    private func isOwn(_ payment: Order.Payment, in order: Order) -> Bool {
+        if payment.reference == sale.charge { return true }
+        guard payment.method != "cash", payment.amount == sale.amount else { return false }
+        guard let report = sale.staffReport, payment.reference == report.reference else {
+            return true
+        }
+        // An order whose seats were all exchanged has none.
+        if order.seats.isEmpty { return order.userID == sale.purchase.user }
+        return !Set(order.seats).isDisjoint(with: report.seats)
     }
 
     private func bookedPayment(in order: Order) -> Order.Payment? {

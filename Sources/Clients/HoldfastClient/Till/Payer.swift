@@ -153,7 +153,8 @@ private struct Payer {
         }
         let payouts = try await read([payment.orderID])
         if Set(payouts.compactMap(\.reference)).isSuperset(of: wanted) { return payouts }
-        let paid = try await client.orders(paidBy: payment.charge, at: payment.eventID)
+        let references: [String?] = [payment.charge, payment.reference, payment.orderID]
+        let paid = try await client.orders(paidBy: references, at: payment.eventID)
         return try await read([payment.orderID] + paid.map(\.0.id))
     }
 }

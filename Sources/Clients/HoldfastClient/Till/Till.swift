@@ -78,6 +78,13 @@ public struct Sale: Codable, Hashable, Sendable {
     public internal(set) var failure: String?
     /// Whether the ledger has refused the charge, which has then gone back without a refund there.
     public internal(set) var isUnbooked = false
+    var staffReport: StaffReport?
+}
+
+/// How the ledger knows a charge that staff have reported first.
+struct StaffReport: Codable, Hashable, Sendable {
+    let reference: String
+    let seats: [String]
 }
 
 /// Throw it in `charge` if no money was taken, and none will be.
@@ -97,6 +104,8 @@ public enum TillError: Error, Sendable {
 /// A charge, and the order that it has paid.
 struct OwnPayment: Codable {
     var charge, eventID, orderID: String
+    /// That of a `StaffReport`.
+    var reference: String?
 }
 
 extension Till {
@@ -129,8 +138,12 @@ extension HoldfastClient {
         }
     }
 
-    /// What a charge has paid for. A repair gives lost orders new ids, but keeps this reference.
-    func orders(paidBy charge: String, at event: String) async throws -> [(Order, Order.Payment)] {
+    /// The payments with one of these references, which a repair keeps when it gives new ids. A
+    /// payment without a reference gets the id of its lost order as one.
+    func orders(paidBy references: [String?], at event: String) async throws
+        -> [(Order, Order.Payment)]
+    {
+        let wanted = Set<String>(references.compactMap { $0 })
         let query = ["consistency": "linearizable"]
         var orders: [Order] = []
         do {
@@ -143,7 +156,8 @@ extension HoldfastClient {
             }
         }
         return orders.flatMap { order in
-            (order.payments ?? []).filter { $0.status == "succeeded" && $0.reference == charge }
+            (order.payments ?? [])
+                .filter { $0.status == "succeeded" && wanted.contains($0.reference ?? "") }
                 .map { (order, $0) }
         }
     }
