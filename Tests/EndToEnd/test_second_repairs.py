@@ -73,9 +73,8 @@ def test_an_exchange_that_was_made_again_is_exchanged_again(shop):
 
 
 def test_two_sales_of_a_seat_with_one_reference_are_both_kept(shop):
-    shop.act(shop.buy(SEATS[0]), "cancel")
-    lose_and_repair(shop, lambda: shop.act(shop.buy(SEATS[1]), "cancel"))
-    lose_and_repair(shop, lambda: shop.buy(SEATS[1]))
+    lose_and_repair(shop, lambda: shop.act(shop.buy(SEATS[0]), "cancel"))
+    lose_and_repair(shop, lambda: shop.buy(*SEATS[:2]))
 
 
 def test_a_payout_in_cash_does_not_hide_a_refund_that_only_the_export_has(shop):

@@ -93,7 +93,7 @@ struct OrderMatcher {
         }
         findSharedReferences(in: all.map { ($0, nil) })
         findSharedReferences(in: recorded.map { ($0.booking.order, $0.booking.stamp.history) })
-        findSharedReferences(amongBuyersOf: recorded.map(\.booking).filter(\.isBooking))
+        findSharedReferences(amongBookings: recorded.map(\.booking).filter(\.isBooking))
         // An exchange is known by the order that it replaces, so that order is matched first. The
         // records may not have it, or only its end, if an earlier repair has made it.
         let byID = Dictionary(recorded.map { ($0.id, $0) }) { first, _ in first }
@@ -127,15 +127,15 @@ struct OrderMatcher {
         }
     }
 
-    /// A repair keeps the buyer. So two buyers' orders are two sales, also across a restore.
-    private mutating func findSharedReferences(amongBuyersOf bookings: [ShopRecords.Snapshot]) {
-        var buyers: [[String]: String] = [:]
+    /// A repair sells the same seats again. So bookings with other seats are other sales, also
+    /// across a restore.
+    private mutating func findSharedReferences(amongBookings bookings: [ShopRecords.Snapshot]) {
+        var firstSeats: [[String]: Set<String>] = [:]
         for order in bookings.map(\.order) {
             guard let reference = order.payment?.reference else { continue }
-            let key = [order.event, reference]
-            if buyers.updateValue(order.user, forKey: key) ?? order.user != order.user {
-                sharedReferences.insert(key)
-            }
+            let (key, seats) = ([order.event, reference], Set(order.listedSeats))
+            if firstSeats[key, default: seats] != seats { sharedReferences.insert(key) }
+            firstSeats[key] = firstSeats[key] ?? seats
         }
     }
 
