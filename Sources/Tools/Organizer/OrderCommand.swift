@@ -46,7 +46,8 @@ package enum OrderCommand {
           --keep-for NAME    `compare`: keep the seats of lost orders in an allotment with a code,
                              so that nobody else gets them, and report seats that are taken
           --honour           `compare`: sell or reserve the kept seats again, and list whom to
-                             send new tickets. The events must be on sale
+                             send new tickets. The events must be on sale. With --apply, after a
+                             restore that undoes a mistake: repeat only those orders, and payments
           --event ID         `compare`: include an event that isn't listed
 
         """ + Subcommand.clientOptions

@@ -84,6 +84,7 @@ def undo_a_mistake(first, shop):
     output = first.run(re.sub(r"\S+$", moment, FROM_BACKUP))
     print(output)
     assert first.run("cat tickets/shop-key tickets/hook-secret") == keys
+    assert "compare --apply --honour " in output
     repair(first, shop, output)
     assert call(first, 2, f"/orders/{kept}")["status"] == "confirmed"
     assert call(first, 2, "/keys")["data"] == []
@@ -115,6 +116,7 @@ def restore_from_survivor(network, shop):
     output = third.run(FROM_SURVIVOR)
     print(output)
     assert identity in third.run("cat /var/lib/holdfast.before-*/holdfast/identity")
+    assert "--honour" not in output
     assert "tickets/seller-key" in output and "till-1 (key_" in output
     assert shop.ask(4) == "unauthenticated"
     shop.take_keys(third)

@@ -362,7 +362,7 @@ class Sale:
             open_charges = {self.provider.find_charge(key) for checkout in self.checkouts
                             for key in checkout.payment_keys} - {None}
             assert all(line.get("new_order_id") or line["reference"] in open_charges
-                       for line in lines)
+                       or "a seller had begun this payment" in line["advice"] for line in lines)
             done = attempt(*command, "--unlock")
         assert done.returncode == 0
 

@@ -190,7 +190,8 @@ enum RestoreCommand {
     }
 
     private static func repairAdvice(keyFile: String, at url: String) -> String {
-        "Shops and tills are locked out. Start the nodes, then run this with the shop's changes:\n"
+        "Shops and tills are locked out. Start the nodes, then run this with the shop's changes. "
+            + "If you are undoing a mistake, add --honour, or it is repeated:\n"
             + "  holdfast order compare --changes FILE --apply --url \(url) --key-file \(keyFile)\n"
     }
 

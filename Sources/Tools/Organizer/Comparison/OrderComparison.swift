@@ -37,9 +37,15 @@ enum OrderComparison {
                 "Shops and tills stay locked out. To resume the sales and end the lock in spite of "
                 + "these lines, run:\n  holdfast \(command)\n"
             let unlocked = "Lost orders are sold again only after `holdfast event resume`.\n"
-            say("Settle these lines, and run the command again.\n")
+            let skip = arguments.has("--honour") ? ", except those that repeat your mistake" : ""
+            say("Settle these lines\(skip), and run the command again.\n")
             say(comparison.input.lock.isHeld ? locked : comparison.bookings.isEmpty ? "" : unlocked)
             return unfinishedExitCode
+        }
+        if comparison.input.lock.isHeld {
+            say(
+                "Admissions since the backup are lost, so those tickets get in once more. Tell the "
+                    + "door, also that orders that were sold again have new ticket codes.\n")
         }
         say(try repair.finish(comparison))
         return ExitCode.success
@@ -91,10 +97,12 @@ enum OrderComparison {
             unknown > 0 ? "\(unknown) of unknown types skipped" : nil,
         ]
         let input = Comparison.Input(
-            shop: ShopRecords(changes), charges: charges, allotment: allotment,
+            shop: ShopRecords(changes), charges: charges,
+            unreadFiles: zip(paths, files).filter { $0.1.isUnread }.map { $0.0 },
+            allotment: allotment,
             lock: try RepairLock(client))
         let repair = try Repair(
-            client, input, scope: applies ? .everything : honours ? .lostOrders : .none,
+            client, input, scope: honours ? .lostOrders : applies ? .everything : .none,
             events: arguments.values("--event"), secretFile: arguments.value("--secret-file"))
         return (repair, summary.compactMap(\.self).joined(separator: ", "))
     }

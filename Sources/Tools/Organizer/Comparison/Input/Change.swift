@@ -27,6 +27,13 @@ package enum ChangeType: String, CaseIterable {
     // The feed doesn't announce these, so only `left-out.json` has them.
     case userErased = "user.erased"
     case keyRevoked = "key.revoked"
+
+    /// Whether a later version could have this type. A shop's own word for one of ours isn't new,
+    /// such as `ORDER_CONFIRMED`, `webhook` or `holdfast.order.confirmed`.
+    fileprivate static func mayBeNew(_ name: String) -> Bool {
+        name.contains(".") && name == name.lowercased()
+            && !allCases.contains { name.hasSuffix(".\($0.rawValue)") }
+    }
 }
 
 /// When a change was made. Stamps sort as their changes were made, also across a restore.
@@ -88,6 +95,11 @@ struct Change {
         }
     }
 
+    /// Seats that a wish has got.
+    struct Offer {
+        let wish, hold, expiresAt: String
+    }
+
     let type: ChangeType
     let stamp: Stamp
     let subject: Subject
@@ -96,6 +108,7 @@ struct Change {
     let seller: Seller?
     /// The payment whose dispute was won, if that is the change.
     let wonPayment: String?
+    let offer: Offer?
 
     /// The id of its event, which tells its group. Nil if it concerns every group.
     var ownerID: String? {
@@ -116,7 +129,7 @@ struct Change {
             order == nil ? .eventChanged : change["refund"] == nil ? .orderChanged : .refundDue
         let name = change["type"]?.text
         guard let type = name.map(ChangeType.init) ?? (isOurs ? implied : nil) else {
-            guard name != nil, isOurs || change["cursor"] != nil else {
+            guard ChangeType.mayBeNew(name ?? ""), isOurs || change["cursor"] != nil else {
                 throw CommandFailure("this is neither a change, nor a webhook's body, nor a page")
             }
             return nil
@@ -128,6 +141,11 @@ struct Change {
             Seller(name: $0, organization: change["seller_organization"]?.text)
         }
         wonPayment = change["outcome"]?.text == "won" ? change["payment_id"]?.text : nil
+        offer = change.value("wish").map {
+            Offer(
+                wish: $0["wish_id"]?.text ?? "", hold: $0["hold_id"]?.text ?? "",
+                expiresAt: $0["expires_at"]?.text ?? "")
+        }
         func needed(_ text: String?, _ name: String) throws(CommandFailure) -> String {
             guard let text else { throw CommandFailure("this \(type.rawValue) has no \(name)") }
             return text
@@ -219,6 +237,8 @@ struct ChangeFile {
     private(set) var unknownCount = 0
     /// Whether the file has nothing at all, as after a download that has failed.
     private(set) var isBlank = true
+    /// Whether it has changes that may matter, and not one of them was understood.
+    var isUnread: Bool { changes.isEmpty && unknownCount > 0 }
 
     init(_ path: String) throws {
         let bytes = try readFile(path)
@@ -241,7 +261,7 @@ struct ChangeFile {
         } else if let body = document.text.flatMap({ try? JSONValue(parsing: Array($0.utf8)) }) {
             // A database exports a column of bodies as texts.
             try read(body)
-        } else if document["type"]?.text != "webhooks.checked" {
+        } else if !["webhooks.checked", "cluster.restored"].contains(document["type"]?.text) {
             let change = try Change(document["data"] ?? document)
             if let change { changes.append(change) } else { unknownCount += 1 }
         }

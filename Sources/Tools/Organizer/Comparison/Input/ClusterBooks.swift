@@ -108,6 +108,12 @@ struct ClusterBooks {
         return payments
     }
 
+    func waitingWishes(of event: String) throws -> Set<String> {
+        let open = try client.listIfKnown(path("/events", event, "/wishes/open")) ?? []
+        return Set(
+            open.filter { $0["state"]?.text == "waiting" }.compactMap { $0["wish_id"]?.text })
+    }
+
     /// Oldest first. An order that has replaced another comes after it, whatever their times are.
     var ordersByAge: [OrderState] {
         func exchangeCount(_ order: OrderState) -> Int {

@@ -42,6 +42,12 @@ struct ShopRecords {
     private(set) var revokedKeys: Set<String> = []
     /// The last order that has booked or reserved a seat, by event and seat.
     private(set) var takers: [[String]: String] = [:]
+    /// Every change to the use of seats, by event. A later sale doesn't erase it, as in `edits`.
+    private(set) var blocks: [String: [(edit: Change.EventEdit, at: String)]] = [:]
+    /// By event.
+    private(set) var offers: [String: [Change.Offer]] = [:]
+    /// The time of the last change.
+    private(set) var endsAt = ""
     /// When a dispute was last won, by payment.
     private var wins: [String: String] = [:]
 
@@ -61,7 +67,12 @@ struct ShopRecords {
 
     private mutating func record(_ change: Change) {
         let at = change.stamp.at
+        endsAt = at
         if let payment = change.wonPayment { wins[payment] = at }
+        if let offer = change.offer { offers[change.ownerID ?? "", default: []].append(offer) }
+        if case .event(let event, let edit?) = change.subject, change.type == .seatsBlocked {
+            blocks[event.id, default: []].append((edit, at))
+        }
         switch change.subject {
         case .order(let order):
             record(order, in: change, isFinal: true)

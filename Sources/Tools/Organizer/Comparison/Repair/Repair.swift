@@ -51,7 +51,8 @@ struct Repair {
     enum Scope {
         /// Only `--keep-for` changes something.
         case none
-        /// `--honour`: the lost orders are sold again, and their later changes are repeated.
+        /// `--honour`: the lost orders are sold again, and their later changes are repeated. Under
+        /// the lock, money that has moved is recorded too. The rest may be a mistake to be undone.
         case lostOrders
         /// `--apply`
         case everything
@@ -81,7 +82,7 @@ struct Repair {
         (self.client, self.input, self.scope, self.secretFile) = (client, input, scope, secretFile)
         books = try ClusterBooks(client, named: events, input.shop)
         feed = try ClusterFeed(client)
-        keeper = input.allotment.map { SeatKeeper(client, allotment: $0) }
+        keeper = input.allotment.map { SeatKeeper(client, allotment: $0, input) }
     }
 
     /// - Returns: the last comparison, whose lines are those that are left.
@@ -123,6 +124,7 @@ struct Repair {
         case .everything: return true
         case .lostOrders:
             if case .honour? = line.step { return true }
+            if input.lock.isHeld, line.step?.isFact == true { return true }
             let id = line.order?.id
             return id.map { comparison.origin(of: $0) != $0 } ?? false
         }
@@ -222,6 +224,13 @@ struct Repair {
         }
     }
 
+    /// `--honour` doesn't repeat that a sale was opened, because that may have been the mistake.
+    private func mayResume(_ event: EventState) throws -> Bool {
+        guard scope == .lostOrders else { return true }
+        let kept = try books.log(of: event.id).last { $0.status != nil && $0.at <= feed.restoredAt }
+        return kept?.status != "paused"
+    }
+
     private func set(_ status: String, ofEvent id: String) throws {
         let body = JSONValue.fields(["status": .string(status)]).bytes
         _ = try client.sendWrite(.patch, path("/events", id), body)
@@ -242,7 +251,7 @@ struct Repair {
                 continue
             }
             let name = "\(event.id) (\(event.name.lineForTerminal))"
-            if try comparison.wasOnSale(event) {
+            if try comparison.wasOnSale(event), try mayResume(event) {
                 if event.status == "paused" { try set("on_sale", ofEvent: event.id) }
                 report += "\(name) is on sale again.\n"
             } else if event.status == "paused" {

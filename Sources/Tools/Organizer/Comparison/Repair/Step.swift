@@ -21,6 +21,7 @@ enum Step {
     case changeEvent(String, [JSONValue.Member])
     case block(String, [String], SeatUse)
     case eraseUser(String)
+    case withdrawWish(String, event: String, wasTaken: Bool)
     case revokeKey(String)
 
     /// The most seats that one request can block.
@@ -71,6 +72,9 @@ enum Step {
                 }
             return "\(verb) these seats again" + Self.run("event \(verb)", [id] + name + seats)
         case .eraseUser(let user): return "erase this user again" + Self.run("order erase", user)
+        case .withdrawWish(let id, let event, _):
+            return
+                "end this wish, which has had its offer; send: DELETE /events/\(event)/wishes/\(id)"
         case .revokeKey(let id): return "revoke this key again; send: DELETE /keys/\(id)"
         }
     }
@@ -106,7 +110,7 @@ enum Step {
             .fields(["seat_ids": .texts(seats), "allotment": .string(name)])
         case .block(_, let seats, let use):
             .fields(["seat_ids": .texts(seats), "blocked": .boolean(use == .blocked)])
-        case .release, .honour, .recordDispute, .eraseUser, .revokeKey: .null
+        case .release, .honour, .recordDispute, .eraseUser, .withdrawWish, .revokeKey: .null
         }
     }
 
@@ -143,6 +147,8 @@ enum Step {
         case .block(let id, _, _): try send(.post, path("/events", id, "/blocks"))
         case .eraseUser(let user):
             try OrderCommand.erase(user, client, in: client.groupsThatKnowKey.numbers)
+        case .withdrawWish(let id, let event, _):
+            try send(.delete, path("/events", event, path("/wishes", id)))
         case .revokeKey(let id): try send(.delete, path("/keys", id))
         }
     }
@@ -152,6 +158,15 @@ enum Step {
         if case .changeEvent = self { return true }
         if case .block = self { return true }
         return false
+    }
+
+    /// Whether it only records what buyers or their banks have done, which no restore can undo.
+    var isFact: Bool {
+        switch self {
+        case .recordPayment, .confirmRefund, .recordDispute: true
+        case .withdrawWish(_, _, let wasTaken): wasTaken
+        default: false
+        }
     }
 
     private func change(_ order: OrderState) -> String {

@@ -62,7 +62,7 @@ extension Comparison {
         _ edits: EventEdits, with log: [ClusterBooks.LogEntry], ofEvent id: String
     ) {
         // What this repair or an earlier one has done with its own allotment doesn't count.
-        let own = [input.allotment, SeatKeeper.defaultAllotment].compactMap(\.self)
+        let own = SeatKeeper.ownAllotments(with: input.allotment)
         let ownUses = own.map(SeatUse.allotted)
         var known = EventEdits()
         for entry in log {

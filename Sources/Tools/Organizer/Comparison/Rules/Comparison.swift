@@ -8,6 +8,8 @@ struct Comparison {
     struct Input {
         let shop: ShopRecords
         let charges: [Charge]
+        /// The files in which no change has a known type.
+        let unreadFiles: [String]
         /// The allotment that keeps the seats of lost orders. Nil if the command only reads.
         let allotment: String?
         var lock: RepairLock
@@ -85,7 +87,12 @@ struct Comparison {
         compareLostOrders(ordered)
         comparePayouts(of: ordered)
         compareCharges(with: ordered)
+        reportOpenPayments()
+        try compareWishes()
         try compareEvents()
+        let note =
+            "unclear: no change in this file has a known type. Are they as Holdfast sent them?"
+        lines += input.unreadFiles.map { Line(id: $0, note: note) }
     }
 
     /// The id of an order's history.
@@ -136,6 +143,37 @@ struct Comparison {
 
     func doubt(about order: OrderState) -> String {
         doubt(about: order.id, editedAt: feed.edits[order.id])
+    }
+
+    /// No change reports that a seller's payment has failed, and its seats never come free by
+    /// themselves. Without the lock, the seller may be taking the money right now.
+    private mutating func reportOpenPayments() {
+        for order in books.ordersByAge
+        where order.awaitsSeller && !order.isPayLater && input.lock.covers(order.id)
+            && !unsettled.contains(origin(of: order.id))
+        {
+            let note =
+                "unclear: a seller had begun this payment. If it was made, or the shop is still at "
+                + "it, leave it to the shop. If it has failed, run: "
+                + "holdfast order release \(order.id)"
+            lines.append(Line(id: order.id, charge: charge(of: order), order: order, note: note))
+        }
+    }
+
+    /// A wish whose lost offer was taken, or ran out, would get the next seats ahead of the others.
+    private mutating func compareWishes() throws {
+        let taken = Set(histories.values.map(\.booking.order.hold))
+        for (event, offers) in input.shop.offers.sorted(by: { $0.key < $1.key })
+        where ["paused", "on_sale"].contains(books.events[event]?.status) {
+            var waiting = try books.waitingWishes(of: event)
+            for offer in offers
+            where taken.contains(offer.hold) || offer.expiresAt < input.shop.endsAt {
+                guard waiting.remove(offer.wish) != nil else { continue }
+                let step = Step.withdrawWish(
+                    offer.wish, event: event, wasTaken: taken.contains(offer.hold))
+                lines.append(Line(id: offer.wish, step: step))
+            }
+        }
     }
 
     /// Repeats the erasures and revocations in `left-out.json`.
