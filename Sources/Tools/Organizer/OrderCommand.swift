@@ -43,6 +43,7 @@ package enum OrderCommand {
                              `restore --repair`, then resume the sales and end the lock. Exits with
                              3 if lines are left for you. After any other failure, run it again
           --unlock           `compare --apply`: end the lock even if lines are left
+          --keep-paused ID   `compare --apply`: don't resume this event's sale. You can give several
           --keep-for NAME    `compare`: keep the seats of lost orders in an allotment with a code,
                              so that nobody else gets them, and report seats that are taken
           --honour           `compare`: sell or reserve the kept seats again, and list whom to

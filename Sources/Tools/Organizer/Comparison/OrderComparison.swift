@@ -11,7 +11,7 @@ enum OrderComparison {
     static var verb: Subcommand.Verb {
         let syntax = CommandSyntax(
             words: ["[CHARGES]"], options: ["--keep-for", "--secret-file"],
-            repeatable: ["--changes", "--event", "--url", "--key-file"],
+            repeatable: ["--changes", "--event", "--keep-paused", "--url", "--key-file"],
             flags: ["--honour", "--apply", "--unlock", "--json"])
         return .init("compare", syntax, run)
     }
@@ -47,7 +47,7 @@ enum OrderComparison {
                 "Admissions since the backup are lost, so those tickets get in once more. Tell the "
                     + "door, also that orders that were sold again have new ticket codes.\n")
         }
-        say(try repair.finish(comparison))
+        say(try repair.finish(comparison, keepsPaused: arguments.values("--keep-paused")))
         return ExitCode.success
     }
 
@@ -103,7 +103,8 @@ enum OrderComparison {
             lock: try RepairLock(client))
         let repair = try Repair(
             client, input, scope: honours ? .lostOrders : applies ? .everything : .none,
-            events: arguments.values("--event"), secretFile: arguments.value("--secret-file"))
+            events: arguments.values("--event") + arguments.values("--keep-paused"),
+            secretFile: arguments.value("--secret-file"))
         return (repair, summary.compactMap(\.self).joined(separator: ", "))
     }
 

@@ -108,6 +108,7 @@ struct Change {
     let seller: Seller?
     /// The payment whose dispute was won, if that is the change.
     let wonPayment: String?
+    let changesVenue: Bool
     let offer: Offer?
 
     /// The id of its event, which tells its group. Nil if it concerns every group.
@@ -137,6 +138,7 @@ struct Change {
         self.type = type
         stamp = Stamp(at: change["at"]?.text, cursor: change["cursor"]?.text)
         movedTo = change["moved_to"]?.text
+        changesVenue = change["venue_changed"] == .boolean(true)
         seller = change["seller"]?.text.map {
             Seller(name: $0, organization: change["seller_organization"]?.text)
         }

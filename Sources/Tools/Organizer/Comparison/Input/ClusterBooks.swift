@@ -25,17 +25,19 @@ struct ClusterBooks {
     /// An entry in an event's log.
     struct LogEntry {
         let at: String
-        let keyName: String?
-        /// The names of the event's fields that it has set.
-        let fields: [String]
-        /// The status of the sale afterwards, if the entry has set it.
-        let status: String?
+        let keyName, organization: String?
+        let isCreation: Bool
+        /// The event's fields that it has set.
+        let fields: JSONValue
         let edit: Change.EventEdit?
+
+        var status: String? { fields["status"]?.text }
     }
 
     private let client: OrganizerClient
     private var sales: [String: (orders: [OrderState], payments: [Payment])] = [:]
     private(set) var events: [String: EventState] = [:]
+    private(set) var logs: [String: [LogEntry]] = [:]
     private(set) var orders: [String: OrderState] = [:]
     /// The order that has a seat, by event and seat.
     private(set) var owners: [[String]: String] = [:]
@@ -53,7 +55,7 @@ struct ClusterBooks {
         let listed = try client.listInAllGroups("/events", [("limit", "200"), ("listed", "any")])
         try reload(shop.eventIDs.union(named).union(listed.map { EventState($0).id }))
         for (id, lost) in shop.events where events[id] == nil {
-            replacements[id] = try replacement(of: lost.state)
+            replacements[id] = try replacement(of: lost.state, in: shop.organization(of: id))
         }
     }
 
@@ -65,6 +67,7 @@ struct ClusterBooks {
             let orders = try client.list(path("/events", id, "/orders"))
             sales[id] = (try orders.map(OrderState.init), Self.payments(in: rows))
             events[id] = EventState(try client.read(path("/events", id)).document ?? .null)
+            logs[id] = try log(of: id)
         }
         (orders, owners, payments, paymentsByOrder) = ([:], [:], [:], [:])
         for (event, sale) in sales.sorted(by: { $0.key < $1.key }) {
@@ -128,8 +131,12 @@ struct ClusterBooks {
 
     /// The event that somebody has created in place of a lost one. It has the same name and start,
     /// and the same venue unless that was lost too.
-    private func replacement(of lost: EventState) throws -> String? {
-        var alike = events.values.filter { $0.name == lost.name && $0.startsAt == lost.startsAt }
+    /// - Parameter organization: the lost event's, if it is known. Its keys see no other events.
+    private func replacement(of lost: EventState, in organization: String?) throws -> String? {
+        var alike = events.values.filter {
+            $0.name == lost.name && $0.startsAt == lost.startsAt
+                && (organization == nil || logs[$0.id]?.first?.organization == organization)
+        }
         if alike.contains(where: { $0.venue != lost.venue }),
             try client.readIfKnown(path("/venues", lost.venue)) != nil
         {
@@ -142,17 +149,23 @@ struct ClusterBooks {
         try client.list(path("/events", event, "/log")).map { entry in
             let type = ChangeType(rawValue: entry["type"]?.text ?? "")
             let changes = entry["changes"] ?? .null
-            var fields: [String] = []
-            var status: String?
-            if type == .eventCreated || type == .eventChanged, case .object(let all) = changes {
-                fields = all.map(\.key)
-                status = changes["status"]?.text ?? (type == .eventCreated ? "on_sale" : nil)
-                if changes.value("cancel_at") != nil { status = "paused" }
-            }
             return LogEntry(
-                at: entry["at"]?.text ?? "", keyName: entry["key_name"]?.text, fields: fields,
-                status: status, edit: Change.EventEdit(type, changes))
+                at: entry["at"]?.text ?? "", keyName: entry["key_name"]?.text,
+                organization: entry["organization"]?.text, isCreation: type == .eventCreated,
+                fields: type == .eventCreated || type == .eventChanged ? changes : .null,
+                edit: Change.EventEdit(type, changes))
         }
+    }
+}
+
+extension ShopRecords {
+    func orders(of event: String) -> [Order] {
+        orders.values.filter { $0.snapshots[0].order.event == event }
+    }
+
+    /// An event doesn't show its organization, but an organization's keys sell only its events.
+    func organization(of event: String) -> String? {
+        orders(of: event).compactMap { $0.seller?.organization }.min()
     }
 }
 
@@ -170,6 +183,10 @@ struct ClusterFeed {
     private(set) var recent: Set<String> = []
     /// When an order was last edited between the restore and the start of this command.
     private(set) var edits: [String: String] = [:]
+    /// The events that have changed in the restored entry, which is where a restore pauses them.
+    private(set) var changedByRestore: Set<String> = []
+    /// When each venue was last changed since the restore.
+    private(set) var venueEdits: [String: String] = [:]
 
     init(_ client: OrganizerClient) throws {
         self.client = client
@@ -191,6 +208,13 @@ struct ClusterFeed {
                     guard let change = try Change(document) else { continue }
                     let isNew = group.restored?.lexicographicallyPrecedes(change.stamp.position)
                     record(change, isNew: isNew ?? false, recordsEdits)
+                    guard change.type == .eventChanged, case .event(let event, _) = change.subject
+                    else { continue }
+                    if change.changesVenue {
+                        if isNew == true { venueEdits[event.venue] = change.stamp.at }
+                    } else if change.stamp.position.first == group.restored?.first {
+                        changedByRestore.insert(event.id)
+                    }
                 }
                 let next = page["next"]?.text ?? groups[index].next
                 if next == groups[index].next || page.list("data").isEmpty { break }

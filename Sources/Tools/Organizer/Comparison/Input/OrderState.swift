@@ -180,15 +180,22 @@ struct EventState {
         "hold_ttl_seconds", "max_seats_per_user", "description", "image_url", "listed",
     ]
 
-    let id, name, startsAt, venue, status: String
+    let id, name, startsAt, venue, currency, status: String
+    let cancelAt: String?
     let ticketTypes: [String]
     let holdSecondsMax: Int64?
     let settings: [JSONValue.Member]
+    /// What it shows of its venue, with the names that `PATCH /venues/{id}` takes.
+    let place: [JSONValue.Member]
 
     init(_ event: JSONValue) {
         func text(_ key: String) -> String { event[key]?.text ?? "" }
         (id, name, startsAt) = (text("event_id"), text("name"), text("starts_at"))
-        (venue, status) = (text("venue_id"), text("status"))
+        (venue, currency, status) = (text("venue_id"), text("currency"), text("status"))
+        cancelAt = event["cancel_at"]?.text
+        place = JSONValue.members([
+            "address": event["venue_address"], "time_zone": event["time_zone"],
+        ])
         ticketTypes = event.list("ticket_types").compactMap { $0["id"]?.text }
         holdSecondsMax = event["hold_ttl_seconds"]?["max"]?.integer
         settings = Self.settingNames.compactMap { key in event[key].map { .init(key, $0) } }

@@ -31,6 +31,7 @@ struct ShopRecords {
     struct Event {
         var state: EventState
         var stamp: Stamp
+        var venueChange: Stamp?
         /// Nil unless the event is cancelled.
         var cancelledAt: String?
         var edits = EventEdits()
@@ -82,6 +83,7 @@ struct ShopRecords {
         case .event(let state, let edit):
             var event = events[state.id] ?? Event(state: state, stamp: change.stamp)
             (event.state, event.stamp) = (state, change.stamp)
+            if change.changesVenue { event.venueChange = change.stamp }
             // A cancelled event can't change, so its last change is the cancellation.
             if change.type == .eventChanged {
                 event.cancelledAt = state.status == "cancelled" ? at : nil

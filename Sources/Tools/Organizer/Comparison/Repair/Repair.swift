@@ -6,6 +6,8 @@ import SystemIO
 /// The keys that `holdfast restore --repair` has left. A group with one keeps shops out.
 struct RepairLock {
     static let keyName = "repair"
+    /// In an event's log, tells a sale that was opened just for holds from a person's request.
+    static let opener = Seller(name: "repair-holds", organization: nil)
 
     private var keys: [String] = []
     /// The ids of all issued keys. Nil if the command's key may not list them.
@@ -73,6 +75,7 @@ struct Repair {
     /// Each step is taken once, even if the next comparison asks for it again.
     private var taken: Set<String> = []
     private var refusals: [String: String] = [:]
+    private var loosened: Set<String> = []
     private var hasWarned = false
 
     init(
@@ -98,6 +101,8 @@ struct Repair {
                 try take(early.isEmpty ? ready : early)
                 hasProgressed = hasProgressed || taken.count > count
                 writeToStandardError("holdfast order: \(taken.count) steps taken\n")
+            } else if try loosenEvents(comparison) {
+                refusals = [:]
             } else if hasProgressed, !comparison.lines.isEmpty {
                 // A step that was refused may succeed now that others were taken.
                 (hasProgressed, refusals) = (false, [:])
@@ -128,6 +133,39 @@ struct Repair {
             let id = line.order?.id
             return id.map { comparison.origin(of: $0) != $0 } ?? false
         }
+    }
+
+    /// A lost order may need a ticket type or a higher limit that its event had only for a while.
+    /// The event's lost change then differs from the cluster, so a later step takes this back.
+    /// - Returns: whether it has changed an event.
+    private mutating func loosenEvents(_ comparison: Comparison) throws -> Bool {
+        let refused = comparison.lines.filter { refusals[$0.key] != nil }.compactMap(\.order)
+        var hasChanged = false
+        for (id, orders) in Dictionary(grouping: refused, by: \.event).sorted(by: {
+            $0.key < $1.key
+        }) {
+            guard scope == .everything, input.lock.covers(id), let event = books.events[id],
+                comparison.lostRecord(of: id) != nil, loosened.insert(id).inserted
+            else { continue }
+            let records = orders.compactMap { input.shop.orders[comparison.origin(of: $0.id)] }
+            let states = orders + records.flatMap(\.snapshots).map(\.order)
+            let missing = Set(states.flatMap(\.fares).compactMap(\.ticketType))
+                .subtracting(event.ticketTypes).sorted()
+            let types: [JSONValue] =
+                JSONValue.object(event.settings).list("ticket_types")
+                + missing.map { JSONValue.fields(["id": .string($0), "name": .string($0)]) }
+            let fields: [JSONValue.Member] = [
+                .init("max_seats_per_user", .null), .init("ticket_types", .array(types)),
+            ]
+            do {
+                try Step.changeEvent(id, fields).take(with: client, secretFile: nil)
+            } catch let failure as CommandFailure where failure.isRefusal {
+                continue
+            }
+            taken = taken.filter { !$0.hasPrefix("\(id) ") }
+            hasChanged = true
+        }
+        return hasChanged
     }
 
     private mutating func keepSeats(_ comparison: inout Comparison) throws {
@@ -194,14 +232,14 @@ struct Repair {
             let event = books.events[id]
             let opens = input.lock.covers(id) && ["paused", "on_sale"].contains(event?.status)
             // If the event can't be opened, its holds fail with the reason.
-            if opens { try? set("on_sale", ofEvent: id) }
+            if opens { try? set("on_sale", ofEvent: id, as: RepairLock.opener) }
             for (line, booking) in sales {
                 _ = try attempt(line) {
                     let hold = try keeper.hold(booking, seconds: event?.holdSecondsMax)
                     holds.append((line, booking, hold))
                 }
             }
-            if opens { try set("paused", ofEvent: id) }
+            if opens { try set("paused", ofEvent: id, as: RepairLock.opener) }
         }
         for (line, booking, hold) in holds {
             if try attempt(line, { try keeper.commit(hold, as: booking) }) {
@@ -224,22 +262,15 @@ struct Repair {
         }
     }
 
-    /// `--honour` doesn't repeat that a sale was opened, because that may have been the mistake.
-    private func mayResume(_ event: EventState) throws -> Bool {
-        guard scope == .lostOrders else { return true }
-        let kept = try books.log(of: event.id).last { $0.status != nil && $0.at <= feed.restoredAt }
-        return kept?.status != "paused"
-    }
-
-    private func set(_ status: String, ofEvent id: String) throws {
+    private func set(_ status: String, ofEvent id: String, as seller: Seller? = nil) throws {
         let body = JSONValue.fields(["status": .string(status)]).bytes
-        _ = try client.sendWrite(.patch, path("/events", id), body)
+        _ = try client.sendWrite(.patch, path("/events", id), body, headers: seller?.headers ?? [])
     }
 
     /// Gives the kept seats that no order needs back to the public. Under the lock, also resumes
     /// the sales that the restore has paused, and ends the lock.
     /// - Returns: what it has done, for the operator.
-    func finish(_ comparison: Comparison) throws -> String {
+    func finish(_ comparison: Comparison, keepsPaused: [String]) throws -> String {
         var report = ""
         let needed = Set(comparison.bookings.map(\.order.event))
         let sold = input.shop.eventIDs.union(books.replacements.values)
@@ -251,17 +282,17 @@ struct Repair {
                 continue
             }
             let name = "\(event.id) (\(event.name.lineForTerminal))"
-            if try comparison.wasOnSale(event), try mayResume(event) {
-                if event.status == "paused" { try set("on_sale", ofEvent: event.id) }
-                report += "\(name) is on sale again.\n"
-            } else if event.status == "paused" {
-                report += "\(name) stays paused, because it wasn't on sale before the restore.\n"
-            } else if try books.log(of: event.id).last(where: { $0.status != nil })?.keyName
-                == RepairLock.keyName
-            {
-                // A run was killed while it had opened the sale.
-                try set("paused", ofEvent: event.id)
-            }
+            let isKept = keepsPaused.contains(event.id)
+            // `--honour` doesn't repeat that a sale was opened, which may have been the mistake.
+            let opens =
+                !isKept && comparison.wasOnSale(event)
+                && (scope == .everything || comparison.wasOnSale(event, withLostChanges: false))
+            // A sale is open after `restore --open`, or if a run was killed while it had opened it.
+            let status = opens ? "on_sale" : "paused"
+            if event.status != status { try set(status, ofEvent: event.id) }
+            let reason =
+                isKept ? "as you have asked" : "because it wasn't on sale before the restore"
+            report += opens ? "\(name) is on sale again.\n" : "\(name) stays paused, \(reason).\n"
         }
         try input.lock.end(client)
         return input.lock.isHeld ? report + "The repair is finished, and its key is revoked.\n" : ""

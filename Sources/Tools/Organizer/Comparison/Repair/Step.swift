@@ -19,6 +19,7 @@ enum Step {
     case confirmRefund(String, Payout)
     case recordDispute(OrderState, payment: String, Dispute)
     case changeEvent(String, [JSONValue.Member])
+    case changeVenue(String, [JSONValue.Member])
     case block(String, [String], SeatUse)
     case eraseUser(String)
     case withdrawWish(String, event: String, wasTaken: Bool)
@@ -63,6 +64,8 @@ enum Step {
                     "--secret-file", "webhook-secret")
         case .changeEvent(let id, _):
             return "change this event again; send: PATCH /events/\(id) \(body.line)"
+        case .changeVenue(let id, _):
+            return "change this venue again; send: PATCH /venues/\(id) \(body.line)"
         case .block(let id, let seats, let use):
             let (verb, name): (String, [String]) =
                 switch use {
@@ -91,7 +94,7 @@ enum Step {
         case .give(_, let holder), .reissue(_, let holder, _):
             .fields(["user_id": .string(holder.user), "holder": holder.details])
         case .annotate(_, let fields), .changeReservation(_, let fields),
-            .changeEvent(_, let fields):
+            .changeEvent(_, let fields), .changeVenue(_, let fields):
             .object(fields)
         case .eraseHolder: .fields(["holder": .null])
         case .recordPayment(_, let paid, _):
@@ -144,6 +147,7 @@ enum Step {
             }
             try OrderRepairs.report(dispute, of: payment, of: order, secretFile: secretFile, client)
         case .changeEvent(let id, _): try send(.patch, path("/events", id))
+        case .changeVenue(let id, _): try send(.patch, path("/venues", id))
         case .block(let id, _, _): try send(.post, path("/events", id, "/blocks"))
         case .eraseUser(let user):
             try OrderCommand.erase(user, client, in: client.groupsThatKnowKey.numbers)

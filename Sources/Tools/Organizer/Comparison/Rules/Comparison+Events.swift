@@ -4,58 +4,144 @@ import HTTPProtocol
 /// Events that the cluster has lost, and later changes to the others.
 extension Comparison {
     mutating func compareEvents() throws {
-        for id in input.shop.eventIDs.sorted() {
-            let record = input.shop.events[id]
-            if let event = books.events[id] {
-                if let record, event.status != "cancelled" { try compare(record, with: event) }
-            } else if books.replacements[id] == nil {
-                reportLostEvent(id, record?.state)
-            }
+        for id in input.shop.eventIDs.sorted()
+        where books.events[id] == nil && books.replacements[id] == nil {
+            reportLostEvent(id, input.shop.events[id]?.state)
         }
+        refundOrdersOfClosedSales()
+        let events = books.events.values.sorted { $0.id < $1.id }
+        for event in events where event.status != "cancelled" {
+            let (record, log) = (shopsRecord(of: event.id), books.logs[event.id] ?? [])
+            compareSettings(of: event, log)
+            if let record { compare(record.edits, with: log, ofEvent: event.id) }
+            compareEnd(of: event, record?.state.status)
+        }
+        compareVenues(of: events)
+    }
+
+    /// Whether somebody has created the event since the restore.
+    private func isNew(_ id: String) -> Bool {
+        books.logs[id]?.first.map { $0.isCreation && $0.at > feed.restoredAt } ?? false
+    }
+
+    /// The shop's record of an event. A new event has that of the lost one that it replaces.
+    private func shopsRecord(of id: String) -> ShopRecords.Event? {
+        let lost = isNew(id) ? books.replacements.filter { $0.value == id }.map(\.key) : []
+        return (lost.isEmpty ? [id] : lost).compactMap { input.shop.events[$0] }
+            .max { $0.stamp < $1.stamp }
+    }
+
+    /// The shop's record of an event, if it is newer than the restored event.
+    func lostRecord(of id: String) -> ShopRecords.Event? {
+        guard let record = shopsRecord(of: id) else { return nil }
+        return record.state.id != id || feed.hasLost(record.stamp, of: id) ? record : nil
     }
 
     private mutating func reportLostEvent(_ id: String, _ lost: EventState?) {
-        let count = histories.values.count {
-            $0.last.order.event == id && !$0.last.order.seats.isEmpty
-        }
+        let count = lines.count { $0.order?.event == id }
         guard count > 0 || lost != nil && lost?.status != "cancelled" else { return }
         var note = "create this event again, and sell its \(count) lost orders there"
         if let lost {
             let ids = lost.ticketTypes.joined(separator: " ")
             note =
                 "create this event again as a draft, with the name \"\(lost.name)\" and the start "
-                + "\(lost.startsAt)\(ids.isEmpty ? "" : " and the ticket types \(ids)"), then "
-                + "compare again; \(count) orders were lost with it"
+                + "\(lost.startsAt)\(ids.isEmpty ? "" : " and the ticket types \(ids)"), in "
+                + "\(lost.currency), at the venue \(lost.venue) or at a new one if that is lost, "
+                + "then compare again; \(count) orders were lost with it"
+        }
+        let organization = input.shop.organization(of: id)
+        note += organization.map { ". It belongs to \($0)" } ?? ". If an organization had it"
+        note += organization == nil ? ", " : ", so "
+        note +=
+            input.lock.isHeld
+            ? "send the headers \"Holdfast-Seller: \(RepairLock.keyName)\" and "
+                + "\"Holdfast-Organization: \(organization ?? "NAME")\""
+            : "use a key of that organization"
+        if lost?.status == "cancelled" {
+            let orders = input.shop.orders(of: id)
+            let owed = orders.flatMap(\.refunds).filter { $0.status != .succeeded }.sum(\.amount)
+            let sum = orders.first?.snapshots[0].order.money(owed) ?? "nothing"
+            note +=
+                ". It was cancelled, but the ledger needs its payments and refunds, of which "
+                + "\(sum) is still owed"
         }
         lines.insert(Line(id: id, note: note), at: 0)
     }
 
-    /// If the records show a price of 45 EUR and a block of B-1, and the restored event has
-    /// neither, the steps are: change the price, block B-1.
-    private mutating func compare(_ record: ShopRecords.Event, with event: EventState) throws {
-        let (id, log) = (event.id, try books.log(of: event.id))
-        let isLost = feed.hasLost(record.stamp, of: id)
-        let fields = record.state.settings.filter { field in
-            field.value != event.settings.first { $0.key == field.key }?.value ?? .null
+    /// A hold can be paid after its sale has ended, but nobody can hold its seats again.
+    private mutating func refundOrdersOfClosedSales() {
+        let closed = books.events.filter { ["ended", "cancelled"].contains($0.value.status) }
+        bookings.removeAll { closed[$0.order.event] != nil }
+        for (index, line) in lines.enumerated() {
+            guard case .honour(let booking, _)? = line.step, let event = closed[booking.order.event]
+            else { continue }
+            let order = booking.order
+            let paid = input.shop.orders[order.id]?.settledRefunds.sum(\.amount) ?? 0
+            let rest = paid > 0 ? " what is left after the \(order.money(paid)) paid back" : ""
+            let other = event.status == "ended" ? ", or admit the buyer without a ticket" : ""
+            lines[index].step = nil
+            lines[index].note =
+                "\(order.isPayLater ? "tell the guest" : "refund\(rest)\(other)"): the sale is "
+                + "\(event.status), so the order can't be sold again"
         }
-        if isLost, !fields.isEmpty {
-            let edit = log.last { entry in
-                entry.at > feed.restoredAt && fields.contains { entry.fields.contains($0.key) }
-            }
-            let doubt = doubt(about: id, editedAt: edit?.at)
-            lines.append(Line(id: id, step: .changeEvent(id, fields), doubt: doubt))
+    }
+
+    /// If the records show a price of 45 EUR, and the restored event has another, the step is to
+    /// change the price.
+    private mutating func compareSettings(of event: EventState, _ log: [ClusterBooks.LogEntry]) {
+        let id = event.id
+        let fields = lostRecord(of: id)?.state.settings.differing(from: event.settings) ?? []
+        guard !fields.isEmpty else { return }
+        let edit = log.last { entry in
+            entry.at > feed.restoredAt && !entry.isCreation
+                && fields.contains { entry.fields[$0.key] != nil }
         }
-        compare(record.edits, with: log, ofEvent: id)
-        // A restore only pauses a show that was cancelled or ended later, so it would sell again.
-        let was = record.state.status
-        guard event.status != was, let verb = ["cancelled": "cancel", "ended": "end"][was] else {
-            return
+        let doubt = doubt(about: id, editedAt: edit?.at)
+        lines.append(Line(id: id, step: .changeEvent(id, fields), doubt: doubt))
+    }
+
+    /// A restore only pauses a show that was cancelled or ended later, so it would sell again. It
+    /// also removes a scheduled cancellation. None of these can be undone, so a person decides.
+    private mutating func compareEnd(of event: EventState, _ was: String?) {
+        let id = event.id
+        let start = "Unless that was a mistake, settle its other lines, then"
+        if let was, event.status != was, let verb = ["cancelled": "cancel", "ended": "end"][was] {
+            let paid = cancelledPayouts[id].map { ", and \($0) of its refunds were paid out" } ?? ""
+            let note =
+                "this event was \(was) after the backup\(paid). \(start) run: holdfast event "
+                + "\(verb) \(id)"
+            lines.append(Line(id: id, note: note))
         }
-        let paid = cancelledPayouts[id].map { ", and \($0) of its refunds were paid out" } ?? ""
+        guard was != "cancelled", event.cancelAt == nil, let time = intendedSale(of: event).cancelAt
+        else { return }
         let note =
-            "this event was \(was) after the backup\(paid). Unless that was a mistake, settle its "
-            + "other lines, then run: holdfast event \(verb) \(id)"
+            "this event was to be cancelled at \(time). \(start) send: PATCH /events/\(id) "
+            + "{\"cancel_at\":\"\(time)\"}, or after that time run: holdfast event cancel \(id)"
         lines.append(Line(id: id, note: note))
+    }
+
+    /// Repeats a venue's address and time zone, as the newest record of its events shows them. No
+    /// change shows its name.
+    private mutating func compareVenues(of events: [EventState]) {
+        let byVenue = Dictionary(grouping: events, by: \.venue)
+        for (venue, events) in byVenue.sorted(by: { $0.key < $1.key }) {
+            let records = events.compactMap { lostRecord(of: $0.id) }
+            guard let last = records.max(by: { $0.stamp < $1.stamp }) else { continue }
+            let fields = last.state.place.differing(from: events[0].place)
+            let isChanged = records.contains { record in
+                record.venueChange.map { feed.hasLost($0, of: record.state.id) } ?? false
+            }
+            if !fields.isEmpty {
+                var doubt = doubt(about: venue, editedAt: feed.venueEdits[venue])
+                if last.state.venue != venue {
+                    doubt = "unclear: does this venue replace \(last.state.venue)? If so, "
+                }
+                lines.append(Line(id: venue, step: .changeVenue(venue, fields), doubt: doubt))
+            } else if isChanged, last.state.venue == venue, feed.venueEdits[venue] == nil {
+                let note = "set the name of this venue again, if it has changed since the backup"
+                lines.append(Line(id: venue, note: note))
+            }
+        }
     }
 
     private mutating func compare(
@@ -89,18 +175,61 @@ extension Comparison {
         }
     }
 
-    /// Whether the sale would be open if there had been no restore. A restore pauses it without an
-    /// entry in the event's log, so the last entry says what the organizer wanted.
-    func wasOnSale(_ event: EventState) throws -> Bool {
-        let lostID = books.replacements.first { $0.value == event.id }?.key
-        if let record = input.shop.events[lostID ?? event.id],
-            feed.hasLost(record.stamp, of: record.state.id)
-        {
-            return record.state.status == "on_sale"
+    /// Whether the sale would be open if there had been no restore.
+    func wasOnSale(_ event: EventState, withLostChanges: Bool = true) -> Bool {
+        intendedSale(of: event, withLostChanges).isOpen
+    }
+
+    /// Follows the restored log, then the lost changes, then people's requests since the restore.
+    private func intendedSale(of event: EventState, _ withLostChanges: Bool = true) -> IntendedSale
+    {
+        let log = (books.logs[event.id] ?? []).filter {
+            $0.status != nil || $0.fields["cancel_at"] != nil
         }
-        let last = try books.log(of: event.id).last {
-            $0.status != nil && ($0.keyName != RepairLock.keyName || $0.at <= feed.restoredAt)
+        // A feed that has no restored change doesn't tell when the restore was, or what it paused.
+        let isKnown = !feed.restoredAt.isEmpty
+        let start = log.firstIndex {
+            $0.at > feed.restoredAt && !$0.isCreation
+                && (isKnown || $0.keyName == RepairLock.opener.name)
         }
-        return last?.status == "on_sale"
+        var sale = IntendedSale()
+        for entry in log[..<(start ?? log.count)] { sale.apply(entry) }
+        let recent = log[(start ?? log.count)...]
+        // No restore's pause is in the log, so the sale may have been paused since an earlier one.
+        if isKnown, !feed.changedByRestore.contains(event.id) {
+            // The first change since the restore shows what the status was before it.
+            let wasOpen = recent.first.map { $0.status != "on_sale" } ?? (event.status == "on_sale")
+            sale.isOpen = sale.isOpen && wasOpen
+        }
+        if withLostChanges, let state = lostRecord(of: event.id)?.state {
+            sale = IntendedSale(isOpen: state.status == "on_sale", cancelAt: state.cancelAt)
+        }
+        for entry in recent where entry.keyName != RepairLock.opener.name { sale.apply(entry) }
+        return sale
+    }
+}
+
+/// What the entries of an event's log make of its sale.
+private struct IntendedSale {
+    var isOpen = true
+    var cancelAt: String?
+    /// Whether only the scheduled cancellation has paused the sale.
+    var resumes = false
+
+    mutating func apply(_ entry: ClusterBooks.LogEntry) {
+        if let status = entry.status { isOpen = status == "on_sale" }
+        if let time = entry.fields["cancel_at"]?.text {
+            (isOpen, cancelAt, resumes) = (false, time, isOpen || resumes)
+        } else if entry.fields["cancel_at"] != nil {
+            (isOpen, cancelAt, resumes) = (isOpen || resumes && entry.status == nil, nil, false)
+        } else {
+            (cancelAt, resumes) = (isOpen ? nil : cancelAt, false)
+        }
+    }
+}
+
+extension [JSONValue.Member] {
+    fileprivate func differing(from others: Self) -> Self {
+        filter { field in field.value != others.first { $0.key == field.key }?.value ?? .null }
     }
 }
