@@ -31,6 +31,7 @@ struct ShopRecords {
     struct Event {
         var state: EventState
         var stamp: Stamp
+        var venueChange: Stamp?
         /// Nil unless the event is cancelled.
         var cancelledAt: String?
         var edits = EventEdits()
@@ -42,6 +43,12 @@ struct ShopRecords {
     private(set) var revokedKeys: Set<String> = []
     /// The last order that has booked or reserved a seat, by event and seat.
     private(set) var takers: [[String]: String] = [:]
+    /// Every change to the use of seats, by event. A later sale doesn't erase it, as in `edits`.
+    private(set) var blocks: [String: [(edit: Change.EventEdit, at: String)]] = [:]
+    /// By event.
+    private(set) var offers: [String: [Change.Offer]] = [:]
+    /// The time of the last change.
+    private(set) var endsAt = ""
     /// When a dispute was last won, by payment.
     private var wins: [String: String] = [:]
 
@@ -61,7 +68,12 @@ struct ShopRecords {
 
     private mutating func record(_ change: Change) {
         let at = change.stamp.at
+        endsAt = at
         if let payment = change.wonPayment { wins[payment] = at }
+        if let offer = change.offer { offers[change.ownerID ?? "", default: []].append(offer) }
+        if case .event(let event, let edit?) = change.subject, change.type == .seatsBlocked {
+            blocks[event.id, default: []].append((edit, at))
+        }
         switch change.subject {
         case .order(let order):
             record(order, in: change, isFinal: true)
@@ -71,6 +83,7 @@ struct ShopRecords {
         case .event(let state, let edit):
             var event = events[state.id] ?? Event(state: state, stamp: change.stamp)
             (event.state, event.stamp) = (state, change.stamp)
+            if change.changesVenue { event.venueChange = change.stamp }
             // A cancelled event can't change, so its last change is the cancellation.
             if change.type == .eventChanged {
                 event.cancelledAt = state.status == "cancelled" ? at : nil

@@ -19,8 +19,10 @@ enum Step {
     case confirmRefund(String, Payout)
     case recordDispute(OrderState, payment: String, Dispute)
     case changeEvent(String, [JSONValue.Member])
+    case changeVenue(String, [JSONValue.Member])
     case block(String, [String], SeatUse)
     case eraseUser(String)
+    case withdrawWish(String, event: String, wasTaken: Bool)
     case revokeKey(String)
 
     /// The most seats that one request can block.
@@ -62,6 +64,8 @@ enum Step {
                     "--secret-file", "webhook-secret")
         case .changeEvent(let id, _):
             return "change this event again; send: PATCH /events/\(id) \(body.line)"
+        case .changeVenue(let id, _):
+            return "change this venue again; send: PATCH /venues/\(id) \(body.line)"
         case .block(let id, let seats, let use):
             let (verb, name): (String, [String]) =
                 switch use {
@@ -71,6 +75,9 @@ enum Step {
                 }
             return "\(verb) these seats again" + Self.run("event \(verb)", [id] + name + seats)
         case .eraseUser(let user): return "erase this user again" + Self.run("order erase", user)
+        case .withdrawWish(let id, let event, _):
+            return
+                "end this wish, which has had its offer; send: DELETE /events/\(event)/wishes/\(id)"
         case .revokeKey(let id): return "revoke this key again; send: DELETE /keys/\(id)"
         }
     }
@@ -87,7 +94,7 @@ enum Step {
         case .give(_, let holder), .reissue(_, let holder, _):
             .fields(["user_id": .string(holder.user), "holder": holder.details])
         case .annotate(_, let fields), .changeReservation(_, let fields),
-            .changeEvent(_, let fields):
+            .changeEvent(_, let fields), .changeVenue(_, let fields):
             .object(fields)
         case .eraseHolder: .fields(["holder": .null])
         case .recordPayment(_, let paid, _):
@@ -106,7 +113,7 @@ enum Step {
             .fields(["seat_ids": .texts(seats), "allotment": .string(name)])
         case .block(_, let seats, let use):
             .fields(["seat_ids": .texts(seats), "blocked": .boolean(use == .blocked)])
-        case .release, .honour, .recordDispute, .eraseUser, .revokeKey: .null
+        case .release, .honour, .recordDispute, .eraseUser, .withdrawWish, .revokeKey: .null
         }
     }
 
@@ -140,9 +147,12 @@ enum Step {
             }
             try OrderRepairs.report(dispute, of: payment, of: order, secretFile: secretFile, client)
         case .changeEvent(let id, _): try send(.patch, path("/events", id))
+        case .changeVenue(let id, _): try send(.patch, path("/venues", id))
         case .block(let id, _, _): try send(.post, path("/events", id, "/blocks"))
         case .eraseUser(let user):
             try OrderCommand.erase(user, client, in: client.groupsThatKnowKey.numbers)
+        case .withdrawWish(let id, let event, _):
+            try send(.delete, path("/events", event, path("/wishes", id)))
         case .revokeKey(let id): try send(.delete, path("/keys", id))
         }
     }
@@ -152,6 +162,15 @@ enum Step {
         if case .changeEvent = self { return true }
         if case .block = self { return true }
         return false
+    }
+
+    /// Whether it only records what buyers or their banks have done, which no restore can undo.
+    var isFact: Bool {
+        switch self {
+        case .recordPayment, .confirmRefund, .recordDispute: true
+        case .withdrawWish(_, _, let wasTaken): wasTaken
+        default: false
+        }
     }
 
     private func change(_ order: OrderState) -> String {
