@@ -283,7 +283,7 @@ class Sale:
             self.run_jobs(self.job("finish", may_die=False))
             self.learn_of_purchases()
             event = self.on_sale.pop()
-            self.admin.call("PATCH", f"/events/{event}", {"status": "cancelled"}, key=self.new_key())
+            self.cluster.ask("PATCH", f"/events/{event}", {"status": "cancelled"})
             wait_until(lambda: not self.admin.event_orders(event, status="confirmed"))
             self.tickets = {seat: one for seat, one in self.tickets.items() if seat[0] != event}
             self.make_certain()
