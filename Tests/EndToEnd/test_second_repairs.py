@@ -91,3 +91,9 @@ def test_a_payout_in_cash_does_not_hide_a_refund_that_only_the_export_has(shop):
     restore_for_repair(shop.cluster, shop.backup)
     assert compare(shop.cluster, "export.csv", "--changes", "hooks", "--apply")[:2] == (0, [])
     assert shop.owed() == []
+
+
+def test_a_cash_sale_that_was_made_again_is_recognized_after_handovers(shop):
+    lose_and_repair(shop, lambda: shop.sell("cash", shop.shows[0], SEATS[:1]))
+    shop.hand_over(newest(shop))
+    lose_and_repair(shop, lambda: shop.hand_over(newest(shop)))

@@ -152,7 +152,9 @@ struct OrderMatcher {
 
     private mutating func add(_ new: OrderHistory, _ chargeIDs: [String: String]) {
         let (order, era) = (new.booking.order, new.booking.stamp.history)
-        let users = new.record.snapshots.map(\.order.user)
+        // The records may begin after a handover, but the cluster knows who has paid.
+        let buyers = (books.paymentsByOrder[new.id] ?? []).map(\.buyer)
+        let users = new.record.snapshots.map(\.order.user) + buyers
         let origin = match(order, users: users) { [eras, books] earlier in
             // The cluster's order was sold before the restore if the same era has both.
             era.map { eras[earlier.id]?.contains($0) != true } ?? true
