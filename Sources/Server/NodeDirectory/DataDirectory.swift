@@ -33,6 +33,11 @@ package struct DataDirectory {
 
     /// Reads the directory's identity, which must match the configuration.
     package func identity() throws(StartError) -> DirectoryIdentity {
+        if !configuration.api.isDev, FileSystem.exists("\(path)/\(DirectoryLayout.devClockName)") {
+            throw unusable(
+                "was made by `holdfast dev`, whose clock may be years ahead. Start it with "
+                    + "`holdfast dev --dir \(path)`, and give this node a folder of its own")
+        }
         let bytes: [UInt8]
         do throws(SystemError) {
             bytes = try readFile(identityFile)

@@ -11,6 +11,7 @@
 /// | `new-cluster` | a node that waits for a cluster was told to found one |
 /// | `restored` | which backup the node began with, and whether its events were paused |
 /// | `trapped` | the entry at which the node trapped |
+/// | `dev-clock` | `holdfast dev` made the directory; the seconds that its clock is ahead |
 /// | `damaged/` | what `Repair` has set aside |
 /// | `identity.initialising`, `identity.restoring` | the node is being created, or restored |
 /// | `identity.after.…` | it is being repaired |
@@ -24,6 +25,8 @@ package struct DirectoryLayout: Hashable, Sendable {
     package static let distrustedName = "distrusted"
     /// Present if the cluster has a different log. No start uses the files.
     package static let disownedName = "disowned"
+    /// Present if `holdfast dev` made the directory. No other node starts in it.
+    package static let devClockName = "dev-clock"
     static let newClusterName = "new-cluster"
     static let identityName = NodeConfiguration.identityFileName
     static let votersName = "voters"

@@ -88,6 +88,15 @@ package final class EventLoop {
     /// The monotonic clock of `instant`.
     package var now: MonotonicTime { iterationStart.monotonic }
 
+    /// How far the wall clock of `instant` is ahead of the machine's. Only `holdfast dev` sets it.
+    package var wallLead: Milliseconds {
+        get { lead }
+        set { (iterationStart.wall, lead) = (realWall + newValue, newValue) }
+    }
+    private var lead = Milliseconds.zero
+    /// The wall clock of `instant` without `wallLead`, for signatures.
+    package var realWall: WallTime { iterationStart.wall + (.zero - lead) }
+
     /// How long one kind of work may run in an iteration while the thread's other work waits.
     /// Heartbeats to peers are late after a few hundred milliseconds.
     private static let timeSlice = Milliseconds(20)
@@ -260,6 +269,7 @@ package final class EventLoop {
         let code = errno
         wakeup.finishSleep()
         iterationStart = clock.now
+        iterationStart.wall = iterationStart.wall + lead
         guard result >= 0 else {
             invariant(code == EINTR, "epoll_wait failed: errno \(code)")
             return 0

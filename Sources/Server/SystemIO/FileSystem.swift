@@ -21,6 +21,22 @@ package enum FileSystem {
 
     package static func removeEmptyFolder(_ path: String) { _ = rmdir(path) }
 
+    /// Removes a file, or a folder with its contents, as far as possible. Follows no links.
+    package static func removeAll(_ path: String) {
+        guard unlink(path) != 0, errno == EISDIR else { return }
+        for name in names(in: path) { removeAll("\(path)/\(name)") }
+        removeEmptyFolder(path)
+    }
+
+    /// Creates a new folder in `TMPDIR` that only this user can open.
+    package static func makeTemporaryFolder(named prefix: String) throws(SystemError) -> String {
+        let parent = getenv("TMPDIR").map { String(cString: $0) } ?? ""
+        let pattern = "\(parent.isEmpty ? "/tmp" : parent)/\(prefix).XXXXXX"
+        var path = Array(pattern.utf8CString)
+        guard mkdtemp(&path) != nil else { throw systemError("mkdtemp \(pattern)", errno) }
+        return String(decoding: path.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+    }
+
     /// Whether it is a regular file, or a link to one.
     package static func isFile(_ path: String) -> Bool { kind(of: path) == S_IFREG }
 

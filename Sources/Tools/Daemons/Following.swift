@@ -3,11 +3,18 @@ import Glibc
 import Primitives
 import Synchronization
 import SystemIO
+import Telemetry
 
 // What the programs that follow a cluster have in common.
 
+/// The node's logger, if a daemon runs inside `holdfast dev`. It never waits for a reader.
+let sharedLogger = Mutex<Logger?>(nil)
+
 /// Writes a line with the time to standard error.
 func report(_ text: String, as priority: JournalPriority = .info) {
+    if let logger = sharedLogger.withLock({ $0 }) {
+        return logger.info("webhooks", ["detail": "\(text)"])
+    }
     writeToStandardError("\(priority.prefix)\(SystemClock.wallNow().text) \(text)\n")
 }
 

@@ -25,7 +25,7 @@ private func status(
     switch decision {
     case .submit: return 200
     case .respond(let response): return Int(response.status.rawValue)
-    case .metrics, .description, .backup, .page, .kill, .health: return 0
+    case .metrics, .description, .backup, .page, .kill, .health, .advanceClock: return 0
     }
 }
 

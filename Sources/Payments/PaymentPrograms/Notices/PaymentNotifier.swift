@@ -77,7 +77,7 @@ package final class PaymentNotifier {
         lastEvent += 1
         let body = event.body(id: "\(eventPrefix)_\(lastEvent)", at: loop.instant.wall)
         let message = WebhookSender.Message(body: body) { [unowned self] in
-            WebhookSignature(body, secret: secret, at: loop.instant.wall).headers
+            WebhookSignature(body, secret: secret, at: loop.realWall).headers
         } judge: { [unowned self] result, failures in
             let isTaken = (try? result.get())?.isSuccess == true
             let (rounds, tried) = (failures + 1).quotientAndRemainder(dividingBy: nodes.count)

@@ -36,8 +36,10 @@ package final class ProviderService {
     private var waiting = PendingConfirms(countMax: 16_384)
 
     /// Locks the directory, reads the book, resumes late payments, and listens.
+    /// - Parameter listener: replaces the configuration's address.
     package init(
-        loop: EventLoop, configuration: ProviderConfiguration
+        loop: EventLoop, configuration: ProviderConfiguration,
+        listener: consuming ListeningSocket? = nil
     ) throws(ProviderError) {
         self.loop = loop
         var disk = PosixDisk()
@@ -52,14 +54,16 @@ package final class ProviderService {
             throw .locked(error)
         }
         provider = try SimulatedProvider(
-            disk: disk, directory: configuration.directory, at: loop.instant)
+            disk: disk, directory: configuration.directory, at: loop.providerTime)
         webhooks = PaymentNotifier(
             loop: loop, secret: configuration.webhookSecret, urls: configuration.webhookURLs,
             eventPrefix: "evt_\(Base32.encode(random.nextUInt128()))")
+        var given = consume listener
         do throws(SystemError) {
-            let listener = try ListeningSocket(at: configuration.listen)
+            if given == nil { given = try ListeningSocket(at: configuration.listen) }
+            guard let socket = given.take() else { return }
             server = try HTTPServer(
-                loop: loop, listener: listener, limits: HTTPServerLimits(), service: self)
+                loop: loop, listener: socket, limits: HTTPServerLimits(), service: self)
         } catch {
             throw .system(error)
         }
@@ -77,7 +81,12 @@ package final class ProviderService {
     /// nothing from this iteration has been answered, and the process must end.
     package func iterate() throws(ProviderError) {
         loop.iterate(waitingAtMost: timeout)
-        provider.settleDue(at: loop.instant)
+        try finishIteration()
+    }
+
+    /// The part of `iterate` after the wait, for a host that runs the loop itself.
+    package func finishIteration() throws(ProviderError) {
+        provider.settleDue(at: loop.providerTime)
         var events = try provider.commit()
         let iterationAnswers = answers
         answers.removeAll(keepingCapacity: true)
@@ -97,11 +106,16 @@ package final class ProviderService {
     /// Stops accepting connections, and closes the open ones after their answers. Clients that wait
     /// for a late payment are told that it is in progress. Keep turning until `hasNoConnections`.
     package func stop() {
+        answerWaitingClients()
+        waiting = PendingConfirms(countMax: 0)
+        server?.drain()
+    }
+
+    /// Tells clients that wait for a late payment that it is in progress.
+    package func answerWaitingClients() {
         for (reference, places) in waiting.takeAll() {
             for place in places { give(status(of: reference), at: place) }
         }
-        waiting = PendingConfirms(countMax: 0)
-        server?.drain()
     }
 
     /// Requests that arrived while the last answers were sent must not wait for another event.
@@ -173,17 +187,17 @@ package final class ProviderService {
             let new = ProviderPayment(
                 id: terms.id, reference: newID("pi"), status: .requiresConfirmation,
                 amount: terms.amount, currency: terms.currency)
-            let payment = try provider.create(new, token: terms.token, at: loop.instant)
+            let payment = try provider.create(new, token: terms.token, at: loop.providerTime)
             guard terms.confirmation(of: payment) != nil else { return .payment(payment) }
-            return try provider.confirm(payment.reference, page: page, at: loop.instant)
+            return try provider.confirm(payment.reference, page: page, at: loop.providerTime)
         case .fetch(let id, _):
             return try provider.find(id: id, page: page)
         case .confirm(let confirmation):
-            return try provider.confirm(confirmation.reference, page: page, at: loop.instant)
+            return try provider.confirm(confirmation.reference, page: page, at: loop.providerTime)
         case .cancel(_, let reference):
             return try provider.cancel(reference)
         case .refund(let terms):
-            return try provider.refund(terms, as: newID("re"), at: loop.instant)
+            return try provider.refund(terms, as: newID("re"), at: loop.providerTime)
         }
     }
 
@@ -203,6 +217,11 @@ package final class ProviderService {
     private func newID(_ prefix: String) -> String {
         "\(prefix)_\(Base32.encode(random.nextUInt128()))"
     }
+}
+
+extension EventLoop {
+    /// Late payments wait by the monotonic clock, so `holdfast dev` advances that one too.
+    fileprivate var providerTime: Instant { Instant(monotonic: now + wallLead, wall: instant.wall) }
 }
 
 extension ProviderService: HTTPService {

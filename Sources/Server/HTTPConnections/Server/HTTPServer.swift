@@ -373,12 +373,16 @@ package final class HTTPServer<Service: HTTPService> {
         }
     }
 
-    private func sweep() {
+    /// Sets the `Date` of responses from the loop's clock.
+    package func updateDate() {
         let wall = loop.instant.wall
-        if wall.rawValue / 1_000 != dateSecond {
-            dateSecond = wall.rawValue / 1_000
-            date = HTTPDate(wall)
-        }
+        guard wall.rawValue / 1_000 != dateSecond else { return }
+        dateSecond = wall.rawValue / 1_000
+        date = HTTPDate(wall)
+    }
+
+    private func sweep() {
+        updateDate()
         for case .some(let connection) in connections {
             if let deadline = connection.deadline, deadline <= loop.now { expire(connection) }
             if let live = connection.live, live.until <= loop.now { end(at: live.place) }

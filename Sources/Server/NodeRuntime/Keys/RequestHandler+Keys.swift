@@ -25,7 +25,11 @@ extension RequestHandler {
     func admit(_ head: RequestHead, keysAreCurrent: Bool = false) -> RequestDecoder.Admission {
         decoder.admit(
             head, isUnderRepair: keys.keyring.repairKey != nil, random: { random.nextUInt128() },
-            keys: { KnownKeys(keys.keyring, tokens, at: wallTime, areCurrent: keysAreCurrent) })
+            keys: {
+                KnownKeys(
+                    keys.keyring, tokens, at: wallTime, tokenTime: realTime,
+                    areCurrent: keysAreCurrent)
+            })
     }
 
     package func learn(_ keyring: Keyring) {

@@ -18,7 +18,7 @@ extension Node {
 
     /// Gives other members a moment to connect before a single-node cluster begins.
     func listenBeforeBootstrap() {
-        guard isOnlyMember, !membership.isBootstrapped else { return }
+        guard isOnlyMember, !membership.isBootstrapped, devClock == nil else { return }
         phase = .listening(until: loop.now + Self.listeningTime)
     }
 

@@ -69,6 +69,7 @@ extension Node {
                 "members' data differs and no majority agrees, so there is no leader",
                 ["index": .integer(Int64(index.rawValue))])
         case .clockStepped(let step):
+            guard devClock == nil else { break }
             logger.warn("clock stepped", ["step_ms": .integer(step.rawValue)])
         case .webhookUnmatched(let provider):
             metrics.webhooksUnmatched.add()

@@ -126,6 +126,8 @@ final class Node {
     var handlersToDrain = 0
     /// If nil, payments stay as they are.
     let provider: ProviderLink?
+    /// Nil unless this is the node of `holdfast dev`.
+    var devClock: DevClock?
 
     /// How long a stop waits for requests under way.
     private static let drainTimeout = Milliseconds.seconds(3)
@@ -195,6 +197,7 @@ final class Node {
         if arrivals.isEmpty { requests.drain(into: &arrivals) }
         work(off: &arrivals) { $0.take($1) }
         handle(.iteration)
+        devClock?.drive(self)
         carryOut()
         for handler in handlers { handler.flush() }
         mesh?.flush()
@@ -211,6 +214,12 @@ final class Node {
         guard isMember else { return }
         if case .iteration = input { hasNewInput = false } else { hasNewInput = true }
         core.handle(input, at: loop.instant, effects: &effects)
+    }
+
+    /// See `NodeCore.catchUp`.
+    func catchUp(to time: WallTime) -> Bool {
+        defer { handle(.iteration) }
+        return core.catchUp(to: time, &effects)
     }
 
     // MARK: ending

@@ -40,9 +40,12 @@ struct NodeAssembly {
     }
 
     /// Creates the node, which listens at once and serves from its first iteration on.
-    func node(from recovered: borrowing RecoveredNode<PosixDisk>) throws(StartError) -> Product {
+    func node(
+        from recovered: borrowing RecoveredNode<PosixDisk>, devClock: DevClock? = nil
+    ) throws(StartError) -> Product {
         let loop: EventLoop
         do { loop = try EventLoop(wakeup: mailboxes.wakeup) } catch { throw .system(error) }
+        loop.wallLead = devClock?.lead ?? .zero
         var random = random
         let core = NodeCore(
             recovered.identity.adapt(configuration.core),
@@ -62,11 +65,12 @@ struct NodeAssembly {
             peers: [],
             versions: configuration.peerVersions)
         let raft = try listen("raft_listen", configuration.raftListen)
-        let http = try listen("http_listen", configuration.httpListen)
+        let http = try listenForClients(devClock?.host)
         let addresses = (http: http.addresses, raft: raft.addresses)
         let handler = RequestHandler(
             number: 0, loop: loop, configuration: configuration, shared: shared, node: node)
         handler.serve(node)
+        (node.devClock, handler.devClock) = (devClock, devClock)
         var loops: [HandOver<HTTPLoop>] = []
         do throws(SystemError) {
             if configuration.httpLoops == 0 {
@@ -104,6 +108,11 @@ struct NodeAssembly {
         return ProviderLink(
             address: "\(host):\(url.port)", kind: configuration.payments.provider.rawValue,
             client: client)
+    }
+
+    private func listenForClients(_ host: (any DevHost)?) throws(StartError) -> ListeningSocket {
+        if let listener = host?.takeListener() { return listener }
+        return try listen("http_listen", configuration.httpListen)
     }
 
     private func listen(_ key: String, _ value: String) throws(StartError) -> ListeningSocket {

@@ -5,12 +5,12 @@ import NodeCore
 import Primitives
 import Raft
 import Storage
-import SystemIO
-import Telemetry
+package import SystemIO
+package import Telemetry
 
 /// A node as a process, from its configuration to its orderly exit.
 package final class NodeProcess {
-    private let logger: Logger
+    package let logger: Logger
     private let lock: DirectoryLock
     private let mailboxes: NodeMailboxes
     private let threads: [Thread]
@@ -19,9 +19,12 @@ package final class NodeProcess {
     private let configuration: NodeConfiguration
     private let signals: SignalReader
 
+    /// The loop of the node's thread.
+    package var loop: EventLoop { node.loop }
+
     /// Opens the directory, the shards, the log and the ports, in that order, then starts the
     /// threads. Call it on the main thread, before any other thread starts.
-    package init(_ configuration: NodeConfiguration) throws(StartError) {
+    package init(_ configuration: NodeConfiguration, devClock: DevClock? = nil) throws(StartError) {
         logger = Logger(
             level: configuration.logLevel, node: configuration.nodeID,
             now: { SystemClock.wallNow() }, sink: LogOutput().writeLine)
@@ -52,7 +55,7 @@ package final class NodeProcess {
         let metrics = NodeMetrics(
             shards: recovered.identity.store.shards.map(\.name), program: program)
         let product = try NodeAssembly(configuration, mailboxes, logger, metrics)
-            .node(from: recovered)
+            .node(from: recovered, devClock: devClock)
         node = product.node
         node.watchForTraps(in: DirectoryLayout(directory.path), tail: recovered.restored.tail)
         addresses = (Self.list(product.http), Self.list(product.raft))
@@ -145,8 +148,9 @@ package final class NodeProcess {
             return .exit(1)
         }
         let ending = node.run()
-        // The rest is quick. If a disk hangs, one more signal ends the process.
-        StopSignal.unblock()
+        // The rest is quick. If a disk hangs, one more signal ends the process. But `holdfast dev`
+        // has yet to remove its files.
+        if node.devClock == nil { StopSignal.unblock() }
         mailboxes.close()
         for thread in threads { thread.join() }
         switch ending {
@@ -213,6 +217,8 @@ package final class NodeProcess {
     private func watchSignals() throws(SystemError) {
         _ = try node.loop.register(signals.descriptor, for: .read) { [unowned self] _ in
             while let signal = try? signals.next() {
+                // No load balancer needs notice, and a test doesn't wait for open connections.
+                guard node.devClock == nil else { return node.end(.stopped) }
                 switch signal {
                 case .hangUp: break
                 case .terminate: node.stop(after: configuration.shutdownDelay)

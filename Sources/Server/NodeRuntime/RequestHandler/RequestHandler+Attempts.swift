@@ -15,8 +15,10 @@ struct ClusterView: Hashable, Sendable {
 
 // The handler's part in making an answer final. `NodeCore+Attempts.swift` explains the whole.
 extension RequestHandler {
-    /// The time for keys, tokens and signatures. A machine with a wrong clock must not reject them.
+    /// The time for keys. A machine with a wrong clock must not reject them.
     var wallTime: WallTime { loop.instant.wall + cluster.clockCorrection }
+    /// The same for tokens and signatures, whose senders know nothing of `POST /dev/clock`.
+    var realTime: WallTime { loop.realWall + cluster.clockCorrection }
 
     /// A moment at which the attempt's caller was still waiting. Nil if it has given up.
     func stamp(for incoming: Incoming, from origin: Origin) -> LeadershipStamp? {

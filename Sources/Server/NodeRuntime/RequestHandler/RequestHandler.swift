@@ -40,6 +40,8 @@ package final class RequestHandler {
     unowned let node: any NodeInterface
     private(set) var server: HTTPServer<RequestHandler>?
     private weak var peers: (any ForwardingPeers)?
+    /// Nil unless this is the handler of `holdfast dev`.
+    var devClock: DevClock?
     @exclusivity(unchecked) var random = SecureRandom()
     @exclusivity(unchecked) var pending: PendingRequests
     @exclusivity(unchecked) var gate = HoldGate()
@@ -161,7 +163,7 @@ package final class RequestHandler {
     ) {
         if incoming.issued != nil, refusesLostKey(incoming, from: origin, since: start) { return }
         if incoming.endpoint == .purchase { gate.notePurchase(at: loop.now) }
-        let now = wallTime
+        let now = incoming.endpoint == .issueKey ? wallTime : realTime
         guard !decodesInBackground(incoming, body, from: origin, at: now, isRepeated: isRepeated)
         else {
             return
@@ -221,6 +223,11 @@ package final class RequestHandler {
             logger?.warn("killed on request")
             // In a later iteration, because the answer is sent at the end of this one.
             loop.schedule(after: Milliseconds(1)) { killProcess() }
+        case .advanceClock(let span):
+            let request = PendingRequest(
+                incoming: incoming, origin: origin, body: [], startedAt: start, attempt: attempt)
+            guard let refusal = devClock?.begin(advancingBy: span, for: request) else { return }
+            finish(refusal, incoming, origin, since: start)
         case .backup(let query):
             backUp(query, incoming, origin)
         case .submit(let operation):

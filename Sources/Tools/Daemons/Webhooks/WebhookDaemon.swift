@@ -4,7 +4,9 @@ import Glibc
 import HTTPConnections
 import HTTPProtocol
 import Primitives
+import Synchronization
 import SystemIO
+package import Telemetry
 
 /// Carries out the `Dispatcher`'s decisions. Its thread posts the changes and saves the cursor. The
 /// calls to the nodes have threads of their own.
@@ -238,6 +240,31 @@ final class WebhookDaemon {
                 isPosted = true
             }
             loop.iterate(waitingAtMost: Self.tick)
+        }
+    }
+}
+
+extension WebhookCommand {
+    /// Sends the webhooks of `holdfast dev` until the process ends. Pauses are twenty times shorter
+    /// than usual and last a second at most, because a test is waiting.
+    package static func startThread(
+        to receiver: String, from node: String, filesIn folder: String, logger: Logger
+    ) throws {
+        let options = [
+            "--to": receiver, "--url": node, "--key-file": "\(folder)/seller-key",
+            "--secret-file": "\(folder)/hook-secret", "--cursor-file": "\(folder)/hook-cursor",
+        ]
+        sharedLogger.withLock { $0 = logger }
+        let arguments = try ParsedArguments(
+            options.flatMap { [$0.key, $0.value] }, command.verbs[0].syntax)
+        let daemon = HandOver(
+            try WebhookDaemon(arguments) { min(Milliseconds($0.rawValue / 20), .seconds(1)) })
+        _ = try Thread.start(name: "holdfast-hooks") {
+            do {
+                try daemon.take()?.run { false }
+            } catch {
+                logger.error("webhooks have stopped", ["reason": "\(error)"])
+            }
         }
     }
 }

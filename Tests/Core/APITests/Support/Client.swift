@@ -143,7 +143,7 @@ struct Client {
             method, target, headers: headers, body: Array(body.utf8))
         switch decision {
         case .respond(let response): return try Client.receive(response)
-        case .submit, .metrics, .description, .backup, .page, .kill, .health: return nil
+        case .submit, .metrics, .description, .backup, .page, .kill, .health, .advanceClock: return nil
         }
     }
 

@@ -103,7 +103,7 @@ private struct Service {
                 &incoming, body: body, at: node.now.wall, random: { bits })
             switch decision {
             case .respond(let response): try check(response, head)
-            case .metrics, .description, .backup, .page, .kill, .health: break
+            case .metrics, .description, .backup, .page, .kill, .health, .advanceClock: break
             case .submit(let operation): try serve(incoming, operation)
             }
         }

@@ -8,12 +8,16 @@ package struct KnownKeys {
     let keyring: Keyring
     let tokens: TokenVerifier
     let now: WallTime
+    /// The real time, even if `holdfast dev` has advanced `now`.
+    let tokenTime: WallTime
     /// Whether they include every key that was issued before the request arrived.
     let areCurrent: Bool
 
     package init(
-        _ keyring: Keyring, _ tokens: TokenVerifier, at now: WallTime, areCurrent: Bool = false
+        _ keyring: Keyring, _ tokens: TokenVerifier, at now: WallTime, tokenTime: WallTime? = nil,
+        areCurrent: Bool = false
     ) {
+        self.tokenTime = tokenTime ?? now
         self.tokens = tokens
         self.keyring = keyring
         self.now = now

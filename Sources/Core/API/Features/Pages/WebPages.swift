@@ -58,7 +58,10 @@ package struct WebPages: Sendable {
             """
         pages[Self.settingsPath] = Page(Array(settings.utf8), Self.settingsPath)
         buyerHashes = Self.join(Self.buyerPath, in: &pages)
-        let shops = configuration.corsOrigins.compactMap(\.policySource)
+        let shops =
+            configuration.isDev
+            ? WebOrigin.localHosts.flatMap { ["http://\($0):*", "https://\($0):*"] }
+            : configuration.corsOrigins.compactMap(\.policySource)
         let frameHashes = shops.isEmpty ? [:] : Self.join(Self.framePath, in: &pages)
         self.pages = pages
         openMembers = isOpen ? urls : []
@@ -154,7 +157,8 @@ package struct WebPages: Sendable {
     /// Browsers need permission to load a script from another origin as a module.
     private func embedSharing(_ incoming: Incoming) -> OriginSharing {
         guard let origin = incoming.head.fields.text("origin"),
-            configuration.corsOrigins.contains(where: { $0.text == origin }),
+            configuration.corsOrigins.contains(where: { $0.text == origin })
+                || configuration.isDev && WebOrigin.isLocal(origin),
             let value = HTTPHeaderValue(origin)
         else { return .refused }
         return .allowed(value)

@@ -36,6 +36,8 @@ package struct APIConfiguration: Equatable, Sendable {
     package var openMonitoring = true
     /// Whether operators may end this node as a crash would, for experiments.
     package var mayBeKilled = false
+    /// Whether this is the node of `holdfast dev`. No setting can switch this on.
+    package var isDev = false
     /// The limit for an ordinary request.
     package var bodyBytesMax: Int = HTTPLimits().bodyBytesMax
     /// The limit for a venue import.

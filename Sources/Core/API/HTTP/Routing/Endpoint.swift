@@ -30,8 +30,13 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case readLog, killNode
     case readBuyerPage, readOperatorPage, readOrganizerPage, readDoorPage, readPageFile
     case returnFromPayment
+    /// Only `holdfast dev` has this call. It comes last, so metrics count it as `other`.
+    case advanceClock
 
-    var route: Route { Route.all[rawValue] }
+    /// The calls that every node has.
+    package static let allCases = (0..<advanceClock.rawValue).compactMap(Endpoint.init)
+
+    var route: Route { Route.withDevRoutes[rawValue] }
 
     /// The path, with its variable segments in braces. Also the route's label in metrics.
     package var path: StaticString { route.path }

@@ -21,6 +21,14 @@ package struct WebOrigin: Hashable, Sendable {
         guard !host.contains("/"), !host.contains("?"), !host.hasSuffix(ownPort) else { return nil }
         self.text = text
     }
+
+    /// The hosts whose pages may call `holdfast dev`, from any port.
+    static let localHosts = ["localhost", "*.localhost", "127.0.0.1"]
+
+    static func isLocal(_ origin: String) -> Bool {
+        guard let host = HTTPURL(origin)?.host else { return false }
+        return localHosts.contains(host) || host == "::1" || host.hasSuffix(".localhost")
+    }
 }
 
 /// The pages that may read an answer. Indirect, because few requests have one, and the others then
@@ -71,6 +79,9 @@ extension APIConfiguration {
     /// The page that may read the answer to a request. Nil if no page of another origin ever may.
     /// If a member's node has stopped, its page may continue with another member.
     func sharing(of route: Route, with head: RequestHead) -> OriginSharing? {
+        if isDev, let origin = head.fields.text("origin"), WebOrigin.isLocal(origin) {
+            return HTTPHeaderValue(origin).map { .allowed($0) }
+        }
         let isForBuyers = route.isOpenToTokens || route.traits.contains(.forBuyersPages)
         let isForStaff =
             route.limit?.broad == .backOffice || route.traits.contains(.forOperatorsPage)

@@ -19,6 +19,8 @@ package enum Decision: Sendable {
     case health(HealthReport?)
     /// End the process, as a crash would.
     case kill
+    /// Set the clock of `holdfast dev` forward.
+    case advanceClock(Milliseconds)
     /// Make a backup and answer with `Incoming.backup(_:of:)`, or else read a page of the log and
     /// answer with `Incoming.log(_:)`.
     case backup(LogQuery?)

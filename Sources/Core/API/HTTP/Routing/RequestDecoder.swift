@@ -8,9 +8,12 @@ import Primitives
 /// own.
 package final class RequestDecoder: Sendable {
     package let configuration: APIConfiguration
-    private let router = Router()
+    private let router: Router
 
-    package init(_ configuration: APIConfiguration) { self.configuration = configuration }
+    package init(_ configuration: APIConfiguration) {
+        self.configuration = configuration
+        router = Router(configuration.isDev ? Route.withDevRoutes : Route.all)
+    }
 
     /// Whether a request is accepted, by its head.
     package enum Admission: Sendable {
@@ -226,7 +229,7 @@ package final class RequestDecoder: Sendable {
         do {
             var token = keys.tokens.remembered(text)
             if token == nil { token = try keys.tokens.verify(text) }
-            return try token?.credential(at: keys.now)
+            return try token?.credential(at: keys.tokenTime)
         } catch {
             // A key may have two dots, too.
             guard configuration.key(text: text) != nil else { throw error }

@@ -22,8 +22,8 @@ struct Router: Sendable {
 
     private var nodes = [Node()]
 
-    init() {
-        for route in Route.all { insert(route) }
+    init(_ routes: [Route] = Route.all) {
+        for route in routes { insert(route) }
     }
 
     /// `path` is as sent, with its first slash.

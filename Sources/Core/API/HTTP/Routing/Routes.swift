@@ -52,4 +52,6 @@ extension Route {
             routes.map(\.endpoint) == Endpoint.allCases, "routes: \(routes.map(\.endpoint))")
         return routes
     }()
+
+    static let withDevRoutes = all + [advanceClock]
 }

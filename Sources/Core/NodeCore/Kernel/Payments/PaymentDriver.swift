@@ -154,6 +154,23 @@ package struct PaymentDriver: Sendable {
         rest(id, for: Self.backoffMin, then: proof == nil ? next : .confirm, at: now)
     }
 
+    /// Ends all pauses between calls.
+    mutating func pollAll(at now: MonotonicTime) {
+        for id in conversations.keys.sorted(by: { $0.bits < $1.bits }) {
+            guard case .resting(_, let next)? = conversations[id]?.state else { continue }
+            rest(id, for: .zero, then: next, at: now)
+        }
+        refunds.beginRound()
+    }
+
+    /// Whether no call is due or in progress, and every answer is in the log.
+    func isResting(at now: MonotonicTime) -> Bool {
+        refunds.isResting
+            && conversations.values.allSatisfy {
+                if case .resting(let until, _) = $0.state { until > now } else { false }
+            }
+    }
+
     /// The step that the buyer has to take. Nil if none is known.
     package func action(for id: PaymentID) -> PaymentAction? { conversations[id]?.action }
 

@@ -61,7 +61,11 @@ struct RefundRounds: Sendable {
         isOpen(at: now) && (!urgent.isEmpty || !round.isOver || nextRoundAt <= now)
     }
 
+    var isResting: Bool { underWay.isEmpty && urgent.isEmpty && round.isOver }
+
     // MARK: what is due
+
+    mutating func beginRound() { round = ShardWalk() }
 
     /// Another refund is due.
     mutating func add(_ refund: RefundID, at now: MonotonicTime) {

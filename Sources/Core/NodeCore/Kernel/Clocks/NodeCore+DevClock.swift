@@ -1,0 +1,91 @@
+package import Primitives
+import Inventory
+import Raft
+import Wire
+
+// What `holdfast dev` needs from the core after it has set the wall clock forward.
+//
+// A leader looks for each kind of due work at its own interval, and archives nothing for an hour
+// after its clock has jumped. A test can't wait for either, so the same commands are proposed here
+// without delay. If the leader's own schedule proposes one of them too, the second has no effect.
+extension NodeCore {
+    /// Whether this node leads, and can answer reads and writes without waiting.
+    package var isReadyToLead: Bool {
+        isLeading && raft.hasCommittedInTerm && freshAsOf != nil
+            && inventory.appliedLevel == configuration.featureLevel
+    }
+
+    /// Proposes the next commands that are due by `time`. Call it after each iteration.
+    /// - Returns: whether the log's clock has reached `time`, and nothing is due any more.
+    package mutating func catchUp(to time: WallTime, _ effects: inout Effects) -> Bool {
+        guard isReadyToLead, halted == nil else { return false }
+        clocks.compare(at: now, logTime: inventory.clock, &effects)
+        let commands = dueCommands(by: time)
+        if proposals.isEmpty, proposals.entriesInFlight == 0, past.count == 0, !isCrowded {
+            for command in commands { enqueue(command, &effects) }
+        }
+        return commands.isEmpty
+    }
+
+    private mutating func dueCommands(by time: WallTime) -> [Command] {
+        var step = expiryStep
+        step.feedSeconds = keepingTimes.longest.changeSeconds
+        var commands: [Command] = []
+        for shard in inventory.shards {
+            let next = inventory.nextDue(shard, for: step, by: members.featureLevel)
+            // Reads know only the time of the last entry, so there must be one.
+            guard next.map({ $0 <= time }) == true || shard.isSystem && inventory.clock < time
+            else { continue }
+            commands.append(
+                shard.isSystem ? .system(.expireDue(step)) : .shard(shard, .expireDue(step)))
+        }
+        commands += dueAdmissions(at: time)
+        var search = MoveSearch()
+        for move in inventory.moveSteps(&search, lookingAt: MoveSchedule.looksMax)
+        where judge(move) == nil {
+            commands.append(move)
+        }
+        var index = 0
+        repeat {
+            if let next = inventory.nextRetirement(configuration.retirement, from: &index, at: time)
+            {
+                return commands + [next]
+            }
+        } while index > 0
+        return commands
+    }
+
+    private mutating func dueAdmissions(at time: WallTime) -> [Command] {
+        inventory.dueAdmissions(at: time, percent: 100, by: members.featureLevel)
+    }
+
+    /// How far the clock may jump from `start` toward `end`.
+    ///
+    /// A waiting room saves only one second's admissions. So if it admits two buyers a second, a
+    /// minute must pass in sixty jumps to admit 120. The search doubles its stride while nobody
+    /// would be admitted, so it crosses years in a few hundred probes.
+    package mutating func nextClockStop(from start: WallTime, to end: WallTime) -> WallTime {
+        guard inventory.queueCounts.waiting > 0 else { return end }
+        let second = Milliseconds.seconds(1)
+        var (time, stride) = (start, second)
+        while time < end {
+            let probe = min(time + stride, end)
+            if dueAdmissions(at: probe).isEmpty {
+                (time, stride) = (probe, stride + stride)
+            } else if stride == second {
+                return probe
+            } else {
+                stride = second
+            }
+        }
+        return end
+    }
+
+    /// Asks the provider about all open payments and due refunds, without the usual pauses.
+    package mutating func pollProvider() { payments.pollAll(at: now.monotonic) }
+
+    /// Whether no call to the provider is due or in progress, and its answers are in the log.
+    package var isProviderIdle: Bool {
+        !configuration.hasPaymentProgram || payments.isResting(at: now.monotonic)
+    }
+}

@@ -1,0 +1,117 @@
+import API
+import HTTPConnections
+import HTTPProtocol
+import NodeCore
+package import Primitives
+package import SystemIO
+
+/// The process around the node of `holdfast dev`. All calls are made on the node's thread.
+package protocol DevHost: AnyObject {
+    /// The socket for clients. It is bound first, because the configuration must name its port.
+    func takeListener() -> ListeningSocket?
+    /// - Parameter isReady: whether the node can answer any request.
+    func didIterate(isReady: Bool)
+    /// Stores how far the clock is ahead, for the next start.
+    func save(lead: Milliseconds) throws
+    func didAdvanceClock()
+}
+
+/// Carries out `POST /dev/clock`, one request after the other.
+///
+/// It sets the wall clock of the node's loop forward, which the only node of a cluster follows. The
+/// monotonic clock stays as it is, so no timeout fires, and the core sees no gap.
+package final class DevClock {
+    private struct Advance {
+        let request: PendingRequest
+        /// How far the clock is ahead afterwards.
+        let lead: Milliseconds
+        let deadline: MonotonicTime
+        /// The wall clock after the latest jump. Nil before the first.
+        var reached: WallTime?
+        var hasPolledProvider = false
+    }
+
+    /// The log's clock counts nanoseconds in 64 bits, so it must stay well before the year 2262.
+    package static let leadMax = Milliseconds.seconds(Int64(ClockAdvance.secondsMax))
+    /// Work may be stuck, for example on a full disk.
+    private static let timeout = Milliseconds.seconds(60)
+    private static let recentCallsMax = 1_024
+
+    unowned let host: any DevHost
+    /// How far the clock is ahead once all accepted requests are done.
+    private(set) var lead: Milliseconds
+    private var advances: [Advance] = []
+    /// A client repeats a call that takes long, which must not advance the clock again.
+    private var recentCalls: [CallID] = []
+
+    package init(lead: Milliseconds, host: any DevHost) {
+        self.lead = lead
+        self.host = host
+    }
+
+    /// - Returns: the refusal, or nil if `drive` will answer the request.
+    func begin(advancingBy span: Milliseconds, for request: PendingRequest) -> HTTPResponse? {
+        let call = request.attempt?.call
+        if !recentCalls.contains(where: { $0 == call }) {
+            guard lead + span <= Self.leadMax else {
+                let seconds = (Self.leadMax.rawValue - lead.rawValue) / 1_000
+                return request.incoming.clockRefusal(secondsLeft: seconds)
+            }
+            do {
+                try host.save(lead: lead + span)
+            } catch {
+                return request.incoming.clockRefusal(reason: "\(error)")
+            }
+            lead = lead + span
+            if let call { recentCalls = recentCalls.suffix(Self.recentCallsMax - 1) + [call] }
+        }
+        advances.append(
+            Advance(request: request, lead: lead, deadline: request.startedAt + Self.timeout))
+        return nil
+    }
+
+    /// Call this once in each iteration, before the effects are carried out.
+    func drive(_ node: Node) {
+        host.didIterate(isReady: node.core.isReadyToLead)
+        while let handler = node.handler, let advance = advances.first {
+            let (request, isDone) = (advance.request, proceed(&advances[0], node))
+            guard isDone || node.loop.now >= advance.deadline else { return }
+            advances.removeFirst()
+            if isDone {
+                let response = request.incoming.clockResponse(now: node.loop.instant.wall)
+                handler.finish(response, request.incoming, request.origin, since: request.startedAt)
+            } else {
+                jump(to: advance.lead, node)
+                handler.respond(to: request, with: .outcomeUnknown)
+            }
+        }
+    }
+
+    /// - Returns: whether the clock has arrived, and everything that became due has happened.
+    private func proceed(_ advance: inout Advance, _ node: Node) -> Bool {
+        let loop = node.loop
+        while true {
+            if let reached = advance.reached {
+                guard node.catchUp(to: reached) else { return false }
+                if loop.wallLead == advance.lead { break }
+            }
+            let (now, real) = (loop.instant.wall, loop.realWall)
+            let stop = node.core.nextClockStop(from: now, to: real + advance.lead)
+            jump(to: stop - real, node)
+            advance.reached = stop
+        }
+        // An answer to an earlier call may be out of date, so each payment is polled after it.
+        if node.core.isProviderIdle, !advance.hasPolledProvider {
+            node.core.pollProvider()
+            advance.hasPolledProvider = true
+        }
+        return node.core.isProviderIdle
+    }
+
+    private func jump(to lead: Milliseconds, _ node: Node) {
+        node.loop.wallLead = lead
+        node.handler?.server?.updateDate()
+        host.didAdvanceClock()
+        node.handle(.iteration)
+    }
+}
