@@ -175,7 +175,7 @@ extension NodeCore {
             guard case .payment(let payment, let replay) = outcome, payment.status.isOpen else {
                 return conclude(request, outcome, &effects)
             }
-            let purchase = (request, replay)
+            let purchase = (request, replay, now.monotonic)
             // Sellers get their instructions immediately.
             guard payment.provider != PaymentRow.external else {
                 return answer(purchase, of: payment.id, &effects)

@@ -1,3 +1,12 @@
+/// Which requests a node logs. Raw values are the words in the configuration.
+package enum RequestLogMode: String, CaseIterable, Sendable {
+    /// Every request, at any rate and any `LogLevel`.
+    case all
+    /// Failed, slow, abandoned and rate-limited requests, at a limited rate.
+    case slow
+    case none
+}
+
 /// How important a log line is. A logger writes lines of its own level and of those before it. Raw
 /// values are the words in the line and in the configuration.
 package enum LogLevel: String, Comparable, CaseIterable, Sendable {

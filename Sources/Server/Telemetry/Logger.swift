@@ -51,7 +51,8 @@ package final class Logger: Sendable {
         if level >= .debug { writeLogLine(.debug, message, fields()) }
     }
 
-    private func writeLogLine(_ level: LogLevel, _ message: StaticString, _ fields: LogFields) {
+    /// Writes the line whatever the logger's level is.
+    package func writeLogLine(_ level: LogLevel, _ message: StaticString, _ fields: LogFields) {
         var line: [UInt8] = []
         line.reserveCapacity(256)
         line.appendJSONObject { object in

@@ -219,7 +219,7 @@ struct Checkout {
             as [(UInt64, Replay, UInt128)]
         {
             let waits = waiters.append(
-                (RequestID(number), replay), payment: Self.payment(payment),
+                (RequestID(number), replay, .zero), payment: Self.payment(payment),
                 until: Self.time(9 + number))
             #expect(waits)
         }
@@ -236,7 +236,7 @@ struct Checkout {
         var waiters = PaymentWaiters()
         for number in 1...100 as ClosedRange<UInt64> {
             let waits = waiters.append(
-                (RequestID(number), .first), payment: Self.payment(UInt128(number % 7)),
+                (RequestID(number), .first, .zero), payment: Self.payment(UInt128(number % 7)),
                 until: Self.time(number))
             #expect(waits)
         }
@@ -253,7 +253,8 @@ struct Checkout {
         var waiters = PaymentWaiters()
         func add(payment: UInt128, until: UInt64) -> Bool {
             waiters.append(
-                (RequestID(1), .replayed), payment: Self.payment(payment), until: Self.time(until))
+                (RequestID(1), .replayed, .zero), payment: Self.payment(payment),
+                until: Self.time(until))
         }
         #expect((1...1_000).count { _ in add(payment: 1, until: 5) } == 16)
         #expect(waiters.count == 16)

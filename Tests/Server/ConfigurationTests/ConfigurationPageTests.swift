@@ -63,6 +63,7 @@ import Testing
     @Test func thePageListsEveryChoice() throws {
         for (key, choices) in [
             ("log_level", LogLevel.allCases.map(\.rawValue)),
+            ("request_log", RequestLogMode.allCases.map(\.rawValue)),
             ("leader_routing", LeaderRouting.allCases.map(\.rawValue)),
             ("api_keys[].role", KeyRole.allCases.map(\.rawValue)),
             ("payment_provider.kind", PaymentProviderKind.allCases.map(\.rawValue)),

@@ -186,6 +186,7 @@ extension NodeConfiguration {
         try root.read("may_be_killed", into: &api.mayBeKilled)
         api.keys = try root.apiKeys()
         try root.read("log_level", into: &logLevel)
+        try root.read("request_log", into: &requestLog)
     }
 
     // MARK: derived settings

@@ -44,6 +44,7 @@ package struct NodeConfiguration: Equatable, Sendable {
     /// How long a node keeps serving after it is told to stop.
     package var shutdownDelay = Milliseconds.seconds(7)
     package var logLevel = LogLevel.info
+    package var requestLog = RequestLogMode.slow
 
     /// The components' settings: the core, the HTTP contract, the checks of callers, the HTTP
     /// server.

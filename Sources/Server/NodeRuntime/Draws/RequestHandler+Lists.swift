@@ -35,7 +35,7 @@ extension RequestHandler {
         var request = request
         if !request.isStreaming {
             let response = request.incoming.listResponse
-            observe(response, of: request.incoming.endpoint, since: request.startedAt)
+            observe(response, to: request.incoming, request.origin, since: request.startedAt)
             guard server.begin(at: place, with: response) else { return }
             listReaderCount += 1
             request.isStreaming = true

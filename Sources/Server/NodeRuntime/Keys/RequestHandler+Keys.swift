@@ -20,11 +20,16 @@ extension RequestHandler {
     /// this long, so that the client's next call finds the change on every connected node.
     private static let keyChangeDelay = Milliseconds(250)
 
-    /// - Parameter keysAreCurrent: whether this node knows every key that was issued before the
-    ///   request arrived.
-    func admit(_ head: RequestHead, keysAreCurrent: Bool = false) -> RequestDecoder.Admission {
+    /// - Parameters:
+    ///   - keysAreCurrent: whether this node knows every key that was issued before the request
+    ///     arrived.
+    ///   - tag: the request's id, if it was admitted before.
+    func admit(
+        _ head: RequestHead, keysAreCurrent: Bool = false, as tag: RequestTag? = nil
+    ) -> RequestDecoder.Admission {
         decoder.admit(
-            head, isUnderRepair: keys.keyring.repairKey != nil, random: { random.nextUInt128() },
+            head, as: tag, isUnderRepair: keys.keyring.repairKey != nil,
+            random: { random.nextUInt128() },
             keys: { KnownKeys(keys.keyring, tokens, at: wallTime, areCurrent: keysAreCurrent) })
     }
 
@@ -70,10 +75,11 @@ extension RequestHandler {
     }
 
     private func admitAgain(_ request: PendingRequest) {
-        switch admit(request.incoming.head, keysAreCurrent: true) {
+        switch admit(request.incoming.head, keysAreCurrent: true, as: request.incoming.requestID) {
         case .refused(let response):
             finish(response, request.incoming, request.origin, since: request.startedAt)
         case .admitted(let incoming, _):
+            incoming.timing = request.incoming.timing
             if let refusal = limiter?.refusal(of: incoming, from: nil, at: loop.now) {
                 return finish(refusal, incoming, request.origin, since: request.startedAt)
             }

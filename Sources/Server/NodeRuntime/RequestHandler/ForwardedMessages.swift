@@ -1,3 +1,4 @@
+package import API
 package import HTTPProtocol
 import NodeCore
 import Primitives
@@ -7,8 +8,13 @@ package import Wire
 extension ForwardRequest {
     /// Converts a client's request for the leader. Drops values that aren't UTF-8, which mean
     /// nothing to the API.
-    package init(_ head: RequestHead, body: [UInt8], id: UInt64) {
+    /// - Parameter tag: the request's name in this node's log, which the leader then uses too.
+    package init(_ head: RequestHead, body: [UInt8], id: UInt64, tag: RequestTag? = nil) {
         var headers = ForwardHeaders(capacity: 768)
+        // This line comes first, because the client may have sent an id that is unusable.
+        tag?.withDrawnText { text in
+            Self.requestIDHeader.withUTF8Buffer { headers.append($0, text) }
+        }
         head.fields.forEachText(except: Self.droppedHeaders) { headers.append($0, $1) }
         // The leader parses HTTP/1.1, which requires this header.
         if head.fields.first("host") == nil { headers.append("host", "") }
@@ -18,6 +24,7 @@ extension ForwardRequest {
             body: body)
     }
 
+    private static let requestIDHeader: StaticString = "x-request-id"
     fileprivate static let senderHeader: StaticString = "holdfast-sender"
 
     /// Tells the leader the other end of the client's connection.

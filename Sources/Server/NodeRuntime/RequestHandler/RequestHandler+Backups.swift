@@ -15,6 +15,7 @@ extension RequestHandler {
             if query == nil, incoming.head.method == .head, let pipe = backups.pipe() {
                 return begin(nil, pipe, request)
             }
+            incoming.timing.enter(.core, at: loop.now)
             let id = pending.insert(request)
             if let order = backups.order(id, query) { return node.backUp(order) }
             _ = pending.remove(id)
@@ -43,7 +44,7 @@ extension RequestHandler {
     private func begin(_ view: BackupView?, _ pipe: BytePipe, _ request: PendingRequest) {
         guard case .client(let place) = request.origin, let server else { return pipe.abandon() }
         let response = request.incoming.backup(view, of: decoder.configuration.clusterID)
-        observe(response, of: .backup, since: request.startedAt)
+        observe(response, to: request.incoming, request.origin, since: request.startedAt)
         server.respond(at: place, with: response, StreamedBody(from: pipe, bytes: view?.bytes))
     }
 }

@@ -51,6 +51,7 @@ extension RequestHandler {
                 feedReaderCount < Self.feedReadersMax, case .serving = state
             else { return false }
             feedReaderCount += 1
+            request.incoming.timing.enter(.poll, at: loop.now)
             loop.schedule(after: Self.feedInterval) { [weak self] in
                 guard let self else { return }
                 feedReaderCount -= 1
@@ -89,6 +90,7 @@ extension RequestHandler {
             finish(incoming.streamRefusal, incoming, request.origin, since: request.startedAt)
             return true
         }
+        incoming.timing.enter(.queue, at: loop.now)
         loop.schedule(after: Self.streamRetryInterval) { [weak self] in
             self?.take(
                 incoming, [], from: request.origin, since: request.startedAt, isRepeated: true)
@@ -115,7 +117,9 @@ extension RequestHandler {
         switch request.origin {
         case .subscribers: subscribers.tell(view, of: event)
         case .client(let place) where subscribers.reserveSpace(for: event, view):
-            observe(request.incoming.streamResponse, of: .followEvent, since: request.startedAt)
+            observe(
+                request.incoming.streamResponse, to: request.incoming, request.origin,
+                since: request.startedAt)
             subscribers.add(place, request.incoming, event, view)
             watchKey(ofStream: place, request.incoming)
         case .client, .peer:

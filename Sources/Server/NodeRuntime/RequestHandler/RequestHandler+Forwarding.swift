@@ -18,9 +18,13 @@ extension RequestHandler {
             request.attempt?.stamp = stamp
         }
         request.waiting = .forLeader(leader, until: loop.now + forwardTimeout)
+        request.incoming.timing.enter(.forward, at: loop.now)
+        request.incoming.timing.leader = leader
         let id = pending.insert(request)
         forwardedCount += 1
-        var forward = ForwardRequest(request.incoming.head, body: request.body, id: id.rawValue)
+        var forward = ForwardRequest(
+            request.incoming.head, body: request.body, id: id.rawValue,
+            tag: request.incoming.requestID)
         if limiter != nil, request.incoming.isCountedByLeader || request.incoming.mayTakeSeats {
             forward.name(sender: sender(of: request.incoming, request.origin))
         }
@@ -51,6 +55,7 @@ extension RequestHandler {
         switch admit(head) {
         case .refused(let response): give(counted(response, of: head), to: origin)
         case .admitted(let incoming, _):
+            incoming.timing.begin(at: start)
             if let refusal = limiter?.refusal(of: incoming, from: nil, at: loop.now) {
                 return finish(refusal, incoming, origin, since: start)
             }

@@ -17,6 +17,7 @@ extension RequestHandler: HTTPService {
             {
                 return .reject(counted(refusal, of: head))
             }
+            incoming.timing.begin(at: loop.now)
             while admitted.count <= connection.slot { admitted.append(nil) }
             admitted[connection.slot] = incoming
             return .accept(
@@ -46,7 +47,7 @@ extension RequestHandler: HTTPService {
                     Problem(.requestTimeout, "The request took too long to arrive."), of: head,
                     random: { random.nextUInt128() })
             }
-        return counted(answer, of: head)
+        return counted(answer, of: head, waited: error == .tooSlow ? requestTimeout : .zero)
     }
 }
 
@@ -62,8 +63,7 @@ extension RequestHandler {
         metrics.holds[.unavailable].add()
         let response = decoder.problemResponse(
             Problem.tooManyHolds(for: head), of: head, random: { random.nextUInt128() })
-        observe(response, of: .hold, since: loop.now)
-        return response
+        return counted(response, of: head)
     }
 
     func noteDelay(of endpoint: Endpoint, _ status: HTTPStatus, since start: MonotonicTime) {

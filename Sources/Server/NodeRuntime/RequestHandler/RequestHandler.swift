@@ -37,6 +37,12 @@ package final class RequestHandler {
     let memory: MemoryBudget
     private let health: SharedHealth
     private let logger: Logger?
+    /// Nil if no request is logged.
+    let requestLog: RequestLog?
+    /// A fast request with a lower status is never logged, so it skips all further checks.
+    let loggedStatusMin: UInt16
+    /// How long a request may take to arrive.
+    let requestTimeout: Milliseconds
     unowned let node: any NodeInterface
     private(set) var server: HTTPServer<RequestHandler>?
     private weak var peers: (any ForwardingPeers)?
@@ -113,7 +119,9 @@ package final class RequestHandler {
         (description, pages) = (shared.fixed.description, shared.fixed.pages)
         (metrics, logger, health) = (shared.metrics, shared.logger, shared.health)
         (limiter, memory, streams) = (shared.limiter, shared.memory, shared.streams)
-        keySecrets = shared.keySecrets
+        (keySecrets, requestLog) = (shared.keySecrets, shared.requestLog)
+        loggedStatusMin = configuration.requestLog == .all ? 0 : HTTPStatus.tooManyRequests.rawValue
+        requestTimeout = configuration.server.requestTimeout
         self.node = node
         pending = PendingRequests(handler: number)
         forwardTimeout = max(.seconds(10), configuration.core.purchaseTimeout + .seconds(5))
@@ -258,6 +266,7 @@ package final class RequestHandler {
             for other in group?.requests ?? [] { respond(to: other, with: .unavailable(.noLeader)) }
             return respond(to: request, with: .unavailable(.noLeader))
         }
+        request.incoming.timing.enter(.core, at: loop.now)
         let id = pending.insert(request)
         if let group { sharedLists.underWay[id] = group }
         let attributed = request.attributed(operation)
@@ -276,6 +285,7 @@ package final class RequestHandler {
             count(reply.answer, request.incoming.endpoint)
             finish(response, request.incoming, request.origin, since: request.startedAt)
         case .wait(let until):
+            request.incoming.timing.enter(.respond, at: loop.now)
             let span = until.milliseconds(since: loop.now) + Milliseconds(1)
             loop.schedule(after: span) { [weak self] in
                 self?.respond(to: request, with: reply)
@@ -289,22 +299,8 @@ package final class RequestHandler {
     ) {
         limiter?.note(response, to: incoming)
         noteDelay(of: incoming.endpoint, response.status, since: start)
-        observe(response, of: incoming.endpoint, since: start)
+        observe(response, to: incoming, origin, since: start)
         give(response, to: origin)
-    }
-
-    func observe(
-        _ response: HTTPResponse, of endpoint: Endpoint?, since start: MonotonicTime
-    ) {
-        metrics.httpRequests.observe(
-            route: endpoint?.rawValue, status: Int(response.status.rawValue),
-            nanoseconds: loop.exactNow.nanoseconds - start.nanoseconds)
-    }
-
-    /// Counts the answer to a request that never became an operation.
-    func counted(_ response: HTTPResponse, of head: RequestHead?) -> HTTPResponse {
-        observe(response, of: head.flatMap { decoder.endpoint(of: $0) }, since: loop.now)
-        return response
     }
 
     func give(_ response: HTTPResponse, to origin: Origin) {
@@ -334,6 +330,7 @@ package final class RequestHandler {
             giveUp { _, until in until <= now }
             endStreamsOfInvalidKeys()
             resubmitLeaderless()
+            requestLog?.reportOmitted(at: now)
             scheduleSweep()
         }
     }
@@ -343,6 +340,10 @@ extension RequestHandler: HandlerInterface {
     /// Does nothing if the request is no longer pending.
     package func receiveReply(_ reply: Reply) {
         guard var request = pending.remove(reply.id) else { return }
+        if reply.providerMilliseconds > 0 {
+            let span = Milliseconds(Int64(reply.providerMilliseconds))
+            request.incoming.timing.attribute(last: span, to: .provider, at: loop.now)
+        }
         if let refusal = limiter?.settleSeats(of: &request, with: reply.answer) {
             return finish(refusal, request.incoming, request.origin, since: request.startedAt)
         }
@@ -451,6 +452,7 @@ extension RequestHandler: HandlerInterface {
         }
         if case .draining = state, scheduler.waitingCount == 0, hasNoPendingAnswers {
             state = .drained
+            requestLog?.reportOmitted(at: MonotonicTime(nanoseconds: .max))
             node.handlerDrained()
         }
     }

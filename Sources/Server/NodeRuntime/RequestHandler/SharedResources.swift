@@ -15,6 +15,8 @@ struct SharedResources: Sendable {
     let streams: StreamBudget
     let connections: ConnectionAllowance
     let logger: Logger?
+    /// Nil if no request is logged.
+    let requestLog: RequestLog?
     let keySecrets = KeySecrets()
 
     init(
@@ -24,6 +26,7 @@ struct SharedResources: Sendable {
         self.fixed = fixed
         self.metrics = metrics
         self.logger = logger
+        requestLog = RequestLog(configuration.requestLog, logger)
         limiter = CallLimiter(configuration.callRules, metrics)
         memory = mailboxes?.memory ?? MemoryBudget()
         health = mailboxes?.health ?? SharedHealth()

@@ -17,6 +17,8 @@ package struct Incoming: Sendable {
         let parameter: SharedText
         let sharing: OriginSharing?
         let notes: BodyNotes
+        /// Only the request's handler changes this, and never while another thread has the request.
+        @exclusivity(unchecked) nonisolated(unsafe) var timing = RequestTiming()
 
         init(
             _ route: Route, _ head: RequestHead, _ requestID: RequestTag, _ credential: Credential,
@@ -41,6 +43,11 @@ package struct Incoming: Sendable {
     package var head: RequestHead { call.head }
     /// The request's name in answers and logs.
     package var requestID: RequestTag { call.requestID }
+    /// All copies of a request share its timing.
+    package var timing: RequestTiming {
+        _read { yield call.timing }
+        nonmutating _modify { yield &call.timing }
+    }
     package var caller: Caller { call.credential.caller }
     var role: KeyRole? { call.credential.role }
     var buyer: Buyer? { call.credential.buyer }
@@ -77,20 +84,19 @@ package struct Incoming: Sendable {
     }
 
     /// Keeps a secret for the answer, so that the core never sees it.
-    mutating func keep(secret: String) {
-        call = Call(
-            route, head, requestID, call.credential, call.parameter, call.sharing, secret: secret,
-            notes: notes)
-    }
+    mutating func keep(secret: String) { replaceCall(secret: secret, notes: notes) }
 
     var notes: BodyNotes {
         get { call.notes }
-        set {
-            call = Call(
-                route, head, requestID, call.credential, call.parameter, call.sharing,
-                secret: secret,
-                notes: newValue)
-        }
+        set { replaceCall(secret: secret, notes: newValue) }
+    }
+
+    private mutating func replaceCall(secret: String?, notes: BodyNotes) {
+        let timing = call.timing
+        call = Call(
+            route, head, requestID, call.credential, call.parameter, call.sharing, secret: secret,
+            notes: notes)
+        call.timing = timing
     }
 
     private func addFirstHeaders(to headers: inout HeaderBlock) {

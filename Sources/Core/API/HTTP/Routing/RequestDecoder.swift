@@ -22,14 +22,15 @@ package final class RequestDecoder: Sendable {
 
     /// Checks path, method, group, key and the body's type, in this order.
     /// - Parameters:
+    ///   - tag: the request's id, if it was admitted before.
     ///   - random: 128 bits that nobody can guess, different in each call.
     ///   - keys: those that the cluster has issued, besides those in the configuration.
     ///   - isUnderRepair: whether the cluster has the key of a repair.
     package func admit(
-        _ head: RequestHead, isUnderRepair: Bool = false, random: () -> UInt128,
-        keys: () -> KnownKeys? = { nil }
+        _ head: RequestHead, as tag: RequestTag? = nil, isUnderRepair: Bool = false,
+        random: () -> UInt128, keys: () -> KnownKeys? = { nil }
     ) -> Admission {
-        let requestID = RequestTag(of: head, random: random)
+        let requestID = tag ?? RequestTag(of: head, random: random)
         do {
             let incoming = try incoming(for: head, requestID, isUnderRepair: isUnderRepair, keys)
             let limit =

@@ -10,6 +10,9 @@ package struct Reply: Sendable {
     /// When this node last matched the leader's commit index. Nil if it never has. This is a time,
     /// not a duration, so that the server can add the time that passes until the client is told.
     package var freshAsOf: MonotonicTime?
+    /// How long a purchase has waited for the payment provider.
+    package var providerMilliseconds: UInt32 = 0
+
     package init(id: RequestID, answer: Answer, freshAsOf: MonotonicTime?) {
         self.id = id
         self.answer = answer

@@ -129,6 +129,12 @@ extension NodeCore {
         } else {
             conclude(purchase.request, outcome, &effects)
         }
+        // An exchange may have further steps, and then has no reply yet.
+        let last = effects.replies.count - 1
+        if last >= 0, effects.replies[last].id == purchase.request {
+            let waited = now.monotonic.milliseconds(since: purchase.since)
+            effects.replies[last].providerMilliseconds = UInt32(clamping: waited.rawValue)
+        }
     }
 
     /// The step that an open payment waits for. Nil if it waits for the provider.

@@ -9,8 +9,8 @@ package struct PaymentWaiters: Sendable {
         var until: MonotonicTime
     }
 
-    /// A request, and whether it repeats another one that was answered before or is still waiting.
-    package typealias Purchase = (request: RequestID, replay: Replay)
+    /// A request, whether it repeats an earlier one, and when it began to wait.
+    package typealias Purchase = (request: RequestID, replay: Replay, since: MonotonicTime)
 
     /// In order of arrival, which is also the order of their timeouts. Includes requests whose
     /// payments have settled.
