@@ -14,7 +14,7 @@ struct DevFolder {
     let lead: Milliseconds
 
     // Both secrets follow from keys that can do at least as much, so a test needs no files.
-    var webhookSecret: String { "whsec_" + Base64.encode(Array(keys.seller.utf8)) }
+    let webhookSecret: String
     var tokenSecret: String { keys.buyer }
     static let tokenKeyID = "dev"
 
@@ -39,7 +39,8 @@ struct DevFolder {
             if !FileSystem.exists("\(path)/\(name)") {
                 try disk.writeFile(name, in: path, Array("\(initial)\n".utf8))
             }
-            return String(decoding: SavedSecret(file: try readFile("\(path)/\(name)")).bytes, as: UTF8.self)
+            let saved = SavedSecret(file: try readFile("\(path)/\(name)"))
+            return String(decoding: saved.bytes, as: UTF8.self)
         }
         let secondsMax = DevClock.leadMax.rawValue / 1_000
         guard let seconds = Int64(try text(Self.clockName, else: "0")), 0...secondsMax ~= seconds
@@ -51,7 +52,8 @@ struct DevFolder {
             try text("seller-key", else: NewCluster.random(24)),
             try text("shop-key", else: NewCluster.random(24))
         )
-        _ = try text("hook-secret", else: webhookSecret)
+        webhookSecret = try text(
+            "hook-secret", else: "whsec_" + Base64.encode(Array(keys.seller.utf8)))
     }
 
     private static func requireNoNode(in path: String) throws(CommandFailure) {
