@@ -12,7 +12,6 @@ import Telemetry
 enum CommandLineProgram {
     static var commands: [Subcommand] {
         [
-            DevCommand.command,
             NewClusterCommand.command, NewNodeCommand.command, NewKeyCommand.command,
             InitCommand.command, CheckCommand.command,
             CheckShopCommand.command, ServeCommand.command, BackupCommand.command,

@@ -5,10 +5,40 @@ import SystemIO
 
 /// `holdfast dev`.
 enum DevCommand {
+    private static let description = """
+        Runs one real node, without rate limits, until SIGINT or SIGTERM. Pages on localhost may
+        call it. It logs each request to standard error. When it is ready, it prints its URL and
+        three keys. If standard output is no terminal, that is one line of JSON:
+
+          {"url": "…", "keys": {"admin": "…", "seller": "…", "buyer": "…"}}
+
+        POST /dev/clock with {"advance_seconds": N} and the admin's key sets its clock forward, and
+        answers once everything that became due has happened. Signatures keep the real time. The
+        secret of webhooks is whsec_ and the seller's key in Base64. The secret of buyers' tokens is
+        the buyer's key, and their kid is dev.
+        """
+
     static var command: Subcommand {
         Subcommand(
-            "dev", "run a node for development and tests", help: "",
-            CommandSyntax(options: ["--port", "--host", "--payments", "--webhooks", "--dir"])
+            "dev", "run a node for development and tests", description: description,
+            parameters: [
+                .option("--port N", "8101 by default; 0 takes a free one"),
+                .option(
+                    "--host ADDRESS", "where to listen, 127.0.0.1 by default. In a container, use",
+                    "0.0.0.0"),
+                .option(
+                    "--payments KIND", "`own`, the default, if your shop takes the money, or",
+                    "`simulated` for cards such as tok_visa"
+                ).choices(["own", "simulated"]),
+                .option("--webhooks URL", "post each change to this receiver"),
+                .option(
+                    "--dir DIR", "keep the data, the keys and the clock here for the next start.",
+                    "By default, they are removed at the end"),
+            ],
+            examples: [
+                "holdfast dev",
+                "holdfast dev --dir .holdfast/dev --webhooks http://localhost:5000/hooks",
+            ]
         ) { try run(DevOptions($0)) }
     }
 

@@ -256,7 +256,7 @@ extension WebhookCommand {
         ]
         sharedLogger.withLock { $0 = logger }
         let arguments = try ParsedArguments(
-            options.flatMap { [$0.key, $0.value] }, command.verbs[0].syntax)
+            options.flatMap { [$0.key, $0.value] }, command.syntax)
         let daemon = HandOver(
             try WebhookDaemon(arguments) { min(Milliseconds($0.rawValue / 20), .seconds(1)) })
         _ = try Thread.start(name: "holdfast-hooks") {
