@@ -48,7 +48,7 @@ let sources: [Target] = [
 
     // The program between the nodes and a payment provider.
     library("Sources/Payments/PaymentProviders", "PaymentProtocol"),
-    library("Sources/Payments/PaymentPrograms", "PaymentProtocol HTTPConnections Telemetry"),
+    library("Sources/Payments/PaymentPrograms", "PaymentProtocol CommandSupport Telemetry"),
     library("Sources/Payments/PaymentGateway", "PaymentProviders PaymentPrograms"),
     program("Sources/Payments/holdfast-payments", "PaymentGateway"),
 

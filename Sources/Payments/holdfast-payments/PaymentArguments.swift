@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPConnections
 import HTTPProtocol
 import PaymentPrograms
@@ -44,21 +45,55 @@ struct PaymentArguments {
     /// Settings that are accepted, but probably fail for buyers.
     private(set) var warnings: [String] = []
 
-    private static let options: Set = [
-        "--listen", "--node-secret-file", "--key-file", "--webhook-secret-file",
-        "--provider-url", "--return-url", "--calls-per-second", "--calls-at-once", "--groups",
+    static let parameters: [Parameter] = [
+        .option(
+            "--listen HOST:PORT",
+            "address for the nodes, and for the provider's webhooks at POST /webhooks. The nodes'",
+            "calls need no key, so let only /webhooks be reached from outside"),
+        .nodeSecretFile,
+        .node,
+        .option("--key-file FILE", "file with the API key; KEY_ID:KEY_SECRET for Razorpay"),
+        .option(
+            "--webhook-secret-file FILE",
+            "file with the secret that signs the provider's webhooks. While you change the",
+            "secret, put each one on its own line"),
+        .option("--provider-url URL", "address to use instead of the provider's own, for tests"),
+        .option(
+            "--return-url URL",
+            "where buyers return from their bank's page, by default the first node"),
+        .option(
+            "--calls-per-second N",
+            "the provider's limit for one kind of call, 25 by default. The total for all kinds is",
+            "four times as high, or the same in Stripe's sandbox. Programs for one account share",
+            "the limit"),
+        .option(
+            "--calls-at-once N",
+            "most calls in progress, 50 by default, and more in proportion to --calls-per-second"),
+        .option(
+            "--groups N",
+            "how many groups share the account. This program then keeps to one group's share of",
+            "both limits"),
+        .option(
+            "--check",
+            "don't serve. Try the key and its permissions without moving money, and exit with 0",
+            "or say what is wrong"),
+        .option(
+            "--rehearse",
+            "don't serve. With a test key, play every flow that needs no browser, and print each",
+            "difference from what Holdfast expects"),
     ]
-    private static let stripeOptions: Set = [
-        "--payment-methods", "--publishable-key", "--statement-suffix",
+    static let stripeParameters: [Parameter] = [
+        .option(
+            "--payment-methods WHICH",
+            "`automatic`, the default, offers the methods enabled in the account's dashboard;",
+            "`card` offers only cards"
+        ).choices(["automatic", "card"]),
+        .option("--publishable-key KEY", "lets the buyers' pages show Stripe's payment form"),
+        .option("--statement-suffix TEXT", "text after the account's name on card statements"),
     ]
 
-    init(_ kind: Kind, _ arguments: [String]) throws(UsageError) {
+    init(_ kind: Kind, _ words: ParsedArguments) throws(UsageError) {
         self.kind = kind
-        let words = try ParsedArguments(
-            arguments,
-            CommandSyntax(
-                options: kind == .stripe ? Self.options.union(Self.stripeOptions) : Self.options,
-                repeatable: ["--node"], flags: ["--check", "--rehearse"]))
         let isCheck = words.has("--check") || words.has("--rehearse")
         (self.isCheck, isRehearsal) = (isCheck, words.has("--rehearse"))
         func toServe(_ option: String) throws(UsageError) -> String? {

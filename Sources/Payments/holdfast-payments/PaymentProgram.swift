@@ -1,3 +1,4 @@
+import CommandSupport
 import PaymentPrograms
 import PaymentGateway
 import PaymentProviders
@@ -6,90 +7,50 @@ import Telemetry
 
 /// `holdfast-payments PROVIDER …`.
 enum PaymentProgram {
-    static let help = """
-        holdfast-payments: connects Holdfast's nodes to a payment provider
-
-        USAGE: holdfast-payments stripe|razorpay --listen HOST:PORT --node-secret-file FILE
-                                 --node URL... --key-file FILE --webhook-secret-file FILE
-                                 [--provider-url URL] [--return-url URL]
-                                 [--calls-per-second N] [--calls-at-once N] [--groups N]
-                                 [--payment-methods automatic|card] [--publishable-key KEY]
-                                 [--statement-suffix TEXT]
-               holdfast-payments stripe|razorpay --key-file FILE --check|--rehearse [OPTION]...
-               holdfast-payments simulated --listen HOST:PORT --node-secret-file FILE
-                                 [--node URL]... --dir DIR
-               holdfast-payments --version
-
-          --listen HOST:PORT          address for the nodes, and for the provider's webhooks at
-                                      POST /webhooks. The nodes' calls need no key, so let only
-                                      /webhooks be reached from outside
-          --node-secret-file FILE     file with the secret in the nodes' `webhook_secret_file`
-          --node URL                  a node's address, such as http://10.0.0.1:8101. If you
-                                      repeat this option, notices go to the first node that accepts
-                                      them
-          --key-file FILE             file with the API key; KEY_ID:KEY_SECRET for Razorpay
-          --webhook-secret-file FILE  file with the secret that signs the provider's webhooks. While
-                                      you change the secret, put each one on its own line
-          --provider-url URL          address to use instead of the provider's own, for tests
-          --return-url URL            where buyers return from their bank's page, by default the
-                                      first node
-          --calls-per-second N        the provider's limit for one kind of call, 25 by default. The
-                                      total for all kinds is four times as high, or the same in
-                                      Stripe's sandbox. Programs for one account share the limit
-          --calls-at-once N           most calls in progress, 50 by default, and more in proportion
-                                      to --calls-per-second
-          --groups N                  how many groups share the account. This program then keeps to
-                                      one group's share of both limits
-          --payment-methods WHICH     only for Stripe: `automatic`, the default, offers the methods
-                                      enabled in the account's dashboard; `card` offers only cards
-          --publishable-key KEY       only for Stripe: lets the buyers' pages show its payment form
-          --statement-suffix TEXT     only for Stripe: text after the account's name on card
-                                      statements
-          --check                     don't serve. Try the key and its permissions without moving
-                                      money, and exit with 0 or say what is wrong
-          --rehearse                  don't serve. With a test key, play every flow that needs no
-                                      browser, and print each difference from what Holdfast expects
-          --dir DIR                   folder of the simulated provider's book
-
+    private static let description = """
         It stores no data, so you can kill it at any time and run several at once. After SIGTERM or
-        SIGINT, it finishes current requests and exits within five seconds. A second SIGINT stops
-        it immediately. GET /healthz and GET /metrics are for operators. It logs to standard error,
-        one JSON object per line.
-
+        SIGINT, it finishes current requests and exits within five seconds. A second SIGINT stops it
+        immediately. GET /healthz and GET /metrics are for operators. It logs to standard error, one
+        JSON object per line.
         """
+
+    static func tree(logger: Logger = .ofProcess) -> CommandTree {
+        let providers = [
+            command(.stripe, logger), command(.razorpay, logger),
+            ProviderCommand.simulated(logger: logger),
+        ]
+        return CommandTree(
+            "holdfast-payments",
+            title: "holdfast-payments: connects Holdfast's nodes to a payment provider",
+            version: (
+                "print the version",
+                "holdfast-payments \(ProgramBuild.version)\ncommit \(ProgramBuild.commit)\n"
+            ),
+            groups: [.init("provider", isFeatured: true, providers)])
+    }
+
+    static func command(_ kind: PaymentArguments.Kind, _ logger: Logger) -> Subcommand {
+        let name = kind.rawValue
+        return Subcommand(
+            name, "take payments through \(kind == .stripe ? "Stripe" : "Razorpay")",
+            forms: [
+                "--listen HOST:PORT --node-secret-file FILE --node URL... --key-file FILE "
+                    + "--webhook-secret-file FILE [OPTIONS]",
+                "--key-file FILE --check|--rehearse [OPTIONS]",
+            ], description: description,
+            parameters: PaymentArguments.parameters
+                + (kind == .stripe ? PaymentArguments.stripeParameters : []),
+            examples: ["holdfast-payments \(name) --key-file api-key --check"]
+        ) { serve(try PaymentArguments(kind, $0), logger) }
+    }
 
     /// - Returns: the process's exit code.
     static func run(_ arguments: [String], logger: Logger = .ofProcess) -> Int32 {
         StopSignal.endProcess()
         FileSystem.restrictNewFiles()
-        if asksForHelp(arguments) || arguments == ["help"] {
-            writeToStandardOutput(help)
-            return ExitCode.success
-        }
-        if arguments == ["--version"] || arguments == ["version"] {
-            writeToStandardOutput(
-                "holdfast-payments \(ProgramBuild.version)\ncommit \(ProgramBuild.commit)\n")
-            return ExitCode.success
-        }
-        do throws(UsageError) {
-            let rest = Array(arguments.dropFirst())
-            switch arguments.first {
-            case "stripe": return serve(try PaymentArguments(.stripe, rest), logger)
-            case "razorpay": return serve(try PaymentArguments(.razorpay, rest), logger)
-            case "simulated":
-                return ProviderCommand.serve(
-                    try ProviderArguments(ofPaymentProgram: rest), logger: logger)
-            case nil:
-                throw UsageError("missing payment provider; use stripe, razorpay or simulated")
-            case let word?:
-                throw UsageError(
-                    "\(word): unknown payment provider; use stripe, razorpay or simulated")
-            }
-        } catch {
-            writeToStandardError(
-                "holdfast-payments: \(error); see `holdfast-payments --help`\n")
-            return ExitCode.usage
-        }
+        // `--help` also counts after a word that isn't a provider.
+        let isHelp = asksForHelp(arguments) && arguments.first != CommandTree.completionRequest
+        return tree(logger: logger).run(isHelp ? ["help"] + arguments.prefix(1) : arguments)
     }
 
     private static func check(_ arguments: PaymentArguments) -> Int32 {

@@ -5,21 +5,19 @@ import SystemIO
 
 /// `holdfast check --config FILE`.
 enum CheckCommand {
-    private static let help = """
-        USAGE: holdfast check --config FILE
-
+    private static let description = """
         Checks a changed configuration before you restart the node with it. The command changes
         nothing, so the node can keep running. It reads the file and the secrets that it names, and
         compares them with the node in `data_dir` and this machine's addresses. It exits with 1 if
         the node would fail to start. Run it as the node's user, who may not be able to read all
         files that you can. It doesn't check whether another program uses the ports.
-
         """
 
     static var command: Subcommand {
         Subcommand(
-            "check", "check whether a node can start with a configuration", help: help,
-            .configuration()
+            "check", "check whether a node can start with a configuration",
+            description: description, parameters: [.configuration],
+            examples: ["holdfast check --config /etc/holdfast/node.json"]
         ) { arguments in
             let configuration = try arguments.configuration
             return report(StartCheck(configuration), of: configuration)

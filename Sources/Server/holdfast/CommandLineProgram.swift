@@ -10,63 +10,69 @@ import Telemetry
 
 /// `holdfast COMMAND …`.
 enum CommandLineProgram {
-    static var commands: [Subcommand] {
-        [
-            NewClusterCommand.command, NewNodeCommand.command, NewKeyCommand.command,
-            InitCommand.command, CheckCommand.command,
-            CheckShopCommand.command, ServeCommand.command, BackupCommand.command,
-            OffsiteCommand.command,
-            RestoreCommand.command,
-            ClusterCommand.command, VenueCommand.command, EventCommand.command,
-            OrderCommand.command,
-            DrawCommand.command,
-            BallotCommand.command,
-            CertificateCommand.command,
-            WebhookCommand.command, MailCommand.command { PageFiles.all },
-            provider, VerifyCommand.command, HistoryCommand.command, LogCommand.command,
-            StateCommand.command,
+    static var tree: CommandTree {
+        CommandTree(
+            "holdfast",
+            title:
+                "holdfast \(ProgramBuild.version): "
+                + "a cluster that sells seats and never sells one twice",
+            version: (
+                "print the version and the formats that matter for upgrades",
+                "holdfast \(ProgramBuild.version)\n\(FormatVersions.summary)\n"
+                    + "commit \(ProgramBuild.commit)\n"
+            ), groups: groups,
+            topics: [
+                .init(
+                    "environment", "variables for a cluster's URL and key",
+                    text: ClusterDefaults.help),
+                .init("exit-codes", "what the exit codes mean", list: exitCodes),
+            ])
+    }
+
+    private static var groups: [CommandTree.Group] {
+        let shop = [VenueCommand.command, EventCommand.command, OrderCommand.command]
+        let cluster = [
+            NewClusterCommand.command, ServeCommand.command, ClusterCommand.command,
+            BackupCommand.command, RestoreCommand.command,
+        ]
+        let setup = [
+            InitCommand.command, CheckCommand.command, CheckShopCommand.command,
+            NewNodeCommand.command, NewKeyCommand.command,
+        ]
+        let services = [
+            WebhookCommand.command, MailCommand.command { PageFiles.all }, OffsiteCommand.command,
+            ProviderCommand.command,
+        ]
+        let inspection = [
+            VerifyCommand.command, HistoryCommand.command, LogCommand.command, StateCommand.command,
+        ]
+        return [
+            .init("shop", isFeatured: true, shop), .init("cluster", isFeatured: true, cluster),
+            .init("setup", setup), .init("service", services),
+            .init(
+                "audit", [DrawCommand.command, BallotCommand.command, CertificateCommand.command]),
+            .init("inspection", inspection),
         ]
     }
 
-    private static var provider: Subcommand {
-        Subcommand(
-            "provider", "run the simulated payment provider", help: ProviderCommand.help,
-            ProviderCommand.syntax
-        ) { ProviderCommand.serve(try ProviderArguments($0), logger: .ofProcess) }
-    }
-
-    private static var help: String {
-        let list = commands.map { command in
-            let gap = String(repeating: " ", count: 13 - command.name.count)
-            return "  \(command.name)\(gap)\(command.summary)"
-        }.joined(separator: "\n")
-        return """
-            holdfast \(ProgramBuild.version): a cluster that sells seats and never sells one twice
-
-            USAGE: holdfast COMMAND [OPTIONS]
-
-            COMMANDS
-            \(list)
-              version      print the version and the formats that matter for upgrades
-              help         print this help; for a command, use `holdfast COMMAND --help`
-
-            EXIT CODES
-              0    success
-              1    failure; see standard error for the reason
-              2    invalid command line
-              130  stopped immediately by a second SIGINT
-              132  (133 on ARM) broken invariant: the program stopped because it reached an
-                   impossible state. Standard error has "Fatal error: " with the invariant's number,
-                   which the manual explains, and a backtrace. To omit the backtrace, set
-                   SWIFT_BACKTRACE=enable=no
-
-            """
-    }
+    private static let exitCodes = [
+        ("0", "success"), ("1", "failure; see standard error for the reason"),
+        ("2", "invalid command line"),
+        ("3", "see the help of `draw check`, `ballot check` and `order compare`"),
+        ("77", "`mail --check`: the password is refused"),
+        ("130", "stopped immediately by a second SIGINT"),
+        (
+            "132",
+            "(133 on ARM) broken invariant: the program stopped because it reached an impossible "
+                + "state. Standard error has \"Fatal error: \" with the invariant's number, which "
+                + "the manual explains, and a backtrace. To omit the backtrace, set "
+                + "SWIFT_BACKTRACE=enable=no"
+        ),
+    ]
 
     static func run(_ arguments: [String]) -> Int32 {
         StopSignal.endProcess()
         FileSystem.restrictNewFiles()
-        let rest = Array(arguments.dropFirst())
         // Checked first, because with an old library these commands would later report damaged
         // files.
         if ["init", "check", "serve", "restore", "verify", "history", "state"].contains(
@@ -76,25 +82,6 @@ enum CommandLineProgram {
             writeToStandardError("holdfast: \(fault)\n")
             return ExitCode.failure
         }
-        if let command = commands.first(where: { $0.name == arguments.first }) {
-            return command.run(rest)
-        }
-        switch arguments.first {
-        case "version", "--version", "-V":
-            writeToStandardOutput(
-                "holdfast \(ProgramBuild.version)\n\(FormatVersions.summary)\n"
-                    + "commit \(ProgramBuild.commit)\n")
-            return ExitCode.success
-        case "help", "--help", "-h":
-            writeToStandardOutput(help)
-            return ExitCode.success
-        case nil:
-            writeToStandardError(help)
-            return ExitCode.usage
-        case let unknown?:
-            writeToStandardError(
-                "holdfast: unknown command \(unknown); see `holdfast --help`\n")
-            return ExitCode.usage
-        }
+        return tree.run(arguments)
     }
 }

@@ -1,11 +1,9 @@
+import CommandSupport
 import NodeDirectory
 import SystemIO
 
-extension CommandSyntax {
-    /// The syntax of a command that needs a node's configuration.
-    static func configuration(flags: Set<String> = []) -> CommandSyntax {
-        CommandSyntax(options: ["--config"], flags: flags)
-    }
+extension Parameter {
+    static let configuration = option("--config FILE", "the node's configuration").required
 }
 
 extension ParsedArguments {

@@ -31,6 +31,14 @@ func recordStopSignals() -> () -> Bool {
     return { hasStopSignal.load(ordering: .relaxed) }
 }
 
+extension Parameter {
+    static let sellerKey = keyFile("a seller's key")
+    static let followedGroup = option(
+        "--group N",
+        "the group to follow, if the address leads to several. Run a copy for each, with its",
+        "own cursor file")
+}
+
 extension CommandFailure {
     /// Whether the cluster has refused the key, so that no other node would accept it.
     var isAboutKey: Bool { problemCode == "unauthenticated" || problemCode == "forbidden" }

@@ -4,85 +4,132 @@ import SystemIO
 
 /// `holdfast event …`: manages events, their prices and their seats.
 package enum EventCommand {
-    private static let help = """
-        USAGE: holdfast event COMMAND [OPTIONS]
-
-        COMMANDS
-          list                    list events; filter with --from TIME, --to TIME, --search WORDS
-          add                     create an event (--venue, --name, --starts, --currency, --price)
-          show ID                 show what buyers see, and how many seats are sold
-          set ID                  change what the options name
-          pause ID                stop new holds; buyers who hold seats can still pay
-          resume ID               continue the sale
-          end ID                  like `pause`, but permanent
-          cancel ID               cancel permanently: release all holds, cancel and refund all
-                                  orders. This happens at once, unless you add --in or --at
-          block ID SEAT…          take free seats off sale
-          unblock ID SEAT…        put them back on sale
-          allot ID NAME SEAT…     keep seats for buyers who name the allotment, such as a presale.
-                                  Set --code CODE, --opens-at TIME, --closes-at TIME, or none to
-                                  remove one. With --then public, seats go on general sale when it
-                                  closes. Without seats, only these settings change
-          allotments ID           list allotments with codes, times and seats left
-
-        OPTIONS TO ADD AND SET
-          --venue ID              `add`: the event's venue
-          --name NAME             the name that buyers see
-          --starts TIME           start of the event, such as 2027-01-16T19:30+01:00
-          --ends TIME             end of the event, until which it counts as running; none: unknown
-          --on-sale TIME          start of the sale; none: immediately
-          --off-sale TIME         end of the sale to the public; none: no end
-          --currency CODE         `add`: the currency, such as EUR
-          --price SECTION=AMOUNT  a section's price, such as STALLS=45.00; STALLS-A=60 for a row,
-                                  '*=30' for the rest. Repeat for each. `set` keeps prices that you
-                                  don't name, and SECTION=none removes one
-          --max-seats N           most seats per user; none: no limit
-          --hold-seconds A,B,C    shortest, default and longest time for which unpaid seats are
-                                  held
-          --key WORD              `add`: create another event with the same details
-          --yes                   don't ask for confirmation
-
-        OPTIONS TO CANCEL
-          --in MINUTES            pause the sale now, and cancel the event after so many minutes
-          --at TIME               the same, at this time
-          --undo                  take that back before its time, and leave the sale as it was
-
-        OPTIONS
-
-        """ + Subcommand.clientOptions
-
-    private static let shared: Set = [
-        "--name", "--starts", "--ends", "--on-sale", "--off-sale", "--max-seats", "--hold-seconds",
+    private static let id = Parameter.word("ID")
+    private static let name = Parameter.option("--name NAME", "the name that buyers see")
+    private static let starts = Parameter.option(
+        "--starts TIME", "start of the event, such as 2027-01-16T19:30+01:00")
+    private static let price = Parameter.option(
+        "--price SECTION=AMOUNT",
+        "a section's price, such as STALLS=45.00; STALLS-A=60 for a row, '*=30' for the rest.",
+        "Repeat for each"
+    ).repeatable
+    private static let settings: [Parameter] = [
+        .option("--ends TIME", "end of the event, until which it counts as running; none: unknown"),
+        .option("--on-sale TIME", "start of the sale; none: immediately"),
+        .option("--off-sale TIME", "end of the sale to the public; none: no end"),
+        .option("--max-seats N", "most seats per user; none: no limit"),
+        .option(
+            "--hold-seconds A,B,C",
+            "shortest, default and longest time for which unpaid seats are held"),
+        .yes,
     ]
 
     package static var command: Subcommand {
         Subcommand(
-            "event", "add, change, end and cancel shows; take seats off sale", help: help,
-            verbs: [
-                .init("list", options: ["--from", "--to", "--search"], list),
-                .init(
-                    "add", options: shared.union(["--venue", "--currency", "--key"]),
-                    repeatable: ["--price"], flags: ["--yes"], EventEdit.add),
-                .init("show", ["ID"], show),
-                .init(
-                    "set", ["ID"], options: shared, repeatable: ["--price"], flags: ["--yes"],
-                    EventEdit.set),
-                .init("pause", ["ID"]) { try setStatus("paused", $0) },
-                .init("resume", ["ID"], flags: ["--yes"], resume),
-                .init("end", ["ID"], flags: ["--yes"]) {
-                    try end("ended", $0) { "End the sale of \($0)?" }
-                },
-                .init(
-                    "cancel", ["ID"], options: ["--in", "--at"], flags: ["--yes", "--undo"],
-                    EventCancellation.run),
-                .init("block", ["ID", "SEAT…"]) { try SeatBlocks(blocked: true).send($0) },
-                .init("unblock", ["ID", "SEAT…"]) { try SeatBlocks(blocked: false).send($0) },
-                .init(
-                    "allot", ["ID", "NAME", "[SEAT…]"],
-                    options: ["--code", "--opens-at", "--closes-at", "--then"], flags: ["--yes"],
-                    Allotments.allot),
-                .init("allotments", ["ID"], Allotments.list),
-            ])
+            "event", "add, change, end and cancel shows; take seats off sale",
+            verbs: eventVerbs + saleVerbs + seatVerbs)
+    }
+
+    private static var eventVerbs: [Subcommand] {
+        [
+            .client(
+                "list", "list events",
+                parameters: [
+                    .option("--from TIME", "only events from this time on"),
+                    .option("--to TIME", "only events up to this time"),
+                    .option("--search WORDS", "only events that match these words"),
+                ],
+                examples: [
+                    "holdfast event list --from 2027-01-01T00:00+01:00 --search concert"
+                ], action: list),
+            .client(
+                "add", "create an event",
+                parameters: [
+                    .option("--venue ID", "the event's venue").required,
+                    name.required,
+                    starts.required,
+                    .option("--currency CODE", "the currency, such as EUR").required,
+                    price.required,
+                    .option("--key WORD", "create another event with the same details"),
+                ] + settings,
+                examples: [
+                    "holdfast event add --venue ven_… --name 'Winter Concert' --starts "
+                        + "2027-01-16T19:30+01:00 --currency EUR --price Stalls=45.00"
+                ], action: EventEdit.add),
+            .client(
+                "show", "show what buyers see, and how many seats are sold", parameters: [id],
+                examples: ["holdfast event show evt_…"], action: show),
+            .client(
+                "set", "change what the options name",
+                description: "Prices that you don't name stay. --price SECTION=none removes one.",
+                parameters: [id, name, starts, price] + settings,
+                examples: ["holdfast event set evt_… --price Stalls-A=60"], action: EventEdit.set),
+        ]
+    }
+
+    private static var saleVerbs: [Subcommand] {
+        [
+            .client(
+                "pause", "stop new holds; buyers who hold seats can still pay", parameters: [id],
+                examples: ["holdfast event pause evt_…"]
+            ) { try setStatus("paused", $0) },
+            .client(
+                "resume", "continue the sale", parameters: [id, .yes],
+                examples: ["holdfast event resume evt_…"], action: resume),
+            .client(
+                "end", "like `pause`, but permanent", parameters: [id, .yes],
+                examples: ["holdfast event end evt_… --yes"]
+            ) { try end("ended", $0) { "End the sale of \($0)?" } },
+            .client(
+                "cancel", "cancel permanently: release all holds, cancel and refund all orders",
+                description: "This happens at once, unless you add --in or --at.",
+                parameters: [
+                    id,
+                    .option("--in MINUTES", "pause the sale now, and cancel after so many minutes"),
+                    .option("--at TIME", "the same, at this time"),
+                    .option(
+                        "--undo", "take that back before its time, and leave the sale as it was"),
+                    .yes,
+                ],
+                examples: [
+                    "holdfast event cancel evt_… --in 10",
+                    "holdfast event cancel evt_… --undo",
+                ], action: EventCancellation.run),
+        ]
+    }
+
+    private static var seatVerbs: [Subcommand] {
+        [
+            .client(
+                "block", "take free seats off sale", parameters: [id, .word("SEAT…")],
+                examples: ["holdfast event block evt_… Stalls-A-1 Stalls-A-2"],
+                action: SeatBlocks(blocked: true).send),
+            .client(
+                "unblock", "put blocked seats back on sale", parameters: [id, .word("SEAT…")],
+                examples: ["holdfast event unblock evt_… Stalls-A-1"],
+                action: SeatBlocks(blocked: false).send),
+            .client(
+                "allot", "keep seats for buyers who name the allotment, such as a presale",
+                description: "Without seats, only the settings change. `none` removes a setting.",
+                parameters: [
+                    id,
+                    .word("NAME"),
+                    .word("[SEAT…]"),
+                    .option("--code CODE", "the code that buyers need"),
+                    .option("--opens-at TIME", "when the allotment opens"),
+                    .option("--closes-at TIME", "when it closes"),
+                    .option(
+                        "--then WORD", "with `public`, its seats go on general sale when it closes"
+                    ).choices(["public", "none"]),
+                    .yes,
+                ],
+                examples: [
+                    "holdfast event allot evt_… fanclub Stalls-B-1 Stalls-B-2 --code SNOW"
+                ], action: Allotments.allot),
+            .client(
+                "allotments", "list allotments with codes, times and seats left", parameters: [id],
+                examples: ["holdfast event allotments evt_…"], action: Allotments.list),
+        ]
     }
 
     private static func list(_ arguments: ParsedArguments) throws {

@@ -4,87 +4,89 @@ import SystemIO
 
 /// `holdfast order …`: manages orders.
 package enum OrderCommand {
-    private static let help = """
-        USAGE: holdfast order COMMAND [OPTIONS]
-
-        COMMANDS
-          list EVENT         list an event's orders, oldest first
-          show ID            show an order with its payments
-          cancel ID          release all of the order's seats and refund them
-          cancel ID SEAT…    release and refund only these seats
-          give ID USER       transfer the order to another user
-          reissue ID [USER]  replace the order with one that has a new link and new ticket codes
-          refund ID AMOUNT   give money back, such as 5.00, without cancelling a seat
-          change ID JSON     change an order or a reservation, with the fields of its PATCH
-          paid ID AMOUNT     record that a seller was paid for a reservation or an open payment
-          release ID         free the seats of such an order, which wasn't paid
-          dispute ID PAYMENT DISPUTE STATUS AMOUNT
-                             record a dispute that is open, lost or won, as the provider would
-          erase USER         erase the user's names, email addresses and metadata, in all groups
-          compare [CHARGES]  after a restore, list what the cluster has lost. It needs --changes, or
-                             CHARGES, or both. CHARGES is the payments export from Stripe's or
-                             Razorpay's dashboard, or a CSV of your own provider's charges and
-                             refunds with the columns reference, amount, currency and refund_of
-
-        OPTIONS
-          --status WORD      `list`: only pending, confirmed, failed or cancelled orders
-          --csv              `list`: print CSV with a line for each seat. For the list at the door,
-                             add --status confirmed
-          --excel            `list`: the same with a byte order mark, so that Excel reads accents
-          --key WORD         `refund`: the same command pays only once. To pay again, add a word
-          --refund AMOUNT    `cancel`: refund only this much, such as 8.00, and keep the rest
-          --yes              `cancel`, `erase`: don't ask for confirmation
-          --method WORD      `paid`: how the seller was paid, such as cash
-          --reference TEXT   `paid`: the seller's own id for the payment
-          --secret-file FILE `dispute`, `compare`: the nodes' `webhook_secret_file`, for disputes
-          --changes FILE     `compare`: the webhooks' bodies that the shop has stored, its copy of
-                             `GET /changes`, or left-out.json. You can give several files
-          --apply            `compare`: do everything that needs no decision. With the key of
-                             `restore --repair`, then resume the sales and end the lock. Exits with
-                             3 if lines are left for you. After any other failure, run it again
-          --unlock           `compare --apply`: end the lock even if lines are left
-          --keep-paused ID   `compare --apply`: don't resume this event's sale. You can give several
-          --keep-for NAME    `compare`: keep the seats of lost orders in an allotment with a code,
-                             so that nobody else gets them, and report seats that are taken
-          --honour           `compare`: sell or reserve the kept seats again, and list whom to
-                             send new tickets. The events must be on sale. With --apply, after a
-                             restore that undoes a mistake: repeat only those orders, and payments
-          --event ID         `compare`: include an event that isn't listed
-
-        """ + Subcommand.clientOptions
-
     package static var command: Subcommand {
         Subcommand(
             "order", "list, cancel and correct orders; find lost orders after a restore",
-            help: help,
-            verbs: [
-                .init("list", ["EVENT"], options: ["--status"], flags: ["--csv", "--excel"], list),
-                .init("show", ["ID"]) { arguments in
-                    let order = path("/orders", arguments.words[0])
-                    printOrder(try OrganizerClient(arguments).read(order), arguments)
-                },
-                .init(
-                    "cancel", ["ID", "[SEAT…]"], options: ["--refund"], flags: ["--yes"], cancel),
-                .init("give", ["ID", "USER"]) { arguments in
-                    let body = jsonBody { $0.field("user_id", arguments.words[1]) }
-                    let order = path("/orders", arguments.words[0])
-                    printOrder(
-                        try OrganizerClient(arguments).sendWrite(.patch, order, body), arguments)
-                },
-                .init("reissue", ["ID", "[USER]"]) { arguments in
-                    let body = jsonBody { object in
-                        if let user = arguments.words.dropFirst().first {
-                            object.field("user_id", user)
-                        }
+            verbs: verbs + OrderRepairs.verbs + [OrderComparison.verb])
+    }
+
+    private static var verbs: [Subcommand] {
+        [
+            .client(
+                "list", "list an event's orders, oldest first",
+                parameters: [
+                    .word("EVENT"),
+                    .option("--status WORD", "only orders with this status")
+                        .choices(["pending", "confirmed", "failed", "cancelled"]),
+                    .option(
+                        "--csv",
+                        "print CSV with a line for each seat. For the list at the door, add",
+                        "--status confirmed"),
+                    .option(
+                        "--excel", "the same with a byte order mark, so that Excel reads accents"),
+                ],
+                examples: [
+                    "holdfast order list evt_… --excel --status confirmed > door.csv"
+                ], action: list),
+            .client(
+                "show", "show an order with its payments", parameters: [.word("ID")],
+                examples: ["holdfast order show ord_…"]
+            ) { arguments in
+                let order = path("/orders", arguments.words[0])
+                printOrder(try OrganizerClient(arguments).read(order), arguments)
+            },
+            .client(
+                "cancel", "release the order's seats and refund them",
+                parameters: [
+                    .word("ID"),
+                    .word("[SEAT…]", "release and refund only these seats"),
+                    .option(
+                        "--refund AMOUNT",
+                        "refund only this much, such as 8.00, and keep the rest"),
+                    .yes,
+                ],
+                examples: [
+                    "holdfast order cancel ord_… Stalls-B-7 Stalls-B-8",
+                    "holdfast order cancel ord_… --refund 40.00",
+                ], action: cancel),
+            .client(
+                "give", "transfer the order to another user",
+                parameters: [.word("ID"), .word("USER")],
+                examples: ["holdfast order give ord_… u-17"]
+            ) { arguments in
+                let body = jsonBody { $0.field("user_id", arguments.words[1]) }
+                let order = path("/orders", arguments.words[0])
+                printOrder(
+                    try OrganizerClient(arguments).sendWrite(.patch, order, body), arguments)
+            },
+            .client(
+                "reissue", "replace the order with one that has a new link and new ticket codes",
+                parameters: [.word("ID"), .word("[USER]")],
+                examples: ["holdfast order reissue ord_…"]
+            ) { arguments in
+                let body = jsonBody { object in
+                    if let user = arguments.words.dropFirst().first {
+                        object.field("user_id", user)
                     }
-                    let order = path("/orders", arguments.words[0], "/reissue")
-                    printOrder(
-                        try OrganizerClient(arguments).create(order, body, key: nil), arguments)
-                },
-                .init("refund", ["ID", "AMOUNT"], options: ["--key"], refund),
-                .init("erase", ["USER"], flags: ["--yes"], eraseUser),
-                OrderComparison.verb,
-            ] + OrderRepairs.verbs)
+                }
+                let order = path("/orders", arguments.words[0], "/reissue")
+                printOrder(
+                    try OrganizerClient(arguments).create(order, body, key: nil), arguments)
+            },
+            .client(
+                "refund", "give money back, such as 5.00, without cancelling a seat",
+                parameters: [
+                    .word("ID"),
+                    .word("AMOUNT"),
+                    .option(
+                        "--key WORD", "the same command pays only once. To pay again, add a word"),
+                ],
+                examples: ["holdfast order refund ord_… 5.00"], action: refund),
+            .client(
+                "erase", "erase the user's names, email addresses and metadata, in all groups",
+                parameters: [.word("USER"), .yes],
+                examples: ["holdfast order erase u-17"], action: eraseUser),
+        ]
     }
 
     private static func list(_ arguments: ParsedArguments) throws {

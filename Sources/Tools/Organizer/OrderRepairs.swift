@@ -6,23 +6,48 @@ import SystemIO
 
 /// The verbs of `holdfast order` that repeat what a till or a provider has reported.
 enum OrderRepairs {
-    static var verbs: [Subcommand.Verb] {
+    static let secretFile = Parameter.option(
+        "--secret-file FILE", "the nodes' `webhook_secret_file`, for disputes")
+
+    static var verbs: [Subcommand] {
         [
-            verb("change", ["JSON"], [], change),
-            verb("paid", ["AMOUNT"], ["--method", "--reference"], reportPayment),
-            verb("release", [], []) { order, client, _ in try release(order, client) },
             verb(
-                "dispute", ["PAYMENT", "DISPUTE", "STATUS", "AMOUNT"], ["--secret-file"],
+                "change", "change an order or a reservation, with the fields of its PATCH",
+                [.word("JSON")],
+                example: #"holdfast order change ord_… '{"release_seat_ids": ["Stalls-B-8"]}'"#,
+                change),
+            verb(
+                "paid", "record that a seller was paid for a reservation or an open payment",
+                [
+                    .word("AMOUNT"),
+                    .option("--method WORD", "how the seller was paid, such as cash"),
+                    .option("--reference TEXT", "the seller's own id for the payment"),
+                ], example: "holdfast order paid ord_… 45.00 --method cash", reportPayment),
+            verb(
+                "release", "free the seats of a reservation or an open payment that wasn't paid",
+                [], example: "holdfast order release ord_…"
+            ) { order, client, _ in try release(order, client) },
+            verb(
+                "dispute", "record a dispute, as the provider would",
+                [
+                    .word("PAYMENT"),
+                    .word("DISPUTE"),
+                    .word("STATUS", "the dispute's status").choices(["open", "lost", "won"]),
+                    .word("AMOUNT"),
+                    secretFile.required,
+                ],
+                example: "holdfast order dispute ord_… pay_… dp_1 lost 45.00 --secret-file secret",
                 reportDispute),
         ]
     }
 
     /// A verb that acts on an order, and then shows it.
     private static func verb(
-        _ name: String, _ words: [String], _ options: Set<String>,
+        _ name: String, _ summary: String, _ parameters: [Parameter], example: String,
         _ act: @escaping (OrderState, OrganizerClient, ParsedArguments) throws -> Void
-    ) -> Subcommand.Verb {
-        .init(name, ["ID"] + words, options: options) { arguments in
+    ) -> Subcommand {
+        .client(name, summary, parameters: [.word("ID")] + parameters, examples: [example]) {
+            arguments in
             let client = try OrganizerClient(arguments)
             let order = path("/orders", arguments.words[0])
             try act(try OrderState(client.read(order).document ?? .null), client, arguments)

@@ -6,47 +6,66 @@ import SystemIO
 
 /// `holdfast venue …`: manages halls and their seats.
 package enum VenueCommand {
-    private static let help = """
-        USAGE: holdfast venue COMMAND [OPTIONS]
-
-        COMMANDS
-          check FILE         show the sections that a file would create, and every line that can't
-                             be read. Changes nothing; exits with 1 if there are errors
-          add FILE           create the venue, with the file's drawing, and print its id. Its seats
-                             can't be changed later
-          draw VENUE FILE    replace a venue's drawing with the file's, also during a sale
-          edit VENUE         change a venue's name or time zone
-          list               list all venues, each with the number of its listed events
-
-        FILE is a table of seats (CSV), a pretix seating plan (JSON), or the body of POST /venues;
-        `-` reads standard input. For the formats, see SeatingPlans.md in the manual.
-
-        OPTIONS
-          --name NAME        the venue's name; by default the plan's, or the file's
-          --time-zone ZONE   such as Europe/Berlin. Buyers see the times of the venue's events in
-                             this zone. With `edit`, `none` removes it
-          --first SECTION    `check`, `add`: "Best available" begins with this section. Repeat it
-                             for the next ones. The others keep the file's order
-          --key WORD         `add`: create another venue from the same file
-          --group N          `add`: the group that has the venue and its events, 0 by default
-
-        """ + Subcommand.clientOptions
+    private static let file = Parameter.word(
+        "FILE",
+        "a table of seats (CSV), a pretix seating plan (JSON), or the body of POST /venues; `-`",
+        "reads standard input. For the formats, see SeatingPlans.md in the manual")
+    private static let timeZone = Parameter.option(
+        "--time-zone ZONE",
+        "such as Europe/Berlin. Buyers see the times of the venue's events in this zone")
+    /// The parameters of `check` and `add`.
+    private static let reading: [Parameter] = [
+        file,
+        .option("--name NAME", "the venue's name; by default the plan's, or the file's"),
+        timeZone,
+        .option(
+            "--first SECTION",
+            "\"Best available\" begins with this section. Repeat it for the next ones. The others",
+            "keep the file's order"
+        ).repeatable,
+    ]
 
     package static var command: Subcommand {
         Subcommand(
-            "venue", "check and add venues from a table of seats or a pretix plan",
-            help: help,
-            verbs: [
-                .init(
-                    "check", ["FILE"], options: ["--name", "--time-zone"], repeatable: ["--first"],
-                    check),
-                .init(
-                    "add", ["FILE"], options: ["--name", "--time-zone", "--key", "--group"],
-                    repeatable: ["--first"], add),
-                .init("draw", ["VENUE", "FILE"], draw),
-                .init("edit", ["VENUE"], options: ["--name", "--time-zone"], edit),
-                .init("list", [], list),
-            ])
+            "venue", "check and add venues from a table of seats or a pretix plan", verbs: verbs)
+    }
+
+    private static var verbs: [Subcommand] {
+        [
+            Subcommand(
+                "check",
+                "show the sections that a file would create, and every line that can't be read",
+                description: "It changes nothing, and exits with 1 if there are errors.",
+                parameters: reading + [.json, .url.ignored, .organizerKey.ignored],
+                examples: ["holdfast venue check hall.csv"]
+            ) { arguments in
+                try check(arguments)
+                return ExitCode.success
+            },
+            .client(
+                "add", "create the venue, with the file's drawing, and print its id",
+                description: "A venue's seats can't be changed later.",
+                parameters: reading + [
+                    .option("--key WORD", "create another venue from the same file"),
+                    .option(
+                        "--group N", "the group that has the venue and its events, 0 by default"),
+                ],
+                examples: [
+                    "holdfast venue add hall.csv --name 'City Hall' --time-zone Europe/Berlin"
+                ], action: add),
+            .client(
+                "draw", "replace a venue's drawing with the file's, also during a sale",
+                parameters: [.word("VENUE"), file],
+                examples: ["holdfast venue draw ven_… plan.json"], action: draw),
+            .client(
+                "edit", "change a venue's name or time zone",
+                description: "--time-zone none removes the time zone.",
+                parameters: [.word("VENUE"), .option("--name NAME", "the new name"), timeZone],
+                examples: ["holdfast venue edit ven_… --time-zone Europe/Vienna"], action: edit),
+            .client(
+                "list", "list all venues, each with the number of its listed events",
+                examples: ["holdfast venue list"], action: list),
+        ]
     }
 
     private static func check(_ arguments: ParsedArguments) throws {

@@ -1,11 +1,19 @@
+import CommandSupport
 import PaymentPrograms
 import PaymentGateway
 import PaymentProviders
 import SystemIO
+import Telemetry
 import TestSupport
 import Testing
 
 @testable import holdfast_payments
+
+extension PaymentArguments {
+    init(_ kind: Kind, _ words: [String]) throws(UsageError) {
+        try self.init(kind, ParsedArguments(words, PaymentProgram.command(kind, .ofProcess).syntax))
+    }
+}
 
 /// The arguments of `holdfast-payments`, and what its files must contain.
 struct PaymentArgumentsTests {

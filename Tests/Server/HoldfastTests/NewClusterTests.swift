@@ -11,7 +11,7 @@ import Testing
 /// Nodes must accept the files that `holdfast new-cluster` writes.
 struct NewClusterTests {
     private func cluster(_ words: [String]) throws -> NewCluster {
-        try NewCluster(ParsedArguments(words, NewClusterCommand.syntax))
+        try NewCluster(ParsedArguments(words, NewClusterCommand.command.syntax))
     }
 
     private func nodes(of words: [String]) throws -> [NodeConfiguration] {

@@ -96,6 +96,6 @@ struct NewGroupsTests {
     }
 
     private func groups(_ words: [String]) throws -> NewGroups {
-        try NewGroups(ParsedArguments(words, NewClusterCommand.syntax))
+        try NewGroups(ParsedArguments(words, NewClusterCommand.command.syntax))
     }
 }

@@ -40,7 +40,7 @@ final class Shell {
         let line = Array(words.dropFirst()) + ["--url", "http://\(node.address)/"]
         let command = words[0]
         return try run {
-            CommandLineProgram.commands.first { $0.name == command }?.run(line) ?? -1
+            CommandLineProgram.tree.commands.first { $0.name == command }?.run(line) ?? -1
         }
     }
 

@@ -54,7 +54,7 @@ private func letters(of name: UnsafeBufferPointer<UInt8>) -> [UInt8] {
 
 /// The optimal string alignment distance: insertions, deletions, substitutions and transpositions
 /// of neighbours.
-private func editDistance(from one: [UInt8], to other: [UInt8]) -> Int {
+package func editDistance(from one: [UInt8], to other: [UInt8]) -> Int {
     var (older, old) = ([Int](), Array(0...other.count))
     for row in one.indices {
         var new = [row + 1]

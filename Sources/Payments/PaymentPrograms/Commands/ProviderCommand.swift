@@ -1,3 +1,4 @@
+package import CommandSupport
 import HTTPConnections
 import Primitives
 package import SystemIO
@@ -5,26 +6,50 @@ package import Telemetry
 
 /// `holdfast provider`: runs the simulated payment provider as a separate process.
 package enum ProviderCommand {
-    /// The text of `--help`, below the first line.
-    package static let help = """
-        USAGE: holdfast provider --listen HOST:PORT --dir DIR --webhook-secret-file FILE
-                                 [--webhook-url URL]...
-
-          --listen HOST:PORT          address of its API; with port 0, the system chooses a port
-          --dir DIR                   folder of its book; created if it is missing
-          --webhook-secret-file FILE  file with the secret that signs webhooks
-          --webhook-url URL           a node's URL for webhooks. If you repeat this option, it tries
-                                      the nodes in turn
-
-        It writes every charge to its book before it responds. GET /charges shows the money
-        captured and refunded. It runs until SIGTERM or SIGINT. Then it finishes current requests
-        and exits within five seconds. A second SIGINT stops it immediately. It logs to standard
-        error, one JSON object per line.
-
+    private static let description = """
+        It writes every charge to its book before it responds. GET /charges shows the money captured
+        and refunded. It runs until SIGTERM or SIGINT. Then it finishes current requests and exits
+        within five seconds. A second SIGINT stops it immediately. It logs to standard error, one
+        JSON object per line.
         """
 
-    package static let syntax = CommandSyntax(
-        options: ["--listen", "--dir", "--webhook-secret-file"], repeatable: ["--webhook-url"])
+    private static let shared: [Parameter] = [
+        .option("--listen HOST:PORT", "address of its API; with port 0, the system chooses a port")
+            .required,
+        .option("--dir DIR", "folder of its book; created if it is missing").required,
+    ]
+
+    package static var command: Subcommand {
+        Subcommand(
+            "provider", "run the simulated payment provider", description: description,
+            parameters: shared + [
+                .option("--webhook-secret-file FILE", "file with the secret that signs webhooks")
+                    .required,
+                .option(
+                    "--webhook-url URL",
+                    "a node's URL for webhooks. If you repeat this option, it tries the nodes in",
+                    "turn"
+                ).repeatable,
+            ],
+            examples: [
+                "holdfast provider --listen 127.0.0.1:8200 --dir book --webhook-secret-file "
+                    + "secret"
+            ]
+        ) { serve(try ProviderArguments($0), logger: .ofProcess) }
+    }
+
+    /// `holdfast-payments simulated`.
+    package static func simulated(logger: Logger) -> Subcommand {
+        Subcommand(
+            "simulated", "run the simulated payment provider, which moves no money",
+            description: description,
+            parameters: shared + [.nodeSecretFile.required, .node],
+            examples: [
+                "holdfast-payments simulated --listen 127.0.0.1:8200 --dir book "
+                    + "--node-secret-file secret"
+            ]
+        ) { serve(try ProviderArguments(ofPaymentProgram: $0), logger: logger) }
+    }
 
     /// Runs the provider until a signal ends it. Call it on the main thread, before any other
     /// starts.
@@ -64,6 +89,15 @@ package enum ProviderCommand {
     }
 }
 
+extension Parameter {
+    package static let nodeSecretFile = option(
+        "--node-secret-file FILE", "file with the secret in the nodes' `webhook_secret_file`")
+    package static let node = option(
+        "--node URL", "a node's address, such as http://10.0.0.1:8101. If you repeat this option,",
+        "notices go to the first node that accepts them"
+    ).repeatable
+}
+
 extension ProviderService: StoppableService {
     package static var failureMessage: StaticString { "ledger failure" }
 }
@@ -93,11 +127,7 @@ package struct ProviderArguments {
     }
 
     /// Parses the arguments of `holdfast-payments simulated`.
-    package init(ofPaymentProgram arguments: [String]) throws(UsageError) {
-        let words = try ParsedArguments(
-            arguments,
-            CommandSyntax(
-                options: ["--listen", "--dir", "--node-secret-file"], repeatable: ["--node"]))
+    package init(ofPaymentProgram words: ParsedArguments) throws(UsageError) {
         listen = try words.addresses("--listen")
         directory = try words.needed("--dir")
         webhookSecretFile = try words.needed("--node-secret-file")

@@ -5,57 +5,76 @@ import SystemIO
 
 /// `holdfast cluster …`: shows and changes the members, over HTTP.
 enum ClusterCommand {
-    private static let help = """
-        USAGE: holdfast cluster COMMAND [OPTIONS]
-
-        COMMANDS
-          status             list the members; exits with 1 if there is no known leader
-          add URL            add the running node at URL, and wait until it votes. Use this
-                             also to update the addresses of a member that has moved
-          remove ID          remove a member
-          replace ID URL     add the node at URL, and remove member ID once the new node votes
-          transfer [ID]      transfer leadership to a member, by default the most up-to-date one
-
-        OPTIONS
-          --url URL          any member's address, http://127.0.0.1:8101 by default
-          --key-file FILE    file with an operator's or administrator's key; `status` needs none
-          --dir DIR          `add`, `remove`, `replace`: also write the change into the folder of
-                             `holdfast new-cluster`, for `holdfast-install` and `check-shop`
-          --json             `status`: print the API's response
-          --wait SECONDS     how long to wait for a node that is starting, and for a new node that
-                             makes no progress. The default is 30, and 10 for `status`
-
+    private static let description = """
         To add a node, write its files with `holdfast new-node`, and start it. If it can't join, the
         command says why and leaves the members as they were. A change is also rejected if the
         remaining members could not form a majority. If you interrupt this command, a change that
         has begun continues, and you can repeat the command.
-
         """
 
     static var command: Subcommand {
         Subcommand(
-            "cluster", "list, add, remove and replace members, and transfer leadership", help: help,
+            "cluster", "list, add, remove and replace members, and transfer leadership",
+            description: description,
             verbs: [
-                .init(
-                    "status",
-                    CommandSyntax(
-                        options: ["--wait"], repeatable: ["--url", "--key-file"],
-                        flags: ["--json"]), status),
-                change("add", ["URL"]) { try $0.add($1[0], replacing: nil) },
-                change("remove", ["ID"]) { try $0.remove($1[0]) },
-                change("replace", ["ID", "URL"]) { try $0.add($1[1], replacing: $1[0]) },
-                change("transfer", ["[ID]"]) { try $0.transfer(to: $1.first) },
+                Subcommand(
+                    "status", "list the members; exits with 1 if there is no known leader",
+                    parameters: [
+                        .url,
+                        .keyFile("a key, which this command doesn't need").repeatable,
+                        .option("--json", "print the API's response"),
+                        .option(
+                            "--wait SECONDS",
+                            "how long to wait for a node that is starting, 10 by default"),
+                    ],
+                    examples: ["holdfast cluster status --url http://10.0.0.1:8101"], action: status
+                ),
+                change(
+                    "add", "add the running node at URL, and wait until it votes",
+                    [
+                        .word(
+                            "URL", "a new node, or a member that has moved, to update its addresses"
+                        ), folder,
+                    ],
+                    example: "holdfast cluster add http://10.0.0.4:8101 --key-file admin-key"
+                ) { try $0.add($1[0], replacing: nil) },
+                change(
+                    "remove", "remove a member", [.word("ID"), folder],
+                    example: "holdfast cluster remove 3 --key-file admin-key"
+                ) { try $0.remove($1[0]) },
+                change(
+                    "replace", "add the node at URL, and remove member ID once the new node votes",
+                    [.word("ID"), .word("URL"), folder],
+                    example: "holdfast cluster replace 3 http://10.0.0.4:8101 --key-file admin-key"
+                ) { try $0.add($1[1], replacing: $1[0]) },
+                change(
+                    "transfer",
+                    "transfer leadership to a member, by default the most up-to-date one",
+                    [.word("[ID]")], example: "holdfast cluster transfer 2 --key-file admin-key"
+                ) { try $0.transfer(to: $1.first) },
             ])
     }
 
+    private static let folder = Parameter.option(
+        "--dir DIR", "also write the change into the folder of `holdfast new-cluster`, for",
+        "`holdfast-install` and `check-shop`")
+
     private static func change(
-        _ name: String, _ words: [String], _ run: @escaping (MemberChanges, [String]) throws -> Void
-    ) -> Subcommand.Verb {
-        let options: Set = name == "transfer" ? ["--wait"] : ["--wait", "--dir"]
-        return Subcommand.Verb(name, words, options: options) { arguments in
+        _ name: String, _ summary: String, _ parameters: [Parameter], example: String,
+        _ run: @escaping (MemberChanges, [String]) throws -> Void
+    ) -> Subcommand {
+        let wait = Parameter.option(
+            "--wait SECONDS",
+            "how long to wait for a node that is starting, and for a new node that makes",
+            "no progress. The default is 30")
+        return Subcommand(
+            name, summary, description: name == "transfer" ? "" : description,
+            parameters: parameters + [wait, .url, .operatorKey, .json.ignored], examples: [example]
+        ) { arguments in
             let folder = arguments.value("--dir").map(SiteFolder.init)
             let patience = try Patience(arguments, seconds: 30)
             try run(MemberChanges(patience, arguments.url, folder), arguments.words)
+            return ExitCode.success
         }
     }
 

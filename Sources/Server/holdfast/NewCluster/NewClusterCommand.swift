@@ -7,80 +7,105 @@ import SystemIO
 
 /// `holdfast new-cluster`.
 enum NewClusterCommand {
-    private static let help = """
-        USAGE: holdfast new-cluster --node HOST[:PORT] [--node HOST[:PORT] …] [OPTIONS]
-               holdfast new-cluster --shop DOMAIN --payments WORD [OPTIONS]
-               holdfast new-cluster --kubernetes [--payments WORD | --beside FILE] [--dir DIR]
-
-        Generates the cluster's id, secrets and keys, and writes a folder for each node and one
-        for the backup program. You copy each to /etc on its machine. Then the command prints the
-        next steps. It starts nothing.
+    private static let description = """
+        Generates the cluster's id, secrets and keys, and writes a folder for each node and one for
+        the backup program. You copy each to /etc on its machine. Then the command prints the next
+        steps. It starts nothing.
 
         HOST is the address or name at which the other nodes reach this one. Each node also uses
-        PORT + 1000, for the other nodes. Three nodes survive the loss of one, five the loss of
-        two. Earlier versions can't read these files. For a further node of a running cluster, use
+        PORT + 1000, for the other nodes. Three nodes survive the loss of one, five the loss of two.
+        Earlier versions can't read these files. For a further node of a running cluster, use
         `holdfast new-node`.
 
         With --shop, it writes everything for a public shop on one machine: a node that sells to
         anybody, payments, mail, the backup, and an nginx site with the pages. `holdfast-install`
         then starts all of it, with HTTPS.
 
-        OPTIONS
-          --shop DOMAIN      the shop's public name, such as tickets.example.org
-          --smtp ACCOUNT     with --shop: your mail provider, as USER@HOST or USER@HOST:PORT. The
-                             default port is 587. Leave out USER@ if the server needs no login.
-                             Without this option, buyers get no mail
-          --from ADDRESS     with --smtp: the sender, such as "Globe <tickets@globe.example>". The
-                             default is tickets@DOMAIN
-          --dir DIR          folder to create, holdfast-cluster by default. It must not exist
-          --payments WORD    who takes the money: own (your shop or box office), stripe, razorpay
-                             or simulated. With simulated, every card works and no money moves. It
-                             is the default without --shop and --domain. With --kubernetes, the
-                             overlay has the default
-          --publishable-key KEY  for Stripe: pk_live_…, with which the pages show Stripe's form
-          --return-url URL   for Stripe: your shop's public address, to which banks send buyers back
-          --domain DOMAIN    the cluster's public name. DIR/edge gets an nginx site for it, and
-                             `holdfast-install DIR` sets up all machines, with HTTPS
-          --inside ADDRESS   with --domain or --shop: the address or network of your shop's servers,
-                             as the edge sees it. The edge never limits them. Repeat for each
-          --origin URL       a site that may show the seat map, such as https://shop.example.org.
-                             Anybody can then read maps. Repeat for each site
-          --webhooks URL     your shop's receiver. DIR/webhooks gets the files of the service
-                             holdfast-webhooks, and DIR/hook-secret is for your shop. /health then
-                             fails unless the webhooks and the backup run
-          --at-once N        with --webhooks: how many deliveries your receiver can take at the
-                             same time. The default is 1
-          --edge ADDRESS     your proxy in front of the nodes, such as nginx. Nodes trust the
-                             client address that it reports. Repeat for each proxy that doesn't run
-                             on a --node
-          --groups N         divide the nodes, in their order, into N groups of the same size. Each
-                             is a cluster with a leader of its own. DIR/edge gets the files with
-                             which nginx or HAProxy chooses between them
-          --beside FILE      add the nodes as a new group to those that run. FILE is the node.json
-                             of a running node. Repeat for each group. The new group gets the keys
-                             and settings of group 0. With --kubernetes, FILE is its kubernetes.yaml
-          --kubernetes       write a ConfigMap and a Secret for cluster-configs/kubernetes
-
         DIR/admin-key is for operators and organizers (`--key-file`), DIR/shop-key for the shop's
         servers, and DIR/seller-key for your own checkout, a box office, and programs that follow
         `GET /changes`. DIR has the only copy of these keys, so keep it safe.
-
         """
 
-    static let syntax = CommandSyntax(
-        options: [
-            "--return-url", "--publishable-key", "--shop", "--smtp", "--from", "--groups",
-            "--domain", "--webhooks", "--at-once",
-        ],
-        repeatable: [
-            "--node", "--dir", "--payments", "--edge", "--beside", "--inside", "--origin",
-        ],
-        flags: ["--kubernetes"])
+    private static let parameters: [Parameter] = [
+        .option("--node HOST[:PORT]", "a node's address. Repeat for each").repeatable,
+        .option("--shop DOMAIN", "the shop's public name, such as tickets.example.org"),
+        .option(
+            "--smtp ACCOUNT",
+            "with --shop: your mail provider, as USER@HOST or USER@HOST:PORT. The default port is",
+            "587. Leave out USER@ if the server needs no login. Without this option, buyers get",
+            "no mail"),
+        .option(
+            "--from ADDRESS",
+            "with --smtp: the sender, such as \"Globe <tickets@globe.example>\". The default is",
+            "tickets@DOMAIN"),
+        .option("--dir DIR", "folder to create, holdfast-cluster by default. It must not exist")
+            .repeatable,
+        .option(
+            "--payments WORD",
+            "who takes the money. `own` is your shop or box office. With `simulated`, every card",
+            "works and no money moves. It is the default without --shop and --domain. With",
+            "--kubernetes, the overlay has the default"
+        ).repeatable.choices(["own", "stripe", "razorpay", "simulated"]),
+        .option(
+            "--publishable-key KEY",
+            "for Stripe: pk_live_…, with which the pages show Stripe's form"),
+        .option(
+            "--return-url URL",
+            "for Stripe: your shop's public address, to which banks send buyers back"),
+        .option(
+            "--domain DOMAIN",
+            "the cluster's public name. DIR/edge gets an nginx site for it, and `holdfast-install",
+            "DIR` sets up all machines, with HTTPS"),
+        .option(
+            "--inside ADDRESS",
+            "with --domain or --shop: the address or network of your shop's servers, as the edge",
+            "sees it. The edge never limits them. Repeat for each"
+        ).repeatable,
+        .option(
+            "--origin URL",
+            "a site that may show the seat map, such as https://shop.example.org. Anybody can",
+            "then read maps. Repeat for each site"
+        ).repeatable,
+        .option(
+            "--webhooks URL",
+            "your shop's receiver. DIR/webhooks gets the files of the service holdfast-webhooks,",
+            "and DIR/hook-secret is for your shop. /health then fails unless the webhooks and the",
+            "backup run"),
+        .option(
+            "--at-once N",
+            "with --webhooks: how many deliveries your receiver can take at the same time. The",
+            "default is 1"),
+        .option(
+            "--edge ADDRESS",
+            "your proxy in front of the nodes, such as nginx. Nodes trust the client address that",
+            "it reports. Repeat for each proxy that doesn't run on a --node"
+        ).repeatable,
+        .option(
+            "--groups N",
+            "divide the nodes, in their order, into N groups of the same size. Each is a cluster",
+            "with a leader of its own. DIR/edge gets the files with which nginx or HAProxy",
+            "chooses between them"),
+        .option(
+            "--beside FILE",
+            "add the nodes as a new group to those that run. FILE is the node.json of a running",
+            "node. Repeat for each group. The new group gets the keys and settings of group 0.",
+            "With --kubernetes, FILE is its kubernetes.yaml"
+        ).repeatable,
+        .option("--kubernetes", "write a ConfigMap and a Secret for cluster-configs/kubernetes"),
+    ]
 
     static var command: Subcommand {
         Subcommand(
             "new-cluster", "write the configurations, secrets and keys of a new cluster",
-            help: help, syntax
+            forms: [
+                "--node HOST[:PORT]... [OPTIONS]",
+                "--shop DOMAIN --payments WORD [OPTIONS]",
+                "--kubernetes [--payments WORD | --beside FILE] [--dir DIR]",
+            ], description: description, parameters: parameters,
+            examples: [
+                "holdfast new-cluster --node 10.0.0.1 --node 10.0.0.2 --node 10.0.0.3",
+                "holdfast new-cluster --shop tickets.example.org --payments own",
+            ]
         ) { arguments in
             let groups = try NewGroups(arguments)
             let folder = try NewFolder(

@@ -3,9 +3,7 @@ import SystemIO
 
 /// `holdfast new-node`.
 enum NewNodeCommand {
-    private static let help = """
-        USAGE: holdfast new-node HOST[:PORT] --like FILE --id N [--dir DIR]
-
+    private static let description = """
         Writes the folder DIR/node-N for a further member of a running cluster, in the same form as
         `holdfast new-cluster`. It has all of FILE's settings except the node's id and addresses,
         and a copy of every secret that FILE names. If the member has a payment program of its own,
@@ -14,18 +12,27 @@ enum NewNodeCommand {
 
         HOST is the address or name at which the other nodes reach the new one. PORT is 8101 by
         default. The node also uses PORT + 1000, for the other nodes.
-
-        OPTIONS
-          --like FILE        a member's node.json, as the member runs it today
-          --id N             the new node's id, from 1 to 65535. Use one that the cluster never had
-          --dir DIR          where to create node-N, holdfast-cluster by default. DIR may exist
-
         """
 
     static var command: Subcommand {
         Subcommand(
-            "new-node", "write the configuration and secrets of a further member", help: help,
-            CommandSyntax(words: ["HOST"], options: ["--like", "--id", "--dir"])
+            "new-node", "write the configuration and secrets of a further member",
+            description: description,
+            parameters: [
+                .word("HOST[:PORT]"),
+                .option("--like FILE", "a member's node.json, as the member runs it today")
+                    .required,
+                .option(
+                    "--id N",
+                    "the new node's id, from 1 to 65535. Use one that the cluster never had"
+                ).required,
+                .option(
+                    "--dir DIR",
+                    "where to create node-N, holdfast-cluster by default. DIR may exist"),
+            ],
+            examples: [
+                "holdfast new-node 10.0.0.4 --like /etc/holdfast/node.json --id 4"
+            ]
         ) { arguments in
             guard let id = try arguments.integer("--id", in: 1...65_535) else {
                 throw CommandFailure.misused("--id is missing")

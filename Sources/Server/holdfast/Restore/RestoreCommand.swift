@@ -9,10 +9,7 @@ import SystemIO
 
 /// `holdfast restore SOURCE --config CONFIG`.
 enum RestoreCommand {
-    private static let help = """
-        USAGE: holdfast restore SOURCE --config CONFIG [--until TIME | --before INDEX] [--open]
-                                [--repair FILE]
-
+    private static let description = """
         Creates a node of a new cluster. Use it instead of `holdfast init`. Run it with the same
         SOURCE and options for every member in CONFIG's `members`, then start them all. It changes
         nothing in SOURCE, and never overwrites data. If it is interrupted, run it again.
@@ -31,24 +28,13 @@ enum RestoreCommand {
         sale starts paused. Find out who has paid (`holdfast order compare`), then resume each event
         (`holdfast event resume`).
 
-        OPTIONS
-          --until TIME     stop at this time, such as 2027-01-16T14:59:30+01:00
-          --before INDEX   stop before this entry of the log
-          --cluster ID     if a folder has files from before and after a restore, use these
-          --open           don't pause events. Use this if nothing was sold later, or only to look
-                           at the data
-          --repair FILE    keep shops and tills out until `holdfast order compare --apply` has
-                           finished with the key in FILE. All members need the same FILE. If it is
-                           missing, the command creates it
-
-        --until and --before list what they leave out, and write its changes to left-out.json in
-        the `data_dir`, for `holdfast order compare --changes`. A node's directory goes back only as
-        far as its SQLite files, which are a few seconds behind its log. A folder that was copied in
+        --until and --before list what they leave out, and write its changes to left-out.json in the
+        `data_dir`, for `holdfast order compare --changes`. A node's directory goes back only as far
+        as its SQLite files, which are a few seconds behind its log. A folder that was copied in
         part is restored as far as it is complete, and its events always start paused.
 
         A scheduled cancellation may have been taken back later. So `cancel_at` is cleared, unless
         you restore a folder or directory to its end, with --open.
-
         """
 
     private static let progressInterval = Milliseconds.seconds(2)
@@ -56,11 +42,29 @@ enum RestoreCommand {
     static var command: Subcommand {
         Subcommand(
             "restore", "create a new node's data directory from a backup or an old node",
-            help: help,
-            CommandSyntax(
-                words: ["SOURCE"],
-                options: ["--config", "--until", "--before", "--cluster", "--repair"],
-                flags: ["--open"])
+            description: description,
+            parameters: [
+                .word("SOURCE").file,
+                .option("--config CONFIG", "the new node's configuration").file.required,
+                .option("--until TIME", "stop at this time, such as 2027-01-16T14:59:30+01:00"),
+                .option("--before INDEX", "stop before this entry of the log, instead of a time"),
+                .option(
+                    "--cluster ID",
+                    "if a folder has files from before and after a restore, use these"),
+                .option(
+                    "--open",
+                    "don't pause events. Use this if nothing was sold later, or only to look at",
+                    "the data"),
+                .option(
+                    "--repair FILE",
+                    "keep shops and tills out until `holdfast order compare --apply` has finished",
+                    "with the key in FILE. All members need the same FILE. If it is missing, the",
+                    "command creates it"),
+            ],
+            examples: [
+                "holdfast restore backup --config node.json --repair repair-key",
+                "holdfast restore backup --config node.json --until 2027-01-16T14:59:30Z",
+            ]
         ) { arguments in
             try run(arguments)
             return ExitCode.success

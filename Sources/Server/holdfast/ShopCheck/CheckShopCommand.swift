@@ -3,9 +3,7 @@ import SystemIO
 
 /// `holdfast check-shop DIR`.
 enum CheckShopCommand {
-    private static let help = """
-        USAGE: holdfast check-shop DIR [--webhooks-settings FILE]
-
+    private static let description = """
         DIR is the folder that `holdfast new-cluster --payments own --domain …` wrote, for a cluster
         of one group. Run the command as root, on a machine that runs the webhooks.
 
@@ -15,17 +13,19 @@ enum CheckShopCommand {
 
         You can run it during a sale, because it changes nothing in the cluster. Your receiver gets
         two webhooks of the type `webhooks.checked`. The second has a wrong signature.
-
-        OPTIONS
-          --webhooks-settings FILE  the service's settings, /etc/holdfast-webhooks/settings by
-                             default
-
         """
 
     static var command: Subcommand {
         Subcommand(
-            "check-shop", "check whether a cluster is ready for your own checkout", help: help,
-            CommandSyntax(words: ["DIR"], options: ["--webhooks-settings"])
+            "check-shop", "check whether a cluster is ready for your own checkout",
+            description: description,
+            parameters: [
+                .word("DIR"),
+                .option(
+                    "--webhooks-settings FILE",
+                    "the service's settings, /etc/holdfast-webhooks/settings by default"),
+            ],
+            examples: ["holdfast check-shop holdfast-cluster"]
         ) { arguments in
             let shop = try ShopCheck(directory: arguments.words[0].withoutTrailingSlashes)
             let settings = arguments.value("--webhooks-settings")

@@ -4,27 +4,31 @@ import SystemIO
 
 /// `holdfast new-key`.
 enum NewKeyCommand {
-    private static let help = """
-        USAGE: holdfast new-key NAME --dir DIR [--revoke-old]
-
-        Replaces one of the keys that `holdfast new-cluster` wrote to DIR. NAME is admin, shop,
-        seller, backup, webhooks or mail. The command writes the new key's file, and adds its digest
-        to each node.json in DIR. The old key stays valid, and is kept as DIR/NAME-key.old.
+    private static let description = """
+        Replaces one of the keys that `holdfast new-cluster` wrote to DIR. The command writes the
+        new key's file, and adds its digest to each node.json in DIR. The old key stays valid, and
+        is kept as DIR/NAME-key.old.
 
         It changes only DIR, and prints the files that it has changed. `holdfast-install DIR` copies
         them to a cluster's machines.
-
-        OPTIONS
-          --dir DIR          the folder that `holdfast new-cluster` wrote
-          --revoke-old       make no key, but remove the holder's earlier keys. Use it once all
-                             callers have the new key. NAME-key.old becomes NAME-key.revoked
-
         """
 
     static var command: Subcommand {
         Subcommand(
-            "new-key", "replace a key in a cluster's folder", help: help,
-            CommandSyntax(words: ["NAME"], options: ["--dir"], flags: ["--revoke-old"])
+            "new-key", "replace a key in a cluster's folder", description: description,
+            parameters: [
+                .word("NAME", "the key's holder")
+                    .choices(["admin", "shop", "seller", "backup", "webhooks", "mail"]),
+                .option("--dir DIR", "the folder that `holdfast new-cluster` wrote").required,
+                .option(
+                    "--revoke-old",
+                    "make no key, but remove the holder's earlier keys. Use it once all callers",
+                    "have the new key. NAME-key.old becomes NAME-key.revoked"),
+            ],
+            examples: [
+                "holdfast new-key shop --dir holdfast-cluster",
+                "holdfast new-key shop --dir holdfast-cluster --revoke-old",
+            ]
         ) { arguments in
             let key = try SiteKey(arguments.words[0], in: SiteFolder(arguments.needed("--dir")))
             let changed = try arguments.has("--revoke-old") ? key.revokeOld() : key.renew()

@@ -9,10 +9,7 @@ import SystemIO
 
 /// `holdfast backup URL --follow DIR` and `holdfast backup URL --to FILE`.
 package enum BackupCommand {
-    private static let help = """
-        USAGE: holdfast backup URL,URL,… --follow DIR [--keep-days DAYS] [OPTIONS]
-               holdfast backup URL --to FILE [--replace] [OPTIONS]
-
+    private static let description = """
         With --follow, the command runs until you stop it, and keeps DIR within a second of the
         cluster: a snapshot for each day, and every change since. Name every node, so that it goes
         on when one fails. You can kill it at any time. It continues where it was.
@@ -21,22 +18,9 @@ package enum BackupCommand {
         node that isn't the leader. A node without a leader sends all that its log has, and the
         command reports how far that goes.
 
-        OPTIONS
-          --follow DIR       the backup folder, which is created if necessary
-          --keep-days DAYS   how far back DIR can be restored, 30 by default. Older files go
-          --machine NAME     this machine's name in `GET /health`, if several keep a backup
-          --to FILE          the backup file. It appears once the backup is complete, checked and
-                             on disk. Until then its name ends in .part. You can delete a .part
-                             file that a killed command has left behind
-          --replace          replace FILE if it exists, once the new backup is complete
-          --key-file FILE    file with an operator's or administrator's key
-          --rate BYTES       download snapshots at no more than this many bytes per second. The node
-                             also has its own limit, `snapshot_bytes_per_second_max`
-
         `holdfast restore` makes a new cluster from DIR or FILE, and `holdfast verify` checks them.
         Both have all of the cluster's data, such as holds, orders, user ids and allotment codes, so
         keep them as safe as an administrator's key.
-
         """
 
     /// A node closes the connection of a client that reads more slowly.
@@ -46,10 +30,40 @@ package enum BackupCommand {
 
     package static var command: Subcommand {
         Subcommand(
-            "backup", "back up a running cluster, continuously or to one file", help: help,
-            CommandSyntax(
-                words: ["URL"], options: ["--follow", "--keep-days", "--machine"],
-                repeatable: ["--to", "--key-file", "--rate"], flags: ["--replace"])
+            "backup", "back up a running cluster, continuously or to one file",
+            forms: [
+                "URL,URL,… --follow DIR [--keep-days DAYS] [OPTIONS]",
+                "URL --to FILE [--replace] [OPTIONS]",
+            ], description: description,
+            parameters: [
+                .urlWord("a node's address, or with --follow several"),
+                .option("--follow DIR", "the backup folder, which is created if necessary"),
+                .option(
+                    "--keep-days DAYS",
+                    "how far back DIR can be restored, 30 by default. Older files go"),
+                .option(
+                    "--machine NAME",
+                    "this machine's name in `GET /health`, if several keep a backup"),
+                .option(
+                    "--to FILE",
+                    "the backup file. It appears once the backup is complete, checked and on",
+                    "disk. Until then its name ends in .part. You can delete a .part file that a",
+                    "killed command has left behind"
+                ).repeatable,
+                .option("--replace", "replace FILE if it exists, once the new backup is complete"),
+                .operatorKey,
+                .option(
+                    "--rate BYTES",
+                    "download snapshots at no more than this many bytes per second. The node also",
+                    "has its own limit, `snapshot_bytes_per_second_max`"
+                ).repeatable,
+            ],
+            examples: [
+                "holdfast backup http://10.0.0.1:8101,http://10.0.0.2:8101 --follow backup "
+                    + "--key-file admin-key",
+                "holdfast backup http://10.0.0.2:8101 --to today.backup --key-file "
+                    + "admin-key",
+            ]
         ) { arguments in
             let rate = try arguments.integer("--rate", in: bytesPerSecondMin...(.max))
             if let folder = arguments.value("--follow") {

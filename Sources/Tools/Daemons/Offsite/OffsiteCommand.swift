@@ -7,38 +7,49 @@ import SystemIO
 /// `holdfast offsite`. It takes the arguments of `holdfast backup --follow`, so that both services
 /// can read one file of settings.
 package enum OffsiteCommand {
-    private static let help = """
-        USAGE: holdfast offsite URL,URL,… --follow DIR --to REMOTE --state DIR [OPTIONS]
-
+    private static let description = """
         Keeps a copy of a backup folder in REMOTE's folder `now`, with rclone. Files that leave the
         backup folder early, as after a restore, go to `removed`. The command runs until you stop
         it, and tells the nodes at the URLs how the copy is, for `GET /health`. You can kill it at
         any time.
-
-        OPTIONS
-          --follow DIR       the folder of `holdfast backup --follow`, which is only read
-          --to REMOTE        a remote of rclone, such as `offsite:`. Use the type `crypt`
-          --state DIR        where the command keeps its lock, and remembers what it has sent
-          --machine NAME     if several machines copy to REMOTE, each needs its own name. The two
-                             folders are then in `machines/NAME`, and the command also deletes the
-                             expired files of machines that have stopped copying
-          --keep-days DAYS   the age at which files in `removed` are deleted, 30 by default
-          --key-file FILE    file with an operator's or administrator's key
-          --every SECONDS    the pause between two runs, 60 by default
-          --once             do one run without telling the nodes, and exit with 1 if it fails
-          --rate BYTES       has no effect here. To limit uploads, set RCLONE_BWLIMIT
-
         """
 
     private static let pauseAfterFailureSeconds: Int64 = 10
 
     package static var command: Subcommand {
         Subcommand(
-            "offsite", "keep a copy of a backup folder off site", help: help,
-            CommandSyntax(
-                words: ["URL"],
-                options: ["--follow", "--to", "--state", "--machine", "--keep-days", "--every"],
-                repeatable: ["--key-file", "--rate"], flags: ["--once"])
+            "offsite", "keep a copy of a backup folder off site", description: description,
+            parameters: [
+                .urlWord("the nodes' addresses, separated by commas"),
+                .option(
+                    "--follow DIR", "the folder of `holdfast backup --follow`, which is only read"
+                ).required,
+                .option(
+                    "--to REMOTE", "a remote of rclone, such as `offsite:`. Use the type `crypt`"
+                ).required,
+                .option(
+                    "--state DIR",
+                    "where the command keeps its lock, and remembers what it has sent"
+                ).required,
+                .option(
+                    "--machine NAME",
+                    "if several machines copy to REMOTE, each needs its own name. The two folders",
+                    "are then in `machines/NAME`, and the command also deletes the expired files",
+                    "of machines that have stopped copying"),
+                .option(
+                    "--keep-days DAYS",
+                    "the age at which files in `removed` are deleted, 30 by default"),
+                .operatorKey,
+                .option("--every SECONDS", "the pause between two runs, 60 by default"),
+                .option(
+                    "--once", "do one run without telling the nodes, and exit with 1 if it fails"),
+                .option("--rate BYTES", "has no effect here. To limit uploads, set RCLONE_BWLIMIT")
+                    .repeatable,
+            ],
+            examples: [
+                "holdfast offsite http://10.0.0.1:8101 --follow backup --to offsite: "
+                    + "--state state --key-file admin-key"
+            ]
         ) { arguments in
             let urls = try BackupCommand.nodes(in: arguments)
             let (folder, remote) = (try arguments.needed("--follow"), try arguments.needed("--to"))

@@ -5,30 +5,29 @@ import SystemIO
 
 /// `holdfast log dump DIR`.
 package enum LogCommand {
-    private static let help = """
-        USAGE: holdfast log dump DIR [--from INDEX] [--to INDEX] [--json]
-
+    private static let description = """
         DIR is a stopped node's directory, or a folder of `holdfast backup --follow`.
 
         Prints the log's commands, one per line, with index, term and time. If the log is damaged,
-        the command prints the entries before the damage, says where it is, and exits with 1.
-        Not every command took effect: the last entries may not be committed, and a command may
-        have been rejected. For the outcome of commands about one seat, use `holdfast history`.
-
-        OPTIONS
-          --from INDEX             first entry to print, by default the oldest
-          --to INDEX               last entry to print
-        \(Subcommand.stoppedNodeOptions)
+        the command prints the entries before the damage, says where it is, and exits with 1. Not
+        every command took effect: the last entries may not be committed, and a command may have
+        been rejected. For the outcome of commands about one seat, use `holdfast history`.
         """
 
     package static var command: Subcommand {
         Subcommand(
-            "log", "print the log of a node or a backup folder", help: help,
+            "log", "print the log of a node or a backup folder",
             verbs: [
-                .init(
-                    "dump",
-                    CommandSyntax(words: ["DIR"], options: ["--from", "--to"], flags: ["--json"]),
-                    dump)
+                Subcommand(
+                    "dump", "print the log's commands", description: description,
+                    parameters: [
+                        .stoppedNode,
+                        .option("--from INDEX", "first entry to print, by default the oldest"),
+                        .option("--to INDEX", "last entry to print"),
+                        .json,
+                    ],
+                    examples: ["holdfast log dump /var/lib/holdfast --from 100 --to 200"],
+                    action: dump)
             ])
     }
 

@@ -6,28 +6,29 @@ import SystemIO
 package enum StateCommand {
     private static let rowsMax = 20
 
-    private static let help = """
-        USAGE: holdfast state diff DIR DIR [--rows N] [--json]
-
+    private static let description = """
         Compares the data of two stopped nodes at the same log entry, which it computes in memory.
         For each shard, it prints whether the data is equal, or the rows that differ. It ignores
         holds that have ended, as the digest does.
 
         Exits with 0 if everything is equal, and with 1 if something differs or can't be compared.
-
-        OPTIONS
-          --rows N    most rows to print for each shard, \(rowsMax) by default
-        \(Subcommand.stoppedNodeOptions)
         """
 
     package static var command: Subcommand {
         Subcommand(
-            "state", "compare the data of two nodes", help: help,
+            "state", "compare the data of two nodes",
             verbs: [
-                .init(
-                    "diff",
-                    CommandSyntax(words: ["DIR", "DIR"], options: ["--rows"], flags: ["--json"]),
-                    compare)
+                Subcommand(
+                    "diff", "print the rows that differ between two stopped nodes",
+                    description: description,
+                    parameters: [
+                        .stoppedNode,
+                        .word("DIR"),
+                        .option(
+                            "--rows N", "most rows to print for each shard, \(rowsMax) by default"),
+                        .json,
+                    ],
+                    examples: ["holdfast state diff node-1/data node-2/data"], action: compare)
             ])
     }
 

@@ -6,9 +6,7 @@ import SystemIO
 
 /// `holdfast verify DIR|FILE`.
 package enum VerifyCommand {
-    private static let help = """
-        USAGE: holdfast verify DIR|FILE [--json]
-
+    private static let description = """
         Prints a line for each check: the directory's node; every shard's file, with SQLite's own
         check, its digest and seal, its seats against its holds, orders and booked_seats, and its
         money; the log; and whether all shards reach the same state. The last line has that state's
@@ -21,16 +19,14 @@ package enum VerifyCommand {
         snapshot.
 
         Exits with 0 if a node can start with this data, and with 1 if something is wrong.
-
-        OPTIONS
-        \(Subcommand.stoppedNodeOptions)
         """
 
     package static var command: Subcommand {
         Subcommand(
             "verify", "check the data directory of a stopped node, or a backup",
-            help: help,
-            CommandSyntax(words: ["DIR"], flags: ["--json"])
+            forms: ["DIR|FILE [--json]"], description: description,
+            parameters: [.stoppedNode.file, .json],
+            examples: ["holdfast verify /var/lib/holdfast"]
         ) { arguments in
             let directory = arguments.words[0]
             if FileSystem.isFile(directory) {
@@ -134,4 +130,11 @@ func writeJSON(_ write: (inout JSONObjectWriter) -> Void) {
     var bytes: [UInt8] = []
     bytes.appendJSONObject(write)
     writeToStandardOutput(json: bytes)
+}
+
+extension Parameter {
+    static let stoppedNode = word(
+        "DIR",
+        "the `data_dir` of the node's configuration. Stop the node first. It can't start while",
+        "this command runs. The command changes nothing in DIR")
 }

@@ -5,36 +5,30 @@ import SystemIO
 
 /// `holdfast certificate EVENT` and `holdfast certificate check FILE`.
 package enum CertificateCommand {
-    private static let help = """
-        USAGE: holdfast certificate EVENT > FILE
-               holdfast certificate check FILE [--order ORDER] [--offline]
-
-        The first form issues a certificate of a finished sale and prints it. It shows the seats at
-        the opening and has a line for each order, but names nobody. Anybody who gets the file can
-        read these figures.
-
-        `check` needs no key. It recomputes the file's totals, limits and turns from its orders, and
-        compares the file with the cluster's public answer. Both forms exit with 1 if they find
-        something wrong.
-
-        OPTIONS
-          --url URL          any node's address, http://127.0.0.1:8101 by default
-          --key-file FILE    file with an organizer's or administrator's key
-          --order ORDER      `check`: find this order in the file. Its id is sent nowhere
-          --offline          `check`: don't ask the cluster
-
+    private static let description = """
+        Without a command, it issues a certificate of a finished sale and prints it. The certificate
+        shows the seats at the opening and has a line for each order, but names nobody. Anybody who
+        gets the file can read these figures. It exits with 1 if it finds something wrong.
         """
 
     package static var command: Subcommand {
-        let client: Set = ["--url", "--key-file"]
-        let checking = CommandSyntax(
-            words: ["FILE"], options: ["--order"], repeatable: client, flags: ["--offline"])
+        let checking = Subcommand(
+            "check", "check a certificate's file",
+            description: "It recomputes the file's totals, limits and turns from its orders, "
+                + "and compares the file with the cluster's public answer. It exits "
+                + "with 1 if it finds something wrong.",
+            parameters: [
+                .word("FILE"),
+                .option("--order ORDER", "find this order in the file. Its id is sent nowhere"),
+                .option("--offline", "don't ask the cluster"),
+                .url,
+                .keyFile("a key, which this command doesn't need").repeatable,
+            ],
+            examples: ["holdfast certificate check sale.txt --order ord_…"], action: check)
         return Subcommand(
-            "certificate", "write or check the certificate of a finished sale", help: help,
-            verbs: [
-                .init("check", checking, check),
-                .init(nil, CommandSyntax(words: ["EVENT"], repeatable: client), write),
-            ])
+            "certificate", "write or check the certificate of a finished sale",
+            description: description, parameters: [.word("EVENT"), .url, .organizerKey],
+            examples: ["holdfast certificate evt_… > sale.txt"], verbs: [checking], action: write)
     }
 
     private static func write(_ arguments: ParsedArguments) throws -> Int32 {

@@ -8,12 +8,50 @@ enum OrderComparison {
     /// The exit code of `--apply` if lines are left for a person.
     private static let unfinishedExitCode: Int32 = 3
 
-    static var verb: Subcommand.Verb {
-        let syntax = CommandSyntax(
-            words: ["[CHARGES]"], options: ["--keep-for", "--secret-file"],
-            repeatable: ["--changes", "--event", "--keep-paused", "--url", "--key-file"],
-            flags: ["--honour", "--apply", "--unlock", "--json"])
-        return .init("compare", syntax, run)
+    private static let parameters: [Parameter] = [
+        .word(
+            "[CHARGES]",
+            "the payments export from Stripe's or Razorpay's dashboard, or a CSV of your own",
+            "provider's charges and refunds with the columns reference, amount, currency and",
+            "refund_of"
+        ).file,
+        .option(
+            "--changes FILE",
+            "the webhooks' bodies that the shop has stored, its copy of `GET /changes`, or",
+            "left-out.json. You can give several files"
+        ).repeatable,
+        .option(
+            "--apply",
+            "do everything that needs no decision. With the key of `restore --repair`, then",
+            "resume the sales and end the lock. Exits with 3 if lines are left for you. After any",
+            "other failure, run it again"),
+        .option("--unlock", "with --apply: end the lock even if lines are left"),
+        .option(
+            "--keep-paused ID", "with --apply: don't resume this event's sale. You can give several"
+        ).repeatable,
+        .option(
+            "--keep-for NAME",
+            "keep the seats of lost orders in an allotment with a code, so that nobody else gets",
+            "them, and report seats that are taken"),
+        .option(
+            "--honour",
+            "sell or reserve the kept seats again, and list whom to send new tickets. The events",
+            "must be on sale. With --apply, after a restore that undoes a mistake: repeat only",
+            "those orders, and payments"),
+        .option("--event ID", "include an event that isn't listed").repeatable,
+        OrderRepairs.secretFile,
+    ]
+
+    static var verb: Subcommand {
+        Subcommand(
+            "compare", "after a restore, list what the cluster has lost",
+            description: "It needs --changes, or CHARGES, or both.",
+            parameters: parameters + Parameter.client,
+            examples: [
+                "holdfast order compare payments.csv --changes changes.json",
+                "holdfast order compare --changes changes.json --apply --key-file "
+                    + "repair-key",
+            ], action: run)
     }
 
     private static func run(_ arguments: ParsedArguments) throws -> Int32 {

@@ -6,48 +6,69 @@ import SystemIO
 
 /// `holdfast draw check` and `holdfast draw beacon`.
 package enum DrawCommand {
-    private static let help = """
-        USAGE: holdfast draw check URL EVENT [--value HEX] [--saved FILE]... [--ticket TICKET]
-               holdfast draw beacon [EVENT] [--drand URL]... [--url URL]... [--key-file FILE]
+    private static let checkDescription = """
+        It reads the public data of a draw, recomputes the order, and shows what it is based on. You
+        need no key.
 
-        check reads the public data of a draw, recomputes the order, and shows what it is based
-        on. URL is the address of the shop, or of any node. You need no key.
+        It exits with 0 if the order follows from the secret, the list and the beacon's real value,
+        and with 1 if something is wrong or the draw can't be read. It exits with 3 if nothing is
+        wrong, but the value was not compared or the draw has none.
+        """
 
-        beacon fetches the round that a waiting room or a ballot names from drand, and passes it
-        in with an organizer's key. Start it at any time before the sale. With EVENT, it ends when
-        that event's draws have their values. Without, it serves all events until you stop it.
-
-        OPTIONS
-          --value HEX       the randomness of the beacon's round, which you got from drand yourself
-          --saved FILE      an earlier answer of GET /events/EVENT/queue, yours or someone else's.
-                            An answer from after the lobby closed, and before the round appeared,
-                            proves that the list wasn't chosen to suit the value
-          --ticket TICKET   show this ticket's place, and why it has it
-          --key-file FILE   file with a buyer's key, if reading a ticket requires one
-          --drand URL       a relay to ask instead of drand's five public ones. Several relays
-                            are tried in turn
-          --url URL         for beacon: any node's address, http://127.0.0.1:8101 by default. If you
-                            repeat this option, another node takes over when one fails
-
-        EXIT CODES OF check
-          0    the order follows from the secret, the list and the beacon's real value
-          1    something is wrong, or the draw can't be read
-          3    nothing is wrong, but the value was not compared or the draw has none
-
+    private static let beaconDescription = """
+        It fetches the round that a waiting room or a ballot names from drand, and passes it in with
+        an organizer's key. Start it at any time before the sale. With EVENT, it ends when that
+        event's draws have their values. Without, it serves all events until you stop it.
         """
 
     package static var command: Subcommand {
-        let syntax = CommandSyntax(
-            words: ["URL", "EVENT"], options: ["--ticket", "--value"],
-            repeatable: ["--saved", "--url", "--key-file"])
-        return Subcommand(
-            "draw", "verify a waiting room's draw, or pass in a beacon's value", help: help,
-            verbs: [.init("check", syntax, check), .init("beacon", beaconSyntax, passBeacon)])
+        Subcommand(
+            "draw", "verify a waiting room's draw, or pass in a beacon's value",
+            verbs: [
+                Subcommand(
+                    "check", "recompute a draw's order from its public data",
+                    description: checkDescription,
+                    parameters: evidence(from: "queue") + [
+                        .option("--ticket TICKET", "show this ticket's place, and why it has it"),
+                        .keyFile("a buyer's key, if reading a ticket requires one").repeatable,
+                    ],
+                    examples: [
+                        "holdfast draw check https://tickets.example.org evt_… --saved queue.json"
+                    ], action: check),
+                Subcommand(
+                    "beacon", "fetch a draw's value from drand, and pass it in",
+                    description: beaconDescription,
+                    parameters: [
+                        .word("[EVENT]"),
+                        .option(
+                            "--drand URL",
+                            "a relay to ask instead of drand's five public ones.",
+                            "Several relays are tried in turn"
+                        ).repeatable,
+                        .urls,
+                        .organizerKey,
+                    ],
+                    examples: ["holdfast draw beacon evt_… --key-file admin-key"],
+                    action: passBeacon),
+            ])
     }
 
-    private static var beaconSyntax: CommandSyntax {
-        CommandSyntax(
-            words: ["[EVENT]"], repeatable: ["--drand", "--url", "--key-file"])
+    /// The parameters that `draw check` and `ballot check` share.
+    static func evidence(from route: String) -> [Parameter] {
+        [
+            .urlWord("the address of the shop, or of any node"),
+            .word("EVENT"),
+            .url.ignored,
+            .option(
+                "--value HEX",
+                "the randomness of the beacon's round, which you got from drand yourself"),
+            .option(
+                "--saved FILE",
+                "an earlier answer of GET /events/EVENT/\(route), yours or someone else's. An",
+                "answer from after the list closed, and before the round appeared, proves",
+                "that the list wasn't chosen to suit the value"
+            ).repeatable,
+        ]
     }
 
     private static func passBeacon(_ arguments: ParsedArguments) throws -> Int32 {

@@ -31,10 +31,6 @@ struct EventEdit {
 
     static func add(_ arguments: ParsedArguments) throws {
         let edit = try EventEdit(arguments)
-        for option in ["--venue", "--name", "--starts", "--currency", "--price"]
-        where arguments.value(option) == nil {
-            throw CommandFailure.misused("add requires \(option)")
-        }
         let currency = Currency(arguments.value("--currency") ?? "")
         let prices = try edit.prices(currency, changing: [])
         var fields = try edit.fields()

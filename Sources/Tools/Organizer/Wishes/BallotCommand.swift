@@ -7,26 +7,27 @@ import SystemIO
 
 /// `holdfast ballot check URL EVENT`.
 package enum BallotCommand {
-    private static let help = """
-        USAGE: holdfast ballot check URL EVENT [--value HEX] [--saved FILE]... [--wish WISH]
-
+    private static let description = """
         The command reads the public data of the ballot, draws the lot again, gives out the seats
-        again, and compares the result with the published one. URL, --value, --saved and the exit
-        codes are as for `holdfast draw check`. Save answers of GET /events/EVENT/wishes.
-
-        OPTIONS
-          --wish WISH       show this wish's number, and which seats it was due
-          --key-file FILE   file with a buyer's key, if reading the venue requires one
-
+        again, and compares the result with the published one. The exit codes are as for `holdfast
+        draw check`.
         """
 
     package static var command: Subcommand {
-        let syntax = CommandSyntax(
-            words: ["URL", "EVENT"], options: ["--wish", "--value"],
-            repeatable: ["--saved", "--url", "--key-file"])
-        return Subcommand(
-            "ballot", "verify the seats that a ballot gave out", help: help,
-            verbs: [.init("check", syntax, check)])
+        Subcommand(
+            "ballot", "verify the seats that a ballot gave out",
+            verbs: [
+                Subcommand(
+                    "check", "recompute a ballot's result from its public data",
+                    description: description,
+                    parameters: DrawCommand.evidence(from: "wishes") + [
+                        .option(
+                            "--wish WISH", "show this wish's number, and which seats it was due"),
+                        .keyFile("a buyer's key, if reading the venue requires one").repeatable,
+                    ],
+                    examples: ["holdfast ballot check https://tickets.example.org evt_…"],
+                    action: check)
+            ])
     }
 
     private static func check(_ arguments: ParsedArguments) throws -> Int32 {

@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPConnections
 import HTTPProtocol
 import SystemIO
@@ -8,7 +9,7 @@ import Testing
 extension ProviderArguments {
     /// The words after `holdfast provider`.
     init(_ words: [String]) throws(UsageError) {
-        try self.init(ParsedArguments(words, ProviderCommand.syntax))
+        try self.init(ParsedArguments(words, ProviderCommand.command.syntax))
     }
 }
 
@@ -58,10 +59,11 @@ struct ProviderArgumentsTests {
 
     @Test func thePaymentProgramDerivesWebhookURLsFromNodes() throws {
         let arguments = try ProviderArguments(
-            ofPaymentProgram: [
-                "--listen", "127.0.0.1:9000", "--dir", "d", "--node-secret-file", "s",
-                "--node", "http://127.0.0.1:1/", "--node", "http://127.0.0.1:2",
-            ])
+            ofPaymentProgram: ParsedArguments(
+                [
+                    "--listen", "127.0.0.1:9000", "--dir", "d", "--node-secret-file", "s",
+                    "--node", "http://127.0.0.1:1/", "--node", "http://127.0.0.1:2",
+                ], ProviderCommand.simulated(logger: .ofProcess).syntax))
         #expect(arguments.webhookURLs.map(\.host.text) == ["127.0.0.1:1", "127.0.0.1:2"])
         #expect(
             arguments.webhookURLs.map(\.target)

@@ -40,7 +40,7 @@ struct WebhookDaemonTests {
         return try shell.run {
             let pauses = Pauses()
             let ending = Result {
-                let syntax = WebhookCommand.command.verbs[0].syntax
+                let syntax = WebhookCommand.command.syntax
                 let daemon = try WebhookDaemon(try ParsedArguments(words, syntax)) { pause in
                     pauses.all.withLock { $0.append(pause.rawValue) }
                     return .zero

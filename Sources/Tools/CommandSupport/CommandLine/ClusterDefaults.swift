@@ -1,0 +1,65 @@
+import SystemIO
+
+/// The values of `HOLDFAST_URL` and `HOLDFAST_KEY_FILE`. They count only together, so that `--url`
+/// never sends one cluster's key to another cluster.
+package struct ClusterDefaults {
+    package static let help = """
+        HOLDFAST_URL is the address of any node, or of an edge. HOLDFAST_KEY_FILE is the path of a
+        file with your key. They count only if a command has neither --url nor --key-file, so that
+        an option can't combine one cluster's address with another's key. An empty variable counts
+        as unset.
+
+        `backup`, `offsite`, `draw check` and `ballot check` take the address as their first word,
+        and use HOLDFAST_URL if you leave it out. The two checks are also for other people's shops,
+        so they send the key of HOLDFAST_KEY_FILE only to the address in HOLDFAST_URL.
+
+        For https addresses, SSL_CERT_FILE names a file with further certificates to trust, and
+        https_proxy names a proxy.
+        """
+
+    private var values: [ClusterVariable: String] = [:]
+    private var used: [ClusterVariable] = []
+    /// The variables that the command would have used without `--url` or `--key-file`.
+    private var overridden: [ClusterVariable] = []
+
+    package init(_ environment: (String) -> String?) {
+        for variable in ClusterVariable.allCases {
+            values[variable] = environment(variable.rawValue).flatMap { $0.isEmpty ? nil : $0 }
+        }
+    }
+
+    /// Returns the arguments that the variables add in front of those that were typed.
+    mutating func arguments(
+        for command: Subcommand, options: Set<String>, words: [String]
+    ) -> [String] {
+        let hasURLWord = command.words.first?.variable == .url && words.count >= command.words.count
+        let ownURL = (values[.url] ?? Parameter.defaultURL).withoutTrailingSlashes
+        // Only the public checks have a word after the URL, which is the event.
+        if hasURLWord, command.words.count > 1, words[0].withoutTrailingSlashes != ownURL {
+            return []
+        }
+        return command.parameters.compactMap { parameter in
+            guard let variable = parameter.variable, let value = values[variable],
+                parameter.name != nil || !hasURLWord
+            else { return nil }
+            guard options.isDisjoint(with: ["--url", "--key-file"]) else {
+                if !options.contains(parameter.name ?? "") { overridden.append(variable) }
+                return nil
+            }
+            used.append(variable)
+            return parameter.name.map { "\($0)=\(value)" } ?? value
+        }
+    }
+
+    /// Lines that follow an error, because nothing on the command line shows the variables.
+    func notes(on error: String, isMisuse: Bool) -> String {
+        let sources = used.compactMap { variable in
+            values[variable].flatMap { value in
+                isMisuse && !error.contains(value.withoutTrailingSlashes)
+                    ? nil : "note: \(value) is from the environment variable \(variable.rawValue)\n"
+            }
+        }
+        let reason = "counts only if a command has neither --url nor --key-file"
+        return (sources + overridden.map { "note: \($0.rawValue) \(reason)\n" }).joined()
+    }
+}
