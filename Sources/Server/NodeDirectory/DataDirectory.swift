@@ -1,3 +1,4 @@
+import API
 package import Primitives
 package import SystemIO
 import Wire

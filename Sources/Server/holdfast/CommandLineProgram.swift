@@ -30,7 +30,9 @@ enum CommandLineProgram {
     }
 
     private static var groups: [CommandTree.Group] {
-        let shop = [VenueCommand.command, EventCommand.command, OrderCommand.command]
+        let shop = [
+            DevCommand.command, VenueCommand.command, EventCommand.command, OrderCommand.command,
+        ]
         let cluster = [
             NewClusterCommand.command, ServeCommand.command, ClusterCommand.command,
             BackupCommand.command, RestoreCommand.command,
@@ -75,7 +77,7 @@ enum CommandLineProgram {
         FileSystem.restrictNewFiles()
         // Checked first, because with an old library these commands would later report damaged
         // files.
-        if ["init", "check", "serve", "restore", "verify", "history", "state"].contains(
+        if ["dev", "init", "check", "serve", "restore", "verify", "history", "state"].contains(
             arguments.first),
             let fault = FormatVersions.libraryFault
         {
