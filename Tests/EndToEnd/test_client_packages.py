@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import sys
 import tomllib
@@ -11,6 +12,7 @@ from cluster import ROOT
 from commands import PROGRAMS, attempt, require, run
 
 CLIENTS = ROOT / "Sources/Clients"
+GUIDE = (ROOT / "Sources/Documentation/Guides/TestYourShop.md").read_text()
 
 # Each program holds two seats and prints the hold's status. Its arguments are NODE KEY EVENT.
 PYTHON_PROGRAM = """
@@ -60,6 +62,15 @@ def pip(*words):
     run(sys.executable, "-m", "pip", "--quiet", "--disable-pip-version-check", *words)
 
 
+def run_guide(folder, language, files, *command, **variables):
+    """Saves the blocks of "Test your shop" as these files, and runs them."""
+    blocks = re.findall(f"```{language}\n(.*?)```", GUIDE, re.S)
+    for name, block in zip(files, blocks, strict=True):
+        (folder / name).write_text(block)
+    path = f"{PROGRAMS}:{os.environ['PATH']}"
+    return run(*command, cwd=folder, env=os.environ | {"PATH": path} | variables)
+
+
 def test_the_packages_have_the_version_of_the_program():
     version = run(PROGRAMS / "holdfast", "--version").split()[1]
     project = tomllib.loads((CLIENTS / "python/pyproject.toml").read_text())["project"]
@@ -80,7 +91,7 @@ def test_pip_installs_from_a_git_url(python, hold_seats, tmp_path):
     assert hold_seats(*python, "shop.py") == "held"
 
 
-def test_pip_installs_a_wheel_that_is_marked_as_typed(python, hold_seats, tmp_path):
+def test_pip_installs_a_typed_wheel_that_runs_the_guides_tests(python, hold_seats, tmp_path):
     pip("wheel", "--wheel-dir", tmp_path, CLIENTS / "python")
     pip("--python", python[0], "install", "--no-index", *tmp_path.glob("holdfast_client-*.whl"))
     assert hold_seats(*python, "shop.py") == "held"
@@ -88,6 +99,11 @@ def test_pip_installs_a_wheel_that_is_marked_as_typed(python, hold_seats, tmp_pa
     markers = tmp_path.glob("venv/lib/*/site-packages/*/py.typed")
     assert {marker.parent.name for marker in markers} == {
         "holdfast", "holdfast_basket", "holdfast_till"}
+    # The environment has no pytest, so this one borrows its packages.
+    [packages] = tmp_path.glob("venv/lib/*/site-packages")
+    output = run_guide(tmp_path, "python", ["conftest.py", "test_shop.py"], sys.executable, "-m",
+                       "pytest", "--disable-plugin-autoload", "test_shop.py", PYTHONPATH=packages)
+    assert "3 passed" in output
 
 
 def test_the_python_file_works_as_a_copy(python, hold_seats, tmp_path):
@@ -95,7 +111,7 @@ def test_the_python_file_works_as_a_copy(python, hold_seats, tmp_path):
     assert hold_seats(*python, "shop.py") == "held"
 
 
-def test_npm_installs_a_tarball_with_types(node_project, hold_seats):
+def test_npm_installs_a_typed_tarball_that_runs_the_guides_test(node_project, hold_seats):
     require("npm", "npm")
     # A copy, so that an earlier build's files can't stand in for those of this one.
     source = node_project / "source"
@@ -107,6 +123,7 @@ def test_npm_installs_a_tarball_with_types(node_project, hold_seats):
 
     (node_project / "shop.js").write_text(JAVASCRIPT_PROGRAM.replace("MODULE", "holdfast-client"))
     assert hold_seats("node", "shop.js") == "held"
+    assert re.search(r"pass 1\b", run_guide(node_project, "js", ["shop.test.mjs"], "node", "--test"))
     basket = 'import { sellBasket } from "holdfast-client/basket";'
     basket += 'import { takePayment } from "holdfast-client/till";'
     run("node", "--input-type=module", "-e", basket, cwd=node_project)

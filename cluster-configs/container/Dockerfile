@@ -1,4 +1,4 @@
-# One image for nodes, the simulated provider and holdfast-payments. In the repository's folder:
+# One image for nodes, `holdfast dev` and holdfast-payments. In the repository's folder:
 #     docker build -t holdfast --build-arg COMMIT=$(git rev-parse HEAD) \
 #         -f cluster-configs/container/Dockerfile .
 

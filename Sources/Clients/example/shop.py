@@ -1,6 +1,7 @@
 """A shop with its own login and checkout. Documentation/Guides/OwnShop.md walks through it."""
 
 import os
+import secrets
 import threading
 from contextlib import suppress
 from pathlib import Path
@@ -30,8 +31,12 @@ def secret(name: str) -> str:
 
 till = money.Till(FOLDER / "shop.db", money.Provider())
 money.sql(till.path, "CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY, user_id, number, status)")
-client = holdfast.Client(NODES, secret("buyer-key"), strict=True)
+money.sql(till.path, "CREATE TABLE IF NOT EXISTS guests (id PRIMARY KEY, user_id)")
+client = holdfast.Client(NODES, secret("shop-key"), strict=True)
 cashier = holdfast.Client(NODES, secret("seller-key"), strict=True)
+if not (FOLDER / "cookie-secret").exists():
+    (FOLDER / "cookie-secret").touch(0o600)
+    (FOLDER / "cookie-secret").write_text(secrets.token_hex())
 app = Flask(__name__)
 app.config.update(SECRET_KEY=secret("cookie-secret"), SESSION_COOKIE_SAMESITE="Lax")
 app.jinja_env.globals.update(holdfast_url=NODES[0], seats_max=SEATS_MAX, new_key=uuid4)
@@ -76,21 +81,32 @@ def forbid_storing(response: wrappers.Response) -> wrappers.Response:
 @app.post("/login")
 def log_in() -> Response:
     """Stands in for your login, and believes anybody."""
-    session["user_id"] = request.form["customer"]
-    return redirect("/")
+    user_id = request.form["customer"] or f"guest-{uuid4()}"
+    if session.get("user_id", "").startswith("guest-") and request.form["customer"]:
+        money.sql(till.path, "INSERT OR IGNORE INTO guests VALUES (?, ?)",
+                  session["user_id"], user_id)
+    session["user_id"] = user_id
+    hold_id = request.form.get("hold")
+    return redirect(f"/holds/{hold_id}" if hold_id else "/")
+
+
+def own_ids() -> list[str]:
+    """The customer's id, and the ids that they had as a guest."""
+    guests = money.sql(till.path, "SELECT id FROM guests WHERE user_id = ?", session["user_id"])
+    return [session["user_id"], *(guest["id"] for guest in guests)]
 
 
 @app.get("/")
 def show_home() -> Response:
     query = "SELECT id, number, status FROM orders WHERE user_id = ?"
-    orders = money.sql(till.path, query, session["user_id"])
+    orders = [order for user_id in own_ids() for order in money.sql(till.path, query, user_id)]
     return render_template("home.html", events=client.read_all("/events"), orders=orders)
 
 
 @app.get("/events/<event_id>/holds")
 def own_holds(event_id: str) -> dict[str, list[str]]:
     """The seats of each hold that the buyer has for this event."""
-    holds = client.live_holds(event_id, session["user_id"])
+    holds = [hold for user_id in own_ids() for hold in client.live_holds(event_id, user_id)]
     return {hold["hold_id"]: hold["seat_ids"] for hold in holds}
 
 
@@ -118,7 +134,7 @@ def hold_seats(event_id: str) -> Response:
 
 
 def require_owner(record: holdfast.Hold | holdfast.Order) -> None:
-    if record["user_id"] != session["user_id"]:
+    if record["user_id"] not in own_ids():
         abort(404)
 
 
@@ -130,8 +146,8 @@ def show_checkout(hold_id: str) -> Response:
 
 @app.post("/holds/<hold_id>")
 def pay(hold_id: str) -> Response:
-    require_owner(client.read_hold(hold_id))
-    sale = money.pay(cashier, till, session["user_id"], hold_id, request.form["key"],
+    require_owner(hold := client.read_hold(hold_id))
+    sale = money.pay(cashier, till, hold["user_id"], hold_id, request.form["key"],
                      request.form.get("amount", type=int), request.form["card"])
     # Another tab may have paid for the hold.
     if sale["step"] == "sold" or sale["failure"] == "hold_committed":

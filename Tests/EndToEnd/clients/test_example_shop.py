@@ -58,7 +58,7 @@ class Checkout:
 
 @pytest.fixture
 def checkout(site, tmp_path, monkeypatch):
-    for name in ("buyer-key", "seller-key", "cookie-secret", "hook-secret"):
+    for name in ("shop-key", "seller-key", "cookie-secret", "hook-secret"):
         (tmp_path / name).write_text(SELLER_KEY)
     monkeypatch.setenv("SHOP_FOLDER", str(tmp_path))
     monkeypatch.setenv("SHOP_NODES", site.url)
@@ -90,6 +90,22 @@ def test_the_shop_charges_only_what_its_checkout_has_shown(checkout, site):
     assert "have changed" in page.text and "Pay 90.00" in page.text
     assert "is confirmed" in submit(page).text
     assert checkout.provider.money() == [[2 * PRICE], []]
+
+
+def test_a_guest_who_logs_in_at_the_checkout_keeps_the_hold_and_gets_the_order(checkout):
+    guest = checkout.shop.app.test_client()
+    guest.post("/login", data={"customer": ""})
+    path = guest.post(f"/events/{checkout.event}", data={"key": "k", "seat": "S-A-2"}).location
+    hold = re.search(r'name="hold" value="(.*?)"', guest.get(path).text)[1]
+    assert guest.post("/login", data={"customer": "ben", "hold": hold}).location == path
+    assert guest.get(f"/events/{checkout.event}/holds").json == {hold: ["S-A-2"]}
+    order = guest.post(path, data={"key": "k", "card": "good"}).location
+    checkout.deliver(wait_until(checkout.changes))
+
+    other_device = checkout.shop.app.test_client()
+    assert order in other_device.post("/login", data={"customer": "ben"}, follow_redirects=True).text
+    assert "is confirmed" in other_device.get(order).text
+    assert [checkout.browser.get(one).status_code for one in (path, order)] == [404, 404]
 
 
 def test_the_job_finishes_an_interrupted_payment_and_a_new_checkout_is_not_charged(checkout):

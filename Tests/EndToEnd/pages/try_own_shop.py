@@ -1,12 +1,15 @@
 """The example shop, started with the commands of its guide."""
 
 import contextlib
+import json
+import os
 import re
+import subprocess
 from urllib.request import urlopen
 
 import pytest
 from cluster import ROOT, wait_until
-from commands import require, run, running
+from commands import PROGRAMS, require, run, running
 from embedding import HALL, hold, map_in, seats
 from holdfast import HoldfastError
 from playwright.sync_api import expect
@@ -15,29 +18,40 @@ from try_firefox import firefox
 from visit import visit
 
 GUIDE = (ROOT / "Sources/Documentation/Guides/OwnShop.md").read_text()
+DEV, SHOW, FLASK = re.findall(r"```sh\n([^`]+)", GUIDE)
 NODE_COUNT = 3
 TO_ROW = [".list > summary", ".section > summary", ".section details > summary"]
 
 
-@pytest.fixture(scope="module")
-def shop(cluster):
-    require("openssl", "openssl")
-    port = free_port()
-    text = re.sub(r"\b5000\b", str(port), GUIDE).replace(".holdfast/", f"{cluster.folder}/")
-    text = re.sub(r":810(\d)", lambda node: f":{cluster.base_port + int(node[1])}", text)
-    text = re.sub(r"scripts/cluster \w+", rf"\g<0> --dir {cluster.folder}", text)
-    keys, settings, flask, webhooks = re.findall(r"```sh\n([^`]+)", text)
-    options = {"cwd": ROOT, "env": cluster.environment}
-    run("bash", "-ec", keys + settings, **options)
-
+@contextlib.contextmanager
+def example(command, port, **options):
     def address():
         with contextlib.suppress(OSError), urlopen(f"http://localhost:{port}", timeout=60) as got:
             return got.url
 
-    with running("bash", "-ec", flask, **options):
-        url = wait_until(address, "the shop")
-        with running("bash", "-ec", webhooks, **options):
-            yield url
+    with running("bash", "-ec", command.replace("5000", str(port)), cwd=ROOT, **options):
+        yield wait_until(address, "the shop")
+
+
+@pytest.fixture(scope="module")
+def shop(cluster, tmp_path_factory):
+    """The example with three nodes, as in production."""
+    port, folder = free_port(), tmp_path_factory.mktemp("shop")
+    for name, role in [("shop-key", "buyer"), ("seller-key", "seller")]:
+        (folder / name).write_text(cluster.ask("POST", "/keys", {"name": name, "role": role})["key"])
+    (folder / "hook-secret").write_text("whsec_" + "secret00" * 4)
+    settings = f'false, "open_reads": true, "cors_origins": ["http://localhost:{port}"]'
+    for config in cluster.folder.glob("node-*/config.json"):
+        config.write_text(re.sub('(?<="open_sales": )true', settings, config.read_text()))
+    cluster.do("down")
+    cluster.do("up")
+    flask = FLASK.replace(".holdfast-shop", str(folder))
+    flask = flask.replace("http://127.0.0.1:8101", f"'{' '.join(cluster.nodes)}'")
+    webhooks = ["--to", f"http://localhost:{port}/hooks", "--secret-file", "hook-secret",
+                "--key-file", "seller-key", "--cursor-file", "cursor",
+                *(word for node in cluster.nodes for word in ("--url", node))]
+    with example(flask, port) as url, running(PROGRAMS / "holdfast", "webhooks", *webhooks, cwd=folder):
+        yield url
 
 
 @pytest.fixture
@@ -79,6 +93,23 @@ def test_the_guide_quotes_the_example():
     source = "".join((ROOT / "Sources/Clients/example" / file).read_text() for file in files)
     lines = "".join(re.findall(r"```(?:python|js)\n([^`]+)", GUIDE)).splitlines()
     assert lines and not [line for line in lines if line.strip() not in source]
+
+
+def test_the_guides_commands_start_a_shop_that_sells(browser, tmp_path):
+    port, options = free_port(), {"env": os.environ | {"PATH": f"{PROGRAMS}:{os.environ['PATH']}"}}
+    dev, show, flask = (one.replace(".holdfast-shop", str(tmp_path)) for one in (DEV, SHOW, FLASK))
+    dev = dev.replace("5000", str(port)).strip() + " --port 0"
+    with running("bash", "-ec", dev, stdout=subprocess.PIPE, **options) as node:
+        url = json.loads(node.stdout.readline())["url"]
+        show, flask = (one.replace("http://127.0.0.1:8101", url) for one in (show, flask))
+        run("bash", "-ec", show, **options)
+        with example(flask, port) as shop, visit(browser, shop) as page:
+            log_in(page, "17")
+            select_seats(page, shop + page.get_by_text("Lear").get_attribute("href"), 1, 2)
+            page.click("#reserve")
+            page.get_by_text("Pay 90.00 EUR").click()
+            expect(page.locator("code")).to_have_count(2)
+            await_text(page, shop, "is confirmed")
 
 
 def test_the_example_sells_in_chromium_while_the_leader_dies(browser, cluster, shop, event):

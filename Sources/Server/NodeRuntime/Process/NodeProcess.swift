@@ -108,7 +108,7 @@ package final class NodeProcess {
             logger.warn("configuration", ["reason": "\(warning)"])
         }
         let refused = KernelHints.refused()
-        if !refused.isEmpty {
+        if !refused.isEmpty, !configuration.api.isDev {
             logger.warn(
                 "the system rejected performance settings, so this node is slower",
                 ["reason": "\(refused.joined(separator: "; "))"])

@@ -141,7 +141,9 @@ package struct WebPages: Sendable {
             headers.add("Cache-Control", "no-cache")
             headers.add("Content-Security-Policy", policy(of: path))
             headers.add("X-Content-Type-Options", "nosniff")
-            if path == Self.embedPath { embedSharing(incoming).addSharingHeaders(to: &headers) }
+            if path == Self.embedPath, !configuration.isDev {
+                embedSharing(incoming).addSharingHeaders(to: &headers)
+            }
             // Otherwise a service worker could only serve pages in its own folder.
             if path.starts(with: "door/") { headers.add("Service-Worker-Allowed", "/door") }
             if path == "buyer/worker.js" { headers.add("Service-Worker-Allowed", "/") }
@@ -157,8 +159,7 @@ package struct WebPages: Sendable {
     /// Browsers need permission to load a script from another origin as a module.
     private func embedSharing(_ incoming: Incoming) -> OriginSharing {
         guard let origin = incoming.head.fields.text("origin"),
-            configuration.corsOrigins.contains(where: { $0.text == origin })
-                || configuration.isDev && WebOrigin.isLocal(origin),
+            configuration.corsOrigins.contains(where: { $0.text == origin }),
             let value = HTTPHeaderValue(origin)
         else { return .refused }
         return .allowed(value)

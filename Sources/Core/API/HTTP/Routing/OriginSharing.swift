@@ -79,7 +79,9 @@ extension APIConfiguration {
     /// The page that may read the answer to a request. Nil if no page of another origin ever may.
     /// If a member's node has stopped, its page may continue with another member.
     func sharing(of route: Route, with head: RequestHead) -> OriginSharing? {
-        if isDev, let origin = head.fields.text("origin"), WebOrigin.isLocal(origin) {
+        if isDev {
+            let origin = head.fields.text("origin") ?? ""
+            guard WebOrigin.isLocal(origin) else { return .refused }
             return HTTPHeaderValue(origin).map { .allowed($0) }
         }
         let isForBuyers = route.isOpenToTokens || route.traits.contains(.forBuyersPages)

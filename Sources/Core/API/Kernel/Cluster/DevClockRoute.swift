@@ -20,7 +20,14 @@ extension Route {
         body: .json(NamedSchema("ClockAdvance") { _ in ClockAdvance().schema }),
         answers: []
     ) { request, _ throws(Problem) in
-        .advanceClock(.seconds(Int64(try request.body(ClockAdvance()).seconds)))
+        do throws(Problem) {
+            return .advanceClock(.seconds(Int64(try request.body(ClockAdvance()).seconds)))
+        } catch {
+            // Other routes answer a number that is out of range with 422.
+            var problem = error
+            problem.status = .badRequest
+            throw problem
+        }
     }
 }
 

@@ -21,7 +21,9 @@ extension NodeCore {
         guard isReadyToLead, halted == nil else { return false }
         clocks.compare(at: now, logTime: inventory.clock, &effects)
         let commands = dueCommands(by: time)
-        if proposals.isEmpty, proposals.entriesInFlight == 0, past.count == 0, !isCrowded {
+        let areLastApplied = proposals.entriesInFlight == 0 || appliedIndex > expiry.catchUpIndex
+        if areLastApplied, proposals.isEmpty, past.count == 0, !isCrowded {
+            expiry.catchUpIndex = raft.lastPosition.index
             for command in commands { enqueue(command, &effects) }
         }
         return commands.isEmpty

@@ -46,6 +46,8 @@ struct ExpirySchedule: Sendable {
     /// Nil: look immediately.
     private var lookedAt: MonotonicTime?
     private var underWay: [ShardID] = []
+    /// The log's last entry when `catchUp` last proposed commands.
+    var catchUpIndex = LogIndex.zero
 
     func isLookDue(at now: MonotonicTime, every interval: Milliseconds) -> Bool {
         lookedAt.map { now.milliseconds(since: $0) >= interval } ?? true
