@@ -16,7 +16,7 @@ from datetime import UTC, datetime, timedelta
 from email.utils import parsedate_to_datetime
 
 import pytest
-from cluster import wait_until
+from cluster import ROOT, wait_until
 from commands import attempt, run, running
 from dev import DAY, HOLDFAST, HOUR, dev_node
 from holdfast import Client, Problem, sign_token
@@ -114,7 +114,9 @@ def test_it_runs_as_a_containers_first_process(tmp_path):
     container = """mount -t tmpfs tmpfs /tmp; exec 9<"$0"; mount -o remount,bind,ro /
         exec env -i -C / setpriv --reuid 10001 --regid 10001 --clear-groups /proc/self/fd/9 "$@" """
     before = ("unshare", "--pid", "--fork", "--mount-proc", "sh", "-ec", container)
-    with dev_node("--host", "0.0.0.0", "--payments", "simulated", before=before) as dev:
+    guide = (ROOT / "Sources/Documentation/Guides/TestYourShop.md").read_text()
+    words = re.search("docker run .* holdfast holdfast dev (.*)", guide)[1].split()
+    with dev_node(*words, "--payments", "simulated", before=before) as dev:
         other_address = Client([dev.url.replace("127.0.0.1", "127.0.0.2")], dev.keys["admin"])
         order = dev.buy(dev.event(), payment_token="tok_visa")
         assert other_address.order(order["order_id"])["status"] == "confirmed"
@@ -160,6 +162,7 @@ def test_a_restart_keeps_keys_data_and_clock(tmp_path):
 def test_dev_and_real_nodes_refuse_each_others_folders(tmp_path):
     run(HOLDFAST, "new-cluster", "--dir", tmp_path / "site", "--payments", "own", "--node", "127.0.0.1")
     [config] = tmp_path.rglob("node.json")
+    config.write_text(re.sub(r'(?<="data_dir": )".*"', '"data"', config.read_text()))
     run(HOLDFAST, "init", "--config", config)
     [identity] = tmp_path.rglob("identity")
     files = sorted(tmp_path.rglob("*"))
@@ -211,10 +214,10 @@ def test_a_repeated_call_advances_the_clock_once(dev):
 def test_holds_expire_and_the_map_shows_it(dev):
     event = dev.event()
     holds = [dev.hold(event) for _ in range(3)]
-    dev.advance(300)
-    assert dev.buyer.seat_map(event)["states"].count("H") == 3
-    dev.advance(300)
-    assert dev.buyer.seat_map(event)["states"].count("H") == 0
+    dev.advance(60)
+    assert dev.buyer.seat_map(event)["availability"]["counts"]["held"] == 3
+    dev.advance(540)
+    assert dev.buyer.seat_map(event)["availability"]["counts"]["held"] == 0
     assert {dev.buyer.read_hold(hold["hold_id"])["status"] for hold in holds} == {"expired"}
 
 
@@ -233,10 +236,10 @@ def test_the_deadlines_of_sellers_payments_pass(dev):
 
 def test_the_provider_follows_the_clock(dev):
     event = dev.event()
-    slow = dev.buy(event, payment_token="tok_timeout")
+    slow = dev.buy(event, payment_token="tok_slow_100000")
     abandoned = dev.buy(event, payment_token="tok_3ds")
     assert [dev.status(slow), dev.status(abandoned)] == ["pending", "pending"]
-    dev.advance(30)
+    dev.advance(100)
     assert [dev.status(slow), dev.status(abandoned)] == ["confirmed", "pending"]
     dev.advance(600)
     assert dev.status(abandoned) == "failed"
@@ -287,7 +290,8 @@ def test_the_clock_advances_while_others_write(dev):
 
     def keep_holding():
         while not is_over.is_set():
-            dev.buyer.release(dev.hold(event)["hold_id"])
+            with contextlib.suppress(Problem):  # The hold may expire in between.
+                dev.buyer.release(dev.hold(event)["hold_id"])
 
     writers = [threading.Thread(target=keep_holding) for _ in range(3)]
     for writer in writers:

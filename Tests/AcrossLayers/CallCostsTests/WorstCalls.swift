@@ -41,6 +41,7 @@ struct WorstCalls {
         case .readLedger, .listOpenRefunds, .returnFromPayment:
             [Call(endpoint, "a full page", "\(endpoint.path)")]
         case .listKeys: [Call(endpoint, "a page", "/keys")]
+        case .advanceClock: []
         case .revokeKey: [Call(endpoint, "no key", "/keys/\(KeyID(digest: .zero).text)")]
         case .setAllotment:
             [Call(endpoint, "one", path(.great, "/allotments/a1"), #"{"code":"c@"}"#)]

@@ -22,7 +22,7 @@ func sampleTarget(of endpoint: Endpoint) -> String {
             .readDoorPage, .readLedger, .listOpenRefunds, .returnFromPayment:
             ""
         case .removeMember: "2"
-        case .listVenues, .beginSession, .setShop, .readShop, .listGroups: ""
+        case .listVenues, .beginSession, .setShop, .readShop, .listGroups, .advanceClock: ""
         case .admitGuests, .letOut, .readAttendance, .listTickets: Sample.eventText
         case .searchTickets, .readTicketEvent: Sample.eventText
         case .readVenue, .amendVenue, .setDrawing, .readDrawing: Sample.venueText

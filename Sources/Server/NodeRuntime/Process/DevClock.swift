@@ -65,6 +65,7 @@ package final class DevClock {
             lead = lead + span
             if let call { recentCalls = recentCalls.suffix(Self.recentCallsMax - 1) + [call] }
         }
+        request.incoming.timing.enter(.core, at: request.startedAt)
         advances.append(
             Advance(request: request, lead: lead, deadline: request.startedAt + Self.timeout))
         return nil
