@@ -123,7 +123,7 @@ def test_npm_installs_a_typed_tarball_that_runs_the_guides_test(node_project, ho
 
     (node_project / "shop.js").write_text(JAVASCRIPT_PROGRAM.replace("MODULE", "holdfast-client"))
     assert hold_seats("node", "shop.js") == "held"
-    assert re.search(r"pass 1\b", run_guide(node_project, "js", ["shop.test.mjs"], "node", "--test"))
+    assert "pass 1\n" in run_guide(node_project, "js", ["shop.test.mjs"], "node", "--test")
     basket = 'import { sellBasket } from "holdfast-client/basket";'
     basket += 'import { takePayment } from "holdfast-client/till";'
     run("node", "--input-type=module", "-e", basket, cwd=node_project)

@@ -66,8 +66,8 @@ def test_a_signal_ends_open_requests_and_removes_the_files(tmp_path, stop):
 
 @pytest.mark.timing
 def test_it_is_ready_within_a_second_and_stops_at_once():
-    start = time.monotonic()
-    with dev_node("--payments", "simulated", "--webhooks", f"http://127.0.0.1:{free_port()}") as dev:
+    receiver, start = f"http://127.0.0.1:{free_port()}", time.monotonic()
+    with dev_node("--payments", "simulated", "--webhooks", receiver) as dev:
         ready = time.monotonic()
         dev.stop()
         print(f"ready in {ready - start:.3f} s, stopped in {time.monotonic() - ready:.3f} s")
@@ -86,7 +86,8 @@ def test_a_terminal_gets_the_keys_as_text():
 
 def test_each_request_is_logged_and_an_unread_log_stops_nothing():
     with dev_node(stderr=subprocess.PIPE) as dev:
-        dev.admin.call("POST", "/dev/clock", {"advance_seconds": 1}, headers={"X-Request-Id": "r-1"})
+        dev.admin.call("POST", "/dev/clock", {"advance_seconds": 1},
+                       headers={"X-Request-Id": "r-1"})
         line = next(line for line in dev.process.stderr if b"r-1" in line)
         assert b"/dev/clock" in line and dev.keys["admin"].encode() not in line
         # These lines are several times what a pipe holds.
@@ -129,7 +130,8 @@ def test_one_user_has_no_rate_limit(dev):
     event = dev.event()
     for _ in range(30):
         answer = dev.buyer.call("POST", f"/events/{event}/reservations", {
-            "client_reservation_id": os.urandom(8).hex(), "user_id": "ann", "pick": {"quantity": 1}})
+            "client_reservation_id": os.urandom(8).hex(), "user_id": "ann",
+            "pick": {"quantity": 1}})
         assert "ratelimit" not in {name.lower() for name in answer.headers}
 
 
@@ -147,12 +149,13 @@ def test_only_pages_on_localhost_may_call(dev, origin, is_allowed):
 
 
 def test_a_restart_keeps_keys_data_and_clock(tmp_path):
-    with dev_node("--dir", tmp_path / "new/dev") as first:
+    folder = tmp_path / "new/dev"
+    with dev_node("--dir", folder) as first:
         first.advance(YEAR)
         hold = first.hold(first.event())
-        assert "is locked" in attempt(HOLDFAST, "dev", "--port", 0, "--dir", tmp_path / "new/dev").stdout
+        assert "is locked" in attempt(HOLDFAST, "dev", "--port", 0, "--dir", folder).stdout
         first.process.kill()
-    with dev_node("--dir", tmp_path / "new/dev") as dev:
+    with dev_node("--dir", folder) as dev:
         assert dev.keys == first.keys and dev.buyer.read_hold(hold["hold_id"])["status"] == "held"
         assert dev.advance(600) > datetime.fromisoformat(hold["expires_at"])
         assert dev.buyer.read_hold(hold["hold_id"])["status"] == "expired"
@@ -160,9 +163,11 @@ def test_a_restart_keeps_keys_data_and_clock(tmp_path):
 
 
 def test_dev_and_real_nodes_refuse_each_others_folders(tmp_path):
-    run(HOLDFAST, "new-cluster", "--dir", tmp_path / "site", "--payments", "own", "--node", "127.0.0.1")
+    run(HOLDFAST, "new-cluster", "--dir", tmp_path / "site", "--node", "127.0.0.1")
     [config] = tmp_path.rglob("node.json")
-    config.write_text(re.sub(r'(?<="data_dir": )".*"', '"data"', config.read_text()))
+    text, count = re.subn(r'(?<="data_dir": )".*"', '"data"', config.read_text())
+    assert count == 1
+    config.write_text(text)
     run(HOLDFAST, "init", "--config", config)
     [identity] = tmp_path.rglob("identity")
     files = sorted(tmp_path.rglob("*"))

@@ -103,7 +103,8 @@ def test_a_guest_who_logs_in_at_the_checkout_keeps_the_hold_and_gets_the_order(c
     checkout.deliver(wait_until(checkout.changes))
 
     other_device = checkout.shop.app.test_client()
-    assert order in other_device.post("/login", data={"customer": "ben"}, follow_redirects=True).text
+    other_device.post("/login", data={"customer": "ben"})
+    assert order in other_device.get("/").text
     assert "is confirmed" in other_device.get(order).text
     assert [checkout.browser.get(one).status_code for one in (path, order)] == [404, 404]
 

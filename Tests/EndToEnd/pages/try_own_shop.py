@@ -38,7 +38,8 @@ def shop(cluster, tmp_path_factory):
     """The example with three nodes, as in production."""
     port, folder = free_port(), tmp_path_factory.mktemp("shop")
     for name, role in [("shop-key", "buyer"), ("seller-key", "seller")]:
-        (folder / name).write_text(cluster.ask("POST", "/keys", {"name": name, "role": role})["key"])
+        issued = cluster.ask("POST", "/keys", {"name": name, "role": role})
+        (folder / name).write_text(issued["key"])
     (folder / "hook-secret").write_text("whsec_" + "secret00" * 4)
     settings = f'false, "open_reads": true, "cors_origins": ["http://localhost:{port}"]'
     for config in cluster.folder.glob("node-*/config.json"):
@@ -47,10 +48,10 @@ def shop(cluster, tmp_path_factory):
     cluster.do("up")
     flask = FLASK.replace(".holdfast-shop", str(folder))
     flask = flask.replace("http://127.0.0.1:8101", f"'{' '.join(cluster.nodes)}'")
-    webhooks = ["--to", f"http://localhost:{port}/hooks", "--secret-file", "hook-secret",
-                "--key-file", "seller-key", "--cursor-file", "cursor",
+    webhooks = [PROGRAMS / "holdfast", "webhooks", "--to", f"http://localhost:{port}/hooks",
+                "--secret-file", "hook-secret", "--key-file", "seller-key", "--cursor-file", "sent",
                 *(word for node in cluster.nodes for word in ("--url", node))]
-    with example(flask, port) as url, running(PROGRAMS / "holdfast", "webhooks", *webhooks, cwd=folder):
+    with example(flask, port) as url, running(*webhooks, cwd=folder):
         yield url
 
 

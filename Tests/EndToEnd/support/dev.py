@@ -25,7 +25,8 @@ class Dev:
         self.process, self.line = process, json.loads(process.stdout.readline())
         self.url, self.keys = self.line["url"], self.line["keys"]
         self.admin, self.seller, self.buyer = (
-            Client([self.url], self.keys[role], strict=True) for role in ("admin", "seller", "buyer"))
+            Client([self.url], self.keys[role], strict=True)
+            for role in ("admin", "seller", "buyer"))
 
     def ask(self, method: str, path: str, body: object = None) -> Any:
         return self.admin.call(method, path, body, key=str(uuid.uuid4())).json
