@@ -54,6 +54,14 @@ extension String {
         return wordsForNothing.contains(word) ? "is a placeholder for a missing value" : nil
     }
 
+    /// Whether the text is how a database or a program exports a missing value. MySQL and
+    /// PostgreSQL write `\N`, and R writes `NA`.
+    var isMissingValue: Bool {
+        guard 1...12 ~= utf8.count else { return false }
+        let word = lowercased().filter { !"()<>[]#".contains($0) }
+        return wordsForNothing.contains(word) || ["\\n", "na", "-", "undefined"].contains(word)
+    }
+
     /// Whether the text means "and so on".
     var isOmission: Bool { omissions.contains(lowercased()) }
 

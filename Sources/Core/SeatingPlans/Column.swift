@@ -2,8 +2,10 @@ import HTTPProtocol
 import Primitives
 
 /// The meaning of a table's column, recognised by the names that people use.
-enum Column: CaseIterable {
-    case section, sectionName, row, seat, accessible, standing, quantity, color
+enum Column: String, CaseIterable {
+    case section
+    case sectionName = "section_name"
+    case row, seat, accessible, standing, quantity, color
 
     /// In English and German, in lower case, without accents, blanks and punctuation.
     private var names: [StaticString] {
@@ -92,6 +94,8 @@ enum Column: CaseIterable {
         case lesserCode
         /// `level_id`, `seat_id`
         case lesserKey
+
+        var isFromDatabase: Bool { [.derived, .key, .lesserCode, .lesserKey].contains(self) }
     }
 
     private static let byName: [String: (column: Column, rank: Rank)] = {

@@ -5,15 +5,17 @@
 extension TableHeader {
     /// The same header, but without a column of section keys that tell no seats apart.
     func withoutNeedlessKeys(in text: [UInt8]) -> TableHeader {
-        guard isFromDatabase(.section) else { return self }
+        guard isDoubtful(.section) else { return self }
         let plain = ignoring(.section)
         let hasPrices = plain.hasCategories
         var name = ""
         var keys: [[String?]: String] = [:]
         var seats: Set<[String?]> = []
-        var records = DelimitedText(text, separator: separator)
+        var records = DelimitedText(text, separator: source.separator)
         while let record = records.next() {
-            guard record.line > line, record.cells.map(\.cellText) != cells else { continue }
+            guard record.line > source.number, record.cells.map(\.cellText) != cells else {
+                continue
+            }
             // A line without a name belongs to the section above it.
             name = plain.value(of: .section, in: record) ?? name
             guard let key = value(of: .section, in: record) else { continue }
@@ -34,10 +36,18 @@ extension TableHeader {
     var doubtfulColumns: [[Column]] {
         // A name that is the only sign of the sections can't be spared.
         let names: [Column] = columns[.section] == nil ? [] : [.sectionName]
-        let details = (names + [.color, .standing, .quantity]).filter(isFromDatabase)
-        let hasNames = isFromDatabase(.section) && ignoring(.section).columns[.section] != nil
+        let details = (names + [.color, .standing, .quantity]).filter(isDoubtful)
+        let hasNames = isDoubtful(.section) && ignoring(.section).columns[.section] != nil
         let hasLevels = hasNames && !overridesCategories
         return [details, hasLevels ? details + [.section] : []].filter { !$0.isEmpty }
+    }
+
+    /// The indexes of all columns that have a database's name for a section.
+    var sectionKeys: [Int] {
+        cells.indices.filter {
+            guard let name = Column.named(by: cells[$0]) else { return false }
+            return [.section, .sectionName].contains(name.column) && name.rank.isFromDatabase
+        }
     }
 
     /// Says what is lost without these columns.
@@ -49,7 +59,7 @@ extension TableHeader {
     }
 
     /// Whether keys name the sections although the table has categories.
-    var overridesCategories: Bool { isFromDatabase(.section) && ignoring(.section).hasCategories }
+    var overridesCategories: Bool { isDoubtful(.section) && ignoring(.section).hasCategories }
 
     /// Whether the sections are categories, which are often prices instead of places.
     private var hasCategories: Bool {

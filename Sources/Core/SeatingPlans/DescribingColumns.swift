@@ -8,13 +8,14 @@ struct DescribingColumns {
 
     init(of header: TableHeader) {
         columns = header.cells.indices.filter { !header.columns.values.contains($0) }
+            .filter { !header.source.ignored.contains($0) }
             .prefix(Self.columnsMax).map { DescribingColumn(at: $0, named: header.cells[$0]) }
     }
 
     var notes: [String] { columns.flatMap(\.allNotes) }
 
-    /// The names of the columns in which wheelchair places were found.
-    var used: [String] { columns.filter(\.hasMarked).map(\.name) }
+    /// The indexes of the columns in which wheelchair places were found.
+    var used: [Int] { columns.filter(\.hasMarked).map(\.index) }
 
     /// Returns whether the line's seats are wheelchair places.
     mutating func read(_ line: TableLine, section: String, rows: [String], seats: Int) -> Bool {
@@ -45,7 +46,7 @@ private struct DescribingColumn {
     let name: String
     private(set) var hasMarked = false
     private var notes: [String] = []
-    private let index: Int
+    let index: Int
     private let subject: (trait: SeatTrait, isPlain: Bool)?
     private var losses: Set<String> = []
     /// The first value in each section, and in each row.

@@ -62,7 +62,7 @@ struct Neighbours {
             func pair() -> String {
                 "\(name)-\(one.label(one.value)) and \(name)-\(other.label(other.value))"
             }
-            if namesakes?.has(gap.missing, besides: overlapping) == true {
+            if namesakes?.fills(gap, besides: overlapping) == true {
                 places += listed[copied..<gap.index] + [.aisle]
                 copied = gap.index
                 separated.add(pair)
@@ -82,6 +82,8 @@ private struct Gap {
     let before: SeatNumber
     let after: SeatNumber
     let step: Int
+    /// Whether the row may be numbered from the centre, but is too short to show it: `1, 2, 4`.
+    let mayCountInTwos: Bool
 
     /// The first label that is left out.
     var missing: String {
@@ -93,14 +95,46 @@ extension PlanRow {
     fileprivate var gaps: [Gap] {
         guard case .list(let places) = seats else { return [] }
         let numbers = places.map { $0.label.flatMap(SeatNumber.init) }
-        // The even numbers of the hall's other side don't lie between odd ones.
-        let step = Set(numbers.compactMap { $0?.value.isMultiple(of: 2) }).count == 1 ? 2 : 1
+        let values = numbers.map { $0?.value }
+        let parities = values.compactMap { $0?.isMultiple(of: 2) }
+        let parityChanges = zip(parities, parities.dropFirst()).count { $0 != $1 }
+        let inTwos = Self.indexesCountingInTwos(values)
         return numbers.indices.dropFirst().compactMap { index in
+            // The even numbers of the hall's other side don't lie between odd ones.
+            let step = parityChanges == 0 || inTwos.contains(index) ? 2 : 1
             guard let one = numbers[index - 1], let other = numbers[index],
                 abs(other.value - one.value) > step, one.word == other.word
             else { return nil }
-            return Gap(index: index, before: one, after: other, step: step)
+            return Gap(
+                index: index, before: one, after: other, step: step,
+                mayCountInTwos: parityChanges == 1 && abs(other.value - one.value) == 2)
         }
+    }
+
+    /// Whether the row has several seats, and only odd or only even numbers.
+    fileprivate var isOneSide: Bool {
+        let parities = labels.compactMap { SeatNumber($0)?.value.isMultiple(of: 2) }
+        return parities.count > 1 && Set(parities).count == 1
+    }
+
+    /// The indexes of seats that continue one side of a row that is numbered from the centre.
+    ///
+    /// In `1, 2, 4, 6, 8`, these are the seats 4, 6 and 8. In `1, 2, 4, 6, 7`, there are none,
+    /// because a side reaches the end of the row or an aisle.
+    private static func indexesCountingInTwos(_ values: [Int?]) -> Set<Int> {
+        // The difference of each seat to the one before it.
+        let steps: [Int?] =
+            [nil]
+            + zip(values, values.dropFirst()).map { one, other in
+                one.flatMap { one in other.map { $0 - one } }
+            } + [nil]
+        let runsBothWays = steps.contains(2) && steps.contains(-2)
+        let runs = steps.indices.split { steps[$0]?.isMultiple(of: 2) != true }
+        let sides = runs.filter { run in
+            let reachesEnd = steps[run.startIndex - 1] == nil || steps[run.endIndex] == nil
+            return reachesEnd && (runsBothWays || run.count { steps[$0]?.magnitude == 2 } > 1)
+        }
+        return Set(sides.joined())
     }
 }
 
@@ -111,13 +145,16 @@ private struct Namesakes {
     typealias Rows = [UInt64]
 
     private let noRows: Rows
+    private var oneSided: Rows
     /// Indexes only the labels that lists contain or skip, because no others are looked up.
     private var rowsByLabel: [String: Rows] = [:]
 
     init(_ rows: [PlanRow]) {
         noRows = Rows(repeating: 0, count: rows.count / 64 + 1)
+        oneSided = noRows
         for (index, row) in rows.enumerated() {
             guard case .list = row.seats else { continue }
+            if row.isOneSide { oneSided[index / 64] |= 1 << UInt64(index % 64) }
             for label in row.labels { add(row: index, to: label) }
             for label in row.gaps.map(\.missing) where rowsByLabel[label] == nil {
                 rowsByLabel[label] = noRows
@@ -143,8 +180,9 @@ private struct Namesakes {
         }
     }
 
-    /// Whether a row other than the excluded ones has the label.
-    func has(_ label: String, besides excluded: Rows) -> Bool {
-        zip(rowsByLabel[label] ?? [], excluded).contains { $0 & ~$1 != 0 }
+    /// Whether a row other than the excluded ones has the gap's first missing seat.
+    func fills(_ gap: Gap, besides excluded: Rows) -> Bool {
+        let excluded = gap.mayCountInTwos ? zip(excluded, oneSided).map { $0 | $1 } : excluded
+        return zip(rowsByLabel[gap.missing] ?? [], excluded).contains { $0 & ~$1 != 0 }
     }
 }

@@ -54,6 +54,8 @@ extension PlanFault: JSONEncodable {
 package struct PlanFaults: Error, Hashable, Sendable {
     /// At least one, in the order of the file.
     package let faults: [PlanFault]
+    /// How the columns were read. Nil unless the file is a table, and empty without a header.
+    package var columns: [ColumnReading]?
 
     init(_ faults: [PlanFault]) { self.faults = faults }
 
@@ -66,6 +68,12 @@ package struct PlanFaults: Error, Hashable, Sendable {
 
     init(_ message: String, value: String? = nil, at place: PlanFault.Place = .init()) {
         faults = [PlanFault(place: place, value: value, message: message)]
+    }
+
+    func with(columns: [ColumnReading]) -> PlanFaults {
+        var faults = self
+        faults.columns = columns
+        return faults
     }
 }
 

@@ -15,6 +15,8 @@ package struct PlanFile: Sendable {
 
     package let format: Format
     package private(set) var plan: SeatingPlan
+    /// How each column was read. Empty unless the file is a table.
+    package private(set) var columns: [ColumnReading] = []
     private let readingNotes: [String]
 
     /// Notes for the user about anything that was left out or reinterpreted, or may sell badly.
@@ -22,14 +24,20 @@ package struct PlanFile: Sendable {
 
     /// Reads a whole file. If anything can't be read, nothing is accepted.
     /// - Parameter drawingFault: says why the nodes would refuse a drawing's body, if they would.
-    package init(_ bytes: [UInt8], drawingFault: ([UInt8]) -> String?) throws(PlanFaults) {
+    package init(
+        _ bytes: [UInt8], overrides: [ColumnOverride] = [], drawingFault: ([UInt8]) -> String?
+    ) throws(PlanFaults) {
         let text = try FileText(bytes)
         let encoding = [text.note].compactMap(\.self)
         guard text.isJSON else {
-            let table = try Self.table(text.bytes)
+            let table = try Self.table(text.bytes, overrides)
             (format, plan) = (.table, table.plan)
             readingNotes = encoding + table.notes.map(\.lineForTerminal)
+            columns = table.columns
             return
+        }
+        guard overrides.isEmpty else {
+            throw PlanFaults("this is JSON, not a table, so it has no columns; remove --column")
         }
         let document = try Self.json(text.bytes)
         // pretix's API wraps the plan in an object with other data.
@@ -53,9 +61,9 @@ package struct PlanFile: Sendable {
     }
 
     private static func table(
-        _ bytes: [UInt8]
-    ) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
-        do { return try TableReader.read(bytes) } catch {
+        _ bytes: [UInt8], _ overrides: [ColumnOverride]
+    ) throws(PlanFaults) -> TableReader.Table {
+        do { return try TableReader.read(bytes, overrides: overrides) } catch {
             throw ForeignFormat.refusal(ofText: bytes) ?? error
         }
     }

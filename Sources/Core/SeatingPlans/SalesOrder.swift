@@ -55,7 +55,7 @@ extension PlanSection {
     ].map { (weight: Int, words: String) in (weight, Set(words.split(separator: " "))) }
 
     /// How far from the best seats the name says that the section is.
-    fileprivate var remoteness: Int {
+    var remoteness: Int {
         let words = name.plainWords.map { $0[...] }
         return Self.weights.filter { !$0.words.isDisjoint(with: words) }.map(\.weight).reduce(0, +)
     }

@@ -21,7 +21,8 @@ struct SeparatingColumns {
         self.header = header
         for (index, cell) in header.cells.enumerated() where !cell.isEmpty && columns.count < 32 {
             let name = Column.letters(of: cell)
-            guard !header.columns.values.contains(index), SeatTrait.mentioned(in: cell) == nil,
+            guard !header.columns.values.contains(index), !header.source.ignored.contains(index),
+                SeatTrait.mentioned(in: cell) == nil,
                 !Self.descriptions.contains(where: name.contains)
             else { continue }
             columns.append((index, Self.placeNames.contains(name)))

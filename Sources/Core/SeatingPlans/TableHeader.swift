@@ -1,31 +1,51 @@
 import Primitives
 
-/// Where a table begins, how its cells are separated, and what its columns mean.
+/// What a table's columns mean.
 struct TableHeader {
-    let separator: UInt8
-    /// The header's line in the file.
-    let line: Int
-    let cells: [String]
+    let source: HeaderLine
     /// The index of each column.
     private(set) var columns: [Column: Int] = [:]
     /// Cells that name no column, or a column that another cell names better.
     private(set) var unread: [String] = []
     /// The indices of unread columns whose names suggest the last seat of a range.
     private(set) var rangeEnds: [Int] = []
+    /// Whether lines with a missing value as their section form a section without a name.
+    var allowsMissingSections = false
 
-    private static let separators = [",", ";", "\t", "|"].map { UInt8(ascii: $0) }
-    /// How many lines of notes may precede the header.
-    private static let linesMax = 100
-    /// As many as a spreadsheet has.
-    private static let columnsMax = 16_384
     private static let rangeEndWords = SeatWords.to.union(SeatWords.last).map(Column.letters)
 
-    var hasSections: Bool { columns[.section] != nil || columns[.sectionName] != nil }
+    var cells: [String] { source.cells }
+    var hasSections: Bool { columns[sectionColumn] != nil }
+    /// The column that the sections' ids come from.
+    var sectionColumn: Column { columns[.section] == nil ? .sectionName : .section }
+
+    func name(at index: Int) -> String {
+        cells[index].isEmpty ? "column \(index + 1)" : cells[index]
+    }
 
     /// Whether the column has a database's name, so the table may not be written for this reader.
     func isFromDatabase(_ column: Column) -> Bool {
-        let rank = columns[column].flatMap { Column.named(by: cells[$0])?.rank }
-        return [.derived, .key, .lesserCode, .lesserKey].contains(rank)
+        columns[column].flatMap { Column.named(by: cells[$0]) }?.rank.isFromDatabase ?? false
+    }
+
+    /// Whether the column was chosen only for its database's name, so it may be given up again.
+    func isDoubtful(_ column: Column) -> Bool {
+        isFromDatabase(column) && source.chosen[column] == nil
+    }
+
+    /// How each column is read. Columns without a name or a role appear only if they are `filled`.
+    /// - Parameter marking: the indexes of other columns that marked wheelchair places.
+    func readings(filled: Set<Int> = [], marking: [Int] = []) -> [ColumnReading] {
+        cells.indices.compactMap { index in
+            var column = Column.allCases.first { columns[$0] == index }
+            if column == sectionColumn { column = .section }
+            if marking.contains(index) { column = .accessible }
+            guard column != nil || !cells[index].isEmpty || filled.contains(index) else {
+                return nil
+            }
+            return ColumnReading(
+                number: index + 1, name: cells[index].excerpt, role: column?.rawValue)
+        }
     }
 
     /// The header without this column. A cell such as `Level` may take its place.
@@ -42,13 +62,14 @@ struct TableHeader {
         cells.indices.first {
             let name = Column.named(by: cells[$0])
             return name?.column == column && name?.rank == .lesser && !columns.values.contains($0)
+                && !source.isOverridden($0)
         }
     }
 
     /// Notes about sections, rows and seats that may be named by a database's keys.
     var notes: [String] {
         [(Column.section, "Section"), (.row, "Row"), (.seat, "Seat")].compactMap { column, name in
-            guard let cell = columns[column].map({ cells[$0] }),
+            guard isDoubtful(column), let cell = columns[column].map({ cells[$0] }),
                 column != .section || columns[.sectionName] == nil,
                 [.key, .lesserCode, .lesserKey].contains(Column.named(by: cell)?.rank)
             else { return nil }
@@ -60,47 +81,15 @@ struct TableHeader {
     /// Whether the rows' column has its Czech or Slovak name.
     let isCzech: Bool
 
-    /// Finds the line that names the most columns, with any separator.
-    static func find(in text: [UInt8]) throws(PlanFaults) -> TableHeader {
-        var best: (score: (Int, Int), record: DelimitedText.Record, separator: UInt8)?
-        for separator in separators {
-            var records = DelimitedText(text, separator: separator)
-            for _ in 0..<linesMax {
-                guard let record = records.next() else { break }
-                // `Row 1,Seat 1` is a seat, not a header.
-                let names = record.cells.prefix(columnsMax).map(\.cellText)
-                    .filter { !$0.prefix { $0 != "(" }.contains(where: \.isNumber) }
-                    .compactMap(Column.named)
-                // A single name may be a title. The header is then the line with more cells.
-                let count = Set(names.map(\.column)).count
-                let score = (count, count == 1 ? record.cells.count : 0)
-                if names.contains(where: { $0.rank < .lesser }), score > best?.score ?? (0, 0) {
-                    best = (score, record, separator)
-                }
-            }
-        }
-        guard let best else {
-            throw PlanFaults(
-                "no line names the columns with known words and commas between them; begin the "
-                    + "table with a line such as Section,Row,Seat")
-        }
-        return try TableHeader(best.record, best.separator)
-    }
-
-    private init(_ record: DelimitedText.Record, _ separator: UInt8) throws(PlanFaults) {
-        guard record.cells.count <= Self.columnsMax else {
-            throw PlanFaults(
-                "has \(record.cells.count) columns; the limit is \(Self.columnsMax)",
-                at: .init(line: record.line, field: "header"))
-        }
-        self.separator = separator
-        line = record.line
-        cells = record.cells.map(\.cellText)
-        isCzech = cells.contains { ["rada", "rad"].contains(Column.letters(of: $0)) }
+    init(_ source: HeaderLine) throws(PlanFaults) {
+        self.source = source
+        isCzech = source.cells.contains { ["rada", "rad"].contains(Column.letters(of: $0)) }
         var faults = assignColumns()
         for (index, cell) in cells.enumerated()
         where !columns.values.contains(index) && !cell.isEmpty {
-            if Column.named(by: cell) == nil,
+            if source.ignored.contains(index) {
+                unread.append(cell)
+            } else if Column.named(by: cell) == nil,
                 let name = Column.allCases.lazy.filter({ [columns] in columns[$0] == nil })
                     .compactMap({ $0.similar(to: cell) }).first
             {
@@ -113,7 +102,7 @@ struct TableHeader {
             }
         }
         if faults.isEmpty, let missing { faults = [fault(nil, missing)] }
-        guard faults.isEmpty else { throw PlanFaults(faults) }
+        guard faults.isEmpty else { throw PlanFaults(faults).with(columns: readings()) }
     }
 
     /// `Last`, `Last seat`, `seat_to`. A word such as `To` or `A` counts only beside the seats.
@@ -129,8 +118,11 @@ struct TableHeader {
     /// Gives each column to the cell that names it best. Returns faults for cells that tie.
     private mutating func assignColumns() -> [PlanFault] {
         var faults: [PlanFault] = []
-        let names = cells.map(Column.named)
-        for column in Column.allCases {
+        let names = cells.indices.map {
+            source.isOverridden($0) ? nil : Column.named(by: cells[$0])
+        }
+        columns = source.chosen
+        for column in Column.allCases where columns[column] == nil {
             guard let rank = names.compactMap({ $0?.column == column ? $0?.rank : nil }).min()
             else { continue }
             let indexes = names.indices.filter {
@@ -148,7 +140,8 @@ struct TableHeader {
         // A Rang is a tier in German, but a row in French.
         let words = cells.map(Column.letters)
         let hasRow = columns[.row].map { names[$0]?.rank != .key } ?? false
-        if !hasRow, let rang = words.firstIndex(of: "rang"), let seat = columns[.seat],
+        if !hasRow, let rang = words.firstIndex(of: "rang"), !source.isOverridden(rang),
+            let seat = columns[.seat],
             ["place", "siege", "fauteuil", "numero"].contains(where: words[seat].hasPrefix)
         {
             columns[.row] = rang
@@ -159,7 +152,7 @@ struct TableHeader {
             }
         }
         // Prices and seat ids use the section's id, so a `section_name` is better than a key.
-        if isFromDatabase(.section), columns[.sectionName] != nil, !isFromDatabase(.sectionName) {
+        if isDoubtful(.section), columns[.sectionName] != nil, !isFromDatabase(.sectionName) {
             columns[.section] = lesserCell(for: .section)
         }
         return faults
@@ -177,6 +170,6 @@ struct TableHeader {
     }
 
     private func fault(_ cell: String?, _ message: String) -> PlanFault {
-        PlanFault(place: .init(line: line, field: "header"), value: cell, message: message)
+        PlanFault(place: source.place, value: cell, message: message)
     }
 }

@@ -46,7 +46,7 @@ struct TableLine {
     }
 
     func place(_ column: Column) -> PlanFault.Place {
-        PlanFault.Place(line: number, field: header.columns[column].map { header.cells[$0] })
+        PlanFault.Place(line: number, field: header.columns[column].map(header.name))
     }
 
     func fault(_ column: Column, _ message: String) -> Fault {

@@ -8,6 +8,14 @@ struct TableReader {
         var isUsed = false
     }
 
+    /// What a table has become.
+    struct Table {
+        let plan: SeatingPlan
+        let header: TableHeader
+        let columns: [ColumnReading]
+        var notes: [String]
+    }
+
     private let header: TableHeader
     /// A database leaves the key empty if the hall has no sections.
     private let mayLackSection: Bool
@@ -21,47 +29,99 @@ struct TableReader {
     private var unnamed: UnnamedColumns
     private var separating: SeparatingColumns
     private var describing: DescribingColumns
+    private var shared: SharedSeats
+    /// The first line with an empty key that has no section above it.
+    private var lineWithoutSection: Int?
     /// Lines that belong to the section above them.
     private var linesBelow: [Int] = []
     /// Labels that may also be remarks, with their lines.
     private var doubtfulLabels: [String] = []
 
-    static func read(_ text: [UInt8]) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
-        let header = try TableHeader.find(in: text).withoutNeedlessKeys(in: text)
-        do { return try read(text, header) } catch {
+    /// Other readings are tried only for a table that is refused, so they rename no seats.
+    static func read(_ text: [UInt8], overrides: [ColumnOverride]) throws(PlanFaults) -> Table {
+        let line: HeaderLine
+        do { line = try HeaderLine(in: text, overrides: overrides) } catch {
+            throw error.with(columns: [])
+        }
+        do { return try read(text, below: line) } catch {
+            let remarks = line.remarks(in: text)
+            guard !remarks.isEmpty else { throw error }
+            return try read(text, below: line.ignoring(remarks))
+        }
+    }
+
+    private static func read(_ text: [UInt8], below line: HeaderLine) throws(PlanFaults) -> Table {
+        let named = try TableHeader(line)
+        let missing = MissingValues(in: text, named)
+        var header = named.withoutNeedlessKeys(in: text)
+        var table: Table
+        do { table = try readDroppingDoubtfulColumns(text, header) } catch {
+            guard missing.areInSectionKeys(of: header) else { throw error }
+            header.allowsMissingSections = true
+            table = try readDroppingDoubtfulColumns(text, header)
+            // Version 0.3.0 ignored the keys. A table that it could read keeps those seat ids.
+            if header.isDoubtful(header.sectionColumn),
+                let keyless = try? TableHeader(line.ignoring(header.sectionKeys)),
+                let former = try? readDroppingDoubtfulColumns(text, keyless)
+            {
+                table = former
+            }
+        }
+        table.notes += missing.notes(for: table.header)
+        return table
+    }
+
+    private static func readDroppingDoubtfulColumns(
+        _ text: [UInt8], _ header: TableHeader
+    ) throws(PlanFaults) -> Table {
+        do { return try readLines(text, header) } catch {
             for doubtful in header.doubtfulColumns {
                 let simpler = doubtful.reduce(header) { $0.ignoring($1) }
                 // A joined table repeats the `seat_count` of a row or a hall beside each seat. If
                 // every row has only one seat, the count is probably the row's missing seats.
-                guard let (plan, notes) = try? read(text, simpler),
-                    !doubtful.contains(.quantity) || plan.sections.contains(where: \.hasNeighbours)
+                guard var table = try? readLines(text, simpler),
+                    !doubtful.contains(.quantity)
+                        || table.plan.sections.contains(where: \.hasNeighbours)
                 else { continue }
-                return (plan, notes + header.losses(without: doubtful))
+                table.notes += header.losses(without: doubtful)
+                return table
             }
-            throw error
+            throw SeatCodes.merge(error, in: text, header).with(columns: error.columns ?? [])
         }
     }
 
-    private static func read(
-        _ text: [UInt8], _ header: TableHeader
-    ) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
+    private static func readLines(_ text: [UInt8], _ header: TableHeader) throws(PlanFaults)
+        -> Table
+    {
         var reader = TableReader(header: header)
-        var records = DelimitedText(text, separator: reader.header.separator)
+        var records = DelimitedText(text, separator: header.source.separator)
         while !reader.isStopped, let record = records.next() {
-            guard record.line > reader.header.line else { continue }
-            reader.read(TableLine(record, reader.header))
+            guard record.line > header.source.number else { continue }
+            reader.read(TableLine(record, header))
         }
-        try reader.unnamed.requireIgnorable()
+        let columns = header.readings(
+            filled: Set(reader.unnamed.filled), marking: reader.describing.used)
+        let order: TextOrder
+        do { order = TextOrder(in: try reader.finish()) } catch {
+            throw error.with(columns: columns)
+        }
+        let neighbours = Neighbours(in: order.plan)
+        let shared = [reader.shared.note(for: order.plan)].compactMap(\.self)
+        return Table(
+            plan: neighbours.plan, header: header, columns: columns,
+            notes: reader.notes + order.notes + neighbours.notes + shared)
+    }
+
+    private mutating func finish() throws(PlanFaults) -> SeatingPlan {
+        try unnamed.requireIgnorable()
         // The lines that weren't read might have resolved these.
-        if !reader.isStopped {
-            reader.endHeading()
-            for fault in reader.loneNumbers.faults {
-                reader.builder.complain(fault.message, value: fault.value, at: fault.place)
+        if !isStopped {
+            endHeading()
+            for fault in loneNumbers.faults {
+                builder.complain(fault.message, value: fault.value, at: fault.place)
             }
         }
-        let order = TextOrder(in: try reader.builder.plan(name: nil))
-        let neighbours = Neighbours(in: order.plan)
-        return (neighbours.plan, reader.notes + order.notes + neighbours.notes)
+        return try builder.plan(name: nil)
     }
 
     private init(header: TableHeader) {
@@ -71,6 +131,7 @@ struct TableReader {
         separating = SeparatingColumns(of: header)
         describing = DescribingColumns(of: header)
         loneNumbers = LoneNumbers(of: header)
+        shared = SharedSeats(of: header)
         if !header.hasSections { builder.repetitionAdvice = "; \(TableLine.sectionAdvice)" }
         if header.overridesCategories {
             builder.repetitionAdvice = "; if the categories are places, name their column Level"
@@ -81,9 +142,13 @@ struct TableReader {
 
     private var notes: [String] {
         var notes: [String] = []
-        if header.line > 1 { notes.append("the column names are in line \(header.line)") }
-        let used = describing.used
-        let ignored = (header.unread + unnamed.names).filter { !used.contains($0) }
+        let line = header.source.number
+        if line == 0 { notes.append("no line names the columns, so line 1 is read as seats") }
+        if line > 1 { notes.append("the column names are in line \(line)") }
+        let used = describing.used.map(header.name)
+        let ignored = (header.unread + unnamed.filled.map(header.name)).filter {
+            !used.contains($0)
+        }
         if !ignored.isEmpty { notes.append("ignored columns: \(ignored.joined(separator: ", "))") }
         notes += header.notes + describing.notes
         if let note = loneNumbers.note { notes.append(note) }
@@ -91,6 +156,9 @@ struct TableReader {
             let shown = doubtfulLabels.prefix(5).joined(separator: ", ")
             let rest = doubtfulLabels.count > 5 ? ", and \(doubtfulLabels.count - 5) more" : ""
             notes.append("read as the name of one seat, not as a remark: \(shown)\(rest)")
+        }
+        if let lineWithoutSection, section != nil {
+            notes.append("line \(lineWithoutSection) has no section, so its section has no name")
         }
         if let first = linesBelow.first {
             notes.append(
@@ -132,6 +200,7 @@ struct TableReader {
         let seats = try line.seats(inEachOf: names, &budget)
         found = seats
         try separating.read(line, section: section.id, rows: names, seats: seats.places.seatCount)
+        shared.read(line, section: section.id, rows: names)
         if let label = seats.doubtful {
             doubtfulLabels.append("\"\(label)\" in line \(line.number)")
         }
@@ -148,14 +217,18 @@ struct TableReader {
     private mutating func section(
         of line: TableLine
     ) throws(TableLine.Fault) -> PlanBuilder.SectionText {
-        let column = header.columns[.section] == nil ? Column.sectionName : .section
-        guard header.columns[column] != nil else {
+        let column = header.sectionColumn
+        guard header.hasSections, !(header.allowsMissingSections && line[column].isMissingValue)
+        else {
             return .init(id: "", color: try line.detail(.color))
         }
         guard !line[column].isEmpty else {
             guard let section else {
-                if mayLackSection { return .init(id: "", color: try line.detail(.color)) }
-                throw line.fault(column, "is empty; fill in the section's name")
+                guard mayLackSection else {
+                    throw line.fault(column, "is empty; fill in the section's name")
+                }
+                lineWithoutSection = lineWithoutSection ?? line.number
+                return .init(id: "", color: try line.detail(.color))
             }
             if heading == nil { linesBelow.append(line.number) }
             heading?.isUsed = true

@@ -9,7 +9,9 @@ struct UnnamedColumns {
 
     init(of header: TableHeader) {
         self.header = header
-        indexes = header.cells.indices.filter { header.cells[$0].isEmpty }
+        indexes = header.cells.indices.filter {
+            header.cells[$0].isEmpty && !header.columns.values.contains($0)
+        }
     }
 
     mutating func read(_ line: TableLine) {
@@ -20,16 +22,17 @@ struct UnnamedColumns {
         }
     }
 
-    var names: [String] { values.keys.sorted().map { "column \($0 + 1)" } }
+    var filled: [Int] { values.keys.sorted() }
 
     /// Throws if a column may hold sections or seats.
     func requireIgnorable() throws(PlanFaults) {
         for (index, cells) in values.sorted(by: { $0.key < $1.key }) {
-            guard let advice = advice(for: cells, at: index) else { continue }
+            guard !header.source.ignored.contains(index), let advice = advice(for: cells, at: index)
+            else { continue }
             throw PlanFaults(
                 "column \(index + 1) has no name, but contains \"\(cells[0].excerpt)\"; "
                     + "\(advice), or name it Remark to have it ignored",
-                at: .init(line: header.line, field: "header"))
+                at: header.source.place)
         }
     }
 

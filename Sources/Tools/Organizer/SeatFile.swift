@@ -15,9 +15,13 @@ struct SeatFile {
     /// Reports every invalid line before it throws.
     init(_ arguments: ParsedArguments) throws {
         path = arguments.words.last ?? "-"
+        let overrides: [ColumnOverride]
+        do { overrides = try ColumnOverride.parse(arguments.values("--column")) } catch {
+            throw CommandFailure.misused("--column \(error.faults[0])")
+        }
         let bytes = try readFile(path == "-" ? "/dev/stdin" : path)
         do throws(PlanFaults) {
-            file = try PlanFile(bytes)
+            file = try PlanFile(bytes, overrides: overrides)
             try file.sellFirst(arguments.values("--first"))
         } catch {
             throw Self.failure(error, of: path, arguments.form)
@@ -48,15 +52,35 @@ struct SeatFile {
         }
         let path = path == "-" ? "standard input" : path
         for fault in error.faults { writeToStandardError("\(path): \(fault)\n") }
+        if let columns = error.columns {
+            let roles = ColumnOverride.roles.joined(separator: ", ")
+            writeToStandardError(Self.table(of: columns) + Self.advice + "Roles: \(roles).\n")
+        }
         let count = error.faults.count == 1 ? "one place" : "\(error.faults.count) places"
         return CommandFailure("\(path) has errors in \(count), so nothing was created")
+    }
+
+    private static let advice =
+        "To say how a column is read, add --column NAME=ROLE. NAME may be the column's number.\n"
+
+    private static func table(of columns: [ColumnReading]) -> String {
+        let rows = columns.map {
+            ["\($0.number)", $0.name.isEmpty ? "-" : $0.name, $0.role ?? "ignored"]
+        }
+        return rows.isEmpty ? "" : textTable(["COLUMN", "NAME", "READ AS"], rows)
+    }
+
+    /// How the file was read: its columns, which seats go first, and the notes.
+    var explanation: String {
+        (file.columns.isEmpty ? "" : Self.table(of: file.columns) + Self.advice) + salesOrder
+            + notes
     }
 
     /// One line for each value that was reinterpreted.
     var notes: String { file.notes.map { "note: \($0)\n" }.joined() }
 
     /// Which seats go first, and how to change that.
-    var salesOrder: String {
+    private var salesOrder: String {
         let option = file.plan.sections.count > 1 ? "use --first SECTION, or " : ""
         let advice = "For a venue with another order, \(option)reorder the file."
         return file.plan.salesOrder.map { "\($0).\n\(advice)\n" } ?? ""
@@ -127,7 +151,6 @@ struct SeatFile {
             "The file has a drawing, with every seat's position and \($0.shapeCount) "
                 + "\($0.shapeCount == 1 ? "shape" : "shapes").\n"
         }
-        return "\(name): \(summary)\n" + textTable(head, rows) + (drawing ?? "") + salesOrder
-            + notes
+        return "\(name): \(summary)\n" + textTable(head, rows) + (drawing ?? "") + explanation
     }
 }

@@ -2,6 +2,7 @@ package import CommandSupport
 import HTTPProtocol
 import API
 import Primitives
+import SeatingPlans
 import SystemIO
 
 /// `holdfast venue …`: manages halls and their seats.
@@ -23,6 +24,11 @@ package enum VenueCommand {
             "\"Best available\" begins with this section. Repeat it for the next ones. The others",
             "keep the file's order"
         ).repeatable,
+        .option(
+            "--column NAME=ROLE",
+            "how to read a table's column, instead of the guess. NAME may be the column's number.",
+            "The roles are \(ColumnOverride.roles.joined(separator: ", "))"
+        ).repeatable,
     ]
 
     package static var command: Subcommand {
@@ -37,7 +43,10 @@ package enum VenueCommand {
                 "show the sections that a file would create, and every line that can't be read",
                 description: "It changes nothing, and exits with 1 if there are errors.",
                 parameters: reading + [.json, .url.ignored, .organizerKey.ignored],
-                examples: ["holdfast venue check hall.csv"]
+                examples: [
+                    "holdfast venue check hall.csv",
+                    "holdfast venue check hall.csv --column Level=section --column 4=ignore",
+                ]
             ) { arguments in
                 try check(arguments)
                 return ExitCode.success
@@ -72,7 +81,7 @@ package enum VenueCommand {
         let file = try SeatFile(arguments)
         switch arguments.form {
         case .json:
-            writeToStandardError(file.salesOrder + file.notes)
+            writeToStandardError(file.explanation)
             writeToStandardOutput(json: file.bodyWithDrawing)
         case .text: writeToStandardOutput(file.table)
         }
@@ -80,7 +89,7 @@ package enum VenueCommand {
 
     private static func add(_ arguments: ParsedArguments) throws {
         let file = try SeatFile(arguments)
-        writeToStandardError(file.salesOrder + file.notes)
+        writeToStandardError(file.explanation)
         let client = try OrganizerClient(arguments)
         let group: UInt8? = try arguments.integer("--group")
         // A cluster without groups would ignore the parameter.

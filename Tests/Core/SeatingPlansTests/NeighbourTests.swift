@@ -16,7 +16,7 @@ struct NeighbourTests {
     func seatsOfAnotherSectionSplitARow(_ inner: String, _ outer: String, _ row: String) throws {
         let text = "Kategorie;Reihe;Platz\nKat. 1;3;\(inner)\nKat. 2;3;\(outer)"
         #expect(try sections(text).contains(row))
-        #expect(try notes(text).isEmpty != row.contains("null"))
+        #expect(try notes(text).contains { $0.hasPrefix("an aisle") } == row.contains("null"))
     }
 
     @Test func aJumpInTheNumbersIsNoted() throws {

@@ -50,8 +50,8 @@ private struct PlanText: RequestBody {
 
 extension PlanFile {
     /// Reads a file, and checks its drawing by the rules of `PUT /venues/{id}/drawing`.
-    package init(_ bytes: [UInt8]) throws(PlanFaults) {
-        try self.init(bytes) { drawing in
+    package init(_ bytes: [UInt8], overrides: [ColumnOverride] = []) throws(PlanFaults) {
+        try self.init(bytes, overrides: overrides) { drawing in
             var body = DrawingBody()
             do throws(Problem) { try body.read(drawing) } catch { return error.detail }
             return nil

@@ -1,0 +1,56 @@
+import Primitives
+
+/// A user's instruction on how to read a table's column. It replaces the guess from the name.
+package struct ColumnOverride: Sendable {
+    /// The column's name, or its number from 1.
+    let name: String
+    /// Nil if the column is to be ignored.
+    let column: Column?
+
+    package static let roles = Column.allCases.map(\.rawValue) + ["ignore"]
+
+    /// The column's index, if the name is a number.
+    var index: Int? { name.isDigits ? Int(name).map { $0 - 1 } : nil }
+
+    /// Parses texts of the form `NAME=ROLE`.
+    package static func parse(_ texts: [String]) throws(PlanFaults) -> [ColumnOverride] {
+        var overrides: [ColumnOverride] = []
+        for text in texts {
+            // A name may contain an equals sign, but a role can't.
+            guard let equals = text.lastIndex(of: "=") else {
+                throw PlanFaults("must be NAME=ROLE, such as Level=section", value: text)
+            }
+            let role = String(text[equals...].dropFirst())
+            let column = Column.named(by: role).flatMap { $0.rank == .usual ? $0.column : nil }
+            guard column != nil || role.look == "ignore" else {
+                throw PlanFaults(
+                    "has an unknown role; use one of \(roles.joined(separator: ", "))", value: text)
+            }
+            if let column, let first = overrides.first(where: { $0.column == column }) {
+                throw PlanFaults(
+                    "the role \(column.rawValue) is already given to \"\(first.name.excerpt)\"; "
+                        + "only one column can have it", value: text)
+            }
+            overrides.append(ColumnOverride(name: String(text[..<equals]).cellText, column: column))
+        }
+        return overrides
+    }
+
+    /// The indexes of the header's cells that the name may mean.
+    func matches(in cells: [String]) -> [Int] {
+        if let index, cells.indices.contains(index) { return [index] }
+        let exact = cells.indices.filter { cells[$0] == name }
+        let look = name.look
+        return exact.isEmpty ? cells.indices.filter { cells[$0].look == look } : exact
+    }
+}
+
+/// How one column of a table was read.
+package struct ColumnReading: Hashable, Sendable {
+    /// From 1.
+    package let number: Int
+    /// Empty if the column has no name.
+    package let name: String
+    /// One of `ColumnOverride.roles`. Nil if the column is ignored.
+    package let role: String?
+}

@@ -1,0 +1,162 @@
+import Primitives
+
+/// The line of a table that names its columns, with the user's overrides for them.
+struct HeaderLine {
+    let separator: UInt8
+    /// From 1, or 0 if the table has no header.
+    let number: Int
+    let cells: [String]
+    /// The index of each column that the user chose.
+    private(set) var chosen: [Column: Int] = [:]
+    /// The indexes of the columns that aren't read at all.
+    private(set) var ignored: Set<Int> = []
+
+    private static let separators = [",", ";", "\t", "|"].map { UInt8(ascii: $0) }
+    /// How many lines of notes may precede the header.
+    private static let linesMax = 100
+    /// As many as a spreadsheet has.
+    private static let columnsMax = 16_384
+
+    init(in text: [UInt8], overrides: [ColumnOverride]) throws(PlanFaults) {
+        let seats = [Column.seat, .standing, .quantity].lazy.compactMap { column in
+            overrides.first { $0.column == column }
+        }.first?.index
+        guard
+            let (record, separator) = Self.byNames(in: text, overrides, mayBeAbsent: seats != nil)
+                ?? seats.flatMap({ Self.byPosition(in: text, ofSeats: $0) })
+        else {
+            let names = overrides.filter { $0.index == nil }.map { "\"\($0.name.excerpt)\"" }
+            throw PlanFaults(
+                "no line names the columns with \(names.first ?? "known words") and commas between "
+                    + "them; begin the table with a line such as Section,Row,Seat")
+        }
+        self.separator = separator
+        number = record.line
+        cells = record.cells.prefix(Self.columnsMax).map(\.cellText)
+        guard record.cells.count <= Self.columnsMax else {
+            throw PlanFaults(
+                "has \(record.cells.count) columns; the limit is \(Self.columnsMax)", at: place)
+        }
+        for override in overrides { try apply(override) }
+    }
+
+    var place: PlanFault.Place { number == 0 ? .init() : .init(line: number, field: "header") }
+
+    func isOverridden(_ index: Int) -> Bool {
+        ignored.contains(index) || chosen.values.contains(index)
+    }
+
+    /// The same line, with more columns ignored. The user's choices stay.
+    func ignoring(_ indexes: [Int]) -> HeaderLine {
+        var line = self
+        line.ignored.formUnion(indexes.filter { !isOverridden($0) })
+        return line
+    }
+
+    /// Calls `visit` for each record below the header.
+    func forEachRecord(in text: [UInt8], _ visit: (DelimitedText.Record) -> Void) {
+        var records = DelimitedText(text, separator: separator)
+        while let record = records.next() {
+            if record.line > number { visit(record) }
+        }
+    }
+
+    /// The indexes of cells that stand above an empty column and are remarks rather than names:
+    /// `120 seats`, `Seats:`, `Seats` before `120`, or any cell beyond a column without a name.
+    func remarks(in text: [UInt8]) -> [Int] {
+        let gap =
+            cells.indices.drop { cells[$0].isEmpty }.first { cells[$0].isEmpty } ?? cells.count
+        var remarks = Set(
+            cells.indices.filter { index in
+                let next = cells.dropFirst(index + 1).first ?? ""
+                return !cells[index].isEmpty && !isOverridden(index)
+                    && (index > gap || cells[index].hasNumberInName || cells[index].last == ":"
+                        || !next.isEmpty && next.isDigits)
+            })
+        guard !remarks.isEmpty else { return [] }
+        forEachRecord(in: text) { record in
+            for (index, cell) in record.cells.enumerated()
+            where remarks.contains(index) && !["", cells[index]].contains(cell.cellText) {
+                remarks.remove(index)
+            }
+        }
+        return remarks.sorted()
+    }
+
+    private mutating func apply(_ override: ColumnOverride) throws(PlanFaults) {
+        let indexes = override.matches(in: cells)
+        func fault(_ message: String) -> PlanFaults {
+            PlanFaults(message, value: override.name, at: place)
+        }
+        guard let index = indexes.first else {
+            let names = cells.filter { !$0.isEmpty }.joined(separator: ", ").excerpt
+            throw fault(
+                "is not a column; use a number from 1 to \(cells.count)"
+                    + (names.isEmpty ? "" : ", or one of \(names)"))
+        }
+        guard indexes.count == 1 else {
+            throw fault("may be column \(index + 1) or \(indexes[1] + 1); use the column's number")
+        }
+        guard !isOverridden(index) else { throw fault("is given two roles; keep one of them") }
+        if let column = override.column { chosen[column] = index } else { ignored.insert(index) }
+    }
+
+    private static func firstRecords(of text: [UInt8], _ separator: UInt8) -> [DelimitedText.Record]
+    {
+        var records = DelimitedText(text, separator: separator)
+        return (0..<linesMax).compactMap { _ in records.next() }
+    }
+
+    /// Finds the line that names the most columns, with any separator.
+    private static func byNames(in text: [UInt8], _ overrides: [ColumnOverride], mayBeAbsent: Bool)
+        -> (DelimitedText.Record, UInt8)?
+    {
+        var best: (score: (Int, Int), record: DelimitedText.Record, separator: UInt8)?
+        let named = overrides.filter { $0.index == nil && !$0.name.isEmpty }
+        for separator in separators {
+            for record in firstRecords(of: text, separator) {
+                let cells = record.cells.prefix(columnsMax).map(\.cellText)
+                // `Row 1,Seat 1` is a seat, not a header.
+                let names = cells.filter { !$0.hasNumberInName }.compactMap(Column.named)
+                let given = named.filter { !$0.matches(in: cells).isEmpty }
+                let count = Set(names.map(\.column) + given.compactMap(\.column)).count
+                guard !given.isEmpty || names.contains(where: { $0.rank < .lesser }) else {
+                    continue
+                }
+                // So is `A,1,wheelchair`.
+                if mayBeAbsent, count < 2, given.isEmpty, cells.contains(where: \.hasNumberInName) {
+                    continue
+                }
+                // A single name may be a title. The header is then the line with more cells.
+                let score = (count, count == 1 ? record.cells.count : 0)
+                if score > best?.score ?? (0, 0) { best = (score, record, separator) }
+            }
+        }
+        return best.map { ($0.record, $0.separator) }
+    }
+
+    /// For a table without known names. Its first entry in the seats' column is a name if it is a
+    /// word. Otherwise the table has no header, and gets one of empty cells.
+    private static func byPosition(in text: [UInt8], ofSeats index: Int)
+        -> (DelimitedText.Record, UInt8)?
+    {
+        // The comma loses a tie, because it also separates the seats of a list.
+        let tables = separators.reversed().map { separator in
+            (separator, firstRecords(of: text, separator).filter { $0.cells.count > 1 })
+        }
+        guard let (separator, records) = tables.max(by: { $0.1.count < $1.1.count }),
+            let width = records.map(\.cells.count).max()
+        else { return nil }
+        for record in records where record.cells.indices.contains(index) {
+            let cell = record.cells[index].cellText
+            if cell.count > 2, !cell.hasNumberInName { return (record, separator) }
+            if !cell.isEmpty { break }
+        }
+        return (.init(line: 0, cells: Array(repeating: "", count: width)), separator)
+    }
+}
+
+extension String {
+    /// Whether the cell has a number outside of a note such as `Seat (1 to 24)`.
+    fileprivate var hasNumberInName: Bool { prefix { $0 != "(" }.contains(where: \.isNumber) }
+}

@@ -1,0 +1,102 @@
+/// Finds seats that a table seems to list once for each price. If the prices have become sections,
+/// such a seat has two ids and can be sold twice. Two floors with the same seat numbers look alike,
+/// so the table is still read.
+struct SharedSeats {
+    private static let ticketTypes = Set(
+        ("adult adults child children kid kids youth junior senior seniors student students "
+            + "concession concessions reduced full price erwachsene kind kinder ermäßigt vollpreis "
+            + "adulte enfant réduit plein tarif adulto niño intero ridotto").split(separator: " "))
+    private static let seatsShownMax = 20
+
+    /// Whether the sections come from a column such as Category.
+    private let hasPrices: Bool
+    /// The indexes of other columns that say where a seat is, and their latest values.
+    private let keyIndexes: [Int]
+    private var keys: [String]
+    /// By section and row.
+    private var keysOfRows: [[String]: [String]] = [:]
+
+    init(of header: TableHeader) {
+        let names = header.cells.map(Column.named)
+        func namesPrices(_ index: Int) -> Bool {
+            ["categ", "kateg", "tier"].contains(where: header.cells[index].look.hasPrefix)
+                || SeatTrait.mentioned(in: header.cells[index])?.trait == .price
+        }
+        let section = header.columns[.section]
+        let hasPrices = section.map(namesPrices) ?? false
+        // A level or a zone may be a price too, but only a database's key can show that.
+        let mayHavePrices =
+            section.map { names[$0]?.rank == .lesser || header.cells[$0].look.hasPrefix("zon") }
+            ?? false
+        self.hasPrices = hasPrices
+        keyIndexes = names.indices.filter { index in
+            guard let name = names[index], [.section, .sectionName].contains(name.column),
+                index != section, !namesPrices(index)
+            else { return false }
+            return hasPrices || mayHavePrices && name.rank.isFromDatabase
+        }
+        keys = keyIndexes.map { _ in "" }
+    }
+
+    mutating func read(_ line: TableLine, section: String, rows: [String]) {
+        guard !keys.isEmpty else { return }
+        for (slot, index) in keyIndexes.enumerated() where index < line.cells.count {
+            let key = line.cells[index]
+            if !key.isEmpty, !key.isMissingValue { keys[slot] = key.excerpt.look }
+        }
+        for row in rows { keysOfRows[[section, row]] = keys }
+    }
+
+    func note(for plan: SeatingPlan) -> String? {
+        var groups: [[(section: String, row: PlanRow)]] = []
+        var groupIndexes: [[String]: Int] = [:]
+        for section in plan.sections {
+            guard case .rows(let rows) = section.content else { continue }
+            let area = area(of: section)
+            for row in rows {
+                let key =
+                    [area, row.id.look.unpadded] + keysOfRows[[section.id, row.id], default: []]
+                let index = groupIndexes[key, default: groups.count]
+                groupIndexes[key] = index
+                if index == groups.count { groups.append([]) }
+                groups[index].append((section.id, row))
+            }
+        }
+        var seats: [String] = []
+        var pair: String?
+        for group in groups where group.count > 1 {
+            var owners: [String: String] = [:]
+            var repeated: Set<String> = []
+            for (section, row) in group {
+                for label in row.labels {
+                    let seat = label.lowercased().unpadded
+                    guard let owner = owners.updateValue(section, forKey: seat), owner != section,
+                        repeated.insert(seat).inserted
+                    else { continue }
+                    pair = pair ?? "\(owner) and \(section)"
+                    seats.append("\(row.id)-\(label)")
+                }
+            }
+        }
+        let rest = seats.count - Self.seatsShownMax
+        return pair.map {
+            "if sections such as \($0) are prices, these seats can be sold twice: "
+                + seats.prefix(Self.seatsShownMax).joined(separator: ", ")
+                + (rest > 0 ? ", and \(rest) more" : "")
+                + "; list each seat once, and give the event a ticket type for each price"
+        }
+    }
+
+    /// The same text for all sections that may be one part of the hall.
+    private func area(of section: PlanSection) -> String {
+        if hasPrices, !keys.isEmpty { return "" }
+        if hasPrices || !keys.isEmpty { return "\(section.remoteness)" }
+        let words = section.id.lowercased().split { !$0.isLetter && !$0.isNumber }
+        return words.filter { !Self.ticketTypes.contains($0) }.joined(separator: " ")
+    }
+}
+
+extension String {
+    /// `A7` for `A07`.
+    fileprivate var unpadded: String { SeatNumber(self).map { "\($0.word)\($0.value)" } ?? self }
+}
