@@ -38,6 +38,7 @@ package enum EventCommand {
                     .option("--from TIME", "only events from this time on"),
                     .option("--to TIME", "only events up to this time"),
                     .option("--search WORDS", "only events that match these words"),
+                    .option("--all", "include drafts and unlisted shows"),
                 ],
                 examples: [
                     "holdfast event list --from 2027-01-01T00:00+01:00 --search concert"
@@ -138,6 +139,7 @@ package enum EventCommand {
             guard let text = arguments.value(option) else { continue }
             query.append((name, try moment(text, option)))
         }
+        if arguments.has("--all") { query.append(("listed", "any")) }
         if let words = arguments.value("--search") { query.append(("q", words)) }
         let events = try OrganizerClient(arguments).listInAllGroups("/events", query)
             .sorted { $0["starts_at"]?.text ?? "" < $1["starts_at"]?.text ?? "" }
