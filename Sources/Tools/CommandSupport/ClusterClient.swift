@@ -78,6 +78,7 @@ package final class ClusterClient {
 
     /// The last `https` client. It is reused, because a TLS handshake is slow.
     var kept: (origin: String, address: SocketAddress?, bodyBytesMax: Int, client: HTTPClient)?
+    private var keepsPlainConnections = false
     /// Whether the key has been sent over TLS. If so, redirects to plain HTTP aren't followed.
     private var hasUsedTLS = false
 
@@ -103,6 +104,20 @@ package final class ClusterClient {
         } catch {
             throw CommandFailure("\(error)")
         }
+    }
+
+    /// Makes clients with the same key and nodes for other threads, because a client's loop belongs
+    /// to one thread. They make many calls, so they also keep connections without TLS.
+    package var makeCopy: @Sendable () throws -> ClusterClient {
+        { [authorization, keyHolder, nodes] in
+            try ClusterClient(authorization, of: keyHolder, nodes: nodes)
+        }
+    }
+
+    private init(_ authorization: HTTPHeaderValue?, of keyHolder: String, nodes: [String]) throws {
+        (self.authorization, self.keyHolder, self.nodes) = (authorization, keyHolder, nodes)
+        loop = try EventLoop(wakeup: try Wakeup())
+        keepsPlainConnections = true
     }
 
     /// Reads a key, ignoring all blanks. Typographic quotes and control characters are an error,
@@ -397,9 +412,9 @@ package final class ClusterClient {
         let client = HTTPClient(
             loop: loop, server: ServerURL(url, at: address), connectionsMax: 1, waitingMax: 1,
             limits: .foreign(bodyBytesMax: call.bodyBytesMax))
-        if url.scheme == .https {
-            if call.isIdempotent { kept = (url.origin, address, call.bodyBytesMax, client) }
-            hasUsedTLS = true
+        if url.scheme == .https { hasUsedTLS = true }
+        if call.isIdempotent, url.scheme == .https || keepsPlainConnections {
+            kept = (url.origin, address, call.bodyBytesMax, client)
         }
         return client
     }

@@ -39,6 +39,14 @@ extension JSONValue {
     }
 }
 
+/// How `holdfast order import` marks its orders.
+package enum ImportMark {
+    /// The `method` of their payments.
+    package static let method = "import"
+    /// The key in `metadata` that asks for the tickets to be mailed.
+    package static let mailKey = "import_mail"
+}
+
 /// A JSON object as a request's body.
 package func jsonBody(_ write: (inout JSONObjectWriter) -> Void) -> [UInt8] {
     var bytes: [UInt8] = []
@@ -49,6 +57,17 @@ package func jsonBody(_ write: (inout JSONObjectWriter) -> Void) -> [UInt8] {
 extension JSONValue {
     package var currency: Currency { Currency(self["currency"]?.text ?? "") }
     package var seatIDs: [String] { list("seat_ids").compactMap(\.text) }
+
+    package func time(_ key: String) -> WallTime? {
+        self[key]?.text.flatMap { WallTime(rfc3339: Array($0.utf8)) }
+    }
+
+    /// Whether `holdfast order import` has booked the order without `--mail`. An exchange shows the
+    /// payment of the order that it replaces, but its tickets are new.
+    package var isImportedWithoutMail: Bool {
+        self["payment"]?["method"]?.text == ImportMark.method && self["exchange"] == nil
+            && self["metadata"]?[ImportMark.mailKey] == nil
+    }
 
     /// Whether the order's guest is yet to pay at a till.
     package var isPayLater: Bool {

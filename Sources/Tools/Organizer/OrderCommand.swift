@@ -7,7 +7,7 @@ package enum OrderCommand {
     package static var command: Subcommand {
         Subcommand(
             "order", "list, cancel and correct orders; find lost orders after a restore",
-            verbs: verbs + OrderRepairs.verbs + [OrderComparison.verb])
+            verbs: verbs + OrderRepairs.verbs + [OrderImport.verb, OrderComparison.verb])
     }
 
     private static var verbs: [Subcommand] {
@@ -29,16 +29,16 @@ package enum OrderCommand {
                     "holdfast order list evt_… --excel --status confirmed > door.csv"
                 ], action: list),
             .client(
-                "show", "show an order with its payments", parameters: [.word("ID")],
-                examples: ["holdfast order show ord_…"]
+                "show", "show an order with its payments", parameters: [.orderID],
+                examples: ["holdfast order show ord_…", "holdfast order show 46DS-9KQ2"]
             ) { arguments in
-                let order = path("/orders", arguments.words[0])
-                printOrder(try OrganizerClient(arguments).read(order), arguments)
+                let client = try OrganizerClient(arguments)
+                printOrder(try client.read(client.pathOfOrder(arguments.words[0])), arguments)
             },
             .client(
                 "cancel", "release the order's seats and refund them",
                 parameters: [
-                    .word("ID"),
+                    .orderID,
                     .word("[SEAT…]", "release and refund only these seats"),
                     .option(
                         "--refund AMOUNT",
@@ -51,17 +51,17 @@ package enum OrderCommand {
                 ], action: cancel),
             .client(
                 "give", "transfer the order to another user",
-                parameters: [.word("ID"), .word("USER")],
+                parameters: [.orderID, .word("USER")],
                 examples: ["holdfast order give ord_… u-17"]
             ) { arguments in
                 let body = jsonBody { $0.field("user_id", arguments.words[1]) }
-                let order = path("/orders", arguments.words[0])
-                printOrder(
-                    try OrganizerClient(arguments).sendWrite(.patch, order, body), arguments)
+                let client = try OrganizerClient(arguments)
+                let order = try client.pathOfOrder(arguments.words[0])
+                printOrder(try client.sendWrite(.patch, order, body), arguments)
             },
             .client(
                 "reissue", "replace the order with one that has a new link and new ticket codes",
-                parameters: [.word("ID"), .word("[USER]")],
+                parameters: [.orderID, .word("[USER]")],
                 examples: ["holdfast order reissue ord_…"]
             ) { arguments in
                 let body = jsonBody { object in
@@ -69,14 +69,14 @@ package enum OrderCommand {
                         object.field("user_id", user)
                     }
                 }
-                let order = path("/orders", arguments.words[0], "/reissue")
-                printOrder(
-                    try OrganizerClient(arguments).create(order, body, key: nil), arguments)
+                let client = try OrganizerClient(arguments)
+                let order = try client.pathOfOrder(arguments.words[0])
+                printOrder(try client.create(order + "/reissue", body, key: nil), arguments)
             },
             .client(
                 "refund", "give money back, such as 5.00, without cancelling a seat",
                 parameters: [
-                    .word("ID"),
+                    .orderID,
                     .word("AMOUNT"),
                     .option(
                         "--key WORD", "the same command pays only once. To pay again, add a word"),
@@ -137,7 +137,7 @@ package enum OrderCommand {
 
     private static func cancel(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
-        let order = path("/orders", arguments.words[0])
+        let order = try client.pathOfOrder(arguments.words[0])
         let seats = arguments.words.dropFirst()
         let (asks, given) = (seats.isEmpty && !arguments.has("--yes"), arguments.value("--refund"))
         let found = asks || given != nil ? try client.read(order).document : nil
@@ -159,7 +159,7 @@ package enum OrderCommand {
 
     private static func refund(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
-        let order = path("/orders", arguments.words[0])
+        let order = try client.pathOfOrder(arguments.words[0])
         let currency = (try client.read(order).document ?? .null).currency
         let amount = try currency.minorUnits(of: arguments.words[1])
         let body = jsonBody { $0.field("amount", amount) }
@@ -189,6 +189,8 @@ package enum OrderCommand {
             ("seats", seats(order)), ("amount", money("amount", of: order)),
             ("refunded", money("refunded", of: order)), ("confirmed", order["confirmed_at"]?.text),
         ]
+        lines.append(("number", order["number"]?.text))
+        if let reference = order["reference"]?.text { lines.append(("reference", reference)) }
         for payment in order.list("payments") {
             let words = ["payment_id", "provider", "status"].map { payment[$0]?.text ?? "" }
             lines.append(
@@ -198,5 +200,11 @@ package enum OrderCommand {
                 ))
         }
         writeToStandardOutput(factList(lines.map { ($0, $1 ?? "-") }))
+    }
+}
+
+extension Parameter {
+    static var orderID: Parameter {
+        .word("ID", "the order's id, the number that its buyer quotes, or its reference")
     }
 }

@@ -46,10 +46,10 @@ enum OrderRepairs {
         _ name: String, _ summary: String, _ parameters: [Parameter], example: String,
         _ act: @escaping (OrderState, OrganizerClient, ParsedArguments) throws -> Void
     ) -> Subcommand {
-        .client(name, summary, parameters: [.word("ID")] + parameters, examples: [example]) {
+        .client(name, summary, parameters: [.orderID] + parameters, examples: [example]) {
             arguments in
             let client = try OrganizerClient(arguments)
-            let order = path("/orders", arguments.words[0])
+            let order = try client.pathOfOrder(arguments.words[0])
             try act(try OrderState(client.read(order).document ?? .null), client, arguments)
             OrderCommand.printOrder(try client.read(order), arguments)
         }
@@ -59,7 +59,7 @@ enum OrderRepairs {
         _ order: OrderState, _ client: OrganizerClient, _ arguments: ParsedArguments
     ) throws {
         let target =
-            order.status == .pending ? hold(of: order) : path("/orders", arguments.words[0])
+            order.status == .pending ? hold(of: order) : path("/orders", order.id)
         _ = try client.sendWrite(.patch, target, Array(arguments.words[1].utf8))
     }
 

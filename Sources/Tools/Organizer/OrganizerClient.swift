@@ -1,5 +1,6 @@
 import CommandSupport
 import HTTPProtocol
+import Inventory
 import SystemIO
 import Primitives
 
@@ -15,6 +16,13 @@ struct OrganizerClient {
     init(_ arguments: ParsedArguments, spares: [String] = []) throws(CommandFailure) {
         client = try ClusterClient(keyFile: arguments.keyFile, of: "an organizer")
         client.nodes = [arguments.url] + spares
+    }
+
+    private init(_ client: ClusterClient) { self.client = client }
+
+    /// Makes the same client for another thread.
+    var makeCopy: @Sendable () throws -> OrganizerClient {
+        { [make = client.makeCopy] in OrganizerClient(try make()) }
     }
 
     /// - Parameter path: starts with a slash, and includes the query.
@@ -159,4 +167,36 @@ func path(_ start: String, in group: GroupID?) -> String {
 /// A path of the API with an id that the user has typed.
 func path(_ start: String, _ id: String, _ end: String = "") -> String {
     "\(start)/\(percentEncoded(id))\(end)"
+}
+
+extension OrganizerClient {
+    /// The path of the order that has this id, this `number` or this `reference`.
+    ///
+    /// The API finds a number only within an event, and two orders may have the same one. So every
+    /// event is searched.
+    func pathOfOrder(_ word: String) throws(CommandFailure) -> String {
+        if word.lowercased().hasPrefix("ord_") { return path("/orders", word) }
+        var query = [("limit", "200"), ("listed", "any")]
+        do throws(CommandFailure) {
+            _ = try read("/events?limit=1&listed=any")
+        } catch {
+            // A seller's key sees only the listed events.
+            if error.problemCode == "forbidden" { query.removeLast() }
+        }
+        let events = try listInAllGroups("/events", query)
+        let number = OrderNumber(typed: word)?.text
+        var found: [JSONValue] = []
+        for event in events.compactMap({ $0["event_id"]?.text }) {
+            found += try list(path("/events", event, "/orders"), [("q", word)]).filter {
+                $0["reference"]?.text == word || number != nil && $0["number"]?.text == number
+            }
+        }
+        if found.count == 1 { return path("/orders", found[0]["order_id"]?.text ?? "") }
+        guard !found.isEmpty else { throw CommandFailure("no order has the number \(word)") }
+        let rows = found.map { order in
+            ["order_id", "event_id", "status", "user_id"].map { order[$0]?.text ?? "" }
+        }
+        writeToStandardError(textTable(["ORDER", "EVENT", "STATUS", "USER"], rows))
+        throw CommandFailure("\(found.count) orders have the number \(word); name one by its id")
+    }
 }

@@ -8,7 +8,7 @@ struct SeatBlocks {
     var allotment: String?
 
     /// The API's limit for one request.
-    private static let seatsMax = 1_000
+    static let seatsMax = 1_000
 
     func send(_ arguments: ParsedArguments) throws {
         try send(Array(arguments.words.dropFirst()), arguments)

@@ -34,6 +34,15 @@ def test_a_venue_and_its_events_are_in_the_chosen_group_and_in_the_lists(cluster
     assert venue in holdfast(cluster, "venue", "list").stdout
 
 
+def test_a_draft_in_a_later_group_is_listed_and_takes_imported_orders(cluster, tmp_path):
+    event = cluster.group(1).make_event("Draft", HALL, {"S": 1000}, status="paused", listed=False)
+    assert event in holdfast(cluster, "event", "list", "--all").stdout
+    (tmp_path / "sold.csv").write_text("Order,Seat,Price\nT-1,S-A-1,9.00\n")
+    assert holdfast(cluster, "order", "import", event, tmp_path / "sold.csv").returncode == 0
+    order = json.loads(holdfast(cluster, "order", "show", "T-1", "--json").stdout)
+    assert order["order_id"] in holdfast(cluster, "order", "show", order["number"]).stdout
+
+
 def test_an_issued_key_lists_its_own_group(cluster, tmp_path):
     second = cluster.group(1)
     issued = second.ask("POST", "/keys", {"name": "office", "role": "organizer"})

@@ -115,16 +115,16 @@ struct OrganizerCommandTests {
             .json(.ok, request.path.hasPrefix("/orders") ? "{}" : Self.event)
         }
         for line in [
-            ["event", "end", "evt_1"], ["event", "cancel", "e"], ["order", "cancel", "o"],
+            ["event", "end", "evt_1"], ["event", "cancel", "e"], ["order", "cancel", "ord_1"],
         ] {
             #expect(try shell.type(line) == 1)
             #expect(shell.requests.last?.hasPrefix("GET") == true)
             #expect(try shell.type(line + ["--yes"]) == 0)
             #expect(shell.requests.last?.hasPrefix("GET") == false)
         }
-        #expect(shell.requests.last == "POST /orders/o/cancel {}")
-        #expect(try shell.type("order", "cancel", "o", "S-A-1") == 0)
-        #expect(shell.requests.last == #"POST /orders/o/cancel {"seat_ids":["S-A-1"]}"#)
+        #expect(shell.requests.last == "POST /orders/ord_1/cancel {}")
+        #expect(try shell.type("order", "cancel", "ord_1", "S-A-1") == 0)
+        #expect(shell.requests.last == #"POST /orders/ord_1/cancel {"seat_ids":["S-A-1"]}"#)
     }
 
     @Test func cancellationIsScheduledAndTakenBackWithoutAQuestion() throws {

@@ -86,6 +86,7 @@ extension Notice {
             subject: (order?["order_id"] ?? document["wish"]?["wish_id"])?.text ?? "", at: at,
             otherOrder: document["moved_to"]?.text)
         switch change.type {
+        case "order.confirmed" where order?.isImportedWithoutMail == true: return []
         case "order.confirmed": break
         case "tickets.requested": notice.kind = .copy
         case "order.changed" where notice.otherOrder != nil,
@@ -175,11 +176,5 @@ extension Notice {
             number: number)
         let more = parts.dropFirst(6).map { $0.isEmpty ? nil : $0 }
         if !more.isEmpty { (otherOrder, refund) = (more[0], more[1]) }
-    }
-}
-
-extension JSONValue {
-    func time(_ key: String) -> WallTime? {
-        self[key]?.text.flatMap { WallTime(rfc3339: Array($0.utf8)) }
     }
 }

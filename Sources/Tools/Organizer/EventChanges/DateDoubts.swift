@@ -98,9 +98,3 @@ struct DateDoubts {
         arguments.value(option).flatMap { try? WallTime(typed: $0, for: option) }
     }
 }
-
-extension JSONValue {
-    fileprivate func time(_ field: String) -> WallTime? {
-        self[field]?.text.flatMap { WallTime(rfc3339: $0.utf8) }
-    }
-}

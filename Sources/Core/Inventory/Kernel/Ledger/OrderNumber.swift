@@ -8,7 +8,7 @@ package struct OrderNumber: Hashable, Sendable {
     package init(_ id: OrderID) { bits = (id.bits >> 84) & 0xFF_FFFF_FFFF }
 
     /// Reads it in any case, and with the letters that people mistake for digits.
-    init?(typed text: String) {
+    package init?(typed text: String) {
         let digits = text.lowercased().filter { !"- #".contains($0) }
             .flatMap { ($0 == "o" ? "0" : $0 == "i" || $0 == "l" ? "1" : $0).utf8 }
         guard digits.count == 8, let bits = digits.withUnsafeBufferPointer(Base32.number) else {

@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPProtocol
 import Inventory
 import Primitives

@@ -1,0 +1,131 @@
+import Primitives
+
+/// A table that isn't a seating plan, with the same encodings and separators.
+///
+/// Titles above the header, repeated headers, empty lines and lines of totals are skipped.
+package struct Spreadsheet<Role: Hashable> {
+    package struct Line {
+        package let number: Int
+        /// Has no entry for an empty cell.
+        package let cells: [Role: String]
+    }
+
+    /// What a header's cell means. If several cells have the same role, the lowest rank wins.
+    package typealias Meaning = (role: Role, rank: Int)
+
+    package let header: [String]
+    package private(set) var columns: [Role: Int] = [:]
+    package private(set) var lines: [Line] = []
+    /// The lines that are left out of `lines`, because their cells don't fit the header.
+    package private(set) var faults: [PlanFault] = []
+    package let encodingNote: String?
+
+    /// - Parameter meaning: gets a header's cell as lower-case letters, and as it is written.
+    package init(
+        _ file: [UInt8], meaning: (_ letters: String, _ cell: String) -> Meaning?
+    ) throws(PlanFaults) {
+        let text = try FileText(file)
+        encodingNote = text.note
+        var best = (
+            meanings: [Meaning?](), count: 0, cells: [String](), line: 0, separator: UInt8(0)
+        )
+        for separator in ",;\t|".utf8 {
+            var records = DelimitedText(text.bytes, separator: separator)
+            while let record = records.next(), record.line <= 100 {
+                let cells = record.cells.prefix(1_000).map(\.excerpt.cellText)
+                let meanings = cells.map {
+                    meaning(Column.letters(of: String($0.prefix { $0 != "(" })), $0)
+                }
+                let count = Set(meanings.compactMap { $0?.role }).count
+                if count > best.count { best = (meanings, count, cells, record.line, separator) }
+            }
+        }
+        header = best.cells
+        for (index, meaning) in best.meanings.enumerated() {
+            guard let (role, rank) = meaning,
+                !best.meanings.contains(where: { $0?.role == role && $0?.rank ?? rank < rank })
+            else { continue }
+            guard let other = columns.updateValue(index, forKey: role) else { continue }
+            throw PlanFaults(
+                "means the same as \"\(header[other])\"; rename or remove one of them",
+                value: header[index], at: .init(line: best.line, field: "header"))
+        }
+        var records = DelimitedText(text.bytes, separator: best.separator)
+        while best.count > 0, let record = records.next() {
+            if record.line > best.line { read(record) }
+        }
+    }
+
+    private mutating func read(_ record: DelimitedText.Record) {
+        let cells = record.cells.map { cell in
+            // An apostrophe protects a cell from spreadsheets, except in a name such as 't Hooft.
+            let isName =
+                cell.hasPrefix("'") && cell.contains(" ")
+                && cell.dropFirst().first?.isLetter == true
+            return isName ? cell.normalized : cell.cellText
+        }
+        guard let first = cells.first(where: { !$0.isEmpty }), !first.isSum, cells != header
+        else { return }
+        if record.isOpen {
+            faults.append(PlanFault(line: record.line, "has a quote that is never closed"))
+        } else if cells.dropFirst(header.count).contains(where: { !$0.isEmpty }) {
+            let advice = "put quotes around a cell that contains the separator"
+            faults.append(PlanFault(line: record.line, "has more cells than the header; \(advice)"))
+        } else {
+            let named = columns.compactMapValues { index -> String? in
+                guard index < cells.count, !cells[index].isBlankCell else { return nil }
+                return cells[index]
+            }
+            lines.append(Line(number: record.line, cells: named))
+        }
+    }
+
+    /// The column's name in the header.
+    package func name(of role: Role) -> String? { columns[role].map { header[$0] } }
+
+    package func fault(_ line: Line, _ role: Role, _ message: String) -> PlanFault {
+        let place = PlanFault.Place(line: line.number, field: name(of: role))
+        return PlanFault(place: place, value: line.cells[role], message: message)
+    }
+
+    /// A cell with an id. Throws if a spreadsheet has damaged it, as in `1.2E+11`.
+    package func id(_ line: Line, _ role: Role) throws(PlanFault) -> String? {
+        if let damage = line.cells[role]?.damage { throw fault(line, role, damage) }
+        return line.cells[role]?.idText
+    }
+
+    /// A cell with a serial number, which a spreadsheet may have written as `1,001` or `1 001`. A
+    /// point stays, because `26.001` is a common form of such numbers.
+    package func serialNumber(_ line: Line, _ role: Role) throws(PlanFault) -> String? {
+        guard let id = try id(line, role), let text = line.cells[role] else { return nil }
+        let groups = text.split(omittingEmptySubsequences: false, whereSeparator: ",. ".contains)
+        guard groups.allSatisfy(\.isDigits), 1...3 ~= groups[0].count,
+            groups.dropFirst().allSatisfy({ $0.count == 3 })
+        else { return id }
+        return text.contains(".") ? text : groups.joined()
+    }
+
+    /// Gives a header's cell one of these roles if a seating plan would, and the name is certain.
+    package static func meaning(of cell: String, section: Role, row: Role, seat: Role) -> Meaning? {
+        guard let name = Column.named(by: cell), name.rank < .lesser else { return nil }
+        let roles: [Column: Role] = [
+            .section: section, .sectionName: section, .row: row, .seat: seat,
+        ]
+        return roles[name.column].map {
+            ($0, name.column == .sectionName ? 2 : name.rank == .usual ? 0 : 1)
+        }
+    }
+}
+
+extension PlanFault: Error {
+    package init(line: Int?, _ message: String) {
+        self.init(place: Place(line: line), message: message)
+    }
+}
+
+extension String {
+    /// Whether the cell is empty, or has a program's word for an empty cell.
+    fileprivate var isBlankCell: Bool {
+        ["", "-", "NULL", "null", "NaN", "N/A", "n/a", #"\N"#].contains(self)
+    }
+}

@@ -1,0 +1,227 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// Keeps buyers away from the seats of an import, also after the import has crashed.
+///
+/// The seats wait in an allotment with a secret code, which is open even before the sale is.
+///
+/// A paused event refuses every hold. So the import resumes it, and in the same request moves its
+/// `on_sale_at` to the last possible moment. An allotment without seats remembers the former time.
+/// All of this is stored in the cluster, so the next run can undo it.
+struct ImportFence {
+    enum Allotment: String, CaseIterable {
+        /// Seats that were on sale. They go back on sale if their order is cancelled.
+        case onSale = "import"
+        /// Orders with a seat that was blocked or allotted. These seats never go on sale.
+        case blocked = "import-blocked"
+    }
+
+    /// Its `closes_at` is the import's `on_sale_at`, and its `code` is the event's own.
+    private static let pauseRecord = "import-pause"
+    /// Marks the import's holds, so that the next run can release those that a crash has left.
+    static let holdPrefix = "import_"
+
+    let code = Hex.encode(SecureRandom.bytes(count: 16))
+    private let client: OrganizerClient
+    private let event: JSONValue
+    private let eventPath: String
+    private let allotments: [JSONValue]
+    private var leftHolds: [JSONValue] = []
+    /// The seats that an interrupted import has kept or held, with their allotments.
+    private(set) var keptSeats: [String: Allotment] = [:]
+
+    /// Only reads.
+    init(_ client: OrganizerClient, _ event: JSONValue, _ hall: HallSeats) throws {
+        (self.client, self.event) = (client, event)
+        eventPath = path("/events", event["event_id"]?.text ?? "")
+        allotments =
+            try client.read(eventPath + "/allotments?consistency=linearizable").document?.list(
+                "data") ?? []
+        for allotment in Allotment.allCases
+        where terms(of: allotment.rawValue)?["available"]?.integer ?? 0 > 0 {
+            for seat in try freeSeats(
+                of: allotment, code: terms(of: allotment.rawValue)?["code"]?.text)
+            where hall.states[seat] == .blocked {
+                keptSeats[seat] = allotment
+            }
+        }
+        leftHolds = try client.list(eventPath + "/reservations").filter {
+            $0["status"]?.text == "held"
+                && $0["client_reservation_id"]?.text?.hasPrefix(Self.holdPrefix) == true
+        }
+        for hold in leftHolds {
+            let allotment = Allotment(rawValue: hold["allotment"]?.text ?? "") ?? .blocked
+            for seat in hold.seatIDs { keptSeats[seat] = allotment }
+        }
+    }
+
+    private func terms(of name: String) -> JSONValue? {
+        allotments.first { $0["allotment"]?.text == name }
+    }
+
+    /// The seats that a hold from this allotment could have, including public ones.
+    private func freeSeats(of allotment: Allotment, code: String?) throws -> [String] {
+        let query =
+            "allotment=\(allotment.rawValue)" + (code.map { "&code=\(percentEncoded($0))" } ?? "")
+        let map = try client.read("\(eventPath)/seatmap?consistency=linearizable&\(query)")
+        return HallSeats(map.document ?? .null).states.filter { $1 == .available }.keys.sorted()
+    }
+
+    // MARK: seats
+
+    /// Moves the orders' seats into the allotments. Returns the allotment of each order.
+    func keep(_ orders: [SoldOrder], _ hall: HallSeats) throws -> [Allotment] {
+        for hold in leftHolds {
+            do throws(CommandFailure) {
+                _ = try client.sendWrite(
+                    .delete, path("/reservations", hold["hold_id"]?.text ?? ""))
+            } catch {
+                guard error.problemCode == "hold_expired" else { throw error }
+            }
+        }
+        let homes = orders.map { order in
+            let wereOnSale = order.tickets.allSatisfy {
+                hall.states[$0.seat] == .available || keptSeats[$0.seat] == .onSale
+            }
+            return wereOnSale ? Allotment.onSale : .blocked
+        }
+        for allotment in Allotment.allCases where homes.contains(allotment) {
+            try put(
+                allotment.rawValue,
+                [
+                    "code": .string(code), "opens_at": .string(WallTime(0).text),
+                    "closes_at": .null, "then": .null,
+                ])
+            let seats = zip(orders, homes).filter { $1 == allotment }.flatMap {
+                $0.0.tickets.map(\.seat)
+            }
+            try block(seats, for: allotment)
+        }
+        return homes
+    }
+
+    /// Closes the allotments, and frees the seats that an earlier run kept for lines that have been
+    /// removed since. Returns notes about such seats.
+    func release(booked: Set<String>) throws -> [String] {
+        var notes: [String] = []
+        for allotment in Allotment.allCases {
+            let left = keptSeats.filter { $1 == allotment && !booked.contains($0) }.keys.sorted()
+            let before = terms(of: allotment.rawValue)
+            let wasOpen = before != nil && before?.value("closes_at") == nil
+            if wasOpen, !left.isEmpty {
+                if allotment == .onSale { try block(left, for: nil) }
+                let state =
+                    allotment == .onSale
+                    ? "are back on sale" : "stay blocked until you run `holdfast event unblock`"
+                notes.append(
+                    "these seats of an earlier run aren't in the table, and \(state): "
+                        + shellLine(left)
+                )
+            }
+        }
+        for terms in try client.read(eventPath + "/allotments?consistency=linearizable").document?
+            .list("data") ?? []
+        {
+            guard let allotment = Allotment(rawValue: terms["allotment"]?.text ?? ""),
+                terms.value("closes_at") == nil
+            else { continue }
+            try put(
+                allotment.rawValue,
+                [
+                    "closes_at": .string(WallTime(1_000).text),
+                    "then": allotment == .onSale ? .string("public") : nil,
+                ])
+        }
+        return notes
+    }
+
+    private func block(_ seats: [String], for allotment: Allotment?) throws {
+        for start in stride(from: 0, to: seats.count, by: SeatBlocks.seatsMax) {
+            let body: JSONValue = .fields([
+                "seat_ids": .texts(Array(seats[start...].prefix(SeatBlocks.seatsMax))),
+                "blocked": .boolean(allotment != nil),
+                "allotment": allotment.map { .string($0.rawValue) },
+            ])
+            _ = try client.sendWrite(.post, eventPath + "/blocks", body.bytes)
+        }
+    }
+
+    private func put(_ name: String, _ terms: KeyValuePairs<String, JSONValue?>) throws {
+        _ = try client.sendWrite(
+            .put, eventPath + path("/allotments", name), JSONValue.fields(terms).bytes)
+    }
+
+    // MARK: paused events
+
+    private var isPaused: Bool { event["status"]?.text == "paused" }
+
+    /// Whether an interrupted import has resumed the event, and nobody has set `on_sale_at` since.
+    private var isLeftResumed: Bool {
+        let time = terms(of: Self.pauseRecord)?["closes_at"]?.text
+        return time != nil && time == event["on_sale_at"]?.text
+    }
+
+    /// The event's own `on_sale_at`, or `none`.
+    private var ownOpening: String {
+        (isLeftResumed ? terms(of: Self.pauseRecord)?["code"] : event["on_sale_at"])?.text ?? "none"
+    }
+
+    /// The latest `on_sale_at` that the event accepts.
+    private var lastOpening: WallTime {
+        let end = event.time("ends_at") ?? event.time("starts_at") ?? .zero
+        return event.time("off_sale_at").map { min(end, WallTime($0.rawValue - 1)) } ?? end
+    }
+
+    /// Throws if the event can't take orders, or only if buyers could buy during its pause.
+    func checkEvent(at now: WallTime) throws(CommandFailure) {
+        let (id, status) = (event["event_id"]?.text ?? "", event["status"]?.text ?? "")
+        guard isPaused || status == "on_sale" else {
+            throw CommandFailure("the event is \(status), so it takes no orders")
+        }
+        guard event.value("cancel_at") == nil else {
+            throw CommandFailure(
+                "the event is about to be cancelled; first run `holdfast event cancel \(id) --undo`"
+            )
+        }
+        guard isPaused, event.time("off_sale_at").map({ now < $0 }) ?? true else { return }
+        let soon = now + .seconds(3_600)
+        let reason = "the import has to resume the paused event, and buyers could then buy"
+        guard soon < lastOpening else {
+            throw CommandFailure(
+                "\(reason), because its sale can't be postponed; first run "
+                    + "`holdfast event set \(id) --on-sale none --off-sale \(now.text)`")
+        }
+        for terms in allotments where terms["available"]?.integer ?? 0 > 0 {
+            guard let name = terms["allotment"]?.text, Allotment(rawValue: name) == nil,
+                terms.time("opens_at") ?? soon < soon, now < terms.time("closes_at") ?? soon
+            else { continue }
+            throw CommandFailure(
+                "\(reason) from an open allotment; first run "
+                    + "`holdfast event allot \(shellLine([id, name])) --opens-at none`")
+        }
+    }
+
+    /// Lets the import hold seats of a paused event.
+    func resume() throws {
+        guard isPaused else { return }
+        let time = isLeftResumed ? event["on_sale_at"] : .string(lastOpening.text)
+        try put(Self.pauseRecord, ["code": .string(ownOpening), "closes_at": time])
+        try patch(["status": .string("on_sale"), "on_sale_at": time])
+    }
+
+    /// Undoes `resume`, also that of an earlier run.
+    func restorePause(hasResumed: Bool) throws {
+        guard isLeftResumed || isPaused && hasResumed else { return }
+        try patch([
+            "status": .string("paused"),
+            "on_sale_at": ownOpening == "none" ? .null : .string(ownOpening),
+        ])
+        try put(Self.pauseRecord, ["code": .null, "closes_at": .null])
+    }
+
+    private func patch(_ fields: KeyValuePairs<String, JSONValue?>) throws {
+        _ = try client.sendWrite(.patch, eventPath, JSONValue.fields(fields).bytes)
+    }
+}

@@ -1,0 +1,154 @@
+import API
+import CommandSupport
+import HTTPProtocol
+import Inventory
+import SeatingPlans
+
+/// What an import has left to do. It follows from the table and the cluster alone, so a repeated
+/// import needs no file of its own.
+struct ImportPlan {
+    /// The event as the import finds it.
+    struct Sale {
+        var event: EventState
+        var hall: HallSeats
+        var orders: [OrderState] = []
+        /// The seats that imported orders have lost through cancellations and exchanges, by order.
+        var lostSeats: [String: [String]] = [:]
+        /// The seats that an interrupted import has kept or held, and hasn't booked.
+        var keptSeats: Set<String> = []
+        var seatsPerOrderMax = Int64(HoldSeats.seatsMax)
+        var seatsPerUserMax: Int64?
+    }
+
+    /// The orders that are still to be booked, each with definite seats.
+    private(set) var orders: [SoldOrder] = []
+    /// The cluster's orders that an earlier run has booked from the table.
+    private(set) var imported: [OrderState] = []
+    private(set) var faults: [PlanFault] = []
+    private(set) var notes: [String] = []
+
+    private let sale: Sale
+
+    init(_ table: [SoldOrder], _ sale: Sale) {
+        self.sale = sale
+        let earlier = sale.orders.byImportReference
+        var lines: [String: Int] = [:]
+        for order in table {
+            for ticket in order.tickets where !ticket.isAnyPlace {
+                if let other = lines[ticket.seat] {
+                    report(ticket.line, "\(ticket.seat) is also in line \(other)")
+                }
+                lines[ticket.seat] = lines[ticket.seat] ?? ticket.line
+            }
+            if let booked = earlier[order.paymentReference] {
+                compare(order, with: booked)
+            } else {
+                orders.append(order)
+            }
+        }
+        checkSeats()
+        checkLimits()
+        assignStandingPlaces(except: Set(lines.keys))
+    }
+
+    private mutating func report(_ line: Int, _ message: String) {
+        faults.append(PlanFault(line: line, message))
+    }
+
+    /// An order that was imported stays as it is, even if it has been changed or cancelled since.
+    private mutating func compare(_ order: SoldOrder, with booked: OrderState) {
+        imported.append(booked)
+        // Standing places are interchangeable.
+        func places(_ seats: [String]) -> [String] {
+            seats.map { sale.hall.standingSections[$0] ?? $0 }.sorted()
+        }
+        let seats = Set(booked.listedSeats + (sale.lostSeats[booked.id] ?? [])).sorted()
+        let paid = booked.payment?.amount ?? 0
+        guard places(seats) == places(order.tickets.map(\.seat)), paid == order.amount else {
+            return report(
+                order.line,
+                "order \(order.number) is already imported, as \(seats.joined(separator: " ")) for "
+                    + "\(booked.money(paid)); make the table say the same. To replace the order, "
+                    + "run `holdfast order cancel \(booked.id) --refund 0`, and give it a new "
+                    + "number")
+        }
+        let email = booked.holder.details?["email"]?.text
+        let types = Dictionary(booked.fares.map { ($0.seat, $0.ticketType) }) { first, _ in first }
+        let hasOtherType = order.tickets.contains {
+            $0.type != nil && types[$0.seat] ?? $0.type != $0.type
+        }
+        if hasOtherType || email != order.email || booked.holder.name != order.name {
+            notes.append(
+                "line \(order.line): order \(order.number) is already imported as \(booked.id), "
+                    + "and keeps its name, address and ticket types, which differ from the table's")
+        }
+    }
+
+    private mutating func checkSeats() {
+        var blockedCount = 0
+        for ticket in orders.flatMap(\.tickets)
+        where !ticket.isAnyPlace && !sale.keptSeats.contains(ticket.seat) {
+            switch sale.hall.states[ticket.seat] {
+            case .booked: report(ticket.line, "\(ticket.seat) is already sold")
+            case .held: report(ticket.line, "\(ticket.seat) is reserved, or somebody is buying it")
+            case .blocked: blockedCount += 1
+            case .available, nil: break
+            }
+        }
+        guard blockedCount > 0 else { return }
+        notes.append(
+            "\(blockedCount) of the seats are blocked or allotted. If their orders are "
+                + "cancelled later, the seats stay blocked")
+    }
+
+    private mutating func checkLimits() {
+        var counts: [String: Int] = [:]
+        for order in sale.orders { counts[order.user, default: 0] += order.seats.count }
+        for order in orders {
+            let (count, user) = (order.tickets.count, order.user ?? order.paymentReference)
+            counts[user, default: 0] += count
+            if count > sale.seatsPerOrderMax {
+                report(
+                    order.line,
+                    "order \(order.number) has \(count) seats, but seller_seats_per_hold_max "
+                        + "allows \(sale.seatsPerOrderMax); split it into several orders")
+            } else if let limit = sale.seatsPerUserMax, let total = counts[user], total > limit {
+                report(
+                    order.line,
+                    "its buyer would have \(total) seats, but the event allows \(limit); for the "
+                        + "import, run `holdfast event set \(sale.event.id) --max-seats none`")
+            }
+        }
+    }
+
+    private mutating func assignStandingPlaces(except named: Set<String>) {
+        var free = sale.hall.standingPlaces.mapValues { places in
+            let unnamed = places.filter { !named.contains($0) }
+            return
+                (unnamed.filter(sale.keptSeats.contains)
+                + unnamed.filter { sale.hall.states[$0] == .available })[...]
+        }
+        for index in orders.indices {
+            for (position, ticket) in orders[index].tickets.enumerated() where ticket.isAnyPlace {
+                guard let place = free[ticket.seat]?.popFirst() else {
+                    report(ticket.line, "\(ticket.seat) has too few free standing places")
+                    break
+                }
+                orders[index].tickets[position].seat = place
+            }
+        }
+    }
+}
+
+extension [OrderState] {
+    /// The imported orders, by their payments' references. An exchange shows the payments of the
+    /// order that it replaces, so exchanges are left out.
+    var byImportReference: [String: OrderState] {
+        var orders: [String: OrderState] = [:]
+        for order in self where order.exchange == nil && order.payment?.method == ImportMark.method
+        {
+            orders[order.payment?.reference ?? ""] = order
+        }
+        return orders
+    }
+}

@@ -1,0 +1,271 @@
+import API
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import SeatingPlans
+import SystemIO
+
+/// `holdfast order import`: books the orders that another system has sold.
+///
+/// Each order is a hold with the old prices, and a commit with `paid`, so no provider is asked.
+struct OrderImport {
+    struct Options {
+        var event: String
+        var file: String
+        var isDryRun: Bool
+        var sendsMail: Bool
+        var form: ParsedArguments.Form
+    }
+
+    /// A new cluster allows each user 20 holds a minute. If a user has more orders than this, such
+    /// as a box office, each order is booked for a user of its own, and then handed over.
+    private static let ordersPerUserMax = 10
+
+    let options: Options
+    let client: OrganizerClient
+    private var eventPath: String { path("/events", options.event) }
+
+    static var verb: Subcommand {
+        .client(
+            "import", "book the orders that another system has sold",
+            description: """
+                FILE is a CSV table with a line for each seat or for each order, under a header such
+                as Order,Seat,Amount,Name,Email. It may also come from `holdfast order list --csv`.
+                Nothing is booked if a line is bad. No card is charged, and the ledger shows the
+                method `import`.
+
+                If the import is interrupted, its seats stay off sale. Run it again, and it books
+                the remaining orders. See MovingIn.md in the manual.
+                """,
+            parameters: [
+                .word("EVENT"), .word("FILE", "the table; `-` reads standard input"),
+                .option("--dry-run", "check the table, and change nothing"),
+                .option("--mail", "have `holdfast mail` send the buyers their new tickets"),
+            ],
+            examples: [
+                "holdfast order import evt_… sold.csv --dry-run",
+                "holdfast order import evt_… sold.csv --mail",
+            ]
+        ) { arguments in
+            let options = Options(
+                event: arguments.words[0], file: arguments.words[1],
+                isDryRun: arguments.has("--dry-run"), sendsMail: arguments.has("--mail"),
+                form: arguments.form)
+            try OrderImport(options: options, client: OrganizerClient(arguments)).run()
+        }
+    }
+
+    func run() throws {
+        let file = try readFile(options.file == "-" ? "/dev/stdin" : options.file)
+        let event = try client.read(eventPath + "?consistency=linearizable").document ?? .null
+        let hall = HallSeats(
+            try client.read(eventPath + "/seatmap?consistency=linearizable").document ?? .null)
+        let table = try readTable(file, for: event, hall)
+        let fence = try ImportFence(client, event, hall)
+        let plan = ImportPlan(table.orders, try readSale(event, hall, fence, table.orders))
+        report(table.notes + plan.notes)
+        guard table.faults.isEmpty, plan.faults.isEmpty else {
+            throw failure(table.faults + plan.faults)
+        }
+        guard !table.orders.isEmpty else {
+            throw failure([PlanFault(line: nil, "the table has no sold seats")])
+        }
+        if !plan.orders.isEmpty { try fence.checkEvent(at: SystemClock.wallNow()) }
+        if !options.isDryRun {
+            do {
+                try book(plan, of: table.orders, EventState(event), hall, fence)
+            } catch {
+                throw CommandFailure(
+                    "\(error)\nThe import is incomplete. Run it again to continue.")
+            }
+        }
+        printSummary(plan, event.currency)
+    }
+
+    // MARK: checking
+
+    private func readTable(_ file: [UInt8], for event: JSONValue, _ hall: HallSeats) throws
+        -> OrderTable
+    {
+        do {
+            return try OrderTable(Spreadsheet(file, meaning: OrderColumn.meaning), for: event, hall)
+        } catch let error as PlanFaults {
+            throw failure(error.faults)
+        } catch let fault as PlanFault {
+            throw failure([fault])
+        }
+    }
+
+    private func readOrders() throws -> [OrderState] {
+        try client.list(eventPath + "/orders").map(OrderState.init)
+    }
+
+    private func readSale(
+        _ event: JSONValue, _ hall: HallSeats, _ fence: ImportFence, _ table: [SoldOrder]
+    ) throws -> ImportPlan.Sale {
+        var sale = ImportPlan.Sale(event: EventState(event), hall: hall, orders: try readOrders())
+        sale.keptSeats = Set(fence.keptSeats.keys)
+        sale.seatsPerUserMax = event["max_seats_per_user"]?.integer
+        // Only the API's description tells this setting.
+        let schemas = (try? client.read("/openapi.json"))?.document?["components"]?["schemas"]
+        if let limit = schemas?["HoldRequest"]?["properties"]?["seat_ids"]?["maxItems"]?.integer {
+            sale.seatsPerOrderMax = limit
+        }
+        for exchange in sale.orders.filter(\.isBooked).compactMap(\.exchange) {
+            sale.lostSeats[exchange.order, default: []] += exchange.seats
+        }
+        let imported = sale.orders.byImportReference
+        for order in table {
+            guard let booked = imported[order.paymentReference],
+                booked.listedSeats.count < order.tickets.count
+            else { continue }
+            let history = try client.read(path("/orders", booked.id, "?expand=history")).document
+            sale.lostSeats[booked.id, default: []] +=
+                history?.list("removals").flatMap(\.seatIDs) ?? []
+        }
+        return sale
+    }
+
+    // MARK: booking
+
+    private func book(
+        _ plan: ImportPlan, of table: [SoldOrder], _ event: EventState, _ hall: HallSeats,
+        _ fence: ImportFence
+    ) throws {
+        let allotments = try fence.keep(plan.orders, hall)
+        if options.sendsMail { try resendTickets(of: plan.imported) }
+        var counts: [String?: Int] = [:]
+        for order in table { counts[order.user, default: 0] += 1 }
+        let jobs = zip(plan.orders, allotments).map { order, allotment in
+            let user = counts[order.user, default: 0] > Self.ordersPerUserMax ? nil : order.user
+            return job(
+                for: order, user: user ?? order.paymentReference, event, allotment, code: fence.code
+            )
+        }
+        do {
+            if !jobs.isEmpty { try fence.resume() }
+            try ImportWorkers(jobs, event: event.id).run(like: client)
+        } catch {
+            try? fence.restorePause(hasResumed: true)
+            throw error
+        }
+        try fence.restorePause(hasResumed: !jobs.isEmpty)
+        report(try fence.release(booked: Set(plan.orders.flatMap(\.tickets).map(\.seat))))
+        let mayLackUser =
+            counts.contains { $0 != nil && $1 > Self.ordersPerUserMax }
+            || plan.imported.contains { $0.user == $0.payment?.reference }
+        if mayLackUser, table.contains(where: { $0.user != nil }) { try handOver(table) }
+    }
+
+    private func job(
+        for order: SoldOrder, user: String, _ event: EventState, _ allotment: ImportFence.Allotment,
+        code: String
+    ) -> ImportWorkers.Job {
+        // The key of a hold that has ended can't be used again, so each run has its own keys.
+        let key = JSONValue.string(
+            ImportFence.holdPrefix + Hex.encode(SecureRandom.bytes(count: 12)))
+        let holder = JSONValue.members([
+            "name": order.name.map(JSONValue.string), "email": order.email.map(JSONValue.string),
+        ])
+        let metadata =
+            order.metadata + (options.sendsMail ? [.init(ImportMark.mailKey, .string("true"))] : [])
+        let hold = JSONValue.members([
+            "client_reservation_id": key, "user_id": .string(user),
+            "seat_ids": .texts(order.tickets.map(\.seat)),
+            "allotment": .string(allotment.rawValue), "code": .string(code),
+            "ttl_seconds": event.holdSecondsMax.map(JSONValue.integer),
+            "reference": .string(order.reference ?? order.number),
+            "holder": holder.isEmpty ? nil : .object(holder),
+            "metadata": metadata.isEmpty ? nil : .object(metadata),
+        ])
+        let fares = order.tickets.map {
+            OrderState.Fare(seat: $0.seat, amount: $0.price, ticketType: $0.type)
+        }
+        let paid: JSONValue = .fields([
+            "method": .string(ImportMark.method), "reference": .string(order.paymentReference),
+            "amount": .integer(order.amount), "currency": .string(event.currency),
+        ])
+        return ImportWorkers.Job(
+            line: order.line, hold: JSONValue.object(hold + Booking.fields(of: fares)).bytes,
+            commit: JSONValue.fields(["idempotency_key": key, "paid": paid]).bytes)
+    }
+
+    /// Gives each order that still has the import's own user to the user in the table.
+    private func handOver(_ table: [SoldOrder]) throws {
+        let imported = try readOrders().byImportReference
+        let due = table.compactMap { order -> (id: String, body: JSONValue)? in
+            guard let booked = imported[order.paymentReference], booked.status == .confirmed,
+                booked.user == order.paymentReference, let user = order.user, user != booked.user
+            else { return nil }
+            // A handover removes the holder unless the request repeats it.
+            return (
+                booked.id, .fields(["user_id": .string(user), "holder": booked.holder.details])
+            )
+        }
+        for (index, order) in due.enumerated() {
+            if index.isMultiple(of: 100) {
+                writeToStandardError(
+                    "\(due.count - index) orders are still to be given to their users\n")
+            }
+            _ = try client.sendWrite(.patch, path("/orders", order.id), order.body.bytes)
+        }
+    }
+
+    /// Asks for the tickets of orders that an earlier run has booked without `--mail`.
+    private func resendTickets(of orders: [OrderState]) throws {
+        let silent = orders.filter {
+            $0.status == .confirmed && $0.metadata?[ImportMark.mailKey] == nil
+        }
+        let addresses = Set(silent.compactMap { $0.holder.details?["email"]?.text }).sorted()
+        for (index, address) in addresses.enumerated() {
+            if index.isMultiple(of: 1_000) {
+                writeToStandardError("requesting mail for \(addresses.count - index) addresses\n")
+            }
+            _ = try client.sendWrite(
+                .post, eventPath + "/resend", jsonBody { $0.field("email", address) })
+        }
+    }
+
+    // MARK: output
+
+    private func report(_ notes: [String]) {
+        for note in notes { writeToStandardError("note: \(note.lineForTerminal)\n") }
+    }
+
+    private func failure(_ faults: [PlanFault]) -> CommandFailure {
+        let sorted = faults.sorted { $0.place.line ?? 0 < $1.place.line ?? 0 }
+        if options.form == .json {
+            writeToStandardOutput(
+                json: jsonBody { object in
+                    object.array("errors") { errors in for fault in sorted { errors.element(fault) }
+                    }
+                })
+        }
+        let file = options.file == "-" ? "standard input" : options.file
+        for fault in sorted { writeToStandardError("\(file): \(fault)\n") }
+        let count = faults.count == 1 ? "one place" : "\(faults.count) places"
+        return CommandFailure("\(file) has errors in \(count), so nothing was booked")
+    }
+
+    private func printSummary(_ plan: ImportPlan, _ currency: Currency) {
+        let (seats, amount) = (
+            plan.orders.sum { Int64($0.tickets.count) }, plan.orders.sum(\.amount)
+        )
+        guard options.form == .text else {
+            let summary: JSONValue = .fields([
+                "dry_run": .boolean(options.isDryRun), "orders": .integer(Int64(plan.orders.count)),
+                "seats": .integer(seats), "amount": .integer(amount),
+                "currency": .string(currency.code),
+                "already_imported": .integer(Int64(plan.imported.count)),
+            ])
+            return writeToStandardOutput(json: summary.bytes)
+        }
+        writeToStandardOutput(
+            factList([
+                (options.isDryRun ? "orders to book" : "orders booked", "\(plan.orders.count)"),
+                ("seats", "\(seats)"),
+                ("amount", "\(currency.text(amount)) \(currency.code)"),
+                ("already imported", "\(plan.imported.count)"),
+            ]))
+    }
+}

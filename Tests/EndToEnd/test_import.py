@@ -1,0 +1,392 @@
+"""`holdfast order import`, finding orders by their numbers, and the guide "Moving in"."""
+
+import contextlib
+import csv
+import io
+import json
+import os
+import random
+import re
+import subprocess
+import threading
+import time
+import urllib.error
+import urllib.request
+import uuid
+from collections.abc import Callable, Iterator
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from typing import Any
+
+import pytest
+from calls import refused
+from cluster import ROOT, Cluster, wait_until
+from commands import PROGRAMS, attempt, require, run, running
+from holdfast import Client
+from letters import TYPES, Theatre
+from new_cluster import NewCluster
+
+HOLDFAST = PROGRAMS / "holdfast"
+HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 60}}]},
+        {"id": "B", "name": "Balcony", "rows": [{"id": "A", "seats": {"from": 1, "to": 101}}]},
+        {"id": "PIT", "name": "Pit", "standing": 5}]
+HEADER = "Order,Seats,Amount,Name,Email\n"
+Json = dict[str, Any]
+
+
+@pytest.fixture(scope="module")
+def cluster(start_cluster: Callable[..., Cluster]) -> Cluster:
+    return start_cluster(node_count=1)
+
+
+def all_rows(client: Client, path: str) -> list[Json]:
+    page = client.call("GET", path).json
+    found: list[Json] = page["data"]
+    while page["has_more"]:
+        page = client.call("GET", f"{path}?cursor={page['next_cursor']}").json
+        found += page["data"]
+    return found
+
+
+def numbered(numbers: range) -> str:
+    """A table in which order N has seat N."""
+    return HEADER + "".join(f"{n},S-A-{n},{n}.50,Guest {n},g{n}@example.org\n" for n in numbers)
+
+
+class Show:
+    def __init__(self, cluster: Cluster, folder: Path, event: str = "", **fields: object) -> None:
+        self.cluster, self.ask, self.file = cluster, cluster.ask, folder / "sold.csv"
+        self.id = event or cluster.make_event("Lear", HALL, {"*": 4500}, **fields)
+        self.path = f"/events/{self.id}"
+
+    def command(self, *words: object, url: str = "") -> list[object]:
+        key = self.cluster.folder / "admin-key"
+        return [HOLDFAST, *words, "--url", url or self.cluster.url, "--key-file", key]
+
+    def importing(self, table: str | bytes, *flags: str, url: str = "") -> list[object]:
+        self.file.write_bytes(table if isinstance(table, bytes) else table.encode())
+        return self.command("order", "import", self.id, self.file, *flags, url=url)
+
+    def load(self, table: str | bytes, *flags: str) -> str:
+        return str(run(*self.importing(table, *flags)))
+
+    def refusal(self, table: str) -> str:
+        """The output of an import that must fail without any change."""
+        before = self.state()
+        done = attempt(*self.importing(table))
+        assert done.returncode == 1 and self.state() == before, done.stdout
+        return str(done.stdout)
+
+    def state(self) -> list[object]:
+        return [self.ask("GET", self.path), self.ask("GET", f"{self.path}/allotments"),
+                self.letters()]
+
+    def orders(self) -> dict[str, Json]:
+        orders = all_rows(self.cluster.client(), f"{self.path}/orders")
+        by_reference = {order.get("reference", ""): order for order in orders}
+        assert len(by_reference) == len(orders)
+        return by_reference
+
+    def letters(self) -> str:
+        seats = self.ask("GET", f"{self.path}/seatmap?consistency=linearizable")
+        return str(seats["availability"]["sections"]["S"]["A"])
+
+    def hold(self, *seats: str, **fields: object) -> Any:
+        return self.ask("POST", f"{self.path}/reservations", {
+            "client_reservation_id": uuid.uuid4().hex, "user_id": "public", "seat_ids": seats,
+            **fields})
+
+    def buy(self, seat: str, **fields: object) -> Any:
+        hold = self.hold(seat, **fields)
+        return self.ask("POST", f"/reservations/{hold['hold_id']}/commit",
+                        {"payment_token": "tok_visa"})
+
+    def crash(self, table: str, after_writes: int) -> bool:
+        """Kills an import once so many writes have arrived. False if it needed fewer."""
+        with stalling(self.cluster.url, after_writes) as (url, stalled), running(
+                *self.importing(table, url=url), stderr=subprocess.DEVNULL) as process:
+            wait_until(lambda: stalled.is_set() or process.poll() is not None, "the import")
+            assert stalled.is_set() or process.returncode == 0
+            return stalled.is_set()
+
+
+@contextlib.contextmanager
+def stalling(node: str, writes: int) -> Iterator[tuple[str, threading.Event]]:
+    """A proxy that passes on so many writes, and withholds the answer to the last one."""
+    lock, stalled, ended = threading.Lock(), threading.Event(), threading.Event()
+
+    class Handler(BaseHTTPRequestHandler):
+        def forward(self) -> None:
+            nonlocal writes
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            request = urllib.request.Request(
+                node + self.path, body or None, dict(self.headers), method=self.command)
+            with lock:
+                if not stalled.is_set():
+                    try:
+                        answer = urllib.request.urlopen(request)
+                    except urllib.error.HTTPError as error:
+                        answer = error
+                    with answer:
+                        content = answer.read()
+                    writes -= self.command != "GET"
+                    if writes:
+                        self.send_response(answer.status)
+                        self.send_header("Content-Length", str(len(content)))
+                        self.send_header("Connection", "close")
+                        self.end_headers()
+                        self.wfile.write(content)
+                        return
+                    stalled.set()
+            ended.wait()
+
+        def log_message(self, *_: object) -> None:
+            pass
+
+        do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = forward
+
+    class Server(ThreadingHTTPServer):
+        request_queue_size = 64
+
+    with Server(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
+        try:
+            yield f"http://127.0.0.1:{server.server_port}", stalled
+        finally:
+            ended.set()
+            server.shutdown()
+
+
+def test_imported_orders_keep_their_prices_and_charge_no_card(
+        cluster: Cluster, tmp_path: Path) -> None:
+    show = Show(cluster, tmp_path, ticket_types=TYPES)
+    table = ("Verkäufe;;\r\n\r\nOrder No.;Section;Row;Seat;Qty;Price;Type;Name;E-Mail;Gate\r\n"
+             "7;Stalls;A;1;;39,50 €;Child;Jürgen Groß;j@example.org;2\r\n"
+             "8;stalls;a;3;;0;;;;\r\n7;S;A;2;;1.045,00;adult;;;\r\n9 000;Pit;;;2;0;;;;\r\n"
+             ";;;;;;;;;\r\nTotal;;;;;1.084,50\r\n").encode("cp1252")
+    before, charges = show.state(), cluster.provider.call("GET", "/charges").json
+    output = show.load(table, "--dry-run")
+    assert "1084.50 EUR" in output and 'ignored "Gate"' in output and show.state() == before
+    assert "booked 3 of 3 orders" in show.load(table)
+    orders = show.orders()
+    assert [list(seat.values()) for seat in orders["7"]["seats"]] == [
+        ["S-A-1", 3950, "child"], ["S-A-2", 104500, "adult"]]
+    assert orders["7"]["holder"] == {"name": "Jürgen Groß", "email": "j@example.org"}
+    assert orders["8"]["amount"] == 0 and orders["9000"]["seat_ids"] == ["PIT-1", "PIT-2"]
+    assert cluster.provider.call("GET", "/charges").json == charges
+    show.buy("S-A-4")
+    ledger = [(row["method"], row["reference"], row["amount"])
+              for row in all_rows(cluster.client(), "/ledger")
+              if row["event_id"] == show.id and row["amount"]]
+    assert ledger[0] == ("import", "import-7", 108450) and ledger[1][0] is None
+    # A repetition leaves later changes alone, and doesn't sell cancelled seats again.
+    run(*show.command("order", "cancel", "7", "S-A-2"))
+    run(*show.command("order", "cancel", "8", "--yes"))
+    assert re.search(r"already imported +3", show.load(table))
+    (refund,) = show.orders()["7"]["open_refunds"]
+    assert (refund["waits_for"], refund["method"], refund["amount"]) == ("payout", "import", 104500)
+    wait_until(lambda: show.letters().startswith("BAABA"), "the cancelled seats")
+
+
+def test_each_bad_line_is_named_before_anything_is_booked(cluster: Cluster, tmp_path: Path) -> None:
+    show = Show(cluster, tmp_path, max_seats_per_user=3)
+    show.buy("S-A-9")
+    show.hold("S-A-10")
+    many = " ".join(f"B-A-{number}" for number in range(1, 102))
+    lines = {
+        "2,S-Z-1,5,,": "no seat S-Z-1", "3,S-A-1,5,,": "also in line 2", "4,S-A-9,5,,": "sold",
+        "5,S-A-10,5,,": "somebody is buying", "6,S-A-11,-5,,": "not an amount",
+        "7,S-A-12,,,": "write 0", "8,S-A-13,5,,ann@": "not an email",
+        "9,S-A-14 S-A-15 S-A-16 S-A-17,5,,": "--max-seats none", f"10,{many},5,,": "allows 100",
+        "1.2E+11,S-A-18,5,,": "scientific", ",S-A-19,5,,": "is empty",
+        "11,S-A-20,5,50,Ann,a@example.org": "more cells", "12,S-A-21,$5,,": "not an amount",
+        "1,S-A-22,5,,b@example.org": "differs from line 2", f"13,S-A-23,{2**63},,": "not an amount"}
+    output = show.refusal(f"{HEADER}1,S-A-1,5.00,,a@example.org\n" + "\n".join(lines))
+    for number, message in enumerate(lines.values(), 3):
+        assert re.search(rf"line {number}\b.*{message}", output), output
+    assert f"errors in {len(lines)} places" in output
+    assert "Seat price" in show.refusal("Seats,Price\nS-A-1 S-A-2,90.00\n")
+    assert "Order total" in show.refusal("Order,Seat,Total\n1,S-A-1,90.00\n1,S-A-2,90.00\n")
+    assert "price_minor" in show.refusal("Seat,Price\nS-A-1,4500\n")
+    assert "Order,Seat,Price" in show.refusal("Order,Seat\n1,S-A-1\n")
+
+
+def test_a_corrected_table_continues_a_crashed_import_during_a_sale(
+        cluster: Cluster, tmp_path: Path) -> None:
+    show = Show(cluster, tmp_path)
+    show.ask("POST", f"{show.path}/blocks", {"seat_ids": ["S-A-1"], "blocked": True})
+    assert show.crash(numbered(range(1, 51)), after_writes=60)
+    booked = show.orders()
+    assert 0 < len(booked) < 50 and "A" not in show.letters()[:50]
+    with refused("seats_unavailable"):
+        show.hold("S-A-50")
+    show.hold("S-A-60")
+    dropped = max(number for number in range(2, 51) if str(number) not in booked)
+    table = re.sub(rf"(?m)^{dropped},.*\n", "", numbered(range(52, 0, -1)))
+    number = min(booked)
+    assert "is already imported, as" in show.refusal(table.replace(f",{number}.50", ",1.00"))
+    assert f"back on sale: S-A-{dropped}" in show.load(table)
+    assert show.letters() == "B" * (dropped - 1) + "A" + "B" * (52 - dropped) + "A" * 7 + "H"
+    assert all(order["amount"] == int(n) * 100 + 50 for n, order in show.orders().items())
+    for number in ("1", "52"):
+        show.ask("POST", f"/orders/{show.orders()[number]['order_id']}/cancel", {})
+    wait_until(lambda: show.letters()[51] == "A", "the cancelled seat")
+    assert show.letters()[0] == "X"
+
+
+@pytest.mark.parametrize("writes", [
+    pytest.param(count, marks=[] if count == 5 else pytest.mark.slow) for count in range(1, 12)])
+def test_a_draft_sells_nothing_and_is_a_draft_again_after_a_crash_at_any_write(
+        cluster: Cluster, tmp_path: Path, writes: int) -> None:
+    show = Show(cluster, tmp_path, status="paused", listed=False, on_sale_at="2020-01-01T00:00:00Z")
+    before = show.ask("GET", show.path)
+    assert show.crash(numbered(range(1, 3)), writes)
+    for seat in ("S-A-2", "S-A-3"):
+        with refused("not_on_sale"):
+            show.hold(seat)
+    show.load(numbered(range(2, 0, -1)))
+    assert show.ask("GET", show.path) | {"revision": 0} == before | {"revision": 0}
+    assert sorted(show.orders()) == ["1", "2"] and show.letters() == "BB" + "A" * 58
+
+
+def test_an_event_that_cannot_take_orders_safely_is_refused(
+        cluster: Cluster, tmp_path: Path) -> None:
+    show, table = Show(cluster, tmp_path, status="paused"), numbered(range(1, 2))
+    run(*show.command("event", "allot", show.id, "fans", "S-A-1", "S-A-2", "--yes",
+                      "--opens-at", "2020-01-01T00:00Z"))
+    past = Show(cluster, tmp_path, status="paused", starts_at="2020-01-01T00:00:00Z")
+    for each in (show, past):
+        (advice,) = re.findall(r"`holdfast (.*)`", each.refusal(table))
+        run(*each.command(*advice.split(), "--yes"))
+        each.load(table)
+        assert each.ask("GET", each.path)["status"] == "paused" and list(each.orders()) == ["1"]
+    show.ask("PATCH", show.path, {"status": "ended"})
+    assert "the event is ended" in show.refusal(numbered(range(1, 3)))
+
+
+def test_an_exported_table_is_imported_with_a_box_offices_many_orders(
+        cluster: Cluster, tmp_path: Path) -> None:
+    old, new = (Show(cluster, tmp_path, ticket_types=TYPES) for _ in range(2))
+    sold = [old.buy(f"S-A-{n}", holder={"name": "=Ann"}, metadata={"phone": "12345"},
+                    tickets={f"S-A-{n}": "child"}) for n in range(1, 14)]
+    old.ask("POST", f"/orders/{sold[0]['order_id']}/cancel", {})
+    old.ask("POST", f"/orders/{sold[1]['order_id']}/refunds", {"amount": 500})
+    new.load(run(*old.command("order", "list", old.id, "--excel")))
+    orders = new.orders()
+    assert len(orders) == 12 and orders[sold[1]["number"]]["amount"] == 1000
+    for order in sold[2:]:
+        for field in ("user_id", "seats", "holder", "metadata"):
+            assert orders[order["number"]][field] == order[field]
+
+
+def test_imported_buyers_get_later_news_but_tickets_only_on_request(
+        cluster: Cluster, tmp_path: Path) -> None:
+    with Theatre(cluster, tmp_path).mailing() as globe:
+        show = Show(cluster, tmp_path, globe.hamlet)
+    regular = "".join(f"r{n},S-A-{n},1.00,r@example.org,regular\n" for n in range(20, 31))
+    Show(cluster, tmp_path, globe.tosca).load("Order,Seat,Price,Email,User\n" + regular)
+    show.load(numbered(range(1, 2)))
+    with globe.mailing():
+        assert globe.news() == []
+        show.load(numbered(range(2, 3)), "--mail")
+        assert globe.only("Your tickets: Hamlet")["To"] == "g2@example.org"
+        show.ask("PATCH", show.path, {"starts_at": "2031-07-01T18:00:00Z"})
+        assert [message["Subject"] for message in globe.news()] == ["New date: Hamlet"] * 2
+        show.load(numbered(range(1, 3)), "--mail")
+        assert globe.only("Your tickets: Hamlet")["To"] == "g1@example.org"
+        show.load(numbered(range(3, 4)))
+        run(*show.command("order", "reissue", show.orders()["3"]["order_id"]))
+        assert [message["To"] for message in globe.news()] == ["g3@example.org"]
+        show.ask("PATCH", show.path, {"status": "cancelled"})
+        wait_until(lambda: show.ask("GET", show.path)["refunds"]["due"] == 3, "the refunds")
+        assert {message["To"][:2] for message in globe.news()} == {"g1", "g2", "g3"}
+
+
+def test_order_commands_take_the_number_that_buyers_quote(cluster: Cluster, tmp_path: Path) -> None:
+    show = Show(cluster, tmp_path, listed=False)
+    order = show.buy("S-A-1", reference="twice")
+    number, typed = order["number"], "#" + order["number"].lower().replace("-", "")
+    for words in (["show", typed], ["give", number, "bob"], ["refund", number, "1.00"],
+                  ["change", number, '{"holder": {"name": "Bob"}}']):
+        assert order["order_id"] in run(*show.command("order", *words))
+    reissued = json.loads(run(*show.command("order", "reissue", number, "--json")))
+    assert "cancelled" in run(*show.command("order", "cancel", reissued["number"], "--yes"))
+    for word, message in (("twice", "2 orders have"), ("0000-0000", "no order has")):
+        done = attempt(*show.command("order", "show", word))
+        assert done.returncode == 1 and message in done.stdout
+
+
+def test_event_list_has_drafts_and_unlisted_shows_only_with_all(
+        cluster: Cluster, tmp_path: Path) -> None:
+    for fields in ({"status": "paused"}, {}):
+        show = Show(cluster, tmp_path, listed=False, **fields)
+        assert show.id not in run(*show.command("event", "list"))
+        assert show.id in run(*show.command("event", "list", "--all"))
+
+
+def test_the_guides_commands_move_a_sale_in_and_all_data_out(
+        cluster: Cluster, tmp_path: Path) -> None:
+    require("jq", "jq")
+    guide = (ROOT / "Sources/Documentation/Guides/MovingIn.md").read_text()
+    (tmp_path / "sold.csv").write_text(re.findall(r"(?s)```csv\n(.*?)```", guide)[0])
+    (tmp_path / "hall.csv").write_text("Section,Row,Seat\nStalls,A,1-5\n")
+    draft = Show(cluster, tmp_path, status="paused", listed=False)
+    script = "".join(re.findall(r"(?s)```sh\n(.*?)```", guide))
+    script += 'holdfast venue check "$VENUE.json"; cp "$EVENT.csv" orders.csv'
+    run("bash", "-euo", "pipefail", "-c", script, cwd=tmp_path, env=os.environ | {
+        "PATH": f"{PROGRAMS}:{os.environ['PATH']}", "HOLDFAST_URL": cluster.url,
+        "HOLDFAST_KEY_FILE": str(cluster.folder / "admin-key")})
+    orders, ledger = (list(csv.DictReader(io.StringIO((tmp_path / name).read_text())))
+                      for name in ("orders.csv", "ledger.csv"))
+    assert sorted((row["seat_id"], row["price"]) for row in orders) == [
+        ("Stalls-A-1", "3950"), ("Stalls-A-2", "3950"), ("Stalls-A-3", "0")]
+    assert [row["amount"] for row in ledger if row["reference"] == "import-1001"] == ["7900"]
+    assert (tmp_path / f"{draft.id}.csv").exists()
+
+
+@pytest.mark.slow
+def test_a_stadiums_orders_are_imported_with_a_kill_in_the_middle(tmp_path: Path) -> None:
+    """Three nodes with the limits of a new cluster, and without a payment provider."""
+    count = int(os.environ.get("HOLDFAST_IMPORT_ORDERS", "40000"))
+    seats = (f"N-{index // 100}-{index % 100 + 1}" for index in range(2 * count))
+    sold = {f"T{n}": ([next(seats) for _ in range(1 + n % 2)], 1000 + n) for n in range(count)}
+    lines = [f"{number},{' '.join(ids)},{amount / 100:.2f},Fan,{number}@example.org\n"
+             for number, (ids, amount) in sold.items()]
+    rows = [{"id": str(row), "seats": {"from": 1, "to": 100}} for row in range(count // 60 + 1)]
+    with NewCluster(tmp_path, "--payments", "own") as cluster:
+        cluster.start()
+        admin = cluster.client("admin")
+        hall = {"name": "Stadium", "sections": [{"id": "N", "name": "North", "rows": rows}]}
+        event = cluster.make_event(
+            venue_id=admin.call("POST", "/venues", hall, key="hall").json["venue_id"])
+        command = [HOLDFAST, "order", "import", event, tmp_path / "sold.csv", "--url",
+                   cluster.nodes[0], "--key-file", cluster.folder / "admin-key"]
+
+        def counts() -> Any:
+            path = f"/events/{event}/seatmap?include=availability&consistency=linearizable"
+            return admin.call("GET", path).json["availability"]["counts"]
+
+        seat_count = sum(len(ids) for ids, _ in sold.values())
+        free = 100 * len(rows) - seat_count
+        (tmp_path / "sold.csv").write_text(HEADER + "".join(lines))
+        start = time.monotonic()
+        with running(*command):
+            wait_until(lambda: counts()["booked"] > seat_count // 2, "half of the seats")
+        seconds = time.monotonic() - start
+        assert counts()["available"] == free and counts()["booked"] < seat_count
+        cluster.start()
+        random.Random(1).shuffle(lines)
+        (tmp_path / "sold.csv").write_text(HEADER + "".join(lines))
+        start = time.monotonic()
+        run(*command)
+        print(f"{count} orders: {seconds:.1f} s until the kill, and "
+              f"{time.monotonic() - start:.1f} s for the rest")
+
+        assert counts() == {"available": free, "held": 0, "booked": seat_count, "blocked": 0}
+        orders = all_rows(admin, f"/events/{event}/orders")
+        assert len(orders) == count and {order["status"] for order in orders} == {"confirmed"}
+        assert {each["reference"]: (each["seat_ids"], each["amount"]) for each in orders} == sold
+        ledger = [(row["method"], row["reference"], row["amount"])
+                  for row in all_rows(admin, "/ledger")]
+        assert sorted(ledger) == sorted(
+            ("import", f"import-{number}", amount) for number, (_, amount) in sold.items())
