@@ -26,6 +26,9 @@ public struct HoldfastClient: Sendable {
         try? FileHandle.standardError.write(contentsOf: Data("\($0)\n".utf8))
     }
 
+    /// Logs each retry. If this is nil, retries that aren't routine go to ``onWarning``.
+    public var onRetry: (@Sendable (Retry) -> Void)?
+
     /// - Parameters:
     ///   - node: the scheme, host and port of a node, or of a proxy in front of the nodes.
     ///   - others: further nodes, in case that one is down.
@@ -54,7 +57,37 @@ public struct HoldfastClient: Sendable {
         self.silence = silence
         self.transport = transport
     }
+
+    func log(_ retry: Retry) {
+        if let onRetry { onRetry(retry) } else if !retry.isRoutine { onWarning(retry.message) }
+    }
 }
 
 /// The time limit passed before any node reported the request's outcome. It may have taken effect.
-public struct NoAnswer: Error, Hashable, Sendable {}
+public struct NoAnswer: LocalizedError, CustomStringConvertible, Hashable, Sendable {
+    /// The call's id in the logs of this client, the edge and the nodes.
+    public let requestID: String
+    let reason: String
+
+    public var description: String {
+        "Repeat the call with the same key. Last attempt: \(reason) (request \(requestID))"
+    }
+    public var errorDescription: String? { description }
+}
+
+extension Problem: LocalizedError, CustomStringConvertible {
+    public var description: String {
+        "\(status) \(code): \(detail)" + (requestID.map { " (request \($0))" } ?? "")
+    }
+    public var errorDescription: String? { description }
+}
+
+/// An attempt that the client is about to repeat. It has no key, and no id of a hold or order.
+public struct Retry: Hashable, Sendable {
+    /// A line for your log, with the call, the reason, the wait and the request's id.
+    public let message: String
+    /// Whether nothing is wrong, as after a redirect to the leader.
+    public internal(set) var isRoutine = false
+    public internal(set) var requestID: String?
+    public internal(set) var wait = Duration.zero
+}

@@ -19,6 +19,7 @@ from holdfast import (
     OwedRefund,
     Problem,
     Unavailable,
+    _log,
 )
 from holdfast_basket import Basket, Declined, _Failure, _paid_by, _read_order, _refusal_fails
 
@@ -97,6 +98,7 @@ def take_payment(client: Client, till: Till, purchase: Purchase | Basket | Recor
         with contextlib.suppress(_OutdatedError):
             _Cashier(client, till, sale).finish(give_up, recheck)
             return sale
+        _log.info("Holdfast: take_payment: another process has saved the sale. Retrying now")
 
 
 def pay_refunds(client: Client, till: Till) -> None:
@@ -114,6 +116,10 @@ def pay_refunds(client: Client, till: Till) -> None:
                 raise
             except Exception as error:
                 errors.append(error)
+                # The till's own messages may contain secrets.
+                reason = (f"{error.code} (request {error.request_id})"
+                          if isinstance(error, Problem) else type(error).__name__)
+                _log.warning("Holdfast: pay_refunds: %s. Retrying in the next call", reason)
 
     for_each(till.unfinished("refund"), payer.finish)
     for_each(client.owed_refunds(), payer.begin)

@@ -88,6 +88,8 @@ export async function takePayment(
       return sale;
     } catch (error) {
       if (!(error instanceof OutdatedError)) throw error;
+      const message = "Holdfast: takePayment: another process has saved the sale. Retrying now";
+      client.logRetry({ message, level: "info" });
     }
   }
 }
@@ -101,6 +103,11 @@ export async function payRefunds(client: Client, till: Till): Promise<void> {
   const keep = (error: unknown) => {
     if (error instanceof Unavailable || error instanceof OutcomeUnknown) throw error;
     errors.push(error);
+    // The till's own messages may contain secrets.
+    const name = error instanceof Error ? error.name : "an error";
+    const reason = error instanceof Problem ? `${error.code} (request ${error.requestId})` : name;
+    const message = `Holdfast: payRefunds: ${reason}. Retrying in the next call`;
+    client.logRetry({ message, level: "warn" });
   };
   for (const saved of await till.unfinished("refund")) {
     await payer.finish(saved as SavedRefund).catch(keep);

@@ -410,6 +410,8 @@ export class HoldfastError extends Error {
   code = "";
   /** The group that failed, if the call went to several. */
   group: number | undefined;
+  /** The call's id in the logs of this client, the edge and the nodes. */
+  requestId = "";
 }
 
 /** The request was refused. Decide by `code`. `body` has the rest, such as `conflicts`. */
@@ -538,6 +540,16 @@ class Silence {
 const sharedSilence = new Silence();
 const silentReason = "the node is silent";
 
+/** An attempt that the client is about to repeat. It has no key, and no id of a hold or order. */
+export interface Retry {
+  /** A line for your log, with the call, the reason, the wait and the request's id. */
+  message: string;
+  /** `info` if nothing is wrong, as after a redirect to the leader. */
+  level: "info" | "warn";
+  requestId?: string;
+  waitSeconds?: number;
+}
+
 export interface Options {
   /** An API key, or a buyer's token. */
   apiKey?: string | undefined;
@@ -547,6 +559,8 @@ export interface Options {
   strict?: boolean;
   /** Logs which fields the cluster has ignored. The default is `console.warn`. */
   onWarning?: (message: string) => unknown;
+  /** Logs each retry. By default, those of the level `warn` go to `onWarning`. */
+  onRetry?: (retry: Retry) => unknown;
   clock?: Clock;
 }
 
@@ -567,12 +581,13 @@ export class Client {
   readonly #strict: boolean;
   readonly #clock: Clock;
   readonly #onWarning: (message: string) => unknown;
+  readonly #onRetry: (retry: Retry) => unknown;
   readonly #silence: Silence;
   #first: string;
 
   constructor(
     nodes: string[],
-    { apiKey, timeout = 30, strict = false, clock = systemClock, onWarning }: Options = {},
+    { apiKey, timeout = 30, strict = false, clock = systemClock, onWarning, onRetry }: Options = {},
   ) {
     this.#nodes = nodes.map(originOf);
     if (!nodes.length || nodes.some((node) => !originOf(node) || new URL(node).pathname !== "/")) {
@@ -588,6 +603,8 @@ export class Client {
     this.#silence = clock === systemClock ? sharedSilence : new Silence();
     this.#first = this.#silence.soundest(this.#nodes);
     this.#onWarning = onWarning ?? ((message) => console.warn(message));
+    this.#onRetry = onRetry ?? (({ level, message }) =>
+      level === "warn" && this.#onWarning(message));
   }
 
   // Before a hold
@@ -665,13 +682,17 @@ export class Client {
     const path = pathOf("reservations", holdId, "commit");
     const body = structuredClone({ ...fields, idempotency_key: key });
     const end = this.#clock.now() + this.#timeout;
-    let answer = await this.#repeat<Order>("POST", path, { body }, end);
+    const requestId = newRequestId();
+    const options = { body, headers: { "x-request-id": requestId } };
+    let answer = await this.#repeat<Order>("POST", path, options, end);
     while (answer.status === 202 && !answer.json.action && !body.paying) {
       const pause = retryAfter(answer) || 1;
       if (this.#clock.now() + pause >= end) break;
+      const reason = "the payment provider hasn't answered yet";
+      this.logRetry(retryOf("warn", `POST ${routeOf(path)}: ${reason}`, requestId, pause));
       await this.#clock.sleep(pause);
       try {
-        answer = await this.#repeat<Order>("POST", path, { body }, end);
+        answer = await this.#repeat<Order>("POST", path, options, end);
       } catch (error) {
         // The payment has begun, so "nothing was done" would be wrong.
         if (error instanceof Unavailable || error instanceof OutcomeUnknown) break;
@@ -882,10 +903,12 @@ export class Client {
 
   async #logWarning(method: string, path: string, { headers }: Answer): Promise<void> {
     const warning = headers.get("holdfast-warning");
-    if (!warning) return;
-    // The ids of holds and orders are secrets, so they stay out of logs.
-    const route = path.replace(/\?.*/, "").replace(/\/[a-z]+_\w+/g, "/{id}");
-    await this.#onWarning(`Holdfast: ${method} ${route}: ${warning}`);
+    if (warning) await this.#onWarning(`Holdfast: ${method} ${routeOf(path)}: ${warning}`);
+  }
+
+  /** Passes a retry to `onRetry`, for helpers such as `takePayment`. A logger may fail. */
+  logRetry(retry: Retry): void {
+    new Promise((resolve) => { resolve(this.#onRetry(retry)); }).catch(() => undefined);
   }
 
   /** The rules of "Any node may be asked" in the API's reference. */
@@ -895,7 +918,9 @@ export class Client {
     if (!/^\/[!-~]*$/.test(path)) {
       throw new TypeError("path must begin with / and be percent-encoded");
     }
-    const request = this.#request(method, options);
+    const given = new Headers(options.headers).get("x-request-id") ?? "";
+    const requestId = /^[!-~]{1,128}$/.test(given) ? given : newRequestId();
+    const request = this.#request(method, options, requestId);
     const [clock, nodes] = [this.#clock, this.#nodes];
     const notBefore = new Map<string, number>();
     const leftEarly = new Set<string>();
@@ -921,7 +946,7 @@ export class Client {
         if (isOnlyThisNode) leftEarly.add(node);
       } else {
         const [status, code] = [answer.status, codeOf(answer)];
-        [rest, reason] = [Math.max(pause, retryAfter(answer)), `${node}: ${status} ${code}`];
+        [rest, reason] = [Math.max(pause, retryAfter(answer)), `${node}: ${summaryOf(answer)}`];
         if (answer.headers.get("holdfast-lost-attempt") === "true") mayBeDone = true;
         if (status === 307) {
           leader = this.#redirect(node, answer.headers.get("location") ?? "");
@@ -942,7 +967,9 @@ export class Client {
           // A logger that fails must not hide what the cluster has done.
           this.#logWarning(method, path, answer).catch(() => undefined);
           if (status < 300 || status === 304) return answer as Answer<Body>;
-          throw new Problem(answer, mayBeDone);
+          // A proxy may have replaced the id.
+          const id = answer.headers.get("request-id") ?? requestId;
+          throw identified(new Problem(answer, mayBeDone), id);
         }
         if (status >= 500) this.#silence.recordFailure(node);
       }
@@ -957,17 +984,21 @@ export class Client {
         .reduce((best, other) => (startAt(other) < startAt(best) ? other : best));
       node = leader && !isAvoided(leader) ? leader : this.#first;
       if (startAt(node) >= end) break;
-      if (startAt(node) > now) {
+      const wait = startAt(node) - now, level = leader && !wait ? "info" : "warn";
+      this.logRetry(retryOf(level, `${method} ${routeOf(path)}: ${reason}`, requestId, wait));
+      if (wait > 0) {
         pause = Math.min(2 * pause, pauseSecondsMax);
-        await clock.sleep(startAt(node) - now);
+        await clock.sleep(wait);
       }
     }
-    if (!mayBeDone) throw new Unavailable(reason, refusal);
-    throw new OutcomeUnknown(`Repeat the call with the same key. Last attempt: ${reason}`);
+    if (!mayBeDone) throw identified(new Unavailable(reason, refusal), requestId);
+    const advice = `Repeat the call with the same key. Last attempt: ${reason}`;
+    throw identified(new OutcomeUnknown(advice), requestId);
   }
 
-  #request(method: string, { body, key, headers: given }: CallOptions): RequestInit {
+  #request(method: string, { body, key, headers: given }: CallOptions, id: string): RequestInit {
     const headers = new Headers(given);
+    headers.set("x-request-id", id);
     for (const name of ["accept", "content-type"]) {
       if (!headers.has(name)) headers.set(name, "application/json");
     }
@@ -1035,6 +1066,9 @@ export class Client {
       return { status, headers, content, json };
     } catch (error) {
       if (isSilent) return { reason: silentReason, wasSent: true };
+      // Its message would quote the answer.
+      if (error instanceof SyntaxError) return { reason: "the answer isn't JSON", wasSent: true };
+      if (control.signal.aborted) return { reason: "no answer in time", wasSent: true };
       // Node.js tells if there never was a connection. Otherwise, the request may have arrived.
       const code = (error as { cause?: { code?: string } }).cause?.code ?? "";
       const neverConnected = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"];
@@ -1049,6 +1083,43 @@ export class Client {
 function newCallId(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
+function newRequestId(): string {
+  return `req_${newCallId().slice(0, 24)}`;
+}
+
+function identified(error: HoldfastError, requestId: string): HoldfastError {
+  const message = `${error.message} (request ${requestId})`;
+  // Node.js prints the stack, which begins with the message that the error was made with.
+  const stack = error.stack?.replace(/.*/, () => `${error.name}: ${message}`);
+  const isMessageInStack = /^\w+(: |\n)/.test(error.stack ?? "");
+  return Object.assign(error, { requestId, message }, isMessageInStack && { stack });
+}
+
+function retryOf(
+  level: Retry["level"], failure: string, requestId: string, waitSeconds: number,
+): Retry {
+  const when = waitSeconds > 0 ? `in ${Number(waitSeconds.toFixed(3))} s` : "now";
+  const message = `Holdfast: ${failure}. Retrying ${when} (request ${requestId})`;
+  return { message, level, requestId, waitSeconds };
+}
+
+/** The path for logs. Every second segment may be a secret, such as a hold's id. */
+function routeOf(path: string): string {
+  // The words that the API has in places where other paths have an id.
+  const fixed = new RegExp("^(|entries|flush|hall|list|members|open|owed|reports|results|search"
+    + "|snapshot|status|transfer)$");
+  return path.replace(/\?.*/, "").split("/")
+    .map((segment, index) => ((index % 2 ? /^[a-z.-]*$/ : fixed).test(segment) ? segment : "{id}"))
+    .join("/");
+}
+
+/** Such as `429 rate_limited (limit holds-by-user: 20 per 60 s)`. */
+function summaryOf(answer: Answer): string {
+  const limit = /^"([\w-]+)";q=(\d+);w=(\d+)/.exec(answer.headers.get("ratelimit-policy") ?? "");
+  const note = limit ? ` (limit ${limit[1]}: ${limit[2]} per ${limit[3]} s)` : "";
+  return `${answer.status} ${codeOf(answer)}`.trim() + note;
 }
 
 /** Gives a write its id. The leader carries out only one of the attempts that share an id. */

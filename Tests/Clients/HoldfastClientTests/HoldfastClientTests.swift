@@ -205,6 +205,51 @@ private func refusal(_ status: Int, afterLostAttempt: Bool = false) throws -> We
     }
 }
 
+@Test func eachRetryIsLoggedWithItsReasonAndTheRequestsID() async throws {
+    var limited = answer(429, #"{"code": "rate_limited", "status": 429, "detail": ""}"#)
+    (limited.limit, limited.retryAfter) = (#""holds-by-user";q=20;w=60"#, .seconds(3))
+    var redirect = answer(307)
+    redirect.location = URL(string: "http://a:1")
+    let script = Script([nil, redirect, limited, limited, answer(204)])
+    let lines = Mutex<[String]>([])
+    var client = script.client()
+    client.onWarning = { line in lines.withLock { $0.append(line) } }
+    _ = try await client.call("DELETE", ["users", "ann", "personal-data"], query: ["q": "secret"])
+    let ids = Set(script.requests.map { $0.value(forHTTPHeaderField: "X-Request-Id") })
+    let id = try #require(ids.count == 1 ? ids.first ?? nil : nil)
+    let limit = "429 rate_limited (limit holds-by-user: 20 per 60 s)"
+    let reasons = [
+        "http://a:1: no answer. Retrying in 0.1 s", "http://a:1: \(limit). Retrying now",
+        "http://a:1: \(limit). Retrying in 3 s",
+    ]
+    let expected = reasons.map {
+        "Holdfast: DELETE /users/{id}/personal-data: \($0) (request \(id))"
+    }
+    #expect(lines.withLock { $0 } == expected)
+}
+
+@Test func onRetryAlsoGetsRedirects() async throws {
+    var redirect = answer(307)
+    redirect.location = URL(string: "http://b:2")
+    let retries = Mutex<[Retry]>([])
+    var client = Script([redirect, answer(504), answer(204)]).client()
+    client.onRetry = { retry in retries.withLock { $0.append(retry) } }
+    try await client.release("hold_1")
+    #expect(retries.withLock { $0.map(\.isRoutine) } == [true, false])
+    #expect(retries.withLock { $0.map(\.wait) } == [.zero, .milliseconds(100)])
+}
+
+@Test(arguments: [nil, 404])
+func anErrorNamesItsRequest(_ status: Int?) async throws {
+    let script = Script([status.map { answer($0) }])
+    let error = await #expect(throws: (any Error).self) {
+        try await script.client(timeLimit: .milliseconds(50)).release("hold_1")
+    }
+    let id = try #require(script.requests.first?.value(forHTTPHeaderField: "X-Request-Id"))
+    #expect((error as? NoAnswer)?.requestID ?? (error as? Problem)?.requestID == id)
+    #expect(error?.localizedDescription.hasSuffix("(request \(id))") == true)
+}
+
 @Test func eventsOfGroupsAreMergedUpToTheFirstPageEnd() async throws {
     func page(_ days: [Int], next: String) -> String {
         let events = days.map {

@@ -87,7 +87,7 @@ function describe(error) {
   }
   return {
     error: name, message, code, status, body, retry_after: retryAfter,
-    after_lost_answer: afterLostAnswer, group, pages,
+    after_lost_answer: afterLostAnswer, group, pages, request_id: error.requestId,
   };
 }
 

@@ -21,6 +21,7 @@ public struct Problem: Error, Decodable, Hashable, Sendable {
     /// The hold's present price, if the code is `amount_changed`.
     public let amount: Int64?
     public let currency: String?
+    public internal(set) var requestID: String?
     /// An earlier attempt, by this client or an edge, got no answer. It may have had an effect, and
     /// if the call is a hold, it may still have one.
     public internal(set) var afterLostAnswer = false
@@ -41,5 +42,6 @@ public struct Problem: Error, Decodable, Hashable, Sendable {
         case code, status, detail, conflicts, reason, gate, amount, currency
         case movedTo = "moved_to"
         case admittedAt = "admitted_at"
+        case requestID = "request_id"
     }
 }

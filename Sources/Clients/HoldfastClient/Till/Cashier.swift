@@ -24,7 +24,12 @@ extension HoldfastClient {
                 }
                 try await cashier.finish()
                 return cashier.sale
-            } catch is OutdatedError {}
+            } catch is OutdatedError {
+                let reason = "another process has saved the sale"
+                log(
+                    Retry(
+                        message: "Holdfast: takePayment: \(reason). Retrying now", isRoutine: true))
+            }
         }
     }
 }

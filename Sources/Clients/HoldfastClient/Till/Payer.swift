@@ -11,6 +11,11 @@ extension HoldfastClient {
             do { try await work() } catch {
                 if error is NoAnswer || (error as? Problem)?.status == 503 { throw error }
                 firstError = firstError ?? error
+                // The till's own messages may contain secrets.
+                let reason =
+                    (error as? Problem).map { "\($0.code) (request \($0.requestID ?? ""))" }
+                    ?? "\(type(of: error))"
+                log(Retry(message: "Holdfast: payRefunds: \(reason). Retrying in the next call"))
             }
         }
         for record in try await till.unfinished("refund") {

@@ -13,6 +13,8 @@ struct Call {
     private let idempotencyKey: String?
     /// The leader carries out only one of the attempts that share an id. Reads have none.
     private var id: String?
+    /// The name of all attempts in the logs.
+    fileprivate var requestID = ""
 
     /// - Parameter path: the path's segments, unescaped.
     init(
@@ -48,8 +50,31 @@ struct Call {
         return call
     }
 
-    /// For logs, which must not have the ids of holds and orders, because those are secrets.
-    var route: String { "\(method) " + path.map { $0.contains("_") ? "/{id}" : "/\($0)" }.joined() }
+    /// The words that the API has in places where other paths have an id.
+    private static let fixedSegments: Set = [
+        "entries", "flush", "hall", "list", "members", "open", "owed", "reports", "results",
+        "search", "snapshot", "status", "transfer",
+    ]
+
+    /// The call for logs. Every second segment may be a secret, such as a hold's id.
+    var route: String {
+        let segments = path.enumerated().map { index, segment in
+            let isFixed =
+                index.isMultiple(of: 2)
+                ? segment.allSatisfy { $0.isLowercase || ".-".contains($0) }
+                : Self.fixedSegments.contains(segment)
+            return isFixed ? segment : "{id}"
+        }
+        return "\(method) /" + segments.joined(separator: "/")
+    }
+
+    func retry(because reason: String, after wait: Duration, isRoutine: Bool) -> Retry {
+        let seconds = String(format: "%g", wait / .seconds(1))
+        let when = wait > .zero ? "in \(seconds) s" : "now"
+        return Retry(
+            message: "Holdfast: \(route): \(reason). Retrying \(when) (request \(requestID))",
+            isRoutine: isRoutine, requestID: requestID, wait: wait)
+    }
 
     /// Whether another node may be asked while this request may still be under way.
     var isReadOrKeyed: Bool {
@@ -83,6 +108,7 @@ struct Call {
         if body != nil { request.setValue("application/json", forHTTPHeaderField: "Content-Type") }
         if isStrict { request.setValue("handling=strict", forHTTPHeaderField: "Prefer") }
         if let key { request.setValue("Bearer \(key)", forHTTPHeaderField: "Authorization") }
+        request.setValue(requestID, forHTTPHeaderField: "X-Request-Id")
         if let id { request.setValue(id, forHTTPHeaderField: "Holdfast-Call") }
         if let idempotencyKey {
             // Foundation would drop such a header without a word.
@@ -119,6 +145,7 @@ extension HoldfastClient {
     /// The body of the cluster's final answer.
     func answer(to call: Call) async throws -> Data {
         var call = call.withNewID()
+        call.requestID = "req_" + UUID().uuidString.lowercased().filter { $0 != "-" }
         let end = time.now() + timeLimit
         var attempts = Attempts(nodes: silence?.inOrder(nodes) ?? nodes) {
             silence?.covers($0) ?? false
@@ -141,15 +168,21 @@ extension HoldfastClient {
                 if answer.status == 409 { call = call.withNewID() }
             }
             if outcome == .unknown || outcome == .silent { mayHaveTakenEffect = true }
+            let failure = answer?.summary ?? (wasLeft ? "the node is silent" : "no answer")
+            let reason = "\(node.base): \(failure)"
             guard let step = attempts.next(after: outcome) else {
-                guard let answer else { throw NoAnswer() }
+                guard let answer else { throw NoAnswer(requestID: call.requestID, reason: reason) }
                 if let warning = answer.warning { onWarning("Holdfast: \(call.route): \(warning)") }
-                return try answer.content(afterLostAnswer: mayHaveTakenEffect)
+                return try answer.content(of: call.requestID, afterLostAnswer: mayHaveTakenEffect)
             }
             guard time.now() + step.pause < end else {
-                guard let answer, !mayHaveTakenEffect else { throw NoAnswer() }
-                return try answer.content(afterLostAnswer: false)
+                guard let answer, !mayHaveTakenEffect else {
+                    throw NoAnswer(requestID: call.requestID, reason: reason)
+                }
+                return try answer.content(of: call.requestID, afterLostAnswer: false)
             }
+            let isRoutine = answer?.status == 307 && step.pause == .zero
+            log(call.retry(because: reason, after: step.pause, isRoutine: isRoutine))
             try await time.wait(step.pause)
             node = step.node
         }

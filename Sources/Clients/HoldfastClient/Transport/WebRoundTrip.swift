@@ -18,6 +18,16 @@ struct WebAnswer: Sendable {
     var warning: String?
     /// The edge has made an earlier attempt, which may have had an effect.
     var isAfterLostAttempt = false
+    /// The `RateLimit-Policy` of a 429, such as `"holds-by-user";q=20;w=60`.
+    var limit: String?
+
+    /// Such as `429 rate_limited (limit holds-by-user: 20 per 60 s)`.
+    var summary: String {
+        let code = status >= 400 ? problem.map { " \($0.code)" } : nil
+        let parts = limit?.split { "\";=".contains($0) } ?? []
+        let note = parts.count == 5 ? " (limit \(parts[0]): \(parts[2]) per \(parts[4]) s)" : ""
+        return "\(status)\(code ?? "")\(note)"
+    }
 
     var outcome: Attempts.Outcome {
         switch status {
@@ -40,12 +50,13 @@ struct WebAnswer: Sendable {
     private var problem: Problem? { try? decoded(body) as Problem }
 
     /// The body. Throws if the body is a problem document.
-    func content(afterLostAnswer: Bool) throws -> Data {
+    func content(of requestID: String, afterLostAnswer: Bool) throws -> Data {
         if 200..<300 ~= status { return body }
         var problem =
             problem
             ?? Problem(code: "", status: status, detail: "The response isn't from Holdfast.")
         problem.afterLostAnswer = afterLostAnswer
+        problem.requestID = problem.requestID ?? requestID
         throw problem
     }
 }
@@ -58,7 +69,8 @@ extension WebAnswer {
             status: head.statusCode, location: location.flatMap(URL.init(string:))?.origin,
             retryAfter: seconds.map { .seconds($0) }, body: body,
             warning: head.value(forHTTPHeaderField: "Holdfast-Warning"),
-            isAfterLostAttempt: head.value(forHTTPHeaderField: "Holdfast-Lost-Attempt") == "true")
+            isAfterLostAttempt: head.value(forHTTPHeaderField: "Holdfast-Lost-Attempt") == "true",
+            limit: head.value(forHTTPHeaderField: "RateLimit-Policy"))
     }
 }
 
