@@ -33,7 +33,7 @@ enum CommandLineProgram {
         let shop = [VenueCommand.command, EventCommand.command, OrderCommand.command]
         let cluster = [
             NewClusterCommand.command, ServeCommand.command, ClusterCommand.command,
-            BackupCommand.command, RestoreCommand.command,
+            BackupCommand.command.service, RestoreCommand.command,
         ]
         let setup = [
             InitCommand.command, CheckCommand.command, CheckShopCommand.command,
@@ -42,7 +42,7 @@ enum CommandLineProgram {
         let services = [
             WebhookCommand.command, MailCommand.command { PageFiles.all }, OffsiteCommand.command,
             ProviderCommand.command,
-        ]
+        ].map(\.service)
         let inspection = [
             VerifyCommand.command, HistoryCommand.command, LogCommand.command, StateCommand.command,
         ]

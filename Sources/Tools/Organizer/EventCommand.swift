@@ -35,13 +35,13 @@ package enum EventCommand {
             .client(
                 "list", "list events",
                 parameters: [
-                    .option("--from TIME", "only events from this time on"),
-                    .option("--to TIME", "only events up to this time"),
+                    .option(
+                        "--from TIME", "only events that start at this time or later, or still run"),
+                    .option("--to TIME", "only events that start by this time"),
                     .option("--search WORDS", "only events that match these words"),
                 ],
-                examples: [
-                    "holdfast event list --from 2027-01-01T00:00+01:00 --search concert"
-                ], action: list),
+                examples: ["holdfast event list --from 2027-01-01T00:00+01:00 --search concert"],
+                action: list),
             .client(
                 "add", "create an event",
                 parameters: [
@@ -123,9 +123,8 @@ package enum EventCommand {
                     ).choices(["public", "none"]),
                     .yes,
                 ],
-                examples: [
-                    "holdfast event allot evt_… fanclub Stalls-B-1 Stalls-B-2 --code SNOW"
-                ], action: Allotments.allot),
+                examples: ["holdfast event allot evt_… fanclub Stalls-B-1 Stalls-B-2 --code SNOW"],
+                action: Allotments.allot),
             .client(
                 "allotments", "list allotments with codes, times and seats left", parameters: [id],
                 examples: ["holdfast event allotments evt_…"], action: Allotments.list),

@@ -5,16 +5,16 @@ import Testing
 extension ClusterTests {
     @Suite struct CommandLineTests {
         @Test(arguments: ["--help", "-h", "help"])
-        func helpListsCommandsAndExitCodes(_ argument: String) throws {
+        func helpListsCommandsAndLeavesExitCodesToATopic(_ argument: String) throws {
             let result = try Program.run([argument])
             #expect(result.exitCode == 0)
             #expect(result.errors.isEmpty)
-            for word in [
-                "USAGE", "init", "serve", "provider", "version", "EXIT CODES", "132", "Fatal error",
-                "SWIFT_BACKTRACE",
-            ] {
+            for word in ["USAGE", "init", "serve", "provider", "version", "exit-codes"] {
                 #expect(result.output.contains(word))
             }
+            #expect(!result.output.contains("132"))
+            let codes = try Program.run([argument, "exit-codes"]).output
+            #expect(["132", "Fatal error", "SWIFT_BACKTRACE"].allSatisfy { codes.contains($0) })
         }
 
         @Test(arguments: ["--version", "-V", "version"])
@@ -36,11 +36,12 @@ extension ClusterTests {
                 ("verify", "DIR"), ("log", "dump DIR"), ("state", "diff DIR DIR"),
                 ("history", "DIR EVENT_ID SEAT_ID"), ("backup", "--to FILE"),
                 ("restore", "restore SOURCE --config CONFIG"), ("venue", "check FILE"),
-                ("event", "--price SECTION=AMOUNT"), ("order", "--csv"),
+                ("event add", "--price SECTION=AMOUNT"), ("order list", "--csv"),
             ], ["--help", "-h"])
         func everyCommandHasHelp(_ command: (name: String, argument: String), _ flag: String) throws
         {
-            let result = try Program.run([command.name, flag])
+            let result = try Program.run(
+                command.name.split(separator: " ").map(String.init) + [flag])
             #expect(result.exitCode == 0)
             #expect(result.errors.isEmpty)
             #expect(result.output.contains("holdfast \(command.name)"))

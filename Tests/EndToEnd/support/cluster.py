@@ -18,6 +18,10 @@ PATIENCE_SECONDS = 120
 
 Result = TypeVar("Result")
 
+# These variables would lead a command to the developer's own cluster, or give it a foreign key.
+os.environ.pop("HOLDFAST_URL", None)
+os.environ.pop("HOLDFAST_KEY_FILE", None)
+
 
 def wait_until(condition: Callable[[], Result], what: str = "a condition") -> Result:
     """Returns the condition's first result that is true."""

@@ -39,6 +39,17 @@ struct PaymentArgumentsTests {
         }
     }
 
+    @Test func everyExampleParsesWithoutTheClustersKey() throws {
+        for command in PaymentProgram.tree().commands {
+            let example = try #require(command.examples.first).split(separator: " ")
+            var defaults = ClusterDefaults { _ in "of-the-cluster" }
+            let words = example.dropFirst(2).prefix { $0 != ">" }.map(String.init)
+            #expect(try command.parse(words, &defaults).keyFile != "of-the-cluster")
+        }
+        var defaults = ClusterDefaults { _ in "of-the-cluster" }
+        #expect(try PaymentProgram.command(.stripe, .ofProcess).parse([], &defaults).keyFile == nil)
+    }
+
     @Test func optionalArgumentsHaveDefaults() throws {
         let arguments = try PaymentArguments(.stripe, words)
         #expect(arguments.providerURL == "https://api.stripe.com")

@@ -10,7 +10,7 @@ OPTION = re.compile(r"(--[a-z][a-z-]*)(?:[ =]([A-Z][A-Z:_]*))?")
 
 
 class Help:
-    """One help text, such as that of `holdfast init`."""
+    """One help text, such as that of `holdfast event add`."""
 
     def __init__(self, program, command=None, text=None):
         self.program, self.command = program, command
@@ -42,21 +42,25 @@ class Help:
         """Name and words of each command."""
         for heading, lines in self.sections():
             if heading == "COMMANDS":
-                for _, name, words in filter(None, map(entry, lines)):
-                    yield name.split()[0], words
+                yield from listed(lines)
+
+    def topics(self):
+        """Name and words of each page that `PROGRAM help TOPIC` prints."""
+        return list(listed(dict(self.sections()).get("HELP TOPICS", [])))
+
+    def takes_folder(self):
+        """Whether a plain word is a folder."""
+        return self.rest.partition("USAGE: ")[2].startswith(f"{self.name} DIR")
 
     def options(self):
         """What each takes, None for nothing, by its name; with the words that explain it."""
         options = {"--help": (None, "show the help")}
         for _, lines in self.sections():
-            for line in lines:
-                for name, value in OPTION.findall(line):
-                    known = options.get(name, (None, ""))
-                    options[name] = (known[0] or value or None, known[1])
-                found = entry(line)
-                if found and found[1].startswith("--"):
-                    name = found[1].split()[0]
-                    options[name] = (options[name][0], found[2])
+            # Prose also names the options of other programs, so only lists count.
+            for indentation, names, words in filter(None, map(entry, lines)):
+                if len(indentation) <= 2 and names.startswith("--"):
+                    options.update(
+                        {name: (value or None, words) for name, value in OPTION.findall(names)})
         return options
 
 
@@ -66,8 +70,15 @@ def entry(line):
     return found.groups() if found else None
 
 
-def ask(program, command):
-    words = [str(program)] + ([command] if command else []) + ["--help"]
+def listed(lines):
+    """The first word of each entry, and its words. A long name has them on the next line."""
+    for line in lines:
+        if re.match(r"  \S", line):
+            yield line.split()[0], (entry(line) or ("", "", ""))[2]
+
+
+def ask(program, command, last="--help"):
+    words = [str(program), *(command or "").split(), last]
     result = subprocess.run(words, capture_output=True, text=True)
     if result.returncode or not result.stdout:
         raise SystemExit(f"error: {' '.join(words)} says nothing: {result.stderr}")
@@ -75,8 +86,16 @@ def ask(program, command):
 
 
 def helps(program):
-    """The program's own help, then that of each command that has one of its own."""
+    """The program's own help, then that of each command and verb that has one of its own."""
     own = Help(program)
-    names = [name for name, _ in own.commands() if name not in ("help", "version")]
-    texts = [(name, ask(program, name)) for name in names]
-    return [own] + [Help(program, name, text) for name, text in texts if text != own.text]
+    if own.topics():
+        # The first screen has only the names of most commands.
+        entries = listed(ask(program, "help", "commands").splitlines())
+    else:
+        entries = own.commands()
+    texts = [own]
+    for name in [name for name, _ in entries if name not in ("help", "version")]:
+        if (text := ask(program, name)) != own.text:
+            command = Help(program, name, text)
+            texts += [command, *(Help(program, f"{name} {verb}") for verb, _ in command.commands())]
+    return texts

@@ -30,9 +30,7 @@ enum NewNodeCommand {
                     "--dir DIR",
                     "where to create node-N, holdfast-cluster by default. DIR may exist"),
             ],
-            examples: [
-                "holdfast new-node 10.0.0.4 --like /etc/holdfast/node.json --id 4"
-            ]
+            examples: ["holdfast new-node 10.0.0.4 --like /etc/holdfast/node.json --id 4"]
         ) { arguments in
             guard let id = try arguments.integer("--id", in: 1...65_535) else {
                 throw CommandFailure.misused("--id is missing")

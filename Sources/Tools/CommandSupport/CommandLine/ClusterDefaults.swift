@@ -1,7 +1,7 @@
 import SystemIO
 
-/// The values of `HOLDFAST_URL` and `HOLDFAST_KEY_FILE`. They count only together, so that `--url`
-/// never sends one cluster's key to another cluster.
+/// The values of `HOLDFAST_URL` and `HOLDFAST_KEY_FILE`. Either option overrides both, so that
+/// `--url` never sends one cluster's key to another cluster.
 package struct ClusterDefaults {
     package static let help = """
         HOLDFAST_URL is the address of any node, or of an edge. HOLDFAST_KEY_FILE is the path of a
@@ -18,7 +18,7 @@ package struct ClusterDefaults {
         """
 
     private var values: [ClusterVariable: String] = [:]
-    private var used: [ClusterVariable] = []
+    private var used: [(variable: ClusterVariable, value: String)] = []
     /// The variables that the command would have used without `--url` or `--key-file`.
     private var overridden: [ClusterVariable] = []
 
@@ -46,20 +46,20 @@ package struct ClusterDefaults {
                 if !options.contains(parameter.name ?? "") { overridden.append(variable) }
                 return nil
             }
-            used.append(variable)
+            used.append((variable, value))
             return parameter.name.map { "\($0)=\(value)" } ?? value
         }
     }
 
-    /// Lines that follow an error, because nothing on the command line shows the variables.
-    func notes(on error: String, isMisuse: Bool) -> String {
-        let sources = used.compactMap { variable in
-            values[variable].flatMap { value in
-                isMisuse && !error.contains(value.withoutTrailingSlashes)
-                    ? nil : "note: \(value) is from the environment variable \(variable.rawValue)\n"
-            }
-        }
+    /// Returns, only once, the lines that explain an error, because nothing on the command line
+    /// shows the variables.
+    /// - Parameter misuse: an error in the command line. Values that it doesn't name are left out.
+    mutating func takeNotes(misuse: String? = nil) -> String {
+        defer { (used, overridden) = ([], []) }
+        let sources = used.filter { misuse?.contains($0.value.withoutTrailingSlashes) ?? true }
+            .map { "\($0.value) is from the environment variable \($0.variable.rawValue)" }
         let reason = "counts only if a command has neither --url nor --key-file"
-        return (sources + overridden.map { "note: \($0.rawValue) \(reason)\n" }).joined()
+        return (sources + overridden.map { "\($0.rawValue) \(reason)" })
+            .map { "note: \($0)\n" }.joined()
     }
 }

@@ -121,18 +121,18 @@ private enum Shell: String, CaseIterable {
         case .zsh:
             #"""
             #compdef \#(program)
-            \#(function)() {
+            _\#(program)() {
                 local -a typed=("${(@Q)words[2,CURRENT-1]}" "$PREFIX")
                 local -a lines=(${(f)"$(${~words[1]} \#(request) "${typed[@]}")"})
                 compset -P 1 '--*='
                 case $lines[1] in
                     :file) _files ;;
-                    :folder) _files -/ ;;
+                    :folder) _path_files -/ ;;
                     *) _describe \#(program) lines ;;
                 esac
             }
-            if [[ $funcstack[1] == \#(function) ]]; then \#(function) "$@"
-            else compdef \#(function) \#(program); fi
+            if [[ $funcstack[1] == _\#(program) ]]; then _\#(program) "$@"
+            else compdef _\#(program) \#(program); fi
             """#
         case .fish:
             #"""

@@ -31,7 +31,7 @@ extension Parameter {
 /// The parts of a help text. Each ends with a line feed, or is empty.
 enum HelpText {
     private static let columnsMax = 80
-    /// A longer name in a list pushes only its own text to the right.
+    /// A longer name in a list gets a line of its own.
     private static let nameColumnsMax = 26
 
     static func page(_ title: String, _ usages: [String], _ parts: String...) -> String {
@@ -42,18 +42,24 @@ enum HelpText {
             separator: "\n")
     }
 
+    /// A paragraph that is indented stays as it is.
     static func paragraphs(_ text: String) -> String {
-        text.split(separator: "\n\n").map { wrap($0.split(whereSeparator: \.isWhitespace)) }
-            .joined(separator: "\n")
+        text.split(separator: "\n\n").map { paragraph in
+            paragraph.hasPrefix(" ")
+                ? "\(paragraph)\n" : wrap(paragraph.split(whereSeparator: \.isWhitespace))
+        }.joined(separator: "\n")
     }
 
     static func list(_ heading: String, _ entries: [(String, String)]) -> String {
         guard !entries.isEmpty else { return "" }
         let width = entries.map(\.0.count).filter { $0 <= nameColumnsMax }.max() ?? 0
         let lines = entries.map { name, text in
-            let start = "  \(name)  " + String(repeating: " ", count: max(0, width - name.count))
-            return wrap(
-                text.split(whereSeparator: \.isWhitespace), after: start, indentation: width + 4)
+            let (own, shared) = name.count > width ? ("  \(name)\n", "") : ("", name)
+            let start = "  \(shared)" + String(repeating: " ", count: width - shared.count + 2)
+            return own
+                + wrap(
+                    text.split(whereSeparator: \.isWhitespace), after: start, indentation: width + 4
+                )
         }
         return "\(heading)\n\(lines.joined())"
     }

@@ -19,6 +19,14 @@ package struct Subcommand {
     package let verbs: [Subcommand]
     /// Returns the exit code. Nil if the command needs a verb.
     let action: Action?
+    /// A service logs its errors and goes on, so it says at the start what the environment sets.
+    private var isService = false
+
+    package var service: Subcommand {
+        var copy = self
+        copy.isService = true
+        return copy
+    }
 
     package init(
         _ name: String, _ summary: String, forms: [String] = [], description: String = "",
@@ -75,11 +83,13 @@ package struct Subcommand {
         var defaults = ClusterDefaults { getenv($0).map { String(cString: $0) } }
         do {
             guard let action = command.action else { throw missingVerb(in: rest) }
-            return try action(try command.parse(rest, &defaults))
+            let parsed = try command.parse(rest, &defaults)
+            if command.isService { writeToStandardError(defaults.takeNotes()) }
+            return try action(parsed)
         } catch {
             let isMisuse = error is UsageError || (error as? CommandFailure)?.isMisuse == true
             let advice = isMisuse ? "; see `\(title) --help`" : ""
-            let notes = defaults.notes(on: "\(error)", isMisuse: isMisuse)
+            let notes = defaults.takeNotes(misuse: isMisuse ? "\(error)" : nil)
             writeToStandardError(
                 "\(JournalPriority.error.prefix)\(program) \(name): \(error)\(advice)\n\(notes)")
             return isMisuse ? ExitCode.usage : ExitCode.failure

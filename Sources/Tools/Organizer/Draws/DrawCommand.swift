@@ -49,7 +49,8 @@ package enum DrawCommand {
                         .organizerKey,
                     ],
                     examples: ["holdfast draw beacon evt_… --key-file admin-key"],
-                    action: passBeacon),
+                    action: passBeacon
+                ).service,
             ])
     }
 

@@ -41,7 +41,12 @@ final class ChildProcess {
         defer { for text in vector { free(text) } }
         var pid: pid_t = 0
         var actions = actions
-        let code = posix_spawn(&pid, program, &actions, nil, vector, environ)
+        // These variables would lead a command to the developer's own cluster.
+        let inherited = (0...).lazy.map { environ[$0] }.prefix { $0 != nil }.filter { entry in
+            let name = entry.map { String(cString: $0).prefix { $0 != "=" } }
+            return name != "HOLDFAST_URL" && name != "HOLDFAST_KEY_FILE"
+        }
+        let code = posix_spawn(&pid, program, &actions, nil, vector, Array(inherited) + [nil])
         guard code == 0 else { throw SystemError(operation: "start \(program)", errno: code) }
         return pid
     }
