@@ -102,7 +102,7 @@ def test_the_guides_commands_work_with_the_variables(cluster: Cluster, tmp_path:
     assert len(lines) > 15
     ids: dict[str, str] = {}
     for line in lines:
-        typed = re.sub(r"(ven|evt)_…", lambda found: ids[found[1]], line)
+        typed = line.replace("ven_…", ids.get("ven", "")).replace("evt_…", ids.get("evt", ""))
         confirmation = " --yes" if "event cancel" in line else ""
         output = run("bash", "-c", setup + typed + confirmation, cwd=tmp_path,
                      env=os.environ | {"HOLDFAST_URL": cluster.url}, stdin=subprocess.DEVNULL)

@@ -36,7 +36,7 @@ package enum EventCommand {
                 "list", "list events",
                 parameters: [
                     .option(
-                        "--from TIME", "only events that start at this time or later, or still run"),
+                        "--from TIME", "only events that start or still run from this time on"),
                     .option("--to TIME", "only events that start by this time"),
                     .option("--search WORDS", "only events that match these words"),
                 ],

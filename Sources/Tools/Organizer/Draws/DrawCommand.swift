@@ -66,8 +66,8 @@ package enum DrawCommand {
             .option(
                 "--saved FILE",
                 "an earlier answer of GET /events/EVENT/\(route), yours or someone else's. An",
-                "answer from after the list closed, and before the round appeared, proves",
-                "that the list wasn't chosen to suit the value"
+                "answer from after the lobby or ballot closed, and before the round appeared,",
+                "proves that the list wasn't chosen to suit the value"
             ).repeatable,
         ]
     }
