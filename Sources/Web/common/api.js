@@ -22,9 +22,18 @@ export class Refusal extends Error {
 /** Nobody has answered for so long: what was asked for may have been done. */
 export class NoAnswer extends Error {}
 
+/** @param {string} url */
+const withOneLoopbackName = (url) =>
+  url.replace(/^http:\/\/(localhost|\[::1\]):/, "http://127.0.0.1:");
+
+/**
+ * Whether this page came from the node with that address. OriginSharing.swift has the same rule.
+ * @param {string} url
+ */
+export const isOwnNode = (url) => withOneLoopbackName(url) === withOneLoopbackName(location.origin);
+
 /** The page's own node, then the others in case it dies. Behind an edge there is only one place. */
-const places = nodes.includes(location.origin)
-  ? ["", ...nodes.filter((node) => node !== location.origin)] : [""];
+const places = nodes.some(isOwnNode) ? ["", ...nodes.filter((node) => !isOwnNode(node))] : [""];
 let place = 0;
 
 /**

@@ -7,6 +7,10 @@
  * @property {string | null | undefined} [zone] the event's `time_zone`
  */
 
+/** How lists write a day. The year is always there, so that all rows of a list look alike. */
+export const listedDay = /** @type {const} */ (
+  { weekday: "short", day: "numeric", month: "short", year: "numeric" });
+
 /**
  * Writes a time or a span in the venue's zone, and names the zone unless it is the reader's own.
  * If the venue's zone isn't known, the time is the reader's, and the text names that zone.

@@ -30,8 +30,8 @@ setInterval(() => {
   showNodes(watch);
   showTrial(watch);
   showDrill(watch);
-  // At once when a node comes or goes, because that changes what is known.
-  const answering = watch.answering.map((node) => node.id).join();
+  // At once when a node comes, goes or takes over, because that changes what is known.
+  const answering = [watch.leader, ...watch.answering].map((node) => node?.id).join();
   if (answering === day.answering && Date.now() - day.at < dayEveryMs) return;
   day = { answering, at: Date.now() };
   showDay(watch);

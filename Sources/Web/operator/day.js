@@ -3,6 +3,7 @@
 import { bands, markOf, steps } from "./charts.js";
 import { byID, make, write } from "../common/dom.js";
 import { leaderships, merge, minuteMs, stretches, total } from "./minutes.js";
+import { overlapsCrowd } from "./trial.js";
 import { duration, number, shortClock, words } from "./words.js";
 
 /** @typedef {(import("./minutes.js").Minute | undefined)[]} Day */
@@ -63,7 +64,7 @@ export async function showDay(watch) {
     ...charts(day, time), leaders(day),
     make("p", { className: "axis note" },
       ...[0, 1, 2, 3, 4].map((part) => make("span", {}, time(part * count / 4)))));
-  const stories = story(day, time, watch);
+  const stories = story(day, start, time, watch);
   byID("day-story")?.replaceChildren(...stories.slice(-storyCountMax));
   write(byID("day-note"), [
     first > start ? words.recordsBegin(shortClock(first)) : "",
@@ -122,13 +123,18 @@ function leaders(day) {
 
 /**
  * The strip and the gaps in words, oldest first.
- * @param {Day} day @param {(place: number) => string} time @param {Watch} watch
+ * @param {Day} day @param {number} start @param {(place: number) => string} time
+ * @param {Watch} watch
  */
-function story(day, time, watch) {
+function story(day, start, time, watch) {
+  // Buyers wait longer than the election takes, and one pause shouldn't have two figures.
+  const leaderless = (/** @type {{from: number, to: number, ms: number}} */ { from, to, ms }) =>
+    (overlapsCrowd(start + Math.floor(from) * minuteMs, start + Math.ceil(to) * minuteMs)
+      ? words.leaderlessInCrowd : words.leaderless(duration(ms / 1000)));
   const isUp = (/** @type {string} */ node) => Boolean(watch.nodes.get(node)?.answers);
   return [
-    ...leaderships(day).map(({ from, ms, node }) =>
-      ({ from, text: node ? words.led(node) : words.leaderless(duration(ms / 1000)) })),
+    ...leaderships(day).map((span) =>
+      ({ from: span.from, text: span.node ? words.led(span.node) : leaderless(span) })),
     ...stretches(day, (minute) => minute?.lost).map(({ from, to, value }) =>
       ({ from, text: words.lost(time(to), value, isUp(value)) })),
     ...gaps(day).map(({ from, to }) => ({ from, text: words.forgotten(time(to)) })),

@@ -6,8 +6,6 @@ import { sum } from "./metrics.js";
 import { samplesOf } from "./verdict.js";
 import { clock, duration, gigabytes, number, words } from "./words.js";
 
-/** A shorter gap can't be told from the time between two questions. */
-const gapMinMs = 300;
 const clockIsRightSeconds = 0.05;
 
 export function showNodes(watch) {
@@ -44,7 +42,6 @@ function cellsOf(node, isAway, committed) {
   ];
 }
 
-function story({ at, what, node, gapMs }) {
-  const gap = gapMs >= gapMinMs ? duration(gapMs / 1000) : "";
-  return make("li", {}, make("time", {}, clock(at)), ` ${words.changes[what](node, gap)}`);
+function story({ at, what, node }) {
+  return make("li", {}, make("time", {}, clock(at)), ` ${words.changes[what](node)}`);
 }

@@ -32,8 +32,10 @@ export function showOverview(watch) {
   if (answering.length === 0) {
     return write(byID("facts"), watch.nodes.size > 0 ? words.lastAnswer(clock(at)) : "");
   }
-  write(byID("facts"),
-    words.facts(watch.leaderID, answering.length, watch.members.length, clock(at)));
+  // At an edge, the page can't ask the other nodes, which doesn't mean that they are silent.
+  const seen = watch.betterPlace && watch.members.length > 1 ? words.onlyVisible(watch.home)
+    : words.responding(answering.length, watch.members.length);
+  write(byID("facts"), words.facts(watch.leaderID, seen, clock(at)));
   // If the nodes' addresses are public, the page's calls go to another node by themselves.
   const isStranded = watch.isAway(watch.home) && nodes.length === 0;
   const place = watch.betterPlace ?? (isStranded ? watch.leader?.url : undefined);

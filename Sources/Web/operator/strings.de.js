@@ -20,9 +20,10 @@ export const words = {
   looking: "Wird geladen …",
   allWell: "Alles in Ordnung",
   oneWell: (node) => `Knoten ${node} ist in Ordnung`,
-  facts: (leader, answering, all, time) =>
-    `${leader ? `Knoten ${leader} führt` : "Kein Knoten führt"}. ${answering} von ${all} Knoten `
-    + `antworten. Stand ${time}.`,
+  facts: (leader, seen, time) =>
+    `${leader ? `Knoten ${leader} führt` : "Kein Knoten führt"}. ${seen} Stand ${time}.`,
+  responding: (answering, all) => `${answering} von ${all} Knoten antworten.`,
+  onlyVisible: (node) => `Unter dieser Adresse ist nur Knoten ${node} zu sehen.`,
   lastAnswer: (time) => `Keine Antwort seit ${time}. Die Angaben unten zeigen den letzten Stand.`,
   soldTwice: "Plätze doppelt verkauft",
   alike: (time, nodes) =>
@@ -134,7 +135,7 @@ export const words = {
   off: (time) => `${time} daneben`,
   whoLed: "Wer in der letzten Minute geführt hat",
   changes: {
-    leads: (node, gap) => `Knoten ${node} führt${gap && `, nach ${gap} ohne Führung`}`,
+    leads: (node) => `Knoten ${node} führt`,
     away: (node) => `Knoten ${node} antwortet nicht mehr`,
     back: (node) => `Knoten ${node} antwortet wieder`,
   },
@@ -166,6 +167,7 @@ export const words = {
   noRecords: "Keine Daten",
   led: (node) => `Knoten ${node} führte.`,
   leaderless: (time) => `Etwa ${time} lang führte kein Knoten.`,
+  leaderlessInCrowd: "Kein Knoten führte. Die längste Pause des Ansturms steht oben.",
   lost: (until, node, isUp) =>
     `Bis ${until} fehlen Reservierungen. Knoten ${node} hat sie gezählt `
     + (isUp ? "und wurde seitdem neu gestartet." : "und ist von hier nicht erreichbar."),

@@ -19,9 +19,11 @@ export const words = {
   looking: "Loading …",
   allWell: "All is well",
   oneWell: (node) => `Node ${node} is healthy`,
-  facts: (leader, answering, all, time) =>
-    `${leader ? `Node ${leader} is the leader` : "There is no leader"}. ${answering} of ${all} `
-    + `nodes are responding. Updated at ${time}.`,
+  facts: (leader, seen, time) =>
+    `${leader ? `Node ${leader} is the leader` : "There is no leader"}. ${seen} `
+    + `Updated at ${time}.`,
+  responding: (answering, all) => `${answering} of ${all} nodes are responding.`,
+  onlyVisible: (node) => `Only node ${node} is visible from this address.`,
   lastAnswer: (time) => `No response since ${time}. The figures below are from that time.`,
   soldTwice: "seats sold twice",
   alike: (time, nodes) => `Checked at ${time}: ${nodes} nodes have the same buyer for every seat.`,
@@ -129,7 +131,7 @@ export const words = {
   off: (time) => `${time} off`,
   whoLed: "Leaders in the last minute",
   changes: {
-    leads: (node, gap) => `Node ${node} became the leader${gap && ` after ${gap} without one`}`,
+    leads: (node) => `Node ${node} became the leader`,
     away: (node) => `Node ${node} stopped responding`,
     back: (node) => `Node ${node} is responding again`,
   },
@@ -160,6 +162,7 @@ export const words = {
   noRecords: "No records",
   led: (node) => `Node ${node} was the leader.`,
   leaderless: (time) => `There was no leader for about ${time}.`,
+  leaderlessInCrowd: "There was no leader. The crowd's longest pause is shown above.",
   lost: (until, node, isUp) => `Holds are missing until ${until}. Node ${node} counted them, and `
     + (isUp ? "has restarted since." : "this page can't reach it."),
   forgotten: (until) => `No node has records until ${until}.`,

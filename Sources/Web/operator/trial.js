@@ -22,6 +22,14 @@ const unsold = { A: "available", H: "held", X: "blocked" };
 
 /** @type {Crowd | undefined} */
 let running;
+/** When the latest crowd was buying. */
+let sale = { from: Infinity, to: Infinity };
+
+/**
+ * Whether the crowd's "longest pause" covers a part of this time.
+ * @param {number} from @param {number} to
+ */
+export const overlapsCrowd = (from, to) => from <= sale.to && sale.from < to;
 
 /** @param {Watch} watch */
 export function showTrial(watch) {
@@ -42,9 +50,11 @@ export function armTrial(watch) {
     const secret = key();
     if (!secret) return askForKey();
     running = new Crowd(secret);
+    sale = { from: Date.now(), to: Infinity };
     showTrial(watch);
     play(running, watch).catch((error) => say("minor", why(error))).finally(() => {
       running = undefined;
+      sale.to = Date.now();
       showTrial(watch);
     });
   });

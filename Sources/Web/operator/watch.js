@@ -1,6 +1,6 @@
 // Asks every member how it is, several times a second, and remembers the last minute.
 
-import { pause } from "../common/api.js";
+import { isOwnNode, pause } from "../common/api.js";
 import { readProblems } from "../common/health.js";
 import { askOnce } from "./ask.js";
 import { Audit } from "./audit.js";
@@ -22,7 +22,7 @@ export class Watch {
   nodes = new Map();
   /** `{leader, term, from, to}`, the oldest first. In between nobody led. */
   leaderships = [];
-  /** What happened: `{at, what: "leads" | "away" | "back", node, gapMs}` */
+  /** What happened: `{at, what: "leads" | "away" | "back", node}` */
   changes = [];
   /** Whether the nodes want a key, or another one, before they show anything. */
   refused = false;
@@ -40,7 +40,7 @@ export class Watch {
   #key;
   #needsKey = false;
   #mayFollow = false;
-  #followed = new Set([location.origin]);
+  #followed = new Set();
 
   /** `key` is a function, as the key may change. It is sent only to nodes that ask for one. */
   constructor(key) {
@@ -118,7 +118,7 @@ export class Watch {
     this.nodes.set(id, node);
     this.audit.hear(id, status.state_digest);
     this.#noteLeader();
-    if (!address && status.http_url !== location.origin) this.betterPlace = status.http_url;
+    if (!address && !isOwnNode(status.http_url ?? "")) this.betterPlace = status.http_url;
     return node;
   }
 
@@ -126,7 +126,7 @@ export class Watch {
     this.#mayFollow ||= await admitMembers(this.#key());
     if (!this.#mayFollow) return;
     for (const { node_id: id, http_url: url } of members) {
-      if (!url || this.#followed.has(url)) continue;
+      if (!url || isOwnNode(url) || this.#followed.has(url)) continue;
       this.#followed.add(url);
       this.#follow(url, id);
     }
@@ -167,10 +167,10 @@ export class Watch {
     }
     this.leaderships = [...this.leaderships, { leader, term, from: to, to }]
       .filter((one) => to - one.to < rememberedMs);
-    if (last) this.#note("leads", leader, to - last.to);
+    if (last) this.#note("leads", leader);
   }
 
-  #note(what, node, gapMs) {
-    this.changes = [...this.changes, { at: Date.now(), what, node, gapMs }].slice(-6);
+  #note(what, node) {
+    this.changes = [...this.changes, { at: Date.now(), what, node }].slice(-6);
   }
 }

@@ -1,6 +1,6 @@
 // The page's language, its words, and how it writes numbers and times.
 
-import { localTime } from "../common/times.js";
+import { listedDay, localTime } from "../common/times.js";
 
 const wanted = new URLSearchParams(location.search).get("lang") ?? navigator.language;
 const language = wanted.startsWith("de") ? "de" : "en";
@@ -32,12 +32,9 @@ export const shortClock = (at) =>
 const day = (at) => new Date(at).toLocaleDateString(locale, { dateStyle: "medium" });
 export const moment = (at) => `${day(at)}, ${clock(at)}`;
 
-/** When an event begins and ends, at its venue. */
-export const showTime = ({ starts_at: from, ends_at: until, time_zone: zone }) =>
-  localTime({ from, until, zone }, locale, {
-    day: "numeric", month: "short", year: "numeric", hour: "2-digit", minute: "2-digit",
-    hourCycle: "h23", timeZoneName: "short",
-  });
+/** When an event begins, at its venue. */
+export const showTime = ({ starts_at: from, time_zone: zone }) => localTime({ from, zone }, locale,
+  { ...listedDay, hour: "2-digit", minute: "2-digit", hourCycle: "h23", timeZoneName: "short" });
 
 /** 4 min, 1.2 s, 350 ms */
 export const duration = (seconds) =>

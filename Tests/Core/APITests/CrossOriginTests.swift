@@ -144,6 +144,40 @@ private let json = ("Content-Type", "application/json")
     }
 }
 
+@Suite struct LoopbackOriginTests {
+    private func isAllowed(_ origin: String, members: [String]) throws -> Bool {
+        var client = Client()
+        client.configuration.members = zip(client.configuration.members, members).map {
+            MemberAddress(id: $0.id, httpURL: $1, raftAddress: $0.raftAddress)
+        }
+        let incoming = try client.incoming("GET", "/cluster/status", headers: [("Origin", origin)])
+        let answer = try Client.receive(incoming.response(.ok) { _ in })
+        return answer["access-control-allow-origin"] == origin
+    }
+
+    private static let hosts = ["localhost", "127.0.0.1", "[::1]"]
+
+    @Test(arguments: hosts, hosts)
+    func memberOnLoopbackIsAllowedUnderEachName(_ page: String, _ member: String) throws {
+        let members = ["http://\(member):8101", "http://\(member):8102"]
+        #expect(try isAllowed("http://\(page):8102", members: members))
+    }
+
+    @Test(arguments: [
+        "http://localhost:5000", "http://localhost:81020", "http://localhost",
+        "https://localhost:8102", "http://localhost.shop.example:8102",
+    ])
+    func otherLoopbackOriginIsNotAllowed(_ origin: String) throws {
+        #expect(
+            try !isAllowed(origin, members: ["http://127.0.0.1:8101", "http://127.0.0.1:8102"]))
+    }
+
+    @Test(arguments: [["http://10.0.0.1:8100", "http://10.0.0.2:8100"], ["http://127.0.0.1:8100"]])
+    func productionNodeDoesNotAllowLocalhost(_ members: [String]) throws {
+        #expect(try !isAllowed("http://localhost:8100", members: members))
+    }
+}
+
 @Test(arguments: [
     "https://shop.example/", "https://shop.example/a", "https://Shop.example", "shop.example", "*",
     "null", "https://shop.example:443", "http://shop.example:80", "https://a.example?b", "",

@@ -7,6 +7,7 @@ import re
 import threading
 
 import pytest
+from playwright.sync_api import expect
 from visit import check_accessibility, visit
 
 NODE_COUNT = 3
@@ -249,10 +250,8 @@ def kill_the_leader(browser, url, cluster):
         cluster.do("kill", leader)
         page.get_by_role("heading", name=f"Node {leader} isn't responding").wait_for()
         page.get_by_text("Sales continue.").wait_for()
-        # The page leaves out a gap that is too short to measure.
-        change = page.get_by_text(re.compile(r"Node \d became the leader")).first
-        change.wait_for()
-        print(change.text_content(), flush=True)
+        page.get_by_text(re.compile(r"Node \d became the leader$")).first.wait_for()
+        page.get_by_text("There was no leader for about").last.wait_for()
         page.get_by_role("button", name="Runbook: A dead node").click()
         page.get_by_role("dialog").get_by_text("read the end of its log").wait_for()
         check_accessibility(page, "the runbook")
@@ -287,6 +286,12 @@ def url(cluster, event):
 @pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone"])
 def test_a_healthy_cluster_shows_all_is_well(browser, url, phone):
     see_all_is_well(browser, url, phone)
+
+
+def test_under_another_name_the_page_does_not_call_nodes_silent(browser, url):
+    with browser.new_page() as page:
+        page.goto(url.replace("127.0.0.1", "plain.test"))
+        expect(page.locator("#facts")).to_contain_text("Only node 1 is visible")
 
 
 def test_a_key_is_checked_remembered_and_forgotten(browser, url, cluster):

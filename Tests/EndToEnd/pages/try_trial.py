@@ -23,6 +23,10 @@ def demo(start_cluster):
     return start_cluster(environment={"HOLDFAST_THEATRE": "yes", "HOLDFAST_MAIL": "yes"})
 
 
+def at_localhost(url):
+    return url.replace("127.0.0.1", "localhost")
+
+
 def figure(page, name):
     return page.locator("#crowd-figures div", has_text=name).locator("dd")
 
@@ -71,7 +75,8 @@ def test_the_sale_goes_on_while_the_pages_node_is_killed_and_comes_back(browser,
     leader = wait_until(lambda: demo.ask("GET", "/cluster/status").get("leader_url"), "a leader")
     shows = demo.ask("GET", "/events?consistency=linearizable")["data"]
     pids = {str(node): pid_of(demo, node) for node in demo.numbers}
-    with visit(browser, f"{leader}/operate", refusals=REFUSALS) as page:
+    with visit(browser, f"{at_localhost(leader)}/operate", refusals=REFUSALS) as page:
+        page.get_by_text("3 of 3 nodes are responding").wait_for()
         page.get_by_role("button", name="Start the crowd").click()
         expect(page.get_by_label("Operator's key")).to_be_focused()
         event = start_crowd(page, demo)
@@ -86,6 +91,10 @@ def test_the_sale_goes_on_while_the_pages_node_is_killed_and_comes_back(browser,
         names = ("Seats sold", "Sold twice", "Lost")
         assert [figure(page, name).inner_text() for name in names] == [f"{sold:,}", "0", "0"]
         expect(figure(page, "Longest pause")).to_have_text(re.compile(r"^[1-9][\d.]* m?s$"))
+        expect(page.locator("#changes li", has_text="became the leader").last).to_have_text(
+            re.compile(r"became the leader$"))
+        expect(page.locator("#day-story li", has_text="no leader").last).to_contain_text(
+            "longest pause is shown above")
         wait_until(lambda: sold_on_the_map(page) == sold, "the map to show every sold seat")
         check_accessibility(page, "the crowd's verdict")
 
@@ -142,6 +151,19 @@ def test_a_node_that_the_script_kills_stays_dead(demo):
     demo.await_ready(2)
     assert re.search(r"^3 +- +ended", demo.attempt("status").stdout, re.MULTILINE)
     demo.do("up")
+
+
+@pytest.mark.slow
+def test_a_buyers_page_at_localhost_outlives_its_node(browser, demo):
+    url = f"{at_localhost(demo.nodes[2])}/#event/{demo.demo_event}"
+    with visit(browser, url, refusals={404, *REFUSALS}) as page:
+        page.locator("canvas").wait_for()
+        demo.do("kill", "3")
+        try:
+            page.get_by_role("button", name="Reserve the best").click()
+            page.get_by_role("button", name="Pay €90").wait_for()
+        finally:
+            demo.do("up")
 
 
 def sell_twice(orders):

@@ -77,11 +77,26 @@ extension APIConfiguration {
         guard isForBuyers || isForStaff else { return nil }
         let origin = head.fields.text("origin")
         let isNamed = isForBuyers && corsOrigins.contains { $0.text == origin }
-        if let origin, isNamed || members.contains(where: { $0.httpURL == origin }),
-            let value = HTTPHeaderValue(origin)
-        {
+        if let origin, isNamed || isMember(origin), let value = HTTPHeaderValue(origin) {
             return .allowed(value)
         }
         return isForBuyers && !corsOrigins.isEmpty ? .refused : nil
     }
+
+    /// Whether a member serves the pages of this origin. If several members share one machine, a
+    /// browser there can reach `http://127.0.0.1:8101` as `http://localhost:8101`, too.
+    private func isMember(_ origin: String) -> Bool {
+        if members.contains(where: { $0.httpURL == origin }) { return true }
+        guard members.count > 1, let port = Self.loopbackPort(of: origin) else { return false }
+        return members.contains { Self.loopbackPort(of: $0.httpURL) == port }
+    }
+
+    private static func loopbackPort(of origin: String) -> Substring? {
+        loopbackPrefixes.first { origin.utf8.starts(with: $0.utf8) }
+            .map { origin.dropFirst($0.count) }
+    }
+
+    private static let loopbackPrefixes = [
+        "http://localhost:", "http://127.0.0.1:", "http://[::1]:",
+    ]
 }
