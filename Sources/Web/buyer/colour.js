@@ -3,7 +3,8 @@
 
 /** WCAG asks for 4.5. The rest is for tinted backgrounds, such as a button's under the mouse. */
 const contrastMin = 5.5;
-const white = [255, 255, 255], black = [0, 0, 0];
+export const white = [255, 255, 255];
+export const black = [0, 0, 0];
 /** `--card` in style.css. */
 const darkCard = [0x1a, 0x20, 0x2d];
 
@@ -15,19 +16,34 @@ function luminance(colour) {
 }
 
 /** @param {number[][]} pair */
-function contrast(...pair) {
+export function contrast(...pair) {
   const both = pair.map((colour) => luminance(colour) + 0.05);
   return Math.max(...both) / Math.min(...both);
 }
 
-/** @param {number[]} colour @param {number[]} ground @param {number[]} towards */
-function readableOn(colour, ground, towards) {
+/** White or black, whichever shows better on this colour. */
+export const opposite = (/** @type {number[]} */ colour) =>
+  (contrast(colour, white) >= contrast(colour, black) ? white : black);
+
+/** @type {(colour: number[], other: number[], share: number) => number[]} */
+export const mix = (colour, other, share) =>
+  colour.map((part, index) => Math.round(part + (other[index] - part) * share));
+
+/**
+ * Moves a colour towards another one, but only until it fits.
+ * @param {number[]} colour @param {number[]} towards @param {(mixed: number[]) => boolean} isFit
+ */
+export function shift(colour, towards, isFit) {
   for (let share = 0; share < 1; share += 0.02) {
-    const mixed = colour.map((part, index) => Math.round(part + (towards[index] - part) * share));
-    if (contrast(mixed, ground) >= contrastMin) return mixed;
+    const mixed = mix(colour, towards, share);
+    if (isFit(mixed)) return mixed;
   }
   return towards;
 }
+
+/** @type {(colour: number[], ground: number[]) => number[]} */
+const readableOn = (colour, ground) =>
+  shift(colour, opposite(ground), (mixed) => contrast(mixed, ground) >= contrastMin);
 
 /** @param {string | null | undefined} hex such as `#7a1f3d` */
 export function paintShop(hex) {
@@ -37,9 +53,9 @@ export function paintShop(hex) {
   if (!colour) return;
   const shades = {
     "--shop": colour,
-    "--on-shop": contrast(colour, white) >= contrast(colour, black) ? white : black,
-    "--shop-on-light": readableOn(colour, white, black),
-    "--shop-on-dark": readableOn(colour, darkCard, white),
+    "--on-shop": opposite(colour),
+    "--shop-on-light": readableOn(colour, white),
+    "--shop-on-dark": readableOn(colour, darkCard),
   };
   for (const [name, shade] of Object.entries(shades)) style.setProperty(name, `rgb(${shade})`);
 }

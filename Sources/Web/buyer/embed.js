@@ -13,11 +13,13 @@
   const firstPatienceMs = 10000, patienceMsMax = 80000;
   /** Over HTTP/1.1, browsers open six connections to a server, and each stream occupies one. */
   const streamsMax = 3;
+  /** No event tells of a change of colours, as when a shop switches to its dark theme. */
+  const coloursEveryMs = 500;
   /** @type {Set<SeatsElement>} The maps of this page, oldest first. */
   const maps = new Set();
   const looks = `:host { display: block; } :host([hidden]), [hidden] { display: none; }
     iframe { width: 100%; height: 30rem; max-height: 100%; border: 0; border-radius: inherit;
-      vertical-align: top; }`;
+      vertical-align: top; background: Canvas; }`;
 
   /** @param {() => unknown} work */
   const soon = (work) => Promise.resolve().then(work);
@@ -27,6 +29,14 @@
     if (typeof ids === "string") throw new TypeError("<holdfast-seats> needs a list of seat ids");
     return Array.from(ids || [], String);
   };
+
+  /**
+   * The background colours of an element and its ancestors, from back to front.
+   * @param {Element | undefined} element @returns {string[]}
+   */
+  const backgroundsOf = (element) => (!element ? [] : backgroundsOf(element.assignedSlot
+    || element.parentElement || /** @type {ShadowRoot} */ (element.getRootNode()).host)
+    .concat(getComputedStyle(element).backgroundColor));
 
   class SeatsElement extends HTMLElement {
     static get observedAttributes() { return ["event", "lang", "max", "token", "code"]; }
@@ -40,6 +50,8 @@
       this._serial = 0;
       /** The latest `change`, or nothing if that had no seats. */
       this._reported = "";
+      /** @type {import("./theme.js").ShopColours | undefined} */
+      this._colours = undefined;
       /** @type {MessagePort | undefined} */
       this._port = undefined;
       this._stopLoading = () => {};
@@ -109,7 +121,23 @@
       this._port.postMessage(Object.assign({
         serial: this._serial, event: this.event, max: this.max,
         mayStream: [...maps].indexOf(this) < streamsMax, windowHeight: innerHeight,
+        colours: this._colours,
       }, this._settings));
+    }
+
+    /** @param {HTMLIFrameElement} frame */
+    _readColours(frame) {
+      const { colorScheme, color, accentColor } = getComputedStyle(this);
+      // Otherwise the map would follow a dark system in a page that is always light.
+      const hasScheme = colorScheme !== "normal"
+        || document.querySelector("meta[name=color-scheme]");
+      frame.style.colorScheme = hasScheme ? "" : "light";
+      // The frame's own background is the browser's, which shows if the page has none.
+      const backgrounds = [getComputedStyle(frame).backgroundColor, ...backgroundsOf(this)];
+      const colours = { backgrounds, text: color, accent: accentColor };
+      if (JSON.stringify(colours) === JSON.stringify(this._colours)) return;
+      this._colours = colours;
+      this._send();
     }
 
     /** Shows the element's own content instead of a frame. */
@@ -128,10 +156,7 @@
       const language = encodeURIComponent((marked && marked.getAttribute("lang")) || "");
       const frame = Object.assign(document.createElement("iframe"),
         { src: `${origin}/pages/buyer/frame.html?lang=${language}`, hidden: true });
-      // Otherwise the map would follow a dark system in a page that is always light.
-      const hasScheme = getComputedStyle(this).colorScheme !== "normal"
-        || document.querySelector("meta[name=color-scheme]");
-      if (!hasScheme) frame.style.colorScheme = "light";
+      const watcher = setInterval(() => this._readColours(frame), coloursEveryMs);
       const timer = setTimeout(() => {
         this._load(Math.min(patienceMs * 2, patienceMsMax));
         this._fail({ code: "frame_unavailable",
@@ -143,6 +168,7 @@
         if (!ports.length) return;
         clearTimeout(timer);
         for (const slot of this._root.querySelectorAll("slot")) slot.remove();
+        this._readColours(frame);
         frame.hidden = false;
         const port = this._port = ports[0];
         port.onmessage = (message) => port === this._port && this._take(message.data, frame);
@@ -151,6 +177,7 @@
       addEventListener("message", greet);
       this._stopLoading = () => {
         clearTimeout(timer);
+        clearInterval(watcher);
         removeEventListener("message", greet);
       };
       this._root.append(frame);

@@ -9,13 +9,16 @@ import { Hall } from "./hall.js";
 import { loadDrawing } from "./plan.js";
 import { AllotmentSeats, Seats } from "./seats.js";
 import { SeatSelection } from "./selection.js";
+import { applyTheme } from "./theme.js";
 import { Venue } from "./venue.js";
 import { onSaleFrom, saleState, showTime, words } from "./words.js";
 
 /**
- * What the element sends. `selected` counts only with a new `serial`.
+ * What the element sends. `selected` counts only with a new `serial`. Older versions of the
+ * element send no `colours`.
  * @typedef {{event: string, max: number, token: string, code: string, selected: string[],
- *   mine: string[], serial: number, mayStream: boolean, windowHeight: number}} Settings
+ *   mine: string[], serial: number, mayStream: boolean, windowHeight: number,
+ *   colours?: import("./theme.js").ShopColours}} Settings
  *
  * What the element receives.
  * @typedef {{title?: string, height?: number, isReady?: boolean,
@@ -46,6 +49,8 @@ function configure(next) {
   settings = isNewSelection ? next : { ...next, selected: old.selected };
   // An edge caches only the reads that have no credential.
   everyCall.key = isOpenSale || areReadsOpen ? "" : next.token;
+  const isRecoloured = JSON.stringify(next.colours) !== JSON.stringify(old?.colours);
+  if (next.colours && isRecoloured) applyTheme(next.colours);
   if (!old) view.style.setProperty("--map-height", `${next.windowHeight * 0.65}px`);
   if (next.code !== old?.code || (next.token !== old.token && !selection)) start();
   else selection?.configure(settings, isNewSelection);

@@ -40,10 +40,12 @@ export class SeatMap {
     const resizing = new ResizeObserver(() => this.#resize());
     resizing.observe(canvas);
     signal.addEventListener("abort", () => resizing.disconnect());
-    matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => {
+    const recolour = () => {
       this.painter?.readColours();
       this.redraw();
-    }, { signal });
+    };
+    matchMedia("(prefers-color-scheme: dark)").addEventListener("change", recolour, { signal });
+    addEventListener("themechange", recolour, { signal });
   }
 
   /** After seats have changed. */

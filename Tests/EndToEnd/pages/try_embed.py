@@ -1,12 +1,14 @@
 """<holdfast-seats> in a page of another site."""
 
 import json
+import math
 import re
 
 import pytest
 from cluster import ROOT, wait_until
 from embedding import HALL, Site, assign, await_event, element, hold, seats
 from holdfast import sign_token
+from PIL import ImageColor
 from playwright.sync_api import expect
 from try_firefox import firefox
 from try_hall import FIND_PATCHES, SEAT_COLOUR
@@ -227,6 +229,74 @@ def test_a_finger_selects_a_seat_in_a_stadium(browser, cluster, site):
         assert hold(cluster, event, await_event(page, "change")["seat_ids"])["amount"] == 5000
         assign(page, selected=["S60-25-54"])
         await_event(page, "change", orphans=["S60-25-55"])
+
+
+def paint_shop(page, body, own=""):
+    """The site's security policy allows no style attributes, but scripts may set styles."""
+    page.evaluate("""([body, own]) => {
+        document.body.style.cssText = body;
+        map.style.cssText = own;
+    }""", [body, own])
+
+
+def colours_in(frame):
+    """What the map paints with, by name."""
+    names = ["floor", "taken", "chosen", *(f"price-{index}" for index in range(6))]
+    values = frame.locator("canvas").evaluate("""(canvas, names) =>
+        names.map((name) => getComputedStyle(canvas).getPropertyValue(`--${name}`))""", names)
+    return dict(zip(names, values, strict=True))
+
+
+def await_patches(frame, colour, count):
+    wait_until(lambda: len(frame.locator("canvas").evaluate(FIND_PATCHES, colour)) == count,
+               f"{count} patches of {colour}")
+
+
+def luminance(colour):
+    parts = [part / 255 for part in ImageColor.getrgb(colour)]
+    return sum(weight * (part / 12.92 if part <= 0.04045 else ((part + 0.055) / 1.055) ** 2.4)
+               for weight, part in zip((0.2126, 0.7152, 0.0722), parts, strict=True))
+
+
+@pytest.mark.slow_except("dark")
+@pytest.mark.parametrize("system", ["light", "dark"])
+def test_the_map_takes_the_shops_colours_and_follows_them(browser, cluster, site, event, system):
+    with site.showing(browser, cluster.url, element(event), color_scheme=system) as (page, frame):
+        assign(page, selected=seats(2, 5))
+        expect(frame.locator("body")).to_have_css("background-color", "rgb(255, 255, 255)")
+        for ground, text, accent in (("rgb(253, 248, 240)", "rgb(51, 38, 29)", "#9a3412"),
+                                     ("rgb(20, 10, 30)", "rgb(240, 230, 210)", "#ffcc00")):
+            paint_shop(page, f"background: {ground}; color: {text}; accent-color: {accent}")
+            expect(frame.locator("body")).to_have_css("background-color", ground)
+            expect(frame.locator("body")).to_have_css("color", text)
+            await_patches(frame, accent, 2)
+
+
+@pytest.mark.slow
+def test_the_map_stays_readable_whatever_colours_a_shop_has(browser, cluster, site, event):
+    shops = [
+        ("background: #777; color: #888; accent-color: #777", "", "rgb(119, 119, 119)"),
+        ("background: #c00; color: #fff; accent-color: #ff0", "", "rgb(204, 0, 0)"),
+        ("background: #fff; color: #fff; accent-color: #1d4ed8", "", "rgb(255, 255, 255)"),
+        ("background: #000; accent-color: #93b8ff", "", "rgb(0, 0, 0)"),
+        ("background: oklch(1 0 0); color: transparent; accent-color: color(display-p3 0 1 0)",
+         "background: rgb(0 0 0 / 0.2)", "rgb(204, 204, 204)"),
+        ("", "color-scheme: dark", "rgb(18, 18, 18)"),
+    ]
+    with site.showing(browser, cluster.url, element(event)) as (page, frame):
+        assign(page, selected=seats(2))
+        for body, own, ground in shops:
+            paint_shop(page, body, own)
+            expect(frame.locator("body")).to_have_css("background-color", ground)
+            colours = colours_in(frame)
+            floor = luminance(colours.pop("floor")) + 0.05
+            for name, colour in colours.items():
+                ratio = (luminance(colour) + 0.05) / floor
+                assert max(ratio, 1 / ratio) >= 3, (body, name)
+            chosen = ImageColor.getrgb(colours["chosen"])
+            assert all(math.dist(chosen, ImageColor.getrgb(colours[f"price-{index}"])) > 60
+                       for index in range(6)), (body, colours)
+            check_accessibility(page.frames[1], body or own)
 
 
 @pytest.mark.slow

@@ -86,8 +86,10 @@ def test_the_example_sells_in_chromium_while_the_leader_dies(browser, cluster, s
         log_in(page, "17")
         page.click(f"[href$={event}]")
         frame = map_in(page)
+        expect(frame.locator("body")).to_have_css("background-color", "rgb(253, 248, 240)")
         for selector in [*TO_ROW, ".seat:text-is('3')", ".seat:text-is('4')"]:
             frame.locator(selector).first.press("Enter")
+        expect(page.locator("#reserve")).to_be_in_viewport(ratio=1)
         with dead_leader(cluster):
             hold(cluster, event, seats(1))
             page.get_by_text("Move my seats").click()
