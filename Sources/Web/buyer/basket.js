@@ -30,6 +30,7 @@ export class Basket {
   #holder;
   #clock = make("div.clock");
   #above = make("div");
+  #payBar = make("div.pay-bar");
   #below = make("div");
   #closing = new AbortController();
   #isPaying = false;
@@ -45,11 +46,14 @@ export class Basket {
     this.setEvent(event);
     this.#form = new PaymentForm(event.event_id);
     this.#holder = new HolderForm(event.event_id, undefined, shop.email_required);
-    this.element.append(this.#heading, this.#when, this.#clock,
-      this.#above, this.#holder.element, this.#form.element, this.#alert.box, this.#below);
+    this.element.append(this.#heading, this.#when, this.#clock, this.#above,
+      this.#holder.element, this.#form.element, this.#alert.box, this.#payBar, this.#below);
     // Enter leads on to the provider's form or to the button, because only the button may pay.
     onEnter(this.element, () => this.#holder.check()
       && this.element.querySelector(".form:not([hidden]) iframe, #pay")?.focus());
+    // On a phone, the button appears where "Reserve" was, and a double tap on that mustn't pay.
+    this.#payBar.addEventListener("click", (click) => click.detail > 1 && click.stopPropagation(),
+      { capture: true });
     signal.addEventListener("abort", () => this.close());
     everySecond(() => this.#tick(), this.#closing.signal);
     // The page was reloaded during the payment, or the buyer comes back from his bank.
@@ -141,10 +145,11 @@ export class Basket {
       Boolean(this.shop.price_note) && make("p.legal", {}, this.shop.price_note));
     this.#holder.show(hold.holder);
     this.#form.show(hold);
-    fill(this.#below,
+    fill(this.#payBar,
       this.#button(hold.amount > 0 ? words.pay(price) : words.book, () => this.#pay(hold.amount),
         { kind: "main", id: "pay" }),
-      termsNotice(this.shop),
+      termsNotice(this.shop));
+    fill(this.#below,
       make("div.more", {},
         this.#button(this.purchase.isOffer ? words.decline : words.drop, () => this.#drop(),
           { id: "drop" })));
@@ -208,7 +213,7 @@ export class Basket {
     wanted.set(seat, type);
     if (isSending) return;
     this.#alert.tell("");
-    this.#below.querySelector("#pay").ariaBusy = "true";
+    this.#payBar.querySelector("#pay").ariaBusy = "true";
     try {
       while (wanted.size > 0) {
         const [[id, sent]] = wanted;
@@ -263,10 +268,10 @@ export class Basket {
   async #settle(payment, state) {
     this.#isPaying = true;
     const hasFocus = this.element.contains(document.activeElement);
-    await this.#showPaying({ state });
+    let isAsked = state === "sending";
+    await this.#showPaying({ state }, isAsked);
     // The button is gone.
     if (hasFocus) this.#heading.focus({ preventScroll: true });
-    let isAsked = state === "sending";
     try {
       const order = await payment(this.purchase, async (progress) => {
         await this.#showPaying(progress, isAsked);
@@ -314,12 +319,15 @@ export class Basket {
       this.focus();
     };
     fill(this.#clock);
+    fill(this.#payBar);
     fill(this.#above, this.#seats(false), !this.isGivenUp && this.#total());
     const hasLimit = Boolean(this.event.max_seats_per_user);
     if (!action) fill(this.#below, waiting(progress, this.hold.amount === 0));
     else if (step) fill(this.#below, asking(step, action.expires_at, () => turn(true)));
     else fill(this.#below, givenUp(action.expires_at, hasLimit, () => turn(false)));
     this.changed();
+    // The button that was pressed may have been far above this, at the window's edge.
+    if (isAsked) this.#below.scrollIntoView({ block: "nearest" });
     if (isAsked && step) step.begin?.();
   }
 

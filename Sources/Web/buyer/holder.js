@@ -63,12 +63,9 @@ export class HolderForm {
     const { required } = this.#email, value = this.#email.value.trim();
     const isValid = value ? emailAddress(value) !== null : !required;
     this.#email.setAttribute("aria-invalid", String(!isValid));
-    if (!isValid) {
-      this.element.toggleAttribute("open", true);
-      this.#email.focus();
-    }
     const fault = !required ? words.emailInvalid : value ? words.emailNeeded : words.emailMissing;
-    this.#alert.tell(isValid ? "" : fault);
+    if (isValid) this.#alert.tell("");
+    else this.#showEmailError(fault);
     return isValid && !this.#doubt(emailAddress(value) ?? "");
   }
 
@@ -80,10 +77,16 @@ export class HolderForm {
   #doubt(address) {
     if (!sendsMail || address === this.#doubted || !/[^ -~].*@/.test(address)) return false;
     this.#doubted = address;
+    this.#showEmailError(words.emailAccents);
+    return true;
+  }
+
+  /** @param {string} text says what is wrong with the email */
+  #showEmailError(text) {
     this.element.toggleAttribute("open", true);
     this.#email.focus();
-    this.#alert.tell(words.emailAccents);
-    return true;
+    this.#alert.tell(text);
+    this.#alert.box.scrollIntoView({ block: "nearest" });
   }
 
   /**

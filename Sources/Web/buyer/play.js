@@ -5,11 +5,12 @@ import { inGroupOf } from "../common/groups.js";
 import { whyNoSeats } from "./offers.js";
 import { Seats } from "./seats.js";
 import { picture } from "./shop.js";
-import { onSaleFrom, priceFrom, saleState, shortTime, showTime, words } from "./words.js";
+import { onSaleFrom, priceFrom, saleState, shortTime, words } from "./words.js";
 
 /**
  * As in the API.
- * @typedef {Parameters<typeof showTime>[0] & Parameters<typeof saleState>[0] & {
+ * @typedef {Parameters<typeof import("./words.js").showTime>[0]
+ *   & Parameters<typeof saleState>[0] & {
  *   event_id: string, venue_id: string, name: string, currency: string,
  *   description?: string | null, image_url?: string | null, venue_address?: string | null,
  *   prices: Record<string, number>, ticket_types?: {prices?: Record<string, number>}[]}} Show
@@ -43,7 +44,7 @@ export function playCard(shows, signal) {
     make("div", {}, make("h2", {}, first.name),
       Boolean(description) && make("p.description", {}, description),
       isRun ? dates(shows, signal)
-        : make("p.date", {}, make("strong", {}, showTime(first)), offer(first, signal)))];
+        : make("p.date", {}, make("strong", {}, shortTime(first)), offer(first, signal)))];
   return make("li", {}, isRun ? make("div.card.play", {}, inside)
     : make("a.card.play", { href: `#event/${first.event_id}` }, inside));
 }

@@ -4,7 +4,7 @@ import { announce, make, write } from "../common/dom.js";
 import { countdown, everySecond, secondsUntil } from "./clock.js";
 import { catchUp, onOtherTab, purchases } from "./memory.js";
 import { isPaying, restore } from "./purchase.js";
-import { deadline, showTime, words } from "./words.js";
+import { deadline, shortTime, words } from "./words.js";
 
 /**
  * @typedef {import("./play.js").Show} Show
@@ -14,7 +14,7 @@ import { deadline, showTime, words } from "./words.js";
 
 /** @type {(kind: string, href: string, show: Show, state: string | HTMLElement) => HTMLElement} */
 export const card = (kind, href, show, state) => make(kind, { href },
-  make("strong", {}, show.name), make("span", {}, showTime(show)), make("span.state", {}, state));
+  make("strong", {}, show.name), make("span", {}, shortTime(show)), make("span.state", {}, state));
 
 /**
  * The element shows only while it has a basket. Once it is `loaded`, purchases that turned out to

@@ -1,5 +1,5 @@
 // The reader's language: what is written, and how numbers, money and times look in it.
-import { localTime } from "../common/times.js";
+import { listedDay, localTime } from "../common/times.js";
 
 // language.js has chosen the language, and is loading its strings. Staff pages are in English.
 export const language = document.documentElement.lang;
@@ -74,14 +74,11 @@ const day = (span) => localTime(span, locale, {
 export const showTime = ({ starts_at: from, ends_at: until, time_zone: zone }) =>
   day({ from, until, zone });
 
-const shortDay = (from, zone) => localTime({ from, zone }, locale, {
-  weekday: "short", day: "numeric", month: "short", hour: "numeric", minute: "2-digit",
-  // The year goes without saying for the next ten months.
-  year: Date.parse(from) - Date.now() > 300 * 24 * hourMs ? "numeric" : undefined,
-  timeZoneName: "short",
-});
+const listedTime = { ...listedDay, hour: "numeric", minute: "2-digit" };
+const shortDay = (from, zone) =>
+  localTime({ from, zone }, locale, { ...listedTime, timeZoneName: "short" });
 
-/** When one of several dates begins. */
+/** When an event begins, as every list writes it. */
 export const shortTime = ({ starts_at: from, time_zone: zone }) => shortDay(from, zone);
 
 const marks = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
@@ -125,5 +122,5 @@ export const onSaleFrom = ({ on_sale_at: from, time_zone: zone }, isShort = fals
 export const clockTime = (time) =>
   new Intl.DateTimeFormat(locale, { timeStyle: "short" }).format(new Date(time));
 
-export const deadline = (/** @type {string} */ time) => new Date(time).toLocaleString(locale,
-  { weekday: "short", day: "numeric", month: "short", hour: "numeric", minute: "2-digit" });
+export const deadline = (/** @type {string} */ time) =>
+  new Date(time).toLocaleString(locale, listedTime);

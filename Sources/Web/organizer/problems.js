@@ -4,6 +4,7 @@ import { fill, make } from "../common/dom.js";
 import { allGroups, eachGroup, inGroup } from "../common/groups.js";
 import { readProblems } from "../common/health.js";
 import { isCashier, key } from "./session.js";
+import { when } from "./zones.js";
 
 const everyMs = 10_000;
 let shown = "";
@@ -32,7 +33,7 @@ export async function showProblems() {
   if (used !== key() || JSON.stringify(problems) === shown) return;
   shown = JSON.stringify(problems);
   fill(document.getElementById("problems"), ...problems.map(({ since, detail }) => {
-    const time = new Date(since).toLocaleString([], { dateStyle: "medium", timeStyle: "short" });
+    const time = when(since, null);
     return make("p.alert", {}, make("strong", {}, `Since ${time}: `), detail);
   }));
 }

@@ -32,7 +32,7 @@ function ballotFigures({ draw, ballot }, show) {
   if (ballot?.ended_at) return { Ballot: "Finished", "Entries in the draw": number(draw.entries) };
   if (ballot) return { "Entries decided": `${number(ballot.decided)} of ${number(draw.entries)}` };
   return draw.closed_at || !show.on_sale_at ? { Ballot: "Waiting for the draw" }
-    : { Draw: when(show.on_sale_at, show.time_zone, { day: "numeric", month: "short" }) };
+    : { Draw: when(show.on_sale_at, show.time_zone) };
 }
 
 /**

@@ -1,6 +1,6 @@
 // Times as the clocks in a hall show them, whatever the browser's time zone is.
 import { locale } from "../buyer/words.js";
-import { localTime } from "../common/times.js";
+import { listedDay, localTime } from "../common/times.js";
 import { Mistake } from "./controls.js";
 
 export const minuteMs = 60_000, dayMs = 86_400_000;
@@ -15,8 +15,7 @@ export const isAhead = (time) => time !== null && Date.parse(time) > Date.now();
  * @param {string} from @param {Zone} zone
  * @param {Intl.DateTimeFormatOptions} [day] which parts of the date to write
  */
-export const when = (from, zone,
-  day = { weekday: "short", day: "numeric", month: "short", year: "numeric" }) =>
+export const when = (from, zone, day = listedDay) =>
   localTime({ from, zone }, locale,
     { ...day, hour: "numeric", minute: "2-digit", timeZoneName: "short" });
 

@@ -5,7 +5,9 @@ import re
 
 import pytest
 from paid_shop import open_shop
+from playwright.sync_api import expect
 from try_buyer import HALL, PRICES, choose, open_event, see_seats, see_ticket
+from try_shop import on_both, reserve_best, see_uncovered
 from visit import check_accessibility
 
 PAYS, HAS_NO_MONEY, ASKS = "Card 4242", "Card 9995", "Card 3220"
@@ -64,6 +66,17 @@ def test_stripes_form_keeps_its_input_while_the_basket_changes(browser, shop):
         page.get_by_label("Email", exact=True).fill("ann@example.com")
         page.get_by_role("button", name="Pay €90").click()
         see_ticket(page, 1, 3)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("shop", ["stripe", "razorpay"], indirect=True)
+@on_both
+def test_pay_is_in_view_with_each_providers_form(browser, shop, phone):
+    event = shop.make_event("Fold", HALL, PRICES)
+    with open_event(browser, shop, event, phone=phone, locale="de-DE") as page:
+        reserve_best(page, phone, 10)
+        expect(page.locator(".form > .hint[role=status]")).to_have_count(0)
+        see_uncovered(page.locator("#pay"))
 
 
 def test_a_declined_card_is_explained_and_another_one_pays(browser, shop):

@@ -133,6 +133,84 @@ def test_a_wheelchair_space_is_named_in_list_basket_and_ticket(browser, cluster)
         see_ticket(page, "1, wheelchair space", 2)
 
 
+def formats_of(dates):
+    """The dates with every number as 0, and every word as x."""
+    dates.first.wait_for()
+    return {re.sub(r"\d+", "0", re.sub(r"[^\W\d]+\.?", "x", text))
+            for text in dates.all_text_contents()}
+
+
+@pytest.mark.slow_except("de-DE")
+@pytest.mark.parametrize("locale", ["en-US", "de-DE", "es-ES", "fr-FR", "it-IT"])
+def test_a_list_has_one_format_for_dates(browser, theatre, locale):
+    """The demo has runs, a single date and a night with an end. One more show is years away."""
+    far = make_show(theatre, "Far")
+    try:
+        with visit(browser, "about:blank", refusals=[NO_ROOM], locale=locale,
+                   timezone_id="Asia/Tokyo") as page:
+            page.goto(f"{theatre.url}/#event/{far}")
+            page.click("#find")
+            page.locator("#pay").wait_for()
+            page.goto(f"{theatre.url}/#")
+            page.locator(".unpaid a").wait_for()
+            page.locator(".play", has_text="Far").wait_for()
+            formats = formats_of(page.locator(".date strong, .unpaid a > span:first-of-type"))
+            assert len({re.sub(r"x(\W0)?$", "", one) for one in formats}) == 1, formats
+    finally:
+        theatre.ask("PATCH", f"/events/{far}", {"listed": False})
+
+
+def see_uncovered(element):
+    expect(element).to_be_in_viewport(ratio=1)
+    assert element.evaluate("""(one) => {
+        const { x, y, width, height } = one.getBoundingClientRect();
+        return [y + 2, y + height - 2].every(
+            (top) => one.contains(document.elementFromPoint(x + width / 2, top)));
+    }""")
+
+
+def reserve_best(page, phone, count):
+    if not phone:
+        page.set_viewport_size({"width": 1366, "height": 768})
+    for _ in range(count - 2):
+        page.locator(".stepper button").last.click()
+    page.click("#find")
+    expect(page.locator(".basket .seats li")).to_have_count(count)
+
+
+@pytest.mark.slow_except("phone-de-DE-2")
+@pytest.mark.parametrize(("locale", "count"), [("de-DE", 2), ("fr-FR", 10)])
+@on_both
+def test_pay_is_in_view_and_covers_no_message(browser, theatre, phone, locale, count):
+    event = theatre.ask("GET", "/events?q=snow")["data"][0]["event_id"]
+    with open_event(browser, theatre, event, phone=phone, locale=locale) as page:
+        reserve_best(page, phone, count)
+        for _ in range(2):
+            page.locator("#tok_visa").wait_for()
+            see_uncovered(page.locator("#pay"))
+            see_uncovered(page.locator(".basket .links"))
+            page.reload()
+        page.click("#pay")
+        see_uncovered(page.locator(".basket .holder .alert"))
+        see_uncovered(page.locator(".basket input[required]"))
+        page.locator(".basket input[required]").fill("ann@example.org")
+        page.check("#tok_3ds")
+        page.evaluate("scrollTo(0, 0)")
+        page.click("#pay")
+        see_uncovered(page.locator(".basket a.main"))
+
+
+@pytest.mark.slow
+def test_the_second_click_of_a_double_click_does_not_pay(browser, cluster):
+    with open_event(browser, cluster, cluster.make_event("Twice", HALL, PRICES)) as page:
+        page.click("#find")
+        page.locator("#tok_visa").wait_for()
+        page.locator("#pay").dispatch_event("click", {"detail": 2})
+        press(page, "I need more time")
+        expect(page.locator("#extend")).to_have_count(0)
+        expect(page.locator("#pay")).to_be_visible()
+
+
 @pytest.mark.slow
 def test_a_phone_keeps_the_tapped_seat_and_a_declined_card_in_view(browser, theatre):
     with open_event(browser, theatre, theatre.demo_event, [402], phone=True) as page:

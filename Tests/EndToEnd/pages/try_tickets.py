@@ -154,10 +154,10 @@ def test_times_are_shown_in_the_venues_time_zone(browser, cluster):
     for zone, name in ((BERLIN, " Eastern Standard Time"), (NEW_YORK, "")):
         with visit(browser, cluster.url, refusals=[NO_ROOM], timezone_id=zone) as page:
             page.get_by_label("Search events").fill("broadway")
-            for view in ("", f"event/{event}", f"order/{order}"):
-                if view:
-                    page.goto(f"{cluster.url}/#{view}")
-                    page.get_by_role("heading", name="Broadway", exact=True).wait_for()
+            see(page, r"17 Jan 2031, 19:00" + (" (GMT-5|EST)" if name else "$"))
+            for view in (f"event/{event}", f"order/{order}"):
+                page.goto(f"{cluster.url}/#{view}")
+                page.get_by_role("heading", name="Broadway", exact=True).wait_for()
                 see(page, rf"{friday} at 19:00{name}(?! )")
             page.goto(f"{cluster.url}/#event/{later}")
             see(page, rf"On sale from Monday,? 2 December 2030 at 10:00{name}\.")
@@ -167,7 +167,7 @@ def test_times_are_shown_in_the_venues_time_zone(browser, cluster):
     with visit(browser, f"{cluster.url}/operate#{later}", refusals=[NO_ROOM],
                timezone_id=BERLIN) as page:
         expect(page.locator(f"option[value={later}]")).to_have_text(
-            re.compile(r"17 Jan 2031, 19:00\s?–\s?22:00 (GMT-5|EST)"))
+            re.compile(r"17 Jan 2031, 19:00 (GMT-5|EST)"))
 
 
 @pytest.mark.slow
