@@ -154,7 +154,7 @@ def test_times_are_shown_in_the_venues_time_zone(browser, cluster):
     for zone, name in ((BERLIN, " Eastern Standard Time"), (NEW_YORK, "")):
         with visit(browser, cluster.url, refusals=[NO_ROOM], timezone_id=zone) as page:
             page.get_by_label("Search events").fill("broadway")
-            see(page, r"17 Jan 2031, 19:00" + (" (GMT-5|EST)" if name else "$"))
+            see(page, r"17 Jan 2031, 19:00" + (" (GMT-5|EST)" if name else "(?! )"))
             for view in (f"event/{event}", f"order/{order}"):
                 page.goto(f"{cluster.url}/#{view}")
                 page.get_by_role("heading", name="Broadway", exact=True).wait_for()
