@@ -116,6 +116,8 @@ struct NewSite {
             listen 80;
             listen [::]:80;
             server_name \(domain);
+            # The default format has whole URLs, which may contain the id of an order.
+            access_log off;
             location /.well-known/acme-challenge/ { root /var/www/holdfast; }
             location / { return 308 \(url)$request_uri; }
         }
