@@ -28,7 +28,7 @@ final class Attempts {
         return failure
     }
 
-    private static func newID() -> String {
+    static func newID() -> String {
         var random = SecureRandom()
         return String(random.nextUInt128(), radix: 36)
     }

@@ -40,6 +40,8 @@ package final class ClusterClient {
         var isDispensable = false
         /// Nil for a read, and until the call begins.
         var attempts: Attempts?
+        /// The name of all attempts in the logs of the edge and the nodes.
+        let requestID = "req_" + Attempts.newID()
         var isIdempotent: Bool { method == .get || repetition == .always }
 
         package init(
@@ -236,7 +238,9 @@ package final class ClusterClient {
                     target == call.url
                     ? wasSent && call.repetition == .always && !hasAlternative(to: target)
                     : !wasSent || call.isIdempotent
-                guard triesAgain, loop.now < end else { throw failure }
+                guard triesAgain, loop.now < end else {
+                    throw wasSent ? failure.naming(call) : failure
+                }
                 (target, redirects) = (call.url, 0)
                 wait(Milliseconds(300))
                 continue
@@ -317,7 +321,7 @@ package final class ClusterClient {
                 + (needsKey ? " Pass the file with \(keyHolder)'s key with --key-file." : ""))
         failure.problemCode = answer.document?["code"]?.text
         failure.isOfNode = answer.status >= 500
-        return failure
+        return failure.isOfNode ? failure.naming(call) : failure
     }
 
     /// Sends a request without waiting for a leader, and returns the answer whatever its status is.
@@ -365,6 +369,7 @@ package final class ClusterClient {
         if call.method != .get, let id = HTTPHeaderValue((call.attempts ?? Attempts()).id) {
             headers.add("Holdfast-Call", id)
         }
+        if let id = HTTPHeaderValue(call.requestID) { headers.add("X-Request-Id", id) }
         // A command must not report success if a node has ignored one of its options.
         if !call.body.isEmpty { headers.add("Prefer", "handling=strict") }
         let request = HTTPRequest(
@@ -425,6 +430,15 @@ package final class ClusterClient {
             return .silence(
                 .ofNode("\(node) doesn't answer: \(error.reason)"), wasSent: error.wasSent)
         }
+    }
+}
+
+extension CommandFailure {
+    /// Adds the id by which the logs know the call.
+    fileprivate func naming(_ call: ClusterClient.Call) -> CommandFailure {
+        var failure = self
+        failure.requestID = call.requestID
+        return failure
     }
 }
 

@@ -7,10 +7,13 @@ package struct CommandFailure: Error, CustomStringConvertible {
     package var problemCode: String?
     /// Whether the node was unable to answer, so that another node may do better.
     package var isOfNode = false
+    /// The id of the call that a node has failed. It isn't part of `reason`, because daemons
+    /// compare reasons to report each only once.
+    var requestID: String?
 
     package init(_ reason: String) { self.reason = reason }
 
-    package var description: String { reason }
+    package var description: String { reason + (requestID.map { " (request \($0))" } ?? "") }
 
     package static func ofNode(_ reason: String) -> CommandFailure {
         var failure = CommandFailure(reason)
