@@ -66,7 +66,7 @@ func allAttemptsOfEveryWriteHaveOneIDAndAbandonedOnesAreClosed() async throws {
     var used: Set<String> = []
     for (method, path) in writes {
         let ids = Mutex([String]())
-        let client = HoldfastClient(
+        var client = HoldfastClient(
             nodes: [node.url], key: nil, timeLimit: .seconds(600),
             time: ClientClock(now: { .now }, wait: { _ in })
         ) { request in
@@ -78,6 +78,7 @@ func allAttemptsOfEveryWriteHaveOneIDAndAbandonedOnesAreClosed() async throws {
             try await node.abandon(request)
             return nil
         }
+        client.onRetry = { _ in }
         _ = try await client.call(method, path, body: Data("{}".utf8))
         let sent = ids.withLock { $0 }
         #expect(sent[0].count >= 32 && sent == Array(repeating: sent[0], count: 5), "\(path)")

@@ -13,12 +13,13 @@ from ports import free_port
 EDGE = ROOT / "cluster-configs/edge"
 NGINX = """daemon off; master_process off; pid {0}/nginx.pid; error_log {0}/error.log; events {{}}
 http {{
-    access_log off; client_body_temp_path {0}/body; proxy_temp_path {0}/proxy;
+    client_body_temp_path {0}/body; proxy_temp_path {0}/proxy;
     upstream holdfast {{ server {1}; }}
     upstream holdfast_compressor {{ server 127.0.0.1:{3}; }}
     geo $holdfast_inside {{ default 0; 127.0.0.1 1; }}
     proxy_cache_path {0}/cache keys_zone=holdfast:1m;
     include holdfast-http.conf;
+    access_log {0}/access.log holdfast;
     server {{ listen 127.0.0.1:{3}; include holdfast-compressor.conf; }}
     server {{ listen 127.0.0.1:{2}; include holdfast-pages.conf; include holdfast-server.conf; }}
 }}"""

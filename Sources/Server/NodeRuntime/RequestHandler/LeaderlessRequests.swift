@@ -31,7 +31,7 @@ struct LeaderlessRequests {
         guard now < min(lastLed, request.startedAt) + Self.timeout,
             requests.count < Self.countMax
         else { return false }
-        request.incoming.timing.enter(.election, at: now)
+        request.incoming.enter(.election, at: now)
         requests.append(request)
         return true
     }

@@ -15,7 +15,7 @@ extension RequestHandler {
             if query == nil, incoming.head.method == .head, let pipe = backups.pipe() {
                 return begin(nil, pipe, request)
             }
-            incoming.timing.enter(.core, at: loop.now)
+            incoming.enter(.core, at: loop.now)
             let id = pending.insert(request)
             if let order = backups.order(id, query) { return node.backUp(order) }
             _ = pending.remove(id)

@@ -51,7 +51,7 @@ extension RequestHandler {
                 feedReaderCount < Self.feedReadersMax, case .serving = state
             else { return false }
             feedReaderCount += 1
-            request.incoming.timing.enter(.poll, at: loop.now)
+            request.incoming.enter(.poll, at: loop.now)
             loop.schedule(after: Self.feedInterval) { [weak self] in
                 guard let self else { return }
                 feedReaderCount -= 1
@@ -90,7 +90,7 @@ extension RequestHandler {
             finish(incoming.streamRefusal, incoming, request.origin, since: request.startedAt)
             return true
         }
-        incoming.timing.enter(.queue, at: loop.now)
+        incoming.enter(.queue, at: loop.now)
         loop.schedule(after: Self.streamRetryInterval) { [weak self] in
             self?.take(
                 incoming, [], from: request.origin, since: request.startedAt, isRepeated: true)

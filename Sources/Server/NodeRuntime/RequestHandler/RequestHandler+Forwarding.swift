@@ -18,7 +18,7 @@ extension RequestHandler {
             request.attempt?.stamp = stamp
         }
         request.waiting = .forLeader(leader, until: loop.now + forwardTimeout)
-        request.incoming.timing.enter(.forward, at: loop.now)
+        request.incoming.enter(.forward, at: loop.now)
         request.incoming.timing.leader = leader
         let id = pending.insert(request)
         forwardedCount += 1
@@ -55,7 +55,7 @@ extension RequestHandler {
         switch admit(head) {
         case .refused(let response): give(counted(response, of: head), to: origin)
         case .admitted(let incoming, _):
-            incoming.timing.begin(at: start)
+            incoming.arrive(at: start)
             if let refusal = limiter?.refusal(of: incoming, from: nil, at: loop.now) {
                 return finish(refusal, incoming, origin, since: start)
             }

@@ -35,12 +35,12 @@ extension RequestHandler {
         if holdsBackStream(read.request) { return }
         let lane = read.request.lane
         if scheduler.begin(in: lane, at: loop.now) { return begin(read) }
-        read.request.incoming.timing.enter(.queue, at: loop.now)
+        read.request.incoming.enter(.queue, at: loop.now)
         if !scheduler.wait(read, in: lane, at: loop.now) { refuse(read) }
     }
 
     func shareSlot(_ operation: Operation, for request: PendingRequest) {
-        request.incoming.timing.enter(.queue, at: loop.now)
+        request.incoming.enter(.queue, at: loop.now)
         guard let group = sharedLists.join(request) else { return }
         schedule(LongRead(operation: operation, request: request, group: group))
     }

@@ -37,7 +37,7 @@ extension RequestHandler {
         }
         guard isHall || body.count >= Self.bodyBytesMin else { return false }
         let decoder = decoder
-        incoming.timing.enter(.decode, at: loop.now)
+        incoming.enter(.decode, at: loop.now)
         bodies.start {
             var incoming = incoming
             var random = SecureRandom()
@@ -62,7 +62,7 @@ extension RequestHandler {
             }
             request.memory = [grant]
         }
-        request.incoming.timing.enter(.respond, at: loop.now)
+        request.incoming.enter(.respond, at: loop.now)
         awaited[document.key, default: []].append((request, reply))
         guard awaited[document.key]?.count == 1 else { return }
         documents.start(document.write) { [weak self] bytes in
@@ -77,7 +77,7 @@ extension RequestHandler {
     /// Answers with a table, whose pieces may total many megabytes.
     func finish(_ table: [[UInt8]], for request: PendingRequest) {
         guard table.count > 1 else { return finish(request, table.first ?? []) }
-        request.incoming.timing.enter(.respond, at: loop.now)
+        request.incoming.enter(.respond, at: loop.now)
         documents.start {
             var rows: [UInt8] = []
             rows.reserveCapacity(table.reduce(0) { $0 + $1.count })

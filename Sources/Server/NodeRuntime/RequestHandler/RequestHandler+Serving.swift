@@ -17,7 +17,7 @@ extension RequestHandler: HTTPService {
             {
                 return .reject(counted(refusal, of: head))
             }
-            incoming.timing.begin(at: loop.now)
+            incoming.arrive(at: loop.now)
             while admitted.count <= connection.slot { admitted.append(nil) }
             admitted[connection.slot] = incoming
             return .accept(

@@ -266,7 +266,7 @@ package final class RequestHandler {
             for other in group?.requests ?? [] { respond(to: other, with: .unavailable(.noLeader)) }
             return respond(to: request, with: .unavailable(.noLeader))
         }
-        request.incoming.timing.enter(.core, at: loop.now)
+        request.incoming.enter(.core, at: loop.now)
         let id = pending.insert(request)
         if let group { sharedLists.underWay[id] = group }
         let attributed = request.attributed(operation)
@@ -285,7 +285,7 @@ package final class RequestHandler {
             count(reply.answer, request.incoming.endpoint)
             finish(response, request.incoming, request.origin, since: request.startedAt)
         case .wait(let until):
-            request.incoming.timing.enter(.respond, at: loop.now)
+            request.incoming.enter(.respond, at: loop.now)
             let span = until.milliseconds(since: loop.now) + Milliseconds(1)
             loop.schedule(after: span) { [weak self] in
                 self?.respond(to: request, with: reply)

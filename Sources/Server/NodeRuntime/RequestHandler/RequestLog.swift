@@ -95,7 +95,7 @@ extension RequestHandler {
             nanoseconds: now.nanoseconds - start.nanoseconds)
         guard
             response.status.rawValue >= loggedStatusMin || response.status == .requestTimeout
-                || now >= incoming.timing.arrivedAt + RequestLog.abandonedThreshold
+                || now >= incoming.arrivedAt + RequestLog.abandonedThreshold
         else { return }
         log(response, of: incoming.head, incoming, incoming.timing, from: origin)
     }

@@ -45,9 +45,10 @@ final class HandlerStage {
     private var arrivals: [NodeRequest] = []
 
     /// - Parameter settings: keys of the sample configuration that differ, with values as JSON.
-    init(_ threads: HTTPThreads, _ settings: [String: String] = [:], clock: LoopClock = .system)
-        throws
-    {
+    init(
+        _ threads: HTTPThreads, _ settings: [String: String] = [:], clock: LoopClock = .system,
+        logger: Logger? = nil
+    ) throws {
         var keys = settings
         keys["open_sales"] = "true"
         keys["http_loops"] = "\(threads.loopCount)"
@@ -60,7 +61,7 @@ final class HandlerStage {
         address = listener.address
         let fixed = settings.isEmpty ? try Self.documents.get() : FixedDocuments(configuration)
         let shared = SharedResources(
-            configuration, fixed: fixed, metrics: metrics, mailboxes: mailboxes)
+            configuration, fixed: fixed, metrics: metrics, mailboxes: mailboxes, logger: logger)
         handler = RequestHandler(
             number: 0, loop: loop, configuration: configuration, shared: shared, node: node)
         handler.serve(node)

@@ -45,8 +45,14 @@ package struct Incoming: Sendable {
     package var requestID: RequestTag { call.requestID }
     /// All copies of a request share its timing.
     package var timing: RequestTiming {
-        _read { yield call.timing }
-        nonmutating _modify { yield &call.timing }
+        get { call.timing }
+        nonmutating set { call.timing = newValue }
+    }
+    // Every request uses these three, so they don't copy the timing.
+    package var arrivedAt: MonotonicTime { call.timing.arrivedAt }
+    package func arrive(at time: MonotonicTime) { call.timing.begin(at: time) }
+    package func enter(_ phase: RequestTiming.Phase, at time: MonotonicTime) {
+        call.timing.enter(phase, at: time)
     }
     package var caller: Caller { call.credential.caller }
     var role: KeyRole? { call.credential.role }
