@@ -271,7 +271,11 @@ def test_a_refund_that_the_provider_rejects_holds_up_no_other(shop):
         cancel(shop, order, seat)
     shop.perform = lambda request: (
         rejections.pop() if request.path == "/till/refund" and rejections else perform(request))
-    expect(shop.pay_refunds(), code="rejected")
+    expect(reply := shop.pay_refunds(), code="rejected")
+    # Swift's driver leaves its warnings on standard error.
+    if "warnings" in reply:
+        assert reply["warnings"][-1].endswith(
+            f": rejected (request {reply['request_id']}). Retrying in the next call")
     assert shop.provider.money()[1] == [PRICE]
     expect(shop.pay_refunds(), error=None)
     assert shop.provider.money()[1] == [PRICE, PRICE]
