@@ -4,6 +4,15 @@
 
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
+static const unsigned char descriptions[] = {
+#embed "../../Documentation/Reference/API/descriptions.txt"
+};
+
+const unsigned char *holdfast_descriptions(size_t *size) {
+    *size = sizeof descriptions;
+    return descriptions;
+}
+
 static const unsigned char page_0[] = {
 #embed "../buyer/about.js"
 };

@@ -126,6 +126,7 @@ private let impureWords = [
         let pages =
             Tree.webPages.map { String($0.dropFirst("Sources/Web/".count)) }
             + runbook.map { ".." + $0.dropFirst("Sources".count) }
+            + ["../Documentation/Reference/API/descriptions.txt"]
         #expect(pages.count > 20 && Set(embedded) == Set(pages), "run embed-pages")
     }
 

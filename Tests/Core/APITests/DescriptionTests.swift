@@ -144,7 +144,7 @@ func acceptedBodyFitsItsSchema(_ endpoint: Endpoint, _ text: String) throws {
 @Test func theDescriptionNeedsNoKeyAndIsCached() throws {
     var client = Client()
     client.key = nil
-    let description = APIDescription(Client.configuration)
+    let description = APIDescription(Client.configuration, Descriptions(parsing: []))
     let (incoming, _) = try client.decode("GET", "/openapi.json", body: [])
     let first = try Client.receive(description.response(to: incoming))
     #expect(first.status == 200)

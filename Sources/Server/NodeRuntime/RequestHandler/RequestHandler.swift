@@ -27,7 +27,7 @@ import Wire
 package final class RequestHandler {
     let loop: EventLoop
     let decoder: RequestDecoder
-    private let description: APIDescription
+    private let description: LazyDescription
     var pages: WebPages
     // Unchecked, because these values can't call back into this class.
     @exclusivity(unchecked) var renderer: ResponseRenderer
@@ -204,7 +204,7 @@ package final class RequestHandler {
                 incoming: incoming, origin: origin, body: [], startedAt: start)
             schedule(LongRead(operation: nil, request: request))
         case .description:
-            finish(description.response(to: incoming), incoming, origin, since: start)
+            finish(description.value.response(to: incoming), incoming, origin, since: start)
         case .page:
             finish(pages.response(to: incoming), incoming, origin, since: start)
         case .health(let report?):

@@ -12,3 +12,6 @@ struct holdfast_page {
 
 /// All of them; `count` is set to their number.
 const struct holdfast_page *_Nonnull holdfast_pages(size_t *_Nonnull count);
+
+/// The texts of `/openapi.json`, from the manual's `descriptions.txt`.
+const unsigned char *_Nonnull holdfast_descriptions(size_t *_Nonnull size);

@@ -9,12 +9,14 @@ struct Description {
     /// The description of the configuration that the other tests use.
     static let ordinary = try? Description(Client.configuration)
 
-    init(_ configuration: APIConfiguration) throws {
+    init(_ configuration: APIConfiguration, _ texts: Descriptions = Descriptions(parsing: []))
+        throws
+    {
         var client = Client()
         client.configuration = configuration
         client.key = nil
         let (incoming, _) = try client.decode("GET", "/openapi.json", body: [])
-        let response = APIDescription(configuration).response(to: incoming)
+        let response = APIDescription(configuration, texts).response(to: incoming)
         document = try JSONValue(parsing: try Client.receive(response).bytes)
     }
 

@@ -82,9 +82,7 @@ extension NamedSchema {
     }
 
     static let ticketDigest = ResponseBody<ListedTicket>("TicketDigest") { listed, fields in
-        fields.always(
-            "digest", listed?.ticket.code.digest,
-            as: .word.saying("The first 16 hex digits of the code's SHA-256."))
+        fields.always("digest", listed?.ticket.code.digest)
         fields.include(listed, .listedTicket)
     }
 

@@ -115,9 +115,8 @@ private struct ScanFields {
         let short = TextKind.text(.text(bytesMin: 0, bytesMax: Self.bytesMax))
         fields.optional("code", &code, .text(.ticketCode))
         fields.nullable("gate", &gate, short)
-        fields.nullable("scan_id", &id, short.saying("Repeat it to get the same answer again."))
-        fields.nullable(
-            "admitted_at", &admittedAt, .time.saying("Set if the guest was admitted already."))
+        fields.nullable("scan_id", &id, short)
+        fields.nullable("admitted_at", &admittedAt, .time)
     }
 
     /// - Parameter path: the beginning of the fields' names.

@@ -17,7 +17,7 @@ struct DrawingBody: RequestBody {
     private var shapes: [ShapeFields]?
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.required("size", &size, PointKind().saying("The width and the height."))
+        fields.required("size", &size, PointKind())
         fields.optional("seats", &seats, PositionsKind())
         fields.optional("shapes", &shapes, .objects(ShapeFields(), .shape, 0...Self.shapesMax))
     }
@@ -91,13 +91,10 @@ private struct ShapeFields: RequestBody {
     var section: String?
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.required(
-            "points", &points,
-            PointsKind(counts: Self.pointCounts).saying(
-                "One point is a label, two are a line, and more are a polygon."))
+        fields.required("points", &points, PointsKind(counts: Self.pointCounts))
         fields.nullable("text", &text, .word)
         fields.nullable("color", &color, .text(.word.such(as: "#cdd3df")))
-        fields.nullable("section", &section, .word.saying("The section that this shape outlines."))
+        fields.nullable("section", &section, .word)
     }
 
     func check(as field: String) throws(Problem) {
@@ -140,7 +137,6 @@ private struct SectionPositions {
 }
 
 private struct PointKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema {
         .list(of: Schema("number").with("examples", .array([.integer(24)])), 2...2)
     }
@@ -159,7 +155,6 @@ private struct PointKind: FieldKind {
 
 private struct PointsKind: FieldKind {
     var counts: ClosedRange<Int>?
-    var remark: StaticString?
     var schema: Schema { .list(of: PointKind().schema, counts) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Points {
@@ -175,7 +170,6 @@ private struct PointsKind: FieldKind {
 }
 
 private struct PositionsKind: FieldKind {
-    var remark: StaticString? = "By section and row: a point for each seat, without the aisles."
     var schema: Schema { .map(to: .map(to: PointsKind().schema)) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> [SectionPositions] {

@@ -12,9 +12,7 @@ struct BeaconSettings {
 
     mutating func visit(_ fields: inout BodyReader) {
         fields.optional("beacon", &object, .object(BeaconFields(), .beaconSettings))
-        fields.optional(
-            "value", &besideObject,
-            BeaconValueKind().saying("The beacon's value, once the lobby is closed."))
+        fields.optional("value", &besideObject, BeaconValueKind())
     }
 }
 
@@ -44,7 +42,6 @@ private struct BeaconFields: RequestBody {
 
 /// A beacon's value in the form that drand publishes.
 private struct BeaconValueKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema {
         Schema("string").with("pattern", .string("^[0-9A-Fa-f]{64}$"))
             .such(as: "9f02c1d5e8a34b7690fe12ab34cd56ef7890a1b2c3d4e5f60718293a4b5c6d7e")

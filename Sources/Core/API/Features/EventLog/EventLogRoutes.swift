@@ -61,7 +61,7 @@ extension NamedSchema {
         fields.nullable("organization", key?.organization)
         fields.maybe(
             "changes", changes.map(JSONValue.object),
-            as: .map(to: .any).saying("The fields that the request has set."))
+            as: .map(to: .any))
         fields.maybe("order_id", row?.order)
         fields.maybe("seat_ids", row?.seats == [] ? nil : SeatNames(row?.seats, layout))
         fields.maybe("user_id", user)

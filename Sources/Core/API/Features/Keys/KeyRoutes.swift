@@ -83,9 +83,7 @@ private struct KeyBody: RequestBody {
             .choice(roles, "must be one of \(roles.map(\.word).joined(separator: ", "))"))
         fields.nullable("organization", &organization, .label)
         fields.nullable("expires_at", &expiresAt, .time)
-        fields.nullable(
-            "event_id", &event,
-            .text(.id(EventID.self)).saying("Limits a door key to this event."))
+        fields.nullable("event_id", &event, .text(.id(EventID.self)))
     }
 
     /// If a restriction were ignored, the key would allow more than its creator thinks, and what
@@ -166,8 +164,7 @@ extension NamedSchema {
         fields.always("created_at", key?.row.createdAt)
         fields.always("created_by", key?.row.content.issuer)
         fields.when(key?.row.content.isForRepair) { $0.always("repair", true) }
-        fields.maybe(
-            "key", key?.secret, as: .word.saying("Only in the response that creates the key."))
+        fields.maybe("key", key?.secret)
     }
 
     fileprivate static let keyPage = key.page("KeyPage")

@@ -7,7 +7,6 @@ struct ShownText: FieldKind {
     let rule: String
     let example: String
     let isValid: @Sendable (String) -> Bool
-    var remark: StaticString?
     var schema: Schema { .text(bytesMax: bytesMax).such(as: example) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {

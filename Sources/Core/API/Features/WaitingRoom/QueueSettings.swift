@@ -16,7 +16,7 @@ struct QueueSettings: RequestBody {
     init() {}
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.optional("state", &state, .state.saying("Required for a new waiting room."))
+        fields.optional("state", &state, .state)
         fields.optional("rate_per_second", &ratePerSecond, IntegerKind(SetQueue.ratesPerSecond))
         fields.settable(
             "active_max", &activeMax, IntegerKind(1...SetQueue.activeCounts.upperBound))

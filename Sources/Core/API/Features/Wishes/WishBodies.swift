@@ -11,9 +11,7 @@ struct WishSettings: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         let states = WishListState.allCases.map { ($0.rawValue, $0) }
-        fields.optional(
-            "state", &state,
-            .choice(states, "must be open, closed or off").saying("Required the first time."))
+        fields.optional("state", &state, .choice(states, "must be open, closed or off"))
         fields.optional(
             "order", &order,
             .choice([("arrival", WishOrder.arrival), ("lot", .lot)], "must be arrival or lot"))

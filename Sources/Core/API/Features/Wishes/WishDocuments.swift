@@ -72,7 +72,7 @@ extension NamedSchema {
 
     static let ballotHall = ResponseBody<HallRow>("BallotHall") { hall, fields in
         let free = hall.map { Hex.encode($0.free) }
-        fields.always("free", free, as: .word.saying("A bit for each seat, in hexadecimal digits."))
+        fields.always("free", free)
         fields.always("prices", Prices(list: hall?.prices))
         fields.always("ticket_type_prices", Prices(list: hall?.typePrices))
     }

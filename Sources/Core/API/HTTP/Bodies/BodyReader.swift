@@ -178,7 +178,7 @@ struct BodyReader {
 
     @inline(never) private mutating func describe(
         _ name: StaticString, _ kind: any FieldKind, as field: (String, Schema) -> Schema.Field
-    ) { described?.append(field("\(name)", kind.describedSchema)) }
+    ) { described?.append(field("\(name)", kind.schema)) }
 
     /// Nil if the value can't be read.
     private mutating func read<Kind: FieldKind>(_ kind: Kind, isFirst: Bool) -> Kind.Value? {

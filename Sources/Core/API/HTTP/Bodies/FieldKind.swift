@@ -7,23 +7,11 @@ import Primitives
 protocol FieldKind {
     associatedtype Value
 
-    /// A remark on the field for the description.
-    var remark: StaticString? { get set }
     var schema: Schema { get }
 
     /// Reads the next value. If it has the right type but isn't allowed, that is noted, and the
     /// returned value is never used.
     func read(_ body: inout BodyReader) throws(JSONError) -> Value
-}
-
-extension FieldKind {
-    func saying(_ remark: StaticString) -> Self {
-        var kind = self
-        kind.remark = remark
-        return kind
-    }
-
-    var describedSchema: Schema { remark.map { schema.saying("\($0)") } ?? schema }
 }
 
 // MARK: scalars
@@ -33,7 +21,6 @@ struct IDKind: FieldKind {
     var mayBeEmpty = false
     /// Whether different spellings that look the same are stored as one.
     var isNormalized = false
-    var remark: StaticString?
     var schema: Schema { .text(bytesMin: mayBeEmpty ? 0 : 1) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
@@ -56,7 +43,6 @@ extension FieldKind where Self == IDKind {
 
 /// The same, for a text that stays in the request's bytes.
 struct SharedIDKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema { IDKind().schema }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> SharedText {
@@ -70,7 +56,6 @@ struct SharedIDKind: FieldKind {
 /// Text with rules that the body defines.
 struct TextKind: FieldKind {
     let schema: Schema
-    var remark: StaticString?
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String { try body.json.string() }
 }
@@ -83,7 +68,6 @@ extension FieldKind where Self == TextKind {
 struct CurrencyKind: FieldKind {
     /// Whether to remove outer blanks and invisible characters.
     let isNormalized: Bool
-    var remark: StaticString?
     var schema: Schema { .currency }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
@@ -97,7 +81,6 @@ struct CurrencyKind: FieldKind {
 }
 
 struct FlagKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema { .flag }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Bool { try body.json.boolean() }
@@ -109,7 +92,6 @@ extension FieldKind where Self == FlagKind {
 
 struct IntegerKind<Number: FixedWidthInteger>: FieldKind {
     let range: ClosedRange<Int64>
-    var remark: StaticString?
     var schema: Schema { .integer(range) }
 
     init(_ range: ClosedRange<Number>) {
@@ -122,7 +104,6 @@ struct IntegerKind<Number: FixedWidthInteger>: FieldKind {
 }
 
 struct TimeKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema { .time }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> WallTime {
@@ -147,7 +128,6 @@ struct ChoiceKind<Value>: FieldKind {
     let choices: [(word: String, value: Value)]
     /// Completes a sentence that begins with the field's name.
     let rule: String
-    var remark: StaticString?
     var schema: Schema { .oneOf(choices.map(\.word)) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Value {
@@ -171,7 +151,6 @@ extension FieldKind {
 /// Names of seats. At least one, without duplicates.
 struct InlineSeatsKind: FieldKind {
     let countMax: Int
-    var remark: StaticString?
     var schema: Schema { .seats(max: countMax) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> InlineTexts {
@@ -186,7 +165,6 @@ struct InlineSeatsKind: FieldKind {
 /// The same as an array.
 struct SeatsKind: FieldKind {
     let countMax: Int
-    var remark: StaticString?
     var schema: Schema { .seats(max: countMax) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> [String] {
@@ -204,7 +182,6 @@ struct ObjectKind<Value: RequestBody>: FieldKind {
     let empty: Value
     /// The name of its schema. Nil if it has none.
     let name: NamedSchema?
-    var remark: StaticString?
     var schema: Schema { name.map { .named($0) } ?? empty.schema }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Value {
@@ -228,7 +205,6 @@ struct ObjectsKind<Element: RequestBody>: FieldKind {
     let name: NamedSchema
     /// The limits in the description. A list that is too long has an error code of its own.
     let counts: ClosedRange<Int>
-    var remark: StaticString?
     var schema: Schema { .list(of: .named(name), counts) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> [Element] {

@@ -50,7 +50,6 @@ enum ExpectedAmount {
 }
 
 struct ExpectedAmountKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema { .integer(-Int64.max...Int64.max) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> ExpectedAmount {

@@ -85,7 +85,6 @@ extension BodyReader {
 
 private struct OrNull<Kind: FieldKind>: FieldKind {
     let kind: Kind
-    var remark: StaticString?
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Kind.Value? {
         try body.json.takeNull() ? nil : kind.read(&body)

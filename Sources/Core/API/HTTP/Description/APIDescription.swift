@@ -1,15 +1,16 @@
 package import HTTPProtocol
+import Inventory
 import Primitives
 
 /// The API's description for programs, `GET /openapi.json`, in OpenAPI 3.1. It is made from the
-/// table of routes and this configuration's limits when a node starts.
+/// table of routes, this configuration's limits, and the texts in `descriptions.txt`.
 package struct APIDescription: Sendable {
     private let bytes: [UInt8]
     private let tag: EntityTag?
 
-    package init(_ configuration: APIConfiguration) {
+    package init(_ configuration: APIConfiguration, _ texts: Descriptions) {
         var bytes: [UInt8] = []
-        Self.document(configuration).appendJSON(to: &bytes)
+        Self.document(configuration, texts).appendJSON(to: &bytes)
         self.bytes = bytes
         tag = EntityTag(Hex.encode(SHA256.digest(bytes).high))
     }
@@ -27,28 +28,23 @@ package struct APIDescription: Sendable {
 }
 
 extension APIDescription {
-    private static func document(_ configuration: APIConfiguration) -> JSONValue {
+    private static func document(
+        _ configuration: APIConfiguration, _ texts: Descriptions
+    ) -> JSONValue {
         let schemas = NamedSchema.all.map {
-            JSONValue.Member($0.name, $0.schema(configuration).value)
+            let schema = texts.describeFields(of: $0.schema(configuration).value, named: $0.name)
+            return JSONValue.Member($0.name, schema.described(as: texts[$0.name]))
         }
-        let key: JSONValue = .members([
-            ("type", .string("http")), ("scheme", .string("bearer")),
-            (
-                "description",
-                .string(
-                    "An API key from the nodes' configuration. Its role decides what it may do.")
-            ),
-        ])
+        let info = JSONValue.members([("title", .string("Holdfast")), ("version", .string("1"))])
+        let key = JSONValue.members([("type", .string("http")), ("scheme", .string("bearer"))])
+            .described(as: texts["info.key"])
+        let tags = Route.tags.map {
+            JSONValue.members([("name", .string($0))]).described(as: texts["tags.\($0)"])
+        }
         return .members([
-            ("openapi", .string("3.1.0")),
-            (
-                "info",
-                .members([
-                    ("title", .string("Holdfast")), ("version", .string("1")),
-                    ("description", .string(about)),
-                ])
-            ), ("servers", .array([.members([("url", .string("/"))])])),
-            ("paths", paths(configuration)),
+            ("openapi", .string("3.1.0")), ("info", info.described(as: texts["info"])),
+            ("servers", .array([.members([("url", .string("/"))])])), ("tags", .array(tags)),
+            ("paths", paths(configuration, texts)), ("webhooks", webhooks(texts)),
             (
                 "components",
                 .members([
@@ -58,18 +54,14 @@ extension APIDescription {
         ])
     }
 
-    private static let about = """
-        Holdfast sells seats. Sources/Documentation/Reference/API explains every call and code, \
-        and how to retry. Any write may be redirected to the leader with 307, and any request that \
-        can't be read is rejected with 400, 408, 413, 414, 417, 431, 501 or 505.
-        """
-
     /// Each path with its methods, in the table's order.
-    private static func paths(_ configuration: APIConfiguration) -> JSONValue {
+    private static func paths(
+        _ configuration: APIConfiguration, _ texts: Descriptions
+    ) -> JSONValue {
         var paths: [(path: String, operations: [JSONValue.Member])] = []
         for route in Route.all {
             let operation = JSONValue.Member(
-                "\(route.method.name)".lowercased(), route.operation(configuration))
+                "\(route.method.name)".lowercased(), route.operation(configuration, texts))
             if let place = paths.firstIndex(where: { $0.path == "\(route.path)" }) {
                 paths[place].operations.append(operation)
             } else {
@@ -80,7 +72,53 @@ extension APIDescription {
     }
 }
 
+// MARK: webhooks
+
+extension APIDescription {
+    /// The messages that `holdfast webhooks` and `holdfast check-shop` post to a shop, by type.
+    private static func webhooks(_ texts: Descriptions) -> JSONValue {
+        let headers = ["webhook-id", "webhook-timestamp", "webhook-signature"].map {
+            JSONValue.parameter("header", $0, .word, isRequired: true)
+                .described(as: texts["webhook-delivery.\($0)"])
+        }
+        let responses = ["2XX", "410", "default"].map {
+            ($0, JSONValue.object([]).described(as: texts["webhook-delivery.\($0)"]))
+        }
+        let webhooks = (FeedKind.words + NamedSchema.noticeTypes).map { type in
+            let message: NamedSchema =
+                NamedSchema.noticeTypes.contains(type) ? .webhookNotice : .webhookMessage
+            let words = type.split { $0 == "." || $0 == "_" }
+            let name = "on" + words.map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
+            let body = JSONValue.members([
+                ("required", .boolean(true)), ("content", .json(.named(message))),
+            ])
+            let operation = JSONValue.members([
+                ("operationId", .string(name)), ("tags", .array([.string("webhooks")])),
+                ("summary", .string("Receive \(type)")), ("parameters", .array(headers)),
+                ("requestBody", body.described(as: texts["webhook-delivery.body"])),
+                ("responses", .members(responses)), ("security", .array([])),
+            ]).described(as: texts["webhooks.\(type)"])
+            return (type, JSONValue.members([("post", operation)]))
+        }
+        return .members(webhooks)
+    }
+}
+
 extension NamedSchema {
+    /// The types of webhooks that report no change.
+    fileprivate static let noticeTypes = ["cluster.restored", "webhooks.checked"]
+
+    static let webhookMessage = webhook("WebhookMessage", FeedKind.words, data: .named(.change))
+    static let webhookNotice = webhook(
+        "WebhookNotice", noticeTypes,
+        data: .object([.always("cursor", .word), .always("at", .time), .always("type", .word)]))
+
+    private static func webhook(_ name: String, _ types: [String], data: Schema) -> NamedSchema {
+        NamedSchema(
+            name,
+            [.always("type", .oneOf(types)), .always("timestamp", .time), .always("data", data)])
+    }
+
     static var all: [NamedSchema] { RouteGroup.all.flatMap(\.documents) + problems }
 }
 

@@ -50,11 +50,7 @@ struct DescribedParameter: Sendable {
     }
 
     static let idempotencyKey = DescribedParameter("Idempotency-Key", .text())
-    static let prefer = DescribedParameter(
-        "Prefer",
-        .word.such(as: "handling=strict").saying(
-            "With `handling=strict`, fields are refused that would otherwise be ignored and named "
-                + "in `Holdfast-Warning`."))
+    static let prefer = DescribedParameter("Prefer", .word.such(as: "handling=strict"))
 
     /// The same parameter, but required.
     var required: DescribedParameter {

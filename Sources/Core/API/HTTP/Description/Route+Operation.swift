@@ -3,21 +3,32 @@ import HTTPProtocol
 // A call as OpenAPI's "Operation Object".
 
 extension Route {
-    func operation(_ configuration: APIConfiguration) -> JSONValue {
+    func operation(_ configuration: APIConfiguration, _ texts: Descriptions) -> JSONValue {
+        let about = [texts["\(endpoint)"], roles(configuration)].compactMap { $0 }
         var members: [(String, JSONValue)] = [
             ("operationId", .string("\(endpoint)")), ("tags", .array([.string(tag)])),
-            ("summary", .string(summary)), ("description", .string(roles(configuration))),
+            ("summary", .string(summary)),
+            ("description", .string(about.joined(separator: "\n\n"))),
         ]
         if !parameters.isEmpty {
-            members.append(("parameters", .array(parameters)))
+            members.append(("parameters", .array(parameters.map { describe($0, texts) })))
         }
-        if let body = requestBody { members.append(("requestBody", body)) }
-        members.append(("responses", .object(responses(configuration))))
+        if let body = requestBody {
+            let text = texts[request?.name ?? "\(endpoint).body"]
+            members.append(("requestBody", body.described(as: text)))
+        }
+        members.append(("responses", .object(responses(configuration, texts))))
         members.append(("security", .array(security(configuration))))
         return .members(members)
     }
 
     // MARK: who may call
+
+    /// In the order in which viewers list them.
+    static let tags = [
+        "buyers", "sellers", "organizers", "door", "administrators", "operators", "monitoring",
+        "payments", "webhooks",
+    ]
 
     /// Clients generated from the description group calls by tag.
     private var tag: String {
@@ -36,8 +47,8 @@ extension Route {
 
     private func roles(_ configuration: APIConfiguration) -> String {
         guard configuration.needsKey(for: self) else { return "No key required." }
-        let roles = KeyRole.allCases.filter(isOpen).map(\.rawValue)
-        return "Requires a key with role \(roles.joined(separator: ", "))."
+        let roles = KeyRole.allCases.filter(isOpen).map { "`\($0.rawValue)`" }
+        return "Requires a key with one of these roles: \(roles.joined(separator: ", "))."
     }
 
     private func security(_ configuration: APIConfiguration) -> [JSONValue] {
@@ -57,12 +68,24 @@ extension Route {
         }
         let tag = [DescribedParameter("If-None-Match", .word)]
         return inPath
-            + (isRead ? query : []).map {
+            + query.map {
                 .parameter("query", "\($0.name)", $0.schema, isRequired: $0.isRequired)
             }
             + (headers + (savesBytes ? tag : []) + (request == nil ? [] : [.prefer])).map {
                 .parameter("header", "\($0.name)", $0.schema, isRequired: $0.isRequired)
             }
+    }
+
+    /// A path's variable is shared under the path that leads to it, such as `/events/{id}`, because
+    /// `id` alone has many meanings.
+    private func describe(_ parameter: JSONValue, _ texts: Descriptions) -> JSONValue {
+        let name = parameter["name"]?.text ?? ""
+        let segments = "\(path)".split(separator: "/")
+        let shared = segments.firstIndex(of: "{\(name)}").map {
+            "/" + segments[...$0].joined(separator: "/")
+        }
+        return parameter.described(
+            as: texts["\(endpoint).\(name)"] ?? texts["parameters.\(shared ?? name)"])
     }
 
     private var requestBody: JSONValue? {
@@ -83,19 +106,25 @@ extension Route {
 
     // MARK: the answer
 
-    private func responses(_ configuration: APIConfiguration) -> [JSONValue.Member] {
-        var responses = answers.map { answer in
-            JSONValue.Member("\(answer.status.rawValue)", answer.value(of: self))
+    private func responses(
+        _ configuration: APIConfiguration, _ texts: Descriptions
+    ) -> [JSONValue.Member] {
+        var responses = answers.map {
+            $0.response(texts["\(endpoint).\($0.status.rawValue)"], headers(of: $0), texts)
         }
-        if savesBytes { responses.append(Self.bare(.notModified, "Your copy is up to date.")) }
+        if savesBytes {
+            let answer = DescribedAnswer(status: .notModified, contents: [])
+            responses.append(answer.response(texts["responses.304"], ["ETag"], texts))
+        }
         if isForLeader {
-            responses.append(Self.bare(.temporaryRedirect, "Repeat the request at the leader."))
+            let answer = DescribedAnswer(status: .temporaryRedirect, contents: [])
+            responses.append(answer.response(texts["responses.307"], ["Location"], texts))
         }
         let problems = problems(configuration)
         for status in HTTPStatus.allCases {
             let codes = problems.filter { $0.status == status }.map(\.code)
             guard !codes.isEmpty else { continue }
-            responses.append(JSONValue.Member("\(status.rawValue)", Self.problem(status, codes)))
+            responses.append(Self.problem(status, codes, texts))
         }
         return responses
     }
@@ -127,57 +156,56 @@ extension Route {
         return problems
     }
 
-    private static func bare(_ status: HTTPStatus, _ text: String) -> JSONValue.Member {
-        JSONValue.Member("\(status.rawValue)", .members([("description", .string(text))]))
-    }
-
-    private static func problem(_ status: HTTPStatus, _ codes: [ProblemCode]) -> JSONValue {
-        let names = codes.map { "`\($0.rawValue)`" }.joined(separator: ", ")
-        let waits = [.tooManyRequests, .serviceUnavailable].contains(status)
-        return .members([
-            ("description", .string(names)), ("headers", .headers(waits ? ["Retry-After"] : [])),
-            (
-                "content",
-                .members([
-                    (
-                        "application/problem+json",
-                        .members([("schema", Schema.named(.problem).value)])
-                    )
-                ])
-            ),
-        ])
-    }
-}
-
-extension DescribedAnswer {
-    fileprivate func value(of route: Route) -> JSONValue {
-        var members: [(String, JSONValue)] = [("description", .string("\(status.reason)"))]
-        members.append(("headers", .headers(headers(of: route))))
-        if !contents.isEmpty {
-            let forms = contents.map {
-                JSONValue.Member($0.type, .members([("schema", $0.schema.value)]))
-            }
-            members.append(("content", .object(forms)))
+    private static func problem(
+        _ status: HTTPStatus, _ codes: [ProblemCode], _ texts: Descriptions
+    ) -> JSONValue.Member {
+        let list = codes.map { "- `\($0.rawValue)`: \(texts["problems.\($0.rawValue)"] ?? "")" }
+        var headers: [String] = []
+        if [.conflict, .tooManyRequests, .serviceUnavailable].contains(status) {
+            headers.append("Retry-After")
         }
-        return .members(members)
+        if status == .tooManyRequests { headers += ["RateLimit", "RateLimit-Policy"] }
+        return DescribedAnswer(status: status, contents: [])
+            .or("application/problem+json", .named(.problem))
+            .response(list.joined(separator: "\n"), headers, texts)
     }
 
-    private func headers(of route: Route) -> [String] {
+    private func headers(of answer: DescribedAnswer) -> [String] {
         var names: [String] = []
-        if [.created, .accepted].contains(status) { names.append("Location") }
-        if route.traits.contains(.tagged) { names.append("ETag") }
-        if status == .accepted { names.append("Retry-After") }
-        if route.isRead { names.append("Holdfast-Staleness-Ms") }
-        if route.method != .get, route.limit != nil, !contents.isEmpty {
+        // A session and a request for tickets can't be read again.
+        let hasAddress = endpoint != .beginSession && endpoint != .resendTickets
+        if [.created, .accepted, .seeOther].contains(answer.status), hasAddress {
+            names.append("Location")
+        }
+        if traits.contains(.tagged) { names.append("ETag") }
+        if answer.status == .accepted, endpoint == .purchase { names.append("Retry-After") }
+        if isRead { names.append("Holdfast-Staleness-Ms") }
+        if method != .get, limit != nil, !answer.contents.isEmpty {
             names.append("Idempotent-Replayed")
         }
-        if route.request != nil { names.append("Holdfast-Warning") }
+        if request != nil { names.append("Holdfast-Warning") }
         return names
     }
 }
 
+extension DescribedAnswer {
+    /// The "Response Object" under its status.
+    fileprivate func response(
+        _ text: String?, _ headerNames: [String], _ texts: Descriptions
+    ) -> JSONValue.Member {
+        let header = JSONValue.members([("schema", Schema.word.value)])
+        let headers = headerNames.map { ($0, header.described(as: texts["headers.\($0)"])) }
+        var members: [(String, JSONValue)] = [("headers", .members(headers))]
+        if !contents.isEmpty {
+            let forms = contents.map { ($0.type, JSONValue.members([("schema", $0.schema.value)])) }
+            members.append(("content", .members(forms)))
+        }
+        return JSONValue.Member("\(status.rawValue)", .members(members).described(as: text))
+    }
+}
+
 extension JSONValue {
-    fileprivate static func parameter(
+    static func parameter(
         _ place: String, _ name: String, _ schema: Schema, isRequired: Bool
     ) -> JSONValue {
         .members([
@@ -186,12 +214,8 @@ extension JSONValue {
         ])
     }
 
-    fileprivate static func headers(_ names: [String]) -> JSONValue {
-        .object(names.map { Member($0, .members([("schema", Schema.word.value)])) })
-    }
-
     /// The "Media Type Object" of a JSON body.
-    fileprivate static func json(_ schema: Schema, examples: [Member] = []) -> JSONValue {
+    static func json(_ schema: Schema, examples: [Member] = []) -> JSONValue {
         var media: [(String, JSONValue)] = [("schema", schema.value)]
         if !examples.isEmpty { media.append(("examples", .object(examples))) }
         return .members([("application/json", .members(media))])

@@ -29,8 +29,6 @@ struct Schema: Hashable, Sendable {
         Schema(keywords: keywords + [JSONValue.Member(keyword, value)])
     }
 
-    func saying(_ text: String) -> Schema { with("description", .string(text)) }
-
     /// Adds an example for everything that the pattern or format allows.
     func such(as example: String) -> Schema { with("examples", .array([.string(example)])) }
 
@@ -93,7 +91,7 @@ extension Schema {
 
     static let currency = Schema("string").with("pattern", .string("^[A-Z]{3}$")).such(as: "EUR")
 
-    static let price = integer(0...SectionPrice.amountMax).saying("In the currency's minor unit.")
+    static let price = integer(0...SectionPrice.amountMax)
 
     /// A node's id.
     static let nodeID = Schema("string").with("pattern", .string("^[1-9][0-9]{0,4}$"))

@@ -29,13 +29,11 @@ extension Problem {
         fields.always("type", ProblemType(code: code))
         fields.always("title", code.title)
         fields.always("status", status.rawValue)
-        fields.always(
-            "detail", detail,
-            as: .word.saying("A message for people. Its wording may change."))
+        fields.always("detail", detail)
         fields.maybe("instance", instance)
         fields.always("code", code.rawValue, as: .oneOf(ProblemCode.self))
         fields.always("request_id", request)
-        // The description doesn't have this field.
+        // Described below, because `maybe` would cost every other refusal a call.
         if let available { fields.always("available", available) }
         fields.maybe("reason", reason, as: .oneOf(DeclineCause.self))
         fields.members(
@@ -44,6 +42,7 @@ extension Problem {
                 .maybe("seat_id", .word), .maybe("admitted_at", .time),
                 .maybe("gate", .word.orNull), .maybe("group", .count), .maybe("moved_to", .word),
                 .maybe("amount", .integer()), .maybe("currency", .currency),
+                .maybe("available", .count), .maybe("wish_id", .word),
             ])
         fields.when(!errors.isEmpty) { $0.list("errors", errors, .fieldError) }
         fields.when(!conflicts.isEmpty) {

@@ -47,7 +47,7 @@ package struct SeatName: EncodedValue, Hashable, Sendable {
 
 /// The labels of a row's seats, with their marks.
 struct SeatLabels: EncodedValue {
-    static var schema: Schema { .list(of: .any.saying(Schema.seatOrAisleWords)) }
+    static var schema: Schema { .list(of: .any) }
     let row: LayoutRow
 
     private static let labelsAtOnce = 64

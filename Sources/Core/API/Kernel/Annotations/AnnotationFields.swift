@@ -44,7 +44,6 @@ struct AnnotationFields {
 }
 
 private struct ReferenceKind: FieldKind {
-    var remark: StaticString? = "Your own id for the hold and its order."
     var schema: Schema { .text(bytesMin: 0) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
@@ -58,7 +57,6 @@ private struct ReferenceKind: FieldKind {
 
 private struct HolderKind: FieldKind {
     let isChange: Bool
-    var remark: StaticString?
     var schema: Schema { .named(.holder) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> HolderBody {
@@ -73,7 +71,6 @@ private struct HolderKind: FieldKind {
 
 /// A form that was left empty sends an empty name.
 private struct HolderNameKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema { .text(bytesMin: 0, bytesMax: FieldRule.nameBytesMax) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
@@ -83,7 +80,6 @@ private struct HolderNameKind: FieldKind {
 
 struct LanguageKind: FieldKind {
     var name = "holder.language"
-    var remark: StaticString? = "The language of mail, such as de or de-CH."
     var schema: Schema { .text(bytesMin: 2, bytesMax: Self.bytesMax) }
 
     /// RFC 5646 §4.4.1.
@@ -105,7 +101,6 @@ struct LanguageKind: FieldKind {
 }
 
 private struct MetadataKind: FieldKind {
-    var remark: StaticString? = "Up to 20 texts of your own, 2 KiB in all. Only sellers see them."
     var schema: Schema { .map(to: .word).with("maxProperties", .integer(Int64(Self.countMax))) }
 
     private static let countMax = 20

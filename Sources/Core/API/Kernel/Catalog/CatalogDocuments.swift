@@ -18,9 +18,7 @@ extension NamedSchema {
         fields.always("name", section?.name.visible)
         fields.maybe("color", section?.color)
         fields.when(standing == nil) { $0.list("rows", section?.rows, .row) }
-        fields.maybe(
-            "standing", standing, as: .count.saying("Number of standing places, instead of `rows`.")
-        )
+        fields.maybe("standing", standing, as: .count)
     }
 
     static let row = ResponseBody<LayoutRow>("Row") { row, fields in
@@ -110,11 +108,9 @@ struct Prices: EncodedValue {
 }
 
 extension Schema {
-    static let seatOrAisleWords = "A label, a seat with more properties, or null for an aisle."
-
     /// An element of a row's list.
     static func seatOrAisle(_ label: Schema) -> Schema {
-        .either([label, .named(.namedSeat), Schema("null")]).saying(seatOrAisleWords)
+        .either([label, .named(.namedSeat), Schema("null")])
     }
 }
 

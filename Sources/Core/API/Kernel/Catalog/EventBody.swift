@@ -169,7 +169,6 @@ struct TTLBody: RequestBody {
 /// If seconds are out of bounds, all three are refused together, with a code of their own.
 private struct SecondsKind: FieldKind {
     let bounds: HoldTTL
-    var remark: StaticString?
     var schema: Schema { .integer(bounds.minSeconds...bounds.maxSeconds) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> UInt32 {
@@ -179,7 +178,6 @@ private struct SecondsKind: FieldKind {
 
 /// A name that people read. Invisible characters don't count.
 struct NameKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema { .text(bytesMax: FieldRule.nameBytesMax) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
@@ -199,10 +197,8 @@ extension FieldKind where Self == NameKind {
 /// Prices by section or row.
 struct PricesKind: FieldKind {
     var mayBeEmpty = false
-    var remark: StaticString?
     var schema: Schema {
         .map(to: .price).with("minProperties", .integer(mayBeEmpty ? 0 : 1))
-            .saying("By section, or by row as `S-A`; `*` covers all other sections.")
     }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> [SectionPrice] {

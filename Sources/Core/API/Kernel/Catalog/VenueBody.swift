@@ -158,11 +158,10 @@ private struct RowFields: RequestBody {
 
 /// `{"from","to"}`, or a list of seats and aisles.
 private struct SeatsOfRowKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema {
         .either([
             .named(.seatRange), .list(of: .seatOrAisle(.text()), 1...Layout.labelCountMax),
-        ]).saying("A range of numbers, or a list of labels.")
+        ])
     }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> JSONValue {
@@ -200,7 +199,6 @@ extension NamedSchema {
 
     static let newSection = NamedSchema("SectionRequest") { _ in
         SectionFields().schema.withEither("rows", "standing")
-            .saying("`standing` is the number of standing places, which have no rows.")
     }
 
     static let newRow = NamedSchema("RowRequest") { _ in RowFields().schema }

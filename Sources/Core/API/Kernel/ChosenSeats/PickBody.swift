@@ -37,7 +37,6 @@ struct PickBody: RequestBody {
 /// A flag, or a number of seats. 0 is the same as `false`.
 private struct AccessibleKind: FieldKind {
     let seatsMax: Int
-    var remark: StaticString? = "How many of the seats are accessible; `true`: as many as possible."
     var schema: Schema { .either([.flag, .integer(0...seatsMax)]) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> (isAny: Bool, count: UInt32?) {
@@ -49,7 +48,6 @@ private struct AccessibleKind: FieldKind {
 }
 
 private struct SectionsKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema { .list(of: .word) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> [String] {
@@ -60,7 +58,6 @@ private struct SectionsKind: FieldKind {
 }
 
 private struct PriceMaxKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema { .price }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Int64 {

@@ -56,14 +56,8 @@ extension RouteGroup {
                 .readLog, .get, "/cluster/log", for: .operator,
                 "Read committed entries of the log, for `holdfast backup --follow`", [.long],
                 query: [
-                    DescribedParameter(
-                        "after",
-                        Schema.integer(LogQuery.indexes)
-                            .saying("The last entry that you have. The default is the newest.")),
-                    DescribedParameter(
-                        "saved",
-                        Schema.integer(LogQuery.indexes)
-                            .saying("The last entry that you can restore, for the metrics.")),
+                    DescribedParameter("after", .integer(LogQuery.indexes)),
+                    DescribedParameter("saved", .integer(LogQuery.indexes)),
                     DescribedParameter("history", .integer(LogQuery.words)),
                     DescribedParameter("checksum", .integer(LogQuery.words)),
                     DescribedParameter("entries", .integer(1...LogQuery.tailEntriesMax)),

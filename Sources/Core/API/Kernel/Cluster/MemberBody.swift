@@ -51,7 +51,6 @@ struct TransferBody: RequestBody {
 }
 
 private struct IncarnationKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema {
         Schema("string").with("pattern", .string("^[0-9A-Fa-f]{16}$"))
             .such(as: "5d0c8e31a7b2f946")
@@ -68,7 +67,6 @@ private struct IncarnationKind: FieldKind {
 }
 
 private struct NodeIDKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema { .nodeID }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> NodeID {

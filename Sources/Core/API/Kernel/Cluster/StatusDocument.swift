@@ -32,8 +32,7 @@ extension NamedSchema {
         fields.nullable("raft_address", own?.raftAddress)
         fields.always("feature_level", status?.featureLevel.rawValue)
         fields.always("removed", status?.isRemoved)
-        // The description doesn't have this field.
-        if configuration?.mayBeKilled == true { fields.always("may_be_killed", true) }
+        fields.ifTrue("may_be_killed", configuration?.mayBeKilled)
         fields.list("impairments", status?.impairments, .impairment)
         fields.maybe("payment_provider", configuration?.paymentProvider)
         fields.maybe("program", configuration?.program, .program)

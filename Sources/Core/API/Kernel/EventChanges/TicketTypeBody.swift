@@ -44,7 +44,6 @@ struct TicketTypeList {
 }
 
 struct TicketTypesKind: FieldKind {
-    var remark: StaticString? = "The first type is the default."
     var schema: Schema { .list(of: .named(.ticketType), 0...TicketType.countMax) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> TicketTypeList {

@@ -11,12 +11,8 @@ extension RouteGroup {
                 .listChanges, .get, "/changes", for: .seller, limit: .orders,
                 "Follow orders, payments and refunds", [.read, .long],
                 query: [
-                    DescribedParameter(
-                        "after", .word.saying("`next` from the previous response, or `latest`.")),
-                    DescribedParameter(
-                        "rewind",
-                        Schema.oneOf(["restore"])
-                            .saying("Answer only with a cursor for the moment that was restored.")),
+                    DescribedParameter("after", .word),
+                    DescribedParameter("rewind", .oneOf(["restore"])),
                     .limit(QueryParameters.orderCounts),
                     DescribedParameter("wait_seconds", .integer(QueryParameters.waits)),
                 ],
@@ -37,7 +33,7 @@ extension RouteGroup {
                 return try request.read(.changes(try query.feedQuery(after, in: group)), query)
             }
         ],
-        documents: [.change, .changePage])
+        documents: [.change, .changePage, .webhookMessage, .webhookNotice])
 }
 
 extension QueryParameters {
@@ -67,7 +63,7 @@ extension QueryParameters {
 }
 
 extension NamedSchema {
-    fileprivate static let change = ResponseBody<(FeedChange, String)>("Change") {
+    static let change = ResponseBody<(FeedChange, String)>("Change") {
         subject, fields in
         let (change, cursor) = subject ?? (.blank, "")
         let layout = change.event?.content.layout
@@ -150,7 +146,7 @@ extension FeedChange {
 
 extension FeedKind {
     /// Both outcomes of a dispute have the same word, and so have both kinds of blocks.
-    fileprivate static let words = allCases.filter { $0 != .disputeLost && $0 != .seatsUnblocked }
+    static let words = allCases.filter { $0 != .disputeLost && $0 != .seatsUnblocked }
         .map(\.word)
 
     var word: String {

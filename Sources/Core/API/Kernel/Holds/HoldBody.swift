@@ -24,7 +24,7 @@ struct HoldBody: RequestBody {
     init(seatsMax: Int) { self.seatsMax = seatsMax }
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.required("client_reservation_id", &key, SharedIDKind(remark: "The idempotency key."))
+        fields.required("client_reservation_id", &key, SharedIDKind())
         fields.user(&user)
         fields.optional("seat_ids", &seats, InlineSeatsKind(countMax: seatsMax))
         fields.optional("pick", &pick, .object(PickBody(seatsMax: seatsMax), .pick))
@@ -89,7 +89,6 @@ struct HoldBody: RequestBody {
 }
 
 struct AmountsKind: FieldKind {
-    var remark: StaticString? = "Price per seat. Requires a seller's key."
     var schema: Schema { .map(to: .price) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> [String: Int64] {

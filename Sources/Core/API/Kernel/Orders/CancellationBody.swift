@@ -33,7 +33,6 @@ struct CancellationBody: RequestBody {
 /// The size of a refund. Nil for the full price, which programs have always been able to ask for in
 /// words.
 private struct RefundKind: FieldKind {
-    var remark: StaticString? = "In minor units. By default, the seats' full price."
     var schema: Schema { .count }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Int64? {

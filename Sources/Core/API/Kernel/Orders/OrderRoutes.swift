@@ -9,10 +9,7 @@ extension RouteGroup {
             Route(
                 .readOrder, .get, "/orders/{id}", [.id(OrderID.self)], for: .buyer,
                 also: .openReads, "Read an order", [.read],
-                query: [
-                    DescribedParameter(
-                        "expand", .word.saying("`history` adds removals and refunds, for sellers."))
-                ], answers: [.json(.ok, .order)]
+                query: [DescribedParameter("expand", .word)], answers: [.json(.ok, .order)]
             ) { request, _ throws(Problem) in
                 let (order, query) = (try request.id(.order) as OrderID, try request.query())
                 request.incoming.wantsOrderHistory = (try? query.text("expand")) == "history"

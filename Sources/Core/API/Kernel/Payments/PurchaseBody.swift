@@ -19,8 +19,7 @@ struct PurchaseBody: RequestBody {
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("payment_token", &token, .id)
         fields.nullable("payment_signature", &signature, .id)
-        fields.nullable(
-            "idempotency_key", &key, .id.saying("Required here or in the Idempotency-Key header."))
+        fields.nullable("idempotency_key", &key, .id)
         fields.optional("paid", &paid, .object(PaidBody(), .moneyTaken))
         fields.optional("paying", &paying, PayingKind())
         fields.added { $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind()) }
@@ -104,7 +103,6 @@ private struct PayingBody: RequestBody {
 }
 
 private struct PayingKind: FieldKind {
-    var remark: StaticString?
     var schema: Schema { .named(.moneyExpected) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> PayingBody {
@@ -169,7 +167,7 @@ extension NamedSchema {
             .with(
                 "dependentRequired",
                 .members([("payment_signature", .array([.string("payment_token")]))])
-            ).saying("At most one of `payment_token`, `paid` and `paying`.")
+            )
     }
 
     static let moneyTaken = NamedSchema("MoneyTaken") { _ in PaidBody().schema }

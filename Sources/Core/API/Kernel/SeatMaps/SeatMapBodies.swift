@@ -134,8 +134,7 @@ extension NamedSchema {
 
 /// `{"<section>": {"<row>": "AAHHB…"}}`
 private struct Availability: EncodedValue {
-    static let schema = Schema.map(to: .map(to: .word)).saying(
-        "By section and row, with one letter for each seat.")
+    static let schema = Schema.map(to: .map(to: .word))
 
     private let layout: Layout
     /// One letter per seat, in layout order.

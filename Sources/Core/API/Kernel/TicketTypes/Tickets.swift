@@ -4,7 +4,6 @@ import Primitives
 
 /// `"tickets": {"STALLS-A-1": "child"}`
 struct TicketsKind: FieldKind {
-    var remark: StaticString? = "Ticket type per seat. Other seats keep theirs, or get the first."
     var schema: Schema { .map(to: .text()) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> [String: String] {

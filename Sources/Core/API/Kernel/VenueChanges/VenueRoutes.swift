@@ -57,7 +57,6 @@ private struct VenueChangeBody: RequestBody {
 
 /// The name of a time zone, in any case.
 struct TimeZoneKind: FieldKind {
-    var remark: StaticString? = "A name from the IANA time zone database."
     var schema: Schema { .word.such(as: "Europe/Berlin") }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {

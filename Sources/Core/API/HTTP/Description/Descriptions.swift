@@ -1,0 +1,68 @@
+import HTTPProtocol
+
+/// The prose of the API's description. It comes from `descriptions.txt` in the manual, which
+/// explains its own format. The code that reads and writes bodies never touches it.
+package struct Descriptions: Sendable {
+    /// By an owner's name, such as `Hold`, or by the names of owner and member: `Hold.status`.
+    var texts: [String: String] = [:]
+
+    package init(parsing file: [UInt8]) {
+        var owners: [Substring] = []
+        var keys: [String] = []
+        var separator = ""
+        for bytes in file.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
+            let line = String(decoding: bytes, as: UTF8.self)
+            var text = line[...]
+            if line.hasPrefix("#") { continue }
+            if line.isEmpty {
+                separator = "\n\n"
+                continue
+            }
+            if line.hasPrefix("[") {
+                owners = line.dropFirst().prefix { $0 != "]" }.split(separator: " ")
+                (keys, separator) = (owners.map(String.init), "")
+                text = line.drop { $0 != "]" }.dropFirst()
+            } else if !line.hasPrefix(" ") {
+                let member = line.prefix { $0 != ":" }
+                (keys, separator) = (owners.map { "\($0).\(member)" }, "")
+                text = line[member.endIndex...].dropFirst()
+            }
+            text = text.drop { $0 == " " }
+            guard !text.isEmpty else { continue }
+            for key in keys { texts[key, default: ""] += separator + text }
+            separator = " "
+        }
+    }
+
+    subscript(key: String) -> String? { texts[key] }
+
+    /// Gives each field of a schema its own text, or else the shared text for fields of its name.
+    /// The fields of an inline object have names such as `Availability.counts.held`.
+    func describeFields(of schema: JSONValue, named name: String) -> JSONValue {
+        guard case .object(let keywords) = schema else { return schema }
+        let described = keywords.map { keyword -> (String, JSONValue) in
+            if ["items", "else"].contains(keyword.key) {
+                return (keyword.key, describeFields(of: keyword.value, named: name))
+            }
+            guard keyword.key == "properties", case .object(let fields) = keyword.value else {
+                return (keyword.key, keyword.value)
+            }
+            let properties = fields.map { field in
+                let path = "\(name).\(field.key)"
+                let text = texts[path] ?? texts["fields.\(field.key)"]
+                return (field.key, describeFields(of: field.value, named: path).described(as: text))
+            }
+            return (keyword.key, .members(properties))
+        }
+        return .members(described)
+    }
+}
+
+extension JSONValue {
+    /// This object with a `description`. A text is added beside a `$ref`, as OpenAPI 3.1 allows,
+    /// because an `allOf` around the reference would make generators invent a new type.
+    func described(as text: String?) -> JSONValue {
+        guard let text, case .object(let members) = self else { return self }
+        return .object(members + [Member("description", .string(text))])
+    }
+}
