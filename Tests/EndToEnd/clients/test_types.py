@@ -45,3 +45,12 @@ def test_a_new_field_is_optional_and_changes_nothing_else(schemas, schema, swift
 def test_a_description_that_breaks_released_programs_is_refused(schemas, schema, field):
     schemas[schema]["required"] = list(set(schemas[schema]["required"]) ^ {field})
     assert f"{schema}.{field} may be missing" in complaint(schemas)
+
+
+@pytest.mark.parametrize(("schema", "field", "nulls"), [
+    ("Hold", "created_at", ["Nil", "None", "Null"]),
+    ("Pick", "quantity", ["Null", "- quantity: None", "Null"])])
+def test_a_description_reaches_the_clients(schemas, schema, field, nulls):
+    schemas[schema]["properties"][field]["description"] = "Null on Sundays."
+    added = [line for line in complaint(schemas).splitlines() if line.startswith("+ ")]
+    assert [line.strip("+ /*#") for line in added] == [f"{null} on Sundays." for null in nulls]

@@ -4,36 +4,61 @@ public import Foundation
 
 /// Something that has happened to an order or an event.
 public struct Change: Decodable, Hashable, Sendable {
+    /// The change's position in the feed. Send it as `after` to continue behind this change.
     public internal(set) var cursor: String
+    /// When the change happened, by the cluster's clock.
     public let at: Date
-    /// Such as `order.confirmed`. Skip types that you don't know.
+    /// The kind of change, such as `order.confirmed`. The webhook of the same name explains it.
+    /// Skip types that you don't know.
     public let type: String
+    /// The order, unless the change has an `event`. Its `status`, `seat_ids`, `amount` and
+    /// `refunded` are those at the time of the change, and its other fields are current.
     public let order: Order?
-    /// `exchanged`.
+    /// `exchanged` if the order's seats were replaced. Otherwise absent.
     public let reason: String?
+    /// The id of the order that has replaced the seats. Absent unless they were replaced.
     public let movedTo: String?
+    /// The event as it is now, unless the change has an `order`.
     public let event: Event?
+    /// The seats that were blocked or put back, for `seats.blocked`.
     public let seats: [String]?
+    /// For `seats.blocked`, true if the seats were taken off sale, and false if they were put back.
     public let blocked: Bool?
+    /// True if seats were cancelled, or the order has a new email address. Otherwise absent.
     public let ticketsChanged: Bool?
+    /// The previous start, if `event.changed` has moved the show.
     public let formerStartsAt: Date?
+    /// True if `event.changed` has given the show another end. Otherwise absent.
     public let endsAtChanged: Bool?
+    /// True if the venue has another name, address or time zone. Otherwise absent.
     public let venueChanged: Bool?
+    /// The allotment that has changed, or that the blocked seats are kept for. Absent once the
+    /// event is archived.
     public let allotment: String?
-    /// For `wish.offered`: who has been offered which hold, and until when.
+    /// The offer, for `wish.offered`. Absent once the event is archived.
     public let wish: Offer?
+    /// The payment that is overdue or disputed, for the `payment.` types.
     public let paymentID: String?
-    /// `won` or `lost`.
+    /// For `payment.dispute_closed`, `won` if you keep the money, and `lost` if the buyer has it.
     public let outcome: String?
+    /// The refund, for the `refund.` types. `order` is then the order that was paid.
     public let refund: Refund?
+    /// After an exchange, the order whose seats the refund is for.
     public let refundedOrderID: String?
+    /// The person to whom the refund belongs, for the `refund.` types.
     public let creditor: Creditor?
+    /// The name of the key that sold the order, for `order.confirmed`. Absent if no seller did.
     public let seller: String?
+    /// That key's organization. Absent if it has none.
     public let sellerOrganization: String?
 
+    /// The person who had the order when a refund became due, and to whom it belongs.
     public struct Creditor: Decodable, Hashable, Sendable {
+        /// The user to whom the refund is owed.
         public let userID: String
+        /// That person's name and address. Absent if the order had none, or they were erased.
         public let holder: Holder?
+        /// True if somebody else has the order now. Otherwise absent.
         public let formerHolder: Bool?
 
         private enum CodingKeys: String, CodingKey {
@@ -43,12 +68,19 @@ public struct Change: Decodable, Hashable, Sendable {
         }
     }
 
+    /// Seats that are held for a wish.
     public struct Offer: Decodable, Hashable, Sendable {
+        /// The wish's id. Anybody who knows it can read or withdraw the wish.
         public let wishID: String
+        /// The user who made the wish.
         public let userID: String
+        /// The hold that the buyer can pay for.
         public let holdID: String
+        /// The seats that are offered.
         public let seats: [String]
+        /// When the offer runs out, and its seats go to the next wish.
         public let expiresAt: Date
+        /// The person to tell about the offer. Absent if the wish named nobody.
         public let holder: Holder?
 
         private enum CodingKeys: String, CodingKey {
@@ -61,18 +93,28 @@ public struct Change: Decodable, Hashable, Sendable {
         }
     }
 
+    /// Money that goes back from one payment.
     public struct Refund: Decodable, Hashable, Sendable {
+        /// The refund's id, which begins with `ref_`.
         public let id: String
+        /// The payment whose money goes back.
         public let paymentID: String
+        /// The provider that took the money, or `external` if a seller did.
         public let provider: String
-        /// `due`, `succeeded` or `failed`.
+        /// `due` until it has `succeeded`. If it has `failed`, you must pay it out yourself.
         public let status: String
+        /// `order_cancelled` for cancelled or exchanged seats, or `goodwill`. Money that bought
+        /// nothing has `seats_taken`, `second_payment`, `amount_mismatch` or `event_archived`.
         public let reason: String
+        /// The money that goes back, in minor units.
         public let amount: Int64
+        /// The provider's id for the refund, or the payout's. Nil until there is one.
         public let reference: String?
+        /// When the refund became due.
         public let createdAt: Date
+        /// When the refund succeeded. Nil until then.
         public let settledAt: Date?
-        /// How it was paid out, if its report said so.
+        /// How it was paid out. Absent unless the payout's report named a method.
         public let method: String?
 
         private enum CodingKeys: String, CodingKey {
@@ -99,9 +141,11 @@ public struct Change: Decodable, Hashable, Sendable {
     }
 }
 
-/// Save the changes and `next` in one transaction.
+/// The next changes. Save them and `next` in one transaction.
 public struct ChangePage: Decodable, Hashable, Sendable {
+    /// The changes, oldest first.
     public let changes: [Change]
+    /// The cursor to send as `after` the next time, even if there were no changes.
     public let next: String
 
     private enum CodingKeys: String, CodingKey {

@@ -4,13 +4,20 @@ public import Foundation
 
 /// A guest who may enter.
 public struct Admission: Decodable, Hashable, Sendable {
+    /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
     public let seat: String
+    /// The id of the seat's ticket type. Nil if the event has no ticket types.
     public let ticketType: String?
+    /// The person whom the ticket is for. Nil if the order has no name.
     public let holder: Guest?
+    /// When the guest was admitted.
     public let admittedAt: Date
+    /// The entrance that the scan named. Nil if it named none.
     public let gate: String?
 
+    /// The person whom a ticket is for.
     public struct Guest: Decodable, Hashable, Sendable {
+        /// The name on the order. The door gets no email address.
         public let name: String?
     }
 
@@ -24,12 +31,19 @@ public struct Admission: Decodable, Hashable, Sendable {
 
 /// A valid ticket that matches a search.
 public struct FoundTicket: Decodable, Hashable, Sendable {
+    /// The 20 digits and capital letters that admit the guest. Print them as a QR code.
     public let code: String
+    /// The person whom the ticket is for. Nil if the order has no name.
     public let holder: Admission.Guest?
+    /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
     public let seat: String
+    /// The id of the seat's ticket type. Nil if the event has no ticket types.
     public let ticketType: String?
+    /// When the guest entered. Nil unless they are inside now.
     public let admittedAt: Date?
+    /// Where the guest entered. Nil unless they are inside, and the scan named a gate.
     public let gate: String?
+    /// When the guest last entered, even if they have gone out. Nil if they never have.
     public let lastAdmittedAt: Date?
 
     private enum CodingKeys: String, CodingKey {
@@ -43,16 +57,26 @@ public struct FoundTicket: Decodable, Hashable, Sendable {
 
 /// How many guests are inside.
 public struct Attendance: Decodable, Hashable, Sendable {
+    /// How many valid tickets there are.
     public let tickets: Int
+    /// How many guests are inside now.
     public let admitted: Int
+    /// How many guests have gone out, and haven't come back.
     public let checkedOut: Int
+    /// The same counts for each section.
     public let sections: [SectionCounts]
+    /// The latest 500 seats whose tickets an offline scanner admitted while they were in use.
     public let duplicates: [WrongAdmission]
+    /// The latest 500 seats whose cancelled tickets an offline scanner admitted.
     public let cancelled: [WrongAdmission]
 
+    /// One use of a ticket.
     public struct Scan: Decodable, Hashable, Sendable {
+        /// When the guest entered.
         public let admittedAt: Date?
+        /// The entrance that the scan named. Nil if it named none.
         public let gate: String?
+        /// The scanner's id for the scan. Nil if it sent none.
         public let scanID: String?
 
         private enum CodingKeys: String, CodingKey {
@@ -62,10 +86,15 @@ public struct Attendance: Decodable, Hashable, Sendable {
         }
     }
 
+    /// How many guests of one section are inside.
     public struct SectionCounts: Decodable, Hashable, Sendable {
+        /// The section's id in the venue.
         public let id: String
+        /// How many valid tickets there are.
         public let tickets: Int
+        /// How many guests are inside now.
         public let admitted: Int
+        /// How many guests have gone out, and haven't come back.
         public let checkedOut: Int
 
         private enum CodingKeys: String, CodingKey {
@@ -76,7 +105,9 @@ public struct Attendance: Decodable, Hashable, Sendable {
 
     /// A used or cancelled ticket that an offline scanner has admitted.
     public struct WrongAdmission: Decodable, Hashable, Sendable {
+        /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
         public let seat: String
+        /// The scans of this seat's ticket.
         public let admissions: [Attendance.Scan]
 
         private enum CodingKeys: String, CodingKey {

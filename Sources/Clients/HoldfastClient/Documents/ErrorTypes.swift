@@ -2,33 +2,40 @@
 
 public import Foundation
 
-/// Why a request was refused.
+/// Why a request was refused, in the format of RFC 9457.
 public struct Problem: Error, Decodable, Hashable, Sendable {
-    /// For programs, such as `seats_unavailable`.
+    /// The kind of problem, such as `seats_unavailable`. Your program should decide by this field.
     public let code: String
+    /// The HTTP status of the response.
     public let status: Int
     /// A message for people. Its wording may change.
     public let detail: String
-    /// The seats that are already taken.
+    /// The seats that are already taken, for `seats_unavailable`.
     public let conflicts: [Conflict]?
-    /// Why a payment was declined.
+    /// Why the payment was declined, for `payment_declined`. After `try_again` or
+    /// `authentication_failed`, the same card may work.
     public let reason: String?
-    /// The order that has replaced this one.
+    /// The id of the order that has replaced this one, such as for `order_replaced`.
     public let movedTo: String?
-    /// The first scan of a ticket that is in use.
+    /// When the ticket was first scanned, for `already_admitted`.
     public let admittedAt: Date?
+    /// Where the ticket was first scanned, for `already_admitted`. Nil if that scan named no gate.
     public let gate: String?
-    /// The hold's present price, if the code is `amount_changed`.
+    /// For `amount_changed`, what the hold costs or the buyer is owed now, in minor units.
     public let amount: Int64?
+    /// The ISO 4217 code of `amount`, for `amount_changed`.
     public let currency: String?
+    /// The same id as in the header `Request-Id`. Quote it when you ask an operator for help.
+    public internal(set) var requestID: String?
     /// An earlier attempt, by this client or an edge, got no answer. It may have had an effect, and
     /// if the call is a hold, it may still have one.
     public internal(set) var afterLostAnswer = false
 
     /// A seat that isn't available.
     public struct Conflict: Decodable, Hashable, Sendable {
+        /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
         public let seat: String
-        /// `held`, `booked` or `blocked`.
+        /// `held` seats may become free again soon. The others are `booked` or `blocked`.
         public let state: String
 
         private enum CodingKeys: String, CodingKey {
@@ -41,5 +48,6 @@ public struct Problem: Error, Decodable, Hashable, Sendable {
         case code, status, detail, conflicts, reason, gate, amount, currency
         case movedTo = "moved_to"
         case admittedAt = "admitted_at"
+        case requestID = "request_id"
     }
 }

@@ -2,45 +2,69 @@
 
 public import Foundation
 
-/// One show, and what its seats cost.
+/// One show at a venue, and what its seats cost.
 public struct Event: Decodable, Hashable, Sendable {
-    /// `evt_…`
+    /// The event's id, which begins with `evt_`.
     public let id: String
+    /// The show's title, as buyers see it.
     public let name: String
+    /// The venue whose seats are sold.
     public let venueID: String?
-    /// The venue's time zone, such as `Europe/Berlin`.
+    /// The venue's IANA time zone, such as `Europe/Berlin`. Nil if the venue has none.
     public let timeZone: String?
+    /// When the show begins. This doesn't end the sale.
     public let startsAt: Date
-    /// Nil means that the event goes on sale at once.
+    /// When the sale begins. Nil if the event was on sale at once.
     public let onSaleAt: Date?
-    /// ISO 4217.
+    /// The ISO 4217 code of the currency, such as `EUR`.
     public let currency: String
-    /// By section, in minor units. `*` covers every other section.
+    /// A seat's price in minor units, by section id or by row, such as `STALLS-A`. `*` covers all
+    /// other sections.
     public let prices: [String: Int64]
-    /// `min`, `default` and `max`.
+    /// The `min`, `default` and `max` duration of a hold, in seconds.
     public let holdSeconds: [String: Int]?
+    /// The most seats that a user may hold or have booked. Nil if there is no limit.
     public let maxSeatsPerUser: Int?
+    /// When the sale to the public ends. Nil if no end is set.
     public let offSaleAt: Date?
-    /// `on_sale`, `paused`, `ended` or `cancelled`.
+    /// Only `on_sale` allows new holds, and only within the sale's times. While the sale is
+    /// `paused` or `ended`, existing holds can be paid. The orders of a `cancelled` event are
+    /// refunded.
     public let status: String?
+    /// Whether `GET /events` shows the event.
     public let listed: Bool?
-    /// `due` and `done`, once the event is cancelled.
+    /// How many refunds are `due` and `done`. Absent unless the event is cancelled.
     public let refunds: [String: Int]?
+    /// Rises with every change of the event's seats, so it tells which response is newer.
     public let revision: Int64?
+    /// Whether holds need a `queue_ticket`.
     public let waitingRoom: Bool?
+    /// When the show ends. Nil if no end is set.
     public let endsAt: Date?
+    /// The types that buyers can choose for each seat. The first is the default. May be empty.
     public let ticketTypes: [TicketType]?
+    /// When the event will be cancelled. Nil unless a cancellation is scheduled.
     public let cancelAt: Date?
+    /// A text for buyers, without markup. Nil if there is none.
     public let description: String?
+    /// A picture's URL or path. Nil if there is none.
     public let imageURL: String?
+    /// The venue's address, as plain text. Nil if it has none.
     public let venueAddress: String?
+    /// The number of the cluster that has this object. It is 0 unless several share an address.
     public let group: Int?
 
+    /// A kind of ticket that can be chosen for a seat, such as a child's.
     public struct TicketType: Decodable, Hashable, Sendable {
+        /// Your name for the type in `tickets`: 1 to 32 ASCII letters, digits, `_`, `-` or `.`.
         public let id: String
+        /// The name that buyers see, such as `Under 14`.
         public let name: String
-        /// By section, or by row as `S-A`; `*` covers all other sections.
+        /// Prices in minor units, with keys like the event's. If none applies, the event's price
+        /// does.
         public let prices: [String: Int64]?
+        /// If true, only sellers can choose the type, so leave it out of a buyer's menu. It stays
+        /// set until you send false.
         public let sellersOnly: Bool?
 
         private enum CodingKeys: String, CodingKey {
@@ -68,10 +92,11 @@ public struct Event: Decodable, Hashable, Sendable {
     }
 }
 
-/// One page of a list of events.
+/// One page of events.
 public struct EventPage: Decodable, Hashable, Sendable {
+    /// The events, ordered by `starts_at`.
     public let events: [Event]
-    /// Where the next page begins, or nil after the last one.
+    /// Send it as `cursor` to get the next page. Nil on the last page.
     public let next: String?
 
     private enum CodingKeys: String, CodingKey {
@@ -82,36 +107,57 @@ public struct EventPage: Decodable, Hashable, Sendable {
 
 /// Which seats of an event are free.
 public struct SeatMap: Decodable, Hashable, Sendable {
+    /// The event's id, which begins with `evt_`.
     public let eventID: String
+    /// Rises with every change of the event's seats, so it tells which response is newer.
     public let revision: Int64
+    /// The sections, rows and seats. Absent with `include=availability`.
     public let layout: Layout?
+    /// The state of each seat.
     public let availability: Availability
+    /// The allotment whose free seats count as available. Absent in the public map.
     public let allotment: String?
 
+    /// A row of seats.
     public struct Row: Decodable, Hashable, Sendable {
+        /// Unique in the section, and the middle part of its seats' ids, such as `A`.
         public let id: String
-        /// Nil is an aisle.
+        /// The seats from one end to the other. Each is a label, an object with `id` and
+        /// `accessible`, or nil for an aisle.
         public let seats: [Seat?]
     }
 
+    /// A part of a venue, with either rows of seats or standing places.
     public struct Section: Decodable, Hashable, Sendable {
+        /// Unique in the venue, and the first part of its seats' ids. If it is empty, that part is
+        /// omitted.
         public let id: String
+        /// The name that buyers see, such as `Stalls`.
         public let name: String
+        /// An optional color for your seat map, such as `#aa3322`.
         public let color: String?
+        /// The rows of seats, best first. Absent for a standing section.
         public let rows: [SeatMap.Row]?
-        /// Number of standing places, instead of `rows`.
+        /// The number of standing places, which have ids such as `PIT-1`. Absent if there are rows.
         public let standing: Int?
     }
 
+    /// The seats of a venue. A seat's number is its position in this order, counted from 0.
     public struct Layout: Decodable, Hashable, Sendable {
+        /// Identifies this content, so you can cache the layout under it.
         public let hash: String
+        /// The parts of the hall, in the venue's order.
         public let sections: [SeatMap.Section]
     }
 
+    /// The states of an event's seats at one moment.
     public struct Availability: Decodable, Hashable, Sendable {
+        /// When the data last changed, however long ago that was.
         public let asOf: Date
+        /// How many seats are `available`, `held`, `booked` and `blocked`.
         public let counts: [String: Int]
-        /// By section and row, one of A, H, B and X for each seat.
+        /// A letter for each seat, by section id and row id: `A` is available, `H` held, `B` booked
+        /// and `X` blocked. Standing places are a row with an empty id.
         public let sections: [String: [String: String]]
 
         private enum CodingKeys: String, CodingKey {

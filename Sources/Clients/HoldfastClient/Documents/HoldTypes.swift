@@ -2,11 +2,13 @@
 
 public import Foundation
 
-/// The person whom the tickets are for. The payment provider sends its receipt to `email`.
+/// The person whom the tickets are for.
 public struct Holder: Codable, Hashable, Sendable {
+    /// The name for the tickets and the door.
     public let name: String?
+    /// The address for the tickets and the provider's receipt, of up to 254 bytes.
     public let email: String?
-    /// The language of mail, such as de or de-CH.
+    /// The language of mail, as a tag such as `de` or `de-CH`.
     public let language: String?
 
     public init(name: String? = nil, email: String? = nil) {
@@ -24,11 +26,13 @@ public struct Holder: Codable, Hashable, Sendable {
 
 /// One seat of a hold or an order.
 public struct PricedSeat: Decodable, Hashable, Sendable {
+    /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
     public let id: String
-    /// In minor units. Nil if the price is no longer known.
+    /// The seat's price, in minor units. Nil if the price is no longer known.
     public let amount: Int64?
-    /// Nil if the event has no ticket types.
+    /// The id of the seat's ticket type. Nil if the event has no ticket types.
     public let ticketType: String?
+    /// How much of the price has gone back without a cancellation. Absent if none has.
     public let refunded: Int64?
 
     private enum CodingKeys: String, CodingKey {
@@ -40,8 +44,11 @@ public struct PricedSeat: Decodable, Hashable, Sendable {
 
 /// The seats that a hold or an order replaces.
 public struct ExchangedSeats: Decodable, Hashable, Sendable {
+    /// The order that had the seats. Buyers don't see it if it was somebody else's.
     public let orderID: String?
+    /// The seats that are returned.
     public let seats: [String]
+    /// True if the seats are the same, and only have new tickets. Otherwise absent.
     public let reissued: Bool?
 
     private enum CodingKeys: String, CodingKey {
@@ -53,30 +60,46 @@ public struct ExchangedSeats: Decodable, Hashable, Sendable {
 
 /// Seats that are reserved for a user for a limited time.
 public struct Hold: Decodable, Hashable, Sendable {
-    /// `hold_…`. Anyone who knows it may pay for the hold or release it.
+    /// The hold's id. Anybody who knows it can pay for the hold or release it.
     public let id: String
+    /// The event's id, which begins with `evt_`.
     public let eventID: String?
+    /// The user for whom the seats are held.
     public let userID: String?
+    /// The idempotency key with which the hold was made.
     public let key: String?
+    /// The ids of the seats, such as `STALLS-A-1`.
     public let seats: [String]
-    /// Nil if the node's release has no ticket types.
+    /// The price and the ticket type of each seat. Nil if the node's release has no ticket types.
     public let pricedSeats: [PricedSeat]?
-    /// `held`, `payment_pending`, `booked`, `released` or `expired`.
+    /// `held`, then `payment_pending` while a payment is under way, and finally `booked`,
+    /// `released` or `expired`.
     public let status: String
+    /// When the seats were held.
     public let createdAt: Date?
-    /// By the cluster's clock.
+    /// When others can take the seats, by the cluster's clock. A payment that is under way keeps
+    /// them longer.
     public let expiresAt: Date
+    /// The seconds from `created_at` to `expires_at`.
     public let seconds: Int?
-    /// In minor units of `currency`.
+    /// The price of all seats, in minor units. An exchange deducts the old seats, so it can be
+    /// negative.
     public let amount: Int64
+    /// The ISO 4217 code of the currency, such as `EUR`.
     public let currency: String
+    /// Rises with every change of the event's seats, so it tells which response is newer.
     public let revision: Int64?
+    /// The order that the hold has become. Absent unless the hold is booked.
     public let orderID: String?
+    /// The allotment that the hold has named. Absent if it named none.
     public let allotment: String?
+    /// The seats that these seats replace. Absent except in an exchange or a reissue.
     public let exchange: ExchangedSeats?
+    /// Your own id for the hold and its order, up to 128 bytes. It is never erased.
     public let reference: String?
-    /// Only for the keys of sellers and above.
+    /// Up to 20 texts of your own by key, 2 KiB in all. Only sellers can read them.
     public let metadata: [String: String]?
+    /// The person whom the tickets are for. Anybody who can read the hold or order sees it.
     public let holder: Holder?
 
     private enum CodingKeys: String, CodingKey {
@@ -94,9 +117,11 @@ public struct Hold: Decodable, Hashable, Sendable {
     }
 }
 
-/// An anonymous user of an open sale. Its `token` can be a client's key.
+/// An anonymous user of an open sale.
 public struct BuyerSession: Decodable, Hashable, Sendable {
+    /// A secret to send instead of an API key. It proves the `user_id`.
     public let token: String
+    /// The session's user, which begins with `hfu_`.
     public let userID: String
 
     private enum CodingKeys: String, CodingKey {

@@ -2,21 +2,35 @@
 
 public import Foundation
 
-/// A movement of money.
+/// A movement of money. It never changes.
 public struct LedgerEntry: Decodable, Hashable, Sendable {
+    /// A unique id for the row, with which you can skip rows that you already have.
     public let id: String
+    /// When the cluster learned of the movement.
     public let at: Date
-    /// `payment`, `refund`, `refund_returned`, `payout`, `dispute_lost` or `dispute_won`.
+    /// `payment`, `refund` once the provider has confirmed it, `refund_returned` if it comes back,
+    /// `payout` for a refund that you paid yourself, `dispute_lost`, or `dispute_won` if that money
+    /// comes back.
     public let type: String
-    /// Negative if the money went out.
+    /// The money in minor units, which is negative if it went out.
     public let amount: Int64
+    /// The ISO 4217 code of the currency, such as `EUR`.
     public let currency: String
+    /// The provider's name, or `external` for payouts and other money that you handle yourself.
     public let provider: String
+    /// How the money was paid, such as `cash`. Nil if that isn't known.
     public let method: String?
+    /// The provider's id for the payment, refund or dispute, or else yours. Nil without either.
     public let reference: String?
+    /// The payment that took the money, or whose money went back.
     public let paymentID: String
+    /// The `number` of the order that was paid, even after an exchange. The order's id is left out,
+    /// because it gives access to the tickets.
     public let orderNumber: String
+    /// The event of the order that was paid.
     public let eventID: String
+    /// The name of the key that took the payment or made the payout. Nil for a buyer's own
+    /// purchase.
     public let seller: String?
 
     private enum CodingKeys: String, CodingKey {
@@ -28,22 +42,38 @@ public struct LedgerEntry: Decodable, Hashable, Sendable {
     }
 }
 
-/// Money that hasn't reached its buyer.
+/// Money that hasn't reached the buyer, with the order that owes it.
 public struct OwedRefund: Decodable, Hashable, Sendable {
+    /// The money that is owed, in minor units.
     public let amount: Int64
-    /// `provider`, `balance`, `review`, `payout` or `dispute`.
+    /// With `payout`, pay the buyer yourself. With `balance`, top up your balance at the provider.
+    /// With `review`, look the payment up there, and pay what the buyer hasn't got. With `provider`
+    /// or `dispute`, wait. Buyers see `review` instead of `balance`.
     public let waitsFor: String
+    /// True if somebody else has the order now. Otherwise absent.
     public let formerHolder: Bool?
+    /// The id with which you report a payout.
     public let id: String?
+    /// The provider that took the money, or `external` if a seller did.
     public let provider: String?
+    /// How the buyer had paid, such as `cash`. Nil if that isn't known.
     public let method: String?
+    /// The name of the key that took the payment. Absent for a buyer's own purchase.
     public let seller: String?
+    /// The user to whom the refund is owed.
     public let userID: String?
+    /// That person's name and address, if the order had them.
     public let holder: Holder?
+    /// The payment whose money goes back. After an exchange or a reissue, it belongs to an earlier
+    /// order.
     public let paymentID: String?
+    /// The ISO 4217 code of the currency, such as `EUR`.
     public let currency: String
+    /// The event's id, which begins with `evt_`.
     public let eventID: String
+    /// The order whose seats the refund is for.
     public let orderID: String
+    /// That order's `number`, which the buyer can quote.
     public let orderNumber: String
 
     private enum CodingKeys: String, CodingKey {

@@ -2,70 +2,101 @@
 
 public import Foundation
 
-/// The purchase of a hold.
+/// An order, with the next step if its payment is still under way.
 public struct Order: Decodable, Hashable, Sendable {
-    /// `ord_…`
+    /// The order's id. Anybody who knows it can read the tickets.
     public let id: String
-    /// For people, such as `46DS-9KQ2`.
+    /// A short number for people, such as `46DS-9KQ2`. It gives no access, and may not be unique.
     public let number: String?
-    /// `hold_…`. Anyone who knows it may pay for the hold or release it.
+    /// The hold that was committed.
     public let holdID: String?
+    /// The event's id, which begins with `evt_`.
     public let eventID: String?
+    /// The user who has the order now.
     public let userID: String?
+    /// The order's seats. After a partial cancellation, only the remaining ones are listed.
     public let seats: [String]
-    /// Nil if the node's release has no ticket types.
+    /// The price and the ticket type of each seat. Nil if the node's release has no ticket types.
     public let pricedSeats: [PricedSeat]?
-    /// Empty unless the order is confirmed. Missing if the node's release has no codes.
+    /// The code for each seat. Empty unless the order is confirmed. Missing if the node's release
+    /// has no codes.
     public let tickets: [SeatTicket]?
-    /// `pending`, `confirmed`, `failed` or `cancelled`.
+    /// `pending` while it is being paid for, then `confirmed` or `failed`. A confirmed order can
+    /// become `cancelled`.
     public let status: String
-    /// In minor units of `currency`.
+    /// The price of the seats in `seat_ids`, in minor units.
     public let amount: Int64
+    /// The ISO 4217 code of the currency, such as `EUR`.
     public let currency: String
+    /// The money that goes back to the buyer, in minor units, even if it is still owed.
     public let refunded: Int64
-    /// The part of `refunded` that hasn't reached the buyer.
+    /// The money for the order's seats that hasn't reached the buyer yet, in minor units.
     public let refundOwed: Int64?
+    /// The refunds that haven't reached the buyer. Absent if there are none.
     public let openRefunds: [OpenRefund]?
+    /// When the seats were booked. Nil if they haven't been.
     public let confirmedAt: Date?
+    /// True while a payment for the order has an open dispute. Otherwise absent.
     public let disputed: Bool?
+    /// True if the buyer has won a dispute. The order keeps its seats. Otherwise absent.
     public let disputeLost: Bool?
+    /// The seats that these seats replace. Absent except in an exchange or a reissue.
     public let exchange: ExchangedSeats?
+    /// Your own id for the hold and its order, up to 128 bytes. It is never erased.
     public let reference: String?
-    /// Only for the keys of sellers and above.
+    /// Up to 20 texts of your own by key, 2 KiB in all. Only sellers can read them.
     public let metadata: [String: String]?
+    /// The person whom the tickets are for. Anybody who can read the hold or order sees it.
     public let holder: Holder?
-    /// The id of the order that has replaced seats of this one.
+    /// The id of the latest order that has replaced seats of this order. Buyers don't see it if
+    /// that order is somebody else's, or a reissue.
     public let movedTo: String?
-    /// `exchanged`.
+    /// `exchanged` if the order is cancelled because all its seats were replaced. Otherwise absent.
     public let reason: String?
+    /// The payment that paid for the order, or else the last one. Nil or absent if there is none.
     public let payment: Payment?
+    /// All attempts to pay, oldest first. Absent in the 200 response to a commit.
     public let payments: [Payment]?
-    /// What the buyer must do first, such as 3-D Secure.
+    /// The step that the buyer must take first, such as 3-D Secure. Absent if there is none.
     public let action: PaymentAction?
-    /// After `paying`.
+    /// The payment whose outcome you must report. Absent except after `paying`.
     public let paymentID: String?
+    /// After `paying`, until when the seats are kept. Nil if they wait for your report.
     public let payBy: Date?
 
+    /// A cardholder's demand to get a payment back from the bank.
     public struct Dispute: Decodable, Hashable, Sendable {
+        /// The provider's id for the dispute.
         public let reference: String
-        /// `open`, `won` or `lost`.
+        /// `open`, `won` if you keep the money, or `lost` if the buyer has it.
         public let status: String
+        /// The disputed money, in minor units.
         public let amount: Int64
     }
 
+    /// One attempt to pay for an order.
     public struct Payment: Decodable, Hashable, Sendable {
+        /// The payment's id, which begins with `pay_`.
         public let id: String
+        /// The provider's name, or `external` for money that a seller takes.
         public let provider: String
-        /// `pending`, `cancelling`, `succeeded`, `declined` or `cancelled`.
+        /// `pending` or `cancelling` until it ends as `succeeded`, `declined` or `cancelled`. It
+        /// stays `succeeded` if the order is cancelled.
         public let status: String
+        /// How the buyer paid, such as `cash`. Absent if that isn't known.
         public let method: String?
+        /// True if the guest may pay later, at any till. Otherwise absent.
         public let reservation: Bool?
+        /// The seller's or the provider's id for the payment. Only sellers see the provider's, and
+        /// only in `payments`.
         public let reference: String?
+        /// The amount of the payment, in minor units. Only in `payments`.
         public let amount: Int64?
+        /// When the payment began. Only in `payments`.
         public let createdAt: Date?
-        /// `insufficient_funds`, `expired_card`, `authentication_failed`, `try_again`, `declined`
-        /// or `request_refused`.
+        /// Why the payment was declined, such as `insufficient_funds`. Only in `payments`.
         public let reason: String?
+        /// The payment's chargebacks, if it has any. Only for sellers, and only in `payments`.
         public let disputes: [Order.Dispute]?
 
         private enum CodingKeys: String, CodingKey {
@@ -75,17 +106,28 @@ public struct Order: Decodable, Hashable, Sendable {
         }
     }
 
-    /// Money that hasn't reached the buyer. Only sellers see the refund's id and what follows.
+    /// Money that hasn't reached the buyer. Buyers see only `amount`, `waits_for` and
+    /// `former_holder`.
     public struct OpenRefund: Decodable, Hashable, Sendable {
+        /// The money that is owed, in minor units.
         public let amount: Int64
-        /// `provider`, `balance`, `review`, `payout` or `dispute`.
+        /// With `payout`, pay the buyer yourself. With `balance`, top up your balance at the
+        /// provider. With `review`, look the payment up there, and pay what the buyer hasn't got.
+        /// With `provider` or `dispute`, wait. Buyers see `review` instead of `balance`.
         public let waitsFor: String
+        /// True if somebody else has the order now. Otherwise absent.
         public let formerHolder: Bool?
+        /// The id with which you report a payout.
         public let id: String?
+        /// The provider that took the money, or `external` if a seller did.
         public let provider: String?
+        /// How the buyer had paid, such as `cash`. Nil if that isn't known.
         public let method: String?
+        /// The name of the key that took the payment. Absent for a buyer's own purchase.
         public let seller: String?
+        /// The user to whom the refund is owed.
         public let userID: String?
+        /// That person's name and address, if the order had them.
         public let holder: Holder?
 
         private enum CodingKeys: String, CodingKey {
@@ -116,9 +158,11 @@ public struct Order: Decodable, Hashable, Sendable {
     }
 }
 
-/// The code that admits the guest of one seat.
+/// The ticket for one seat.
 public struct SeatTicket: Decodable, Hashable, Sendable {
+    /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
     public let seat: String
+    /// The 20 digits and capital letters that admit the guest. Print them as a QR code.
     public let code: String
 
     private enum CodingKeys: String, CodingKey {
@@ -127,15 +171,22 @@ public struct SeatTicket: Decodable, Hashable, Sendable {
     }
 }
 
-/// A step that the buyer must take, such as 3-D Secure. Afterwards, pay again with the same key.
+/// A step that the buyer must take, such as 3-D Secure. Afterwards, commit again with the same key.
 public struct PaymentAction: Decodable, Hashable, Sendable {
-    /// With `redirect`, send the buyer to `url`. The API's page lists the other types.
+    /// With `redirect`, send the buyer to `url`. With `app`, ask them to approve in their app. With
+    /// `razorpay`, open Razorpay's window.
     public let type: String
+    /// The page of the bank or provider, for `redirect`.
     public let url: String?
+    /// The public key for Razorpay's window.
     public let keyID: String?
+    /// Razorpay's id of the order, for its window.
     public let providerOrderID: String?
+    /// The amount for Razorpay's window, in minor units.
     public let amount: Int64?
+    /// The ISO 4217 code for Razorpay's window.
     public let currency: String?
+    /// When the payment is cancelled and the hold expires, unless the buyer has acted.
     public let expiresAt: Date?
 
     private enum CodingKeys: String, CodingKey {
@@ -146,11 +197,15 @@ public struct PaymentAction: Decodable, Hashable, Sendable {
     }
 }
 
-/// What a page needs to show the provider's form.
+/// The settings with which a page shows the provider's form.
 public struct PaymentForm: Decodable, Hashable, Sendable {
+    /// The provider's name, such as `stripe`. It is `own` if buyers can't pay through Holdfast.
     public let provider: String
+    /// The URL of the provider's script. Absent if it has no form.
     public let script: String?
+    /// The provider's public key for its form, if it needs one.
     public let publishableKey: String?
+    /// The payment methods that the form offers. With `automatic`, the provider chooses.
     public let methods: String?
 
     private enum CodingKeys: String, CodingKey {

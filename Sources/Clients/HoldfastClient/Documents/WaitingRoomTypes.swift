@@ -2,34 +2,55 @@
 
 public import Foundation
 
-/// The state of an event's line.
+/// The state of an event's waiting room.
 public struct WaitingRoom: Decodable, Hashable, Sendable {
-    /// `open`, `paused`, `off` or `sold_out`.
+    /// `open` admits buyers, `paused` admits nobody else, and with `off`, holds need no ticket.
+    /// `sold_out` means that every seat has its buyer.
     public let state: String
+    /// Everybody up to this `number` has been admitted.
     public let serving: Int
+    /// How many tickets have been given out.
     public let joined: Int
+    /// The most buyers that are admitted each second.
     public let ratePerSecond: Int
+    /// How many seats can be held now.
     public let remaining: Int
+    /// Whether buyers who have missed their turn may join again.
     public let rejoin: Bool
+    /// The random order of early buyers. Absent unless the room has a draw.
     public let draw: Draw?
+    /// The remaining seats by their price with the default ticket type, cheapest first.
     public let prices: [Price]
+    /// The most buyers at the same time, or nil for any number. Only in the response to `PUT`.
     public let activeMax: Int?
+    /// How long an admitted buyer may take new seats. Only in the response to `PUT`.
     public let sessionSeconds: Int?
+    /// How many buyers have their turn now. Only in the response to `PUT`.
     public let admitted: Int?
 
+    /// The seats that are left at one price.
     public struct Price: Decodable, Hashable, Sendable {
+        /// The price of one seat, in minor units.
         public let amount: Int64
+        /// How many seats at this price can be held now.
         public let remaining: Int
     }
 
+    /// The facts from which anybody can recompute a random order.
     public struct Draw: Decodable, Hashable, Sendable {
+        /// The SHA-256 of the secret, which is published from the beginning.
         public let commitment: String
+        /// The cluster's random secret, in hexadecimal. Absent until the draw.
         public let secret: String?
+        /// The public random value. Absent if the draw has none.
         public let beacon: WaitingRoom.Beacon?
+        /// How many take part. Absent until the lobby closes.
         public let entries: Int?
+        /// The SHA-256 of the list of entries. Absent until the lobby closes.
         public let entriesDigest: String?
+        /// When the list of entries was complete. Absent until then.
         public let closedAt: Date?
-        /// `beacon` or `secret`.
+        /// `beacon` if a public value was used, or else `secret`. Absent until the draw.
         public let restsOn: String?
 
         private enum CodingKeys: String, CodingKey {
@@ -40,9 +61,13 @@ public struct WaitingRoom: Decodable, Hashable, Sendable {
         }
     }
 
+    /// A public random value that doesn't exist before the lobby closes.
     public struct Beacon: Decodable, Hashable, Sendable {
+        /// The source of the value, such as `drand-quicknet`.
         public let chain: String
+        /// The source's round that counts. It should appear shortly after `on_sale_at`.
         public let round: Int64
+        /// The round's randomness, in hexadecimal. Absent until it has been passed in.
         public let value: String?
     }
 
@@ -54,17 +79,22 @@ public struct WaitingRoom: Decodable, Hashable, Sendable {
     }
 }
 
-/// A buyer's place in the line.
+/// A buyer's place in a waiting room.
 public struct QueueTicket: Decodable, Hashable, Sendable {
+    /// The ticket's id. Once the buyer is admitted, send it with holds as `queue_ticket`.
     public let id: String
-    /// `lobby`, `waiting`, `admitted` or `over`.
+    /// `lobby` until the draw, and then `waiting`. An `admitted` buyer may hold seats. It is `over`
+    /// once the buyer has an order or the turn has ended.
     public let state: String
+    /// The buyer's position in the line, to compare with `serving`. Nil in the lobby.
     public let number: Int?
+    /// How many people come first. Nil in the lobby, and once the ticket is over.
     public let ahead: Int?
-    /// The shortest and the longest wait.
+    /// The shortest and the longest wait. Nil unless the buyer waits and it can be estimated.
     public let waitSeconds: [Int]?
+    /// When the buyer's turn ends. Nil unless the buyer is admitted.
     public let admittedUntil: Date?
-    /// `open`, `paused`, `off` or `sold_out`.
+    /// The `state` of the waiting room itself.
     public let queueState: String
 
     private enum CodingKeys: String, CodingKey {

@@ -45,7 +45,7 @@ extension NamedSchema {
         row, fields in
         let (order, content) = (row?.refund.creditor?.order, row?.event)
         fields.include(row?.refund, .openRefund)
-        fields.always("payment_id", row?.refund.payment)
+        fields.maybe("payment_id", row?.refund.payment)
         fields.always("currency", content?.event.currency, as: .currency)
         fields.always("event_id", content?.event.event)
         fields.always("order_id", order)

@@ -35,6 +35,7 @@ extension NamedSchema {
         fields.always("at", movement?.at)
         fields.always("type", movement?.kind.rawValue, as: .oneOf(Movement.Kind.self))
         fields.always("amount", movement?.amount, as: .integer())
-        fields.nullable("reference", movement?.reference.nilIfEmpty)
+        // Optional, because version 0.4.0 lacks it.
+        fields.when(true) { $0.nullable("reference", movement?.reference.nilIfEmpty) }
     }
 }

@@ -91,6 +91,6 @@ extension NamedSchema {
         payout, fields in
         fields.always("refund_id", payout?.refund, as: .id(RefundID.self))
         fields.always("status", "succeeded", as: .oneOf(["succeeded"]))
-        fields.always("amount", payout?.amount)
+        fields.maybe("amount", payout?.amount)
     }
 }
