@@ -106,8 +106,8 @@ class Seats(Annotations):
     seat_ids: list[str]
     # The price and the ticket type of each seat.
     seats: list[PricedSeat]
-    # The price of all seats, in minor units. An exchange deducts the old seats, so it can be
-    # negative.
+    # The price of the seats, in minor units. The hold of an exchange deducts the old seats, so its
+    # amount can be negative.
     amount: int
     # The ISO 4217 code of the currency, such as `EUR`.
     currency: str
@@ -662,7 +662,7 @@ class OwedRefund(OpenRefund):
     """Money that hasn't reached the buyer, with the order that owes it."""
 
     # The payment whose money goes back. After an exchange or a reissue, it belongs to an earlier
-    # order.
+    # order. Version 0.4.0 doesn't send it.
     payment_id: NotRequired[str]
     # The ISO 4217 code of the currency, such as `EUR`.
     currency: str

@@ -73,8 +73,8 @@ export interface Seats extends Annotations {
     refunded?: number;
   }[];
   /**
-   * The price of all seats, in minor units. An exchange deducts the old seats, so it can be
-   * negative.
+   * The price of the seats, in minor units. The hold of an exchange deducts the old seats, so its
+   * amount can be negative.
    */
   amount: number;
   /** The ISO 4217 code of the currency, such as `EUR`. */
@@ -659,7 +659,7 @@ export interface LedgerEntry {
 export interface OwedRefund extends OpenRefund {
   /**
    * The payment whose money goes back. After an exchange or a reissue, it belongs to an earlier
-   * order.
+   * order. Version 0.4.0 doesn't send it.
    */
   payment_id?: string;
   /** The ISO 4217 code of the currency, such as `EUR`. */

@@ -82,8 +82,8 @@ public struct Hold: Decodable, Hashable, Sendable {
     public let expiresAt: Date
     /// The seconds from `created_at` to `expires_at`.
     public let seconds: Int?
-    /// The price of all seats, in minor units. An exchange deducts the old seats, so it can be
-    /// negative.
+    /// The price of the seats, in minor units. The hold of an exchange deducts the old seats, so
+    /// its amount can be negative.
     public let amount: Int64
     /// The ISO 4217 code of the currency, such as `EUR`.
     public let currency: String
