@@ -25,8 +25,8 @@ struct NodeAssembly {
         self.mailboxes = mailboxes
         self.logger = logger
         shared = SharedResources(
-            configuration, fixed: FixedDocuments(configuration), metrics: metrics,
-            mailboxes: mailboxes, logger: logger)
+            configuration, fixed: FixedDocuments(configuration, inBackground: true),
+            metrics: metrics, mailboxes: mailboxes, logger: logger)
         var random = SecureRandom()
         self.random = PRNG(seed: random.nextUInt64())
     }
