@@ -14,7 +14,7 @@ package struct FixedDocuments: Sendable {
     package init(_ configuration: NodeConfiguration, inBackground: Bool = false) {
         let description = LazyDescription(configuration.api)
         let build: @Sendable () -> Void = { _ = description.value }
-        if !inBackground || (try? Thread.start(name: "openapi", build)) == nil { build() }
+        if !inBackground || (try? Thread.start(name: "holdfast-docs", build)) == nil { build() }
         self.description = description
         pages = WebPages(PageFiles.all, configuration.api, configuration.paymentForm)
     }
