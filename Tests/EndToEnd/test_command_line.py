@@ -76,6 +76,7 @@ def test_the_first_screen_is_short_and_names_every_command() -> None:
     ("evnet list", "event", 2), ("orders", "order", 2), ("status", "cluster status", 2),
     ("event --url http://a:1 lsit", "list", 2), ("certificate chek f", "check", 2),
     ("event list --serach x", "--search", 2), ("serve -config f", "--config", 2),
+    ("event create", "add", 2), ("order view o", "show", 2), ("event edit e", "set", 2),
     ("help enviroment", "environment", 0), ("help order refnd", "refund", 0)])
 def test_a_misspelling_gets_a_suggestion(line: str, meant: str, code: int) -> None:
     done = holdfast(line)
@@ -124,6 +125,13 @@ def test_errors_say_what_the_variables_did(cluster: Cluster, tmp_path: Path) -> 
             done = holdfast(line, **both | {name: value})
             assert done.returncode != 0
             assert done.stdout.count(f"{value} is from the environment variable {name}") == 1
+
+
+def test_the_advice_to_pass_a_key_file_keeps_the_address(cluster: Cluster) -> None:
+    warning = "--key-file turns HOLDFAST_URL off"
+    variables = {"HOLDFAST_URL": cluster.url, "HOLDFAST_KEY_FILE": ""}
+    assert warning in holdfast("venue list", **variables).stdout
+    assert warning not in holdfast(f"venue list --url {cluster.url}", **variables).stdout
 
 
 def type_at_terminal(shell: list[str], setup: str, folder: Path, path: str) -> list[str]:

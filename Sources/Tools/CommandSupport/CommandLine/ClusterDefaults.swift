@@ -51,6 +51,14 @@ package struct ClusterDefaults {
         }
     }
 
+    /// Returns a warning if the error suggests `--key-file`, which would change the address too.
+    func keyFileNote(after error: String) -> String {
+        guard error.contains("--key-file"), used.contains(where: { $0.variable == .url })
+        else { return "" }
+        return "note: --key-file turns HOLDFAST_URL off, so pass the address too, "
+            + "or set HOLDFAST_KEY_FILE instead\n"
+    }
+
     /// Returns, only once, the lines that explain an error, because nothing on the command line
     /// shows the variables.
     /// - Parameter misuse: an error in the command line. Values that it doesn't name are left out.

@@ -89,7 +89,8 @@ package struct Subcommand {
         } catch {
             let isMisuse = error is UsageError || (error as? CommandFailure)?.isMisuse == true
             let advice = isMisuse ? "; see `\(title) --help`" : ""
-            let notes = defaults.takeNotes(misuse: isMisuse ? "\(error)" : nil)
+            let keyFileNote = defaults.keyFileNote(after: "\(error)")
+            let notes = defaults.takeNotes(misuse: isMisuse ? "\(error)" : nil) + keyFileNote
             writeToStandardError(
                 "\(JournalPriority.error.prefix)\(program) \(name): \(error)\(advice)\n\(notes)")
             return isMisuse ? ExitCode.usage : ExitCode.failure
@@ -122,7 +123,10 @@ package struct Subcommand {
         guard let word = index.map({ arguments[$0] }) else {
             return UsageError("missing command\(known)")
         }
-        return UsageError("\(word): unknown command\(suggestion(for: word, among: names) ?? known)")
+        // Other programs, such as gh, use these verbs.
+        let meant = ["create": "add", "view": "show", "edit": "set", "ls": "list"][word] ?? word
+        let advice = suggestion(for: meant, among: names) ?? known
+        return UsageError("\(word): unknown command\(advice)")
     }
 
     /// Parses the arguments after the verb, and adds the environment's values.
