@@ -162,6 +162,33 @@ def test_a_restart_keeps_keys_data_and_clock(tmp_path):
         assert dev.ask("GET", "/readyz") == {"status": "ready"}
 
 
+def test_a_start_removes_the_temporary_folders_of_killed_nodes_only(tmp_path):
+    env = os.environ | {"TMPDIR": str(tmp_path)}
+    with dev_node(env=env) as alive:
+        [in_use] = tmp_path.iterdir()
+        with dev_node(env=env) as killed:
+            killed.process.kill()
+        [adopted] = set(tmp_path.iterdir()) - {in_use}
+        with dev_node("--dir", adopted, env=env) as killed:
+            killed.process.kill()
+        with dev_node(env=env) as killed:
+            killed.process.kill()
+        with dev_node(env=env):
+            pass
+        assert set(tmp_path.iterdir()) == {in_use, adopted} and alive.event()
+
+
+def test_only_one_of_several_starts_writes_to_a_new_folder(tmp_path):
+    words = [HOLDFAST, "dev", "--port", 0, "--dir", tmp_path / "dev"]
+    with contextlib.ExitStack() as stack:
+        starts = [stack.enter_context(running(*words, stdout=subprocess.PIPE,
+                                              stderr=subprocess.PIPE)) for _ in range(4)]
+        lines = {process: process.stdout.readline() for process in starts}
+        [keys] = [json.loads(line)["keys"] for line in lines.values() if line]
+        assert (tmp_path / "dev/admin-key").read_text().strip() == keys["admin"]
+        assert all(line or b"is locked" in process.stderr.read() for process, line in lines.items())
+
+
 def test_dev_and_real_nodes_refuse_each_others_folders(tmp_path):
     run(HOLDFAST, "new-cluster", "--dir", tmp_path / "site", "--node", "127.0.0.1")
     [config] = tmp_path.rglob("node.json")
@@ -336,3 +363,24 @@ def test_webhooks_keep_real_signatures_and_survive_jumps_and_restarts(tmp_path):
                 assert (tmp_path / "hook-secret").read_text().strip() == receiver.secret
                 sell_and_await(dev)
     assert datetime.fromisoformat(receiver.messages[-1]["timestamp"]) > datetime.now(UTC)
+
+
+def test_an_advance_answers_after_its_webhooks(tmp_path):
+    with Receiver(("127.0.0.1", 0), "").serving() as receiver, dev_node(
+            "--dir", tmp_path, "--webhooks", f"http://127.0.0.1:{receiver.server_port}/") as dev:
+        receiver.secret = (tmp_path / "hook-secret").read_text().strip()
+        event = dev.event()
+        for count in (5, 10):
+            for _ in range(5):
+                dev.buy(event, paying={})
+            dev.advance(DAY)
+            assert [one["type"] for one in receiver.messages].count("payment.overdue") == count
+
+
+@pytest.mark.slow
+def test_a_silent_receiver_does_not_fail_an_advance():
+    with socket.create_server(("127.0.0.1", 0)) as silent, dev_node(
+            "--webhooks", f"http://127.0.0.1:{silent.getsockname()[1]}/") as dev:
+        hold = dev.hold(dev.event())
+        dev.advance(600)
+        assert dev.buyer.read_hold(hold["hold_id"])["status"] == "expired"

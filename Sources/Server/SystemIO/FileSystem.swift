@@ -28,10 +28,21 @@ package enum FileSystem {
         removeEmptyFolder(path)
     }
 
-    /// Creates a new folder in `TMPDIR` that only this user can open.
+    package static var temporaryFolder: String {
+        let path = getenv("TMPDIR").map { String(cString: $0) } ?? ""
+        return path.isEmpty ? "/tmp" : path
+    }
+
+    /// Whether it is a directory of this process's user, and no link.
+    package static func isOwnDirectory(_ path: String) -> Bool {
+        var status = stat()
+        return lstat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
+            && status.st_uid == geteuid()
+    }
+
+    /// Creates a new folder in `temporaryFolder` that only this user can open.
     package static func makeTemporaryFolder(named prefix: String) throws(SystemError) -> String {
-        let parent = getenv("TMPDIR").map { String(cString: $0) } ?? ""
-        let pattern = "\(parent.isEmpty ? "/tmp" : parent)/\(prefix).XXXXXX"
+        let pattern = "\(temporaryFolder)/\(prefix).XXXXXX"
         var path = Array(pattern.utf8CString)
         guard mkdtemp(&path) != nil else { throw systemError("mkdtemp \(pattern)", errno) }
         return String(decoding: path.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)

@@ -14,6 +14,9 @@ package protocol DevHost: AnyObject {
     /// Stores how far the clock is ahead, for the next start.
     func save(lead: Milliseconds) throws
     func didAdvanceClock()
+    /// Starts to wait for the webhooks of all changes so far.
+    func beginWebhookFlush()
+    var areWebhooksFlushed: Bool { get }
 }
 
 /// Carries out `POST /dev/clock`, one request after the other.
@@ -29,12 +32,16 @@ package final class DevClock {
         /// The wall clock after the latest jump. Nil before the first.
         var reached: WallTime?
         var hasPolledProvider = false
+        /// Nil until only the webhooks are left.
+        var webhookDeadline: MonotonicTime?
     }
 
     /// The log's clock counts nanoseconds in 64 bits, so it must stay well before the year 2262.
     package static let leadMax = Milliseconds.seconds(Int64(ClockAdvance.secondsMax))
     /// Work may be stuck, for example on a full disk.
     private static let timeout = Milliseconds.seconds(60)
+    /// The receiver may be unable to answer before the test's call has returned.
+    private static let webhookTimeout = Milliseconds.seconds(3)
     private static let recentCallsMax = 1_024
 
     unowned let host: any DevHost
@@ -90,6 +97,16 @@ package final class DevClock {
 
     /// - Returns: whether the clock has arrived, and everything that became due has happened.
     private func proceed(_ advance: inout Advance, _ node: Node) -> Bool {
+        if advance.webhookDeadline == nil, doDueWork(&advance, node) {
+            host.beginWebhookFlush()
+            advance.webhookDeadline = min(node.loop.now + Self.webhookTimeout, advance.deadline)
+        }
+        guard let deadline = advance.webhookDeadline else { return false }
+        return host.areWebhooksFlushed || node.loop.now >= deadline
+    }
+
+    /// - Returns: whether the clock has arrived, and the log has everything that became due.
+    private func doDueWork(_ advance: inout Advance, _ node: Node) -> Bool {
         let loop = node.loop
         while true {
             if let reached = advance.reached {

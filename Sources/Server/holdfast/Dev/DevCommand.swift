@@ -47,12 +47,13 @@ enum DevCommand {
         StopSignal.block()
         FileSystem.hideNewFiles()
         let listener = try listen(options)
-        let path = try options.directory ?? FileSystem.makeTemporaryFolder(named: "holdfast-dev")
+        let path = try options.directory ?? DevFolder.makeTemporaryPath()
         defer {
             // The sender of webhooks may save its cursor meanwhile.
             for _ in 0..<3 where options.directory == nil { FileSystem.removeAll(path) }
         }
-        return try DevProcess(options, in: DevFolder(path), listener: listener).run()
+        let folder = try DevFolder(path, isTemporary: options.directory == nil)
+        return try DevProcess(options, in: folder, listener: listener).run()
     }
 
     private static func listen(_ options: DevOptions) throws(CommandFailure) -> ListeningSocket {

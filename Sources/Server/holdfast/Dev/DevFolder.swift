@@ -7,8 +7,10 @@ import SystemIO
 
 /// The folder of `holdfast dev`: a node's data directory that also has the keys, under the names
 /// that `new-cluster` gives them.
-struct DevFolder {
+final class DevFolder {
     let path: String
+    /// The node locks the folder too, but only after the keys are written.
+    private let lock: DirectoryLock
     let keys: (admin: String, seller: String, buyer: String)
     /// How far the clock was ahead when the last run ended.
     let lead: Milliseconds
@@ -21,19 +23,40 @@ struct DevFolder {
     var clusterID: String { String(NewCluster.digest("cluster \(keys.admin)").prefix(32)) }
 
     private static let clockName = DirectoryLayout.devClockName
+    private static let lockName = "dev-lock"
+    private static let temporaryPrefix = "holdfast-dev"
+    /// A folder that contains this name may be removed once its lock is free.
+    private static let temporaryName = "dev-temporary"
     /// The names that a node or a site has, or that would be overwritten.
     private static let reservedNames: Set = [
         "identity", "wal", "shards", "snapshots", "incoming", "provider", "admin-key", "seller-key",
         "shop-key", "hook-secret", "hook-cursor",
     ]
 
+    /// Makes a new temporary folder, and removes those that killed processes have left next to it.
+    static func makeTemporaryPath() throws(SystemError) -> String {
+        let parent = FileSystem.temporaryFolder
+        for name in FileSystem.names(in: parent) where name.hasPrefix("\(temporaryPrefix).") {
+            let path = "\(parent)/\(name)"
+            guard FileSystem.isOwnDirectory(path), FileSystem.exists("\(path)/\(temporaryName)"),
+                let lock = try? DirectoryLock(file: "\(path)/\(lockName)")
+            else { continue }
+            FileSystem.removeAll(path)
+            _ = consume lock
+        }
+        return try FileSystem.makeTemporaryFolder(named: temporaryPrefix)
+    }
+
     /// Creates what is missing.
-    init(_ path: String) throws {
+    init(_ path: String, isTemporary: Bool) throws {
         var disk = PosixDisk()
-        if !FileSystem.exists("\(path)/\(Self.clockName)") {
-            try Self.requireNoNode(in: path)
-            try disk.makeDirectory(path)
-            try disk.writeFile(Self.clockName, in: path, Array("0\n".utf8))
+        try Self.requireNoNode(in: path)
+        try disk.makeDirectory(path)
+        lock = try DirectoryLock(file: "\(path)/\(Self.lockName)")
+        if isTemporary {
+            try disk.makeDirectory("\(path)/\(Self.temporaryName)")
+        } else {
+            FileSystem.removeEmptyFolder("\(path)/\(Self.temporaryName)")
         }
         func text(_ name: String, else initial: String) throws -> String {
             if !FileSystem.exists("\(path)/\(name)") {
@@ -57,7 +80,9 @@ struct DevFolder {
     }
 
     private static func requireNoNode(in path: String) throws(CommandFailure) {
-        let name = FileSystem.names(in: path).first { name in
+        let names = FileSystem.names(in: path)
+        guard !names.contains(clockName) else { return }
+        let name = names.first { name in
             reservedNames.contains(name) || FileSystem.exists("\(path)/\(name)/identity")
         }
         guard let name else { return }

@@ -19,6 +19,7 @@ final class DevProcess: DevHost {
     private let address: SocketAddress
     private var listener: ListeningSocket?
     private var provider: ProviderService?
+    private var webhooks: DevWebhooks?
     private var logger: Logger?
     private var hasAnnounced = false
     /// For the peers' port and the provider's notices, which no other process uses.
@@ -59,7 +60,7 @@ final class DevProcess: DevHost {
                 listener: providerListener.take())
         }
         if let receiver = options.webhookReceiver {
-            try WebhookCommand.startThread(
+            webhooks = try DevWebhooks(
                 to: receiver, from: url, filesIn: folder.path, logger: node.logger)
         }
         // A node without peers has no snapshot to restart from.
@@ -112,6 +113,10 @@ final class DevProcess: DevHost {
         runProvider()
         provider?.answerWaitingClients()
     }
+
+    func beginWebhookFlush() { webhooks?.beginFlush() }
+
+    var areWebhooksFlushed: Bool { webhooks?.isFlushed ?? true }
 
     func didIterate(isReady: Bool) {
         runProvider()

@@ -4,9 +4,7 @@ import Glibc
 import HTTPConnections
 import HTTPProtocol
 import Primitives
-import Synchronization
 import SystemIO
-package import Telemetry
 
 /// Carries out the `Dispatcher`'s decisions. Its thread posts the changes and saves the cursor. The
 /// calls to the nodes have threads of their own.
@@ -150,6 +148,14 @@ final class WebhookDaemon {
         }
     }
 
+    /// Whether the receiver has accepted every change so far, or has failed to accept one.
+    func isCaughtUpOrFailing() -> Bool {
+        guard dispatcher.isQueueEmpty else { return dispatcher.isFailing }
+        // The feed's long poll can't tell, because its answer may be on its way.
+        let page = try? reader.page(after: dispatcher.cursor, waits: false, limit: 1)
+        return page?.changes.isEmpty ?? true
+    }
+
     private func beginCalls() {
         for attempt in dispatcher.beginAttempts(at: loop.now) { post(attempt) }
         if let cursor = dispatcher.wantedRead { feed.begin(cursor) }
@@ -240,31 +246,6 @@ final class WebhookDaemon {
                 isPosted = true
             }
             loop.iterate(waitingAtMost: Self.tick)
-        }
-    }
-}
-
-extension WebhookCommand {
-    /// Sends the webhooks of `holdfast dev` until the process ends. Pauses are twenty times shorter
-    /// than usual and last a second at most, because a test is waiting.
-    package static func startThread(
-        to receiver: String, from node: String, filesIn folder: String, logger: Logger
-    ) throws {
-        let options = [
-            "--to": receiver, "--url": node, "--key-file": "\(folder)/seller-key",
-            "--secret-file": "\(folder)/hook-secret", "--cursor-file": "\(folder)/hook-cursor",
-        ]
-        sharedLogger.withLock { $0 = logger }
-        let arguments = try ParsedArguments(
-            options.flatMap { [$0.key, $0.value] }, command.syntax)
-        let daemon = HandOver(
-            try WebhookDaemon(arguments) { min(Milliseconds($0.rawValue / 20), .seconds(1)) })
-        _ = try Thread.start(name: "holdfast-hooks") {
-            do {
-                try daemon.take()?.run { false }
-            } catch {
-                logger.error("webhooks have stopped", ["reason": "\(error)"])
-            }
         }
     }
 }

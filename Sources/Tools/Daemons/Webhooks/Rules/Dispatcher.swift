@@ -62,6 +62,8 @@ struct Dispatcher {
 
     var isSending: Bool { election?.isSending ?? true }
     var isFinished: Bool { ending != nil && !queue.hasAttemptsUnderWay }
+    var isFailing: Bool { failing != nil }
+    var isQueueEmpty: Bool { queue.isEmpty }
     /// For `/health`.
     var incident: String? { failing?.incident }
     var oldestChangeTime: WallTime? {
