@@ -19,6 +19,13 @@ export function learnTime(headers, sentAt) {
   isLearned = true;
 }
 
+/** The same for an answer that a cache may have kept. It counts until there is a better one. */
+export function estimateTime(headers, sentAt) {
+  if (isLearned) return;
+  learnTime(headers, sentAt);
+  isLearned = false;
+}
+
 export const serverTime = () => performance.now() + ahead;
 export const secondsUntil = (time) =>
   Math.max(0, Math.floor((Date.parse(time) - serverTime()) / 1_000));

@@ -2,6 +2,7 @@
 import { call } from "../common/api.js";
 import { fill, make, onEnter } from "../common/dom.js";
 import { MergedList } from "../common/groups.js";
+import { estimateTime } from "./clock.js";
 import { isUpcoming, listedFrom, playCard, playOf } from "./play.js";
 import { finderLink } from "./resend.js";
 import { ownPurchases } from "./shelf.js";
@@ -27,7 +28,9 @@ export async function show(main, _, signal) {
     if (!search.value) query.delete("q");
     events = new MergedList(`/events?${query}`, async (path) => {
       const longer = path.includes("&cursor=") ? path.replace("limit=20", "limit=50") : path;
-      return (await call("GET", longer, { signal })).body;
+      const { body, headers, sentAt } = await call("GET", longer, { signal });
+      estimateTime(headers, sentAt);
+      return body;
     });
     return events;
   }

@@ -5,10 +5,11 @@ import { call, fetchAnywhere, pause } from "../common/api.js";
 import { announce, fill, make } from "../common/dom.js";
 import { groupBy } from "../common/grouping.js";
 import { sendsMail } from "../common/settings.js";
+import { serverTime } from "./clock.js";
 import { purchases, ticketShown } from "./memory.js";
 import { showNews } from "./news.js";
 import { copyAfterMs, copyOf, dropCopy, keepCopy } from "./offline.js";
-import { despiteLimits, noteOutcome } from "./purchase.js";
+import { ask, despiteLimits, noteOutcome } from "./purchase.js";
 import { shopOf, showShop } from "./shop.js";
 import { ticketsOf } from "./ticket.js";
 import { unpaidBaskets } from "./unpaid.js";
@@ -69,7 +70,7 @@ export async function show(main, id, signal) {
 /** Each part is an order that still has seats, with its event and venue. */
 async function load(id, signal) {
   const read = async (path) => (await call("GET", path, { signal })).body;
-  const orders = await withSuccessors(await read(`/orders/${id}`), read);
+  const orders = await withSuccessors((await ask("GET", `/orders/${id}`, { signal })).body, read);
   const withSeats = orders.filter((order) => order.reason !== "exchanged");
   const shopLoading = shopOf(orders[0].event_id);
   const parts = await Promise.all(withSeats.map(async (order) => {
@@ -85,7 +86,7 @@ async function load(id, signal) {
 
 /** The door rejects the codes of an archived event. Only its map tells buyers that it is one. */
 async function isArchived(event, signal) {
-  if (Date.parse(event.ends_at ?? event.starts_at) > Date.now()) return false;
+  if (Date.parse(event.ends_at ?? event.starts_at) > serverTime()) return false;
   return fetchAnywhere(`/events/${event.event_id}/seatmap`, { method: "HEAD", signal })
     .then(({ status }) => status === 410, () => false);
 }

@@ -2,6 +2,7 @@
 import { call } from "../common/api.js";
 import { make } from "../common/dom.js";
 import { inGroupOf } from "../common/groups.js";
+import { serverTime } from "./clock.js";
 import { whyNoSeats } from "./offers.js";
 import { Seats } from "./seats.js";
 import { picture } from "./shop.js";
@@ -31,7 +32,7 @@ export function listedFrom() {
 }
 
 export const isUpcoming = (/** @type {Show} */ { starts_at, ends_at, off_sale_at }) =>
-  saleState({ starts_at, ends_at, off_sale_at }, Date.now()) !== "past";
+  saleState({ starts_at, ends_at, off_sale_at }, serverTime()) !== "past";
 
 /**
  * A play in the list. With only one date, all of it is a link.
@@ -84,7 +85,7 @@ const label = (/** @type {string} */ state) => make("span.label", {}, words.labe
 
 /** @param {Show} show @param {AbortSignal} signal */
 function offer(show, signal) {
-  const state = saleState(show, Date.now());
+  const state = saleState(show, serverTime());
   if (state === "coming") return make("span.price", {}, onSaleFrom(show, true));
   if (state !== "onSale") return label(state);
   const price = make("span.price", {}, priceFrom(pricesOf(show), show.currency));

@@ -47,7 +47,8 @@ export async function despiteLimits(read, signal) {
 /** Whether the server has yet to say what became of a call. */
 export const isUnanswered = (error) => error instanceof NoAnswer || error.status >= 500;
 
-async function ask(method, path, options) {
+/** A call whose answer no cache keeps, so that it also tells the time. */
+export async function ask(method, path, options) {
   const answer = await call(method, path, options);
   learnTime(answer.headers, answer.sentAt);
   return answer;

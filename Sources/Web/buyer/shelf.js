@@ -1,10 +1,12 @@
 // The buyer's own baskets, tickets and wishes above the list of events, as the server knows them.
-import { call, pause } from "../common/api.js";
+import { pause } from "../common/api.js";
 import { make } from "../common/dom.js";
 import { groupBy } from "../common/grouping.js";
+import { serverTime } from "./clock.js";
 import { purchases, wishedEvents } from "./memory.js";
 import { copyAfterMs, copyOf } from "./offline.js";
 import { withSuccessors } from "./order.js";
+import { ask } from "./purchase.js";
 import { card, unpaidBaskets } from "./unpaid.js";
 import { readWish } from "./wish.js";
 import { saleState, words } from "./words.js";
@@ -20,7 +22,7 @@ import { saleState, words } from "./words.js";
  */
 export async function ownPurchases(signal) {
   /** @type {Read} */
-  const read = async (path) => (await call("GET", path, { signal })).body;
+  const read = async (path) => (await ask("GET", path, { signal })).body;
   // Wishes come first, because an offer becomes a purchase.
   const wishes = await Promise.all(wishedEvents().map(async (event) =>
     ({ event, wish: await readWish(event).catch(() => undefined) })));
@@ -68,7 +70,7 @@ async function partsOf(id, read) {
 /** @param {Part} part @returns {string | undefined} */
 function whyVoid({ order, event }) {
   const { status, reason, refunded, refund_owed: owed, amount, open_refunds: open } = order;
-  const state = saleState(event, Date.now());
+  const state = saleState(event, serverTime());
   if (state === "cancelled") return words.eventCancelled;
   if (status !== "cancelled") return state === "past" ? words.labels.past : undefined;
   if (reason === "exchanged") return words.labels.exchanged;
