@@ -286,6 +286,15 @@ def test_a_scheduled_cancellation_refunds_its_orders(dev):
     assert {dev.status(order) for order in orders} == {"cancelled"}
 
 
+def test_slow_refunds_that_were_due_before_an_advance_end_during_it(dev):
+    event = dev.event()
+    for _ in range(20):
+        dev.buy(event, payment_token="tok_refund_slow_60000")
+    dev.ask("PATCH", f"/events/{event}", {"status": "cancelled"})
+    dev.advance(60)
+    assert dev.admin.owed_refunds() == []
+
+
 def test_a_sale_opens_and_its_waiting_room_admits_at_its_rate(dev):
     event = dev.event(on_sale_at=dev.later(DAY))
     assert refusal(dev.hold, event).code == "not_on_sale"

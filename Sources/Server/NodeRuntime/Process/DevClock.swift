@@ -13,7 +13,8 @@ package protocol DevHost: AnyObject {
     func didIterate(isReady: Bool)
     /// Stores how far the clock is ahead, for the next start.
     func save(lead: Milliseconds) throws
-    func didAdvanceClock()
+    /// Makes the simulated provider do what is due, and answer the calls that it keeps waiting.
+    func hurryProvider()
     /// Starts to wait for the webhooks of all changes so far.
     func beginWebhookFlush()
     var areWebhooksFlushed: Bool { get }
@@ -29,8 +30,9 @@ package final class DevClock {
         /// How far the clock is ahead afterwards.
         let lead: Milliseconds
         let deadline: MonotonicTime
-        /// The wall clock after the latest jump. Nil before the first.
+        /// The wall clock at the start, and then after the latest jump.
         var reached: WallTime?
+        var hasJumped = false
         var hasPolledProvider = false
         /// Nil until only the webhooks are left.
         var webhookDeadline: MonotonicTime?
@@ -108,16 +110,27 @@ package final class DevClock {
     /// - Returns: whether the clock has arrived, and the log has everything that became due.
     private func doDueWork(_ advance: inout Advance, _ node: Node) -> Bool {
         let loop = node.loop
-        while true {
-            if let reached = advance.reached {
-                guard node.catchUp(to: reached) else { return false }
-                if loop.wallLead == advance.lead { break }
-            }
+        let start = advance.reached ?? loop.instant.wall
+        advance.reached = start
+        guard node.catchUp(to: start) else { return false }
+        if !advance.hasJumped, loop.wallLead != advance.lead {
+            // Refunds that are due already must begin before the jump, or they would end after it.
+            guard settleProvider(&advance, node) else { return false }
+            (advance.hasJumped, advance.hasPolledProvider) = (true, false)
+        }
+        while loop.wallLead != advance.lead {
             let (now, real) = (loop.instant.wall, loop.realWall)
             let stop = node.core.nextClockStop(from: now, to: real + advance.lead)
             jump(to: stop - real, node)
             advance.reached = stop
+            guard node.catchUp(to: stop) else { return false }
         }
+        return settleProvider(&advance, node)
+    }
+
+    /// - Returns: whether the log has the provider's current answer about each payment and refund.
+    private func settleProvider(_ advance: inout Advance, _ node: Node) -> Bool {
+        host.hurryProvider()
         // An answer to an earlier call may be out of date, so each payment is polled after it.
         if node.core.isProviderIdle, !advance.hasPolledProvider {
             node.core.pollProvider()
@@ -129,7 +142,7 @@ package final class DevClock {
     private func jump(to lead: Milliseconds, _ node: Node) {
         node.loop.wallLead = lead
         node.handler?.server?.updateDate()
-        host.didAdvanceClock()
+        host.hurryProvider()
         node.handle(.iteration)
     }
 }

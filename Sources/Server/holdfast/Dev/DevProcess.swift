@@ -109,7 +109,7 @@ final class DevProcess: DevHost {
 
     func save(lead: Milliseconds) throws { try folder.save(lead: lead) }
 
-    func didAdvanceClock() {
+    func hurryProvider() {
         runProvider()
         provider?.answerWaitingClients()
     }
