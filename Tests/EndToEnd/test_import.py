@@ -25,6 +25,7 @@ from commands import PROGRAMS, attempt, require, run, running
 from holdfast import Client
 from letters import TYPES, Theatre
 from new_cluster import NewCluster
+from test_repairs import compare, restore_for_repair
 
 HOLDFAST = PROGRAMS / "holdfast"
 HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 60}}]},
@@ -111,8 +112,13 @@ class Show:
 
 
 @contextlib.contextmanager
-def stalling(node: str, writes: int) -> Iterator[tuple[str, threading.Event]]:
-    """A proxy that passes on so many writes, and withholds the answer to the last one."""
+def stalling(
+        node: str, writes: int, then_resumes: bool = False
+) -> Iterator[tuple[str, threading.Event]]:
+    """A proxy that passes on so many writes, and withholds the answer to the last one.
+
+    With `then_resumes`, it answers and goes on once the caller has cleared the event.
+    """
     lock, stalled, ended = threading.Lock(), threading.Event(), threading.Event()
 
     class Handler(BaseHTTPRequestHandler):
@@ -130,6 +136,10 @@ def stalling(node: str, writes: int) -> Iterator[tuple[str, threading.Event]]:
                     with answer:
                         content = answer.read()
                     writes -= self.command != "GET"
+                    if then_resumes and not writes:
+                        writes = -1
+                        stalled.set()
+                        wait_until(lambda: not stalled.is_set(), "the caller")
                     if writes:
                         self.send_response(answer.status)
                         self.send_header("Content-Length", str(len(content)))
@@ -225,13 +235,89 @@ def test_a_corrected_table_continues_a_crashed_import_during_a_sale(
     table = re.sub(rf"(?m)^{dropped},.*\n", "", numbered(range(52, 0, -1)))
     number = min(booked)
     assert "is already imported, as" in show.refusal(table.replace(f",{number}.50", ",1.00"))
-    assert f"back on sale: S-A-{dropped}" in show.load(table)
+    (advice,) = re.findall(r"`holdfast (event unblock .*)`", show.load(table))
+    assert show.letters()[dropped - 1] == "X"
+    run(*show.command(*advice.split()))
+    assert "unfinished" not in show.load(table)
     assert show.letters() == "B" * (dropped - 1) + "A" + "B" * (52 - dropped) + "A" * 7 + "H"
     assert all(order["amount"] == int(n) * 100 + 50 for n, order in show.orders().items())
     for number in ("1", "52"):
         show.ask("POST", f"/orders/{show.orders()[number]['order_id']}/cancel", {})
     wait_until(lambda: show.letters()[51] == "A", "the cancelled seat")
     assert show.letters()[0] == "X"
+
+
+def test_a_second_table_leaves_the_seats_of_a_crashed_import_off_sale(
+        cluster: Cluster, tmp_path: Path) -> None:
+    show = Show(cluster, tmp_path)
+    show.load(numbered(range(60, 61)))
+    assert show.crash(numbered(range(1, 41)), after_writes=10)
+    run(*show.command("order", "cancel", show.orders()["60"]["order_id"], "--yes"))
+    show.load(numbered(range(50, 52)))
+    assert "A" not in show.letters()[:40]
+    assert "unfinished" not in show.load(numbered(range(1, 41)))
+    wait_until(lambda: show.letters() == "B" * 40 + "A" * 9 + "BB" + "A" * 9, "the cancelled seat")
+    show.ask("PATCH", show.path, {"status": "cancelled"})
+    assert re.search(r"already imported +2", show.load(numbered(range(50, 52))))
+
+
+@pytest.mark.parametrize("status", ["on_sale", "paused"])
+def test_an_import_that_another_has_overtaken_stops_and_keeps_its_seats(
+        cluster: Cluster, tmp_path: Path, status: str) -> None:
+    show = Show(cluster, tmp_path, status=status)
+    with stalling(cluster.url, 2, then_resumes=True) as (url, stalled), running(
+            *show.importing(numbered(range(1, 5)), url=url), stderr=subprocess.PIPE) as first:
+        stalled.wait()
+        show.load(numbered(range(9, 10)))
+        stalled.clear()
+        assert "another import" in str(first.communicate()[1])
+    assert show.letters().startswith("XXXXAAAAB")
+    show.load(numbered(range(1, 5)))
+    event = show.ask("GET", show.path)
+    assert (event["status"], event["on_sale_at"]) == (status, None)
+    assert show.letters().startswith("BBBBAAAAB")
+
+
+def test_no_sold_seat_of_a_table_is_left_out_in_silence(cluster: Cluster, tmp_path: Path) -> None:
+    show = Show(cluster, tmp_path)
+    assert "name each" in show.refusal("Order,Seat,Qty,Amount\n1,S-A-1,3,90.00\n")
+    show.load("Surname,Order,Seat,Qty,Price\nSum,s1,S-A-1,2,4\nLee,s1,S-A-2,2,4\nSum,,2,4,8\n")
+    assert show.letters().startswith("BBA")
+    output = show.load("Order,Seat,Price,Status\ns1,S-A-1,4,refunded\ns2,S-A-3,4,paid\n")
+    assert "line 2: order s1 is already imported, and keeps its seats" in output
+
+
+def test_the_old_number_finds_an_order_after_its_reissue(cluster: Cluster, tmp_path: Path) -> None:
+    show = Show(cluster, tmp_path)
+    show.load("Order,Seat,Price\nlost-1,S-A-1,4\n")
+    reissued = json.loads(run(*show.command("order", "reissue", "lost-1", "--json")))
+    assert reissued["order_id"] in run(*show.command("order", "show", "lost-1"))
+
+
+@pytest.mark.slow
+def test_the_repair_of_a_restore_that_lost_imports_says_how_to_finish(tmp_path: Path) -> None:
+    with Cluster(tmp_path / "cluster", 1, ["--payments", "own"]) as cluster:
+        shows = [Show(cluster, tmp_path, status=status) for status in ("on_sale", "paused")]
+        shows[0].load(numbered(range(1, 3)))
+        run(HOLDFAST, "backup", cluster.url, "--to", tmp_path / "backup.tar",
+            "--key-file", cluster.folder / "admin-key")
+        for show in shows:
+            show.load(numbered(range(1, 5)))
+        (cluster.folder / "lost").write_text(json.dumps(cluster.ask("GET", "/changes?limit=1000")))
+        restore_for_repair(cluster, tmp_path / "backup.tar")
+        _, lines, _ = compare(cluster, "--changes", "lost", "--apply")
+        assert len(lines) == len(shows)
+        for show in shows:
+            assert f"holdfast order import {show.id}" in str(lines)
+            run(*show.importing(numbered(range(1, 5)))[:-1], cluster.folder / "repair-key")
+        assert compare(cluster, "--changes", "lost", "--apply")[:2] == (0, [])
+        for show, status in zip(shows, ("on_sale", "paused"), strict=True):
+            event = show.ask("GET", show.path)
+            assert (event["status"], event["on_sale_at"]) == (status, None)
+            assert sorted(show.orders()) == ["1", "2", "3", "4"]
+            show.ask("PATCH", show.path, {"status": "on_sale"})
+            show.ask("POST", f"/orders/{show.orders()['4']['order_id']}/cancel", {})
+        wait_until(lambda: all(show.letters().startswith("BBBA") for show in shows), "the seats")
 
 
 @pytest.mark.parametrize("writes", [

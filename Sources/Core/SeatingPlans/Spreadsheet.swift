@@ -2,12 +2,14 @@ import Primitives
 
 /// A table that isn't a seating plan, with the same encodings and separators.
 ///
-/// Titles above the header, repeated headers, empty lines and lines of totals are skipped.
+/// Titles above the header, repeated headers and empty lines are skipped.
 package struct Spreadsheet<Role: Hashable> {
     package struct Line {
         package let number: Int
         /// Has no entry for an empty cell.
         package let cells: [Role: String]
+        /// Whether its first cell is a word such as "Total".
+        package let beginsLikeTotal: Bool
     }
 
     /// What a header's cell means. If several cells have the same role, the lowest rank wins.
@@ -64,11 +66,11 @@ package struct Spreadsheet<Role: Hashable> {
                 && cell.dropFirst().first?.isLetter == true
             return isName ? cell.normalized : cell.cellText
         }
-        guard let first = cells.first(where: { !$0.isEmpty }), !first.isSum, cells != header
-        else { return }
+        guard let first = cells.first(where: { !$0.isEmpty }), cells != header else { return }
         if record.isOpen {
             faults.append(PlanFault(line: record.line, "has a quote that is never closed"))
         } else if cells.dropFirst(header.count).contains(where: { !$0.isEmpty }) {
+            guard !first.isSum else { return }
             let advice = "put quotes around a cell that contains the separator"
             faults.append(PlanFault(line: record.line, "has more cells than the header; \(advice)"))
         } else {
@@ -76,7 +78,7 @@ package struct Spreadsheet<Role: Hashable> {
                 guard index < cells.count, !cells[index].isBlankCell else { return nil }
                 return cells[index]
             }
-            lines.append(Line(number: record.line, cells: named))
+            lines.append(Line(number: record.line, cells: named, beginsLikeTotal: first.isSum))
         }
     }
 

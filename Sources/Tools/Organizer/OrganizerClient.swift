@@ -191,6 +191,9 @@ extension OrganizerClient {
                 $0["reference"]?.text == word || number != nil && $0["number"]?.text == number
             }
         }
+        // An order passes its reference on to the order that replaces it.
+        let current = found.filter { $0["reason"]?.text != "exchanged" }
+        if !current.isEmpty { found = current }
         if found.count == 1 { return path("/orders", found[0]["order_id"]?.text ?? "") }
         guard !found.isEmpty else { throw CommandFailure("no order has the number \(word)") }
         let rows = found.map { order in

@@ -5,7 +5,8 @@ import SystemIO
 
 /// Keeps buyers away from the seats of an import, also after the import has crashed.
 ///
-/// The seats wait in an allotment with a secret code, which is open even before the sale is.
+/// The seats wait in an allotment with a secret code, which is open even before the sale is. Each
+/// run sets its own code, so a later run stops an earlier one that is still going.
 ///
 /// A paused event refuses every hold. So the import resumes it, and in the same request moves its
 /// `on_sale_at` to the last possible moment. An allotment without seats remembers the former time.
@@ -19,7 +20,7 @@ struct ImportFence {
     }
 
     /// Its `closes_at` is the import's `on_sale_at`, and its `code` is the event's own.
-    private static let pauseRecord = "import-pause"
+    static let pauseRecord = "import-pause"
     /// Marks the import's holds, so that the next run can release those that a crash has left.
     static let holdPrefix = "import_"
 
@@ -73,6 +74,24 @@ struct ImportFence {
 
     /// Moves the orders' seats into the allotments. Returns the allotment of each order.
     func keep(_ orders: [SoldOrder], _ hall: HallSeats) throws -> [Allotment] {
+        let homes = orders.map { order in
+            let wereOnSale = order.tickets.allSatisfy {
+                hall.states[$0.seat] == .available || keptSeats[$0.seat] == .onSale
+            }
+            return wereOnSale ? Allotment.onSale : .blocked
+        }
+        for allotment in Allotment.allCases {
+            if homes.contains(allotment) {
+                try put(
+                    allotment.rawValue,
+                    [
+                        "code": .string(code), "opens_at": .string(WallTime(0).text),
+                        "closes_at": .null, "then": .null,
+                    ])
+            } else if terms(of: allotment.rawValue) != nil, takesOrders {
+                try put(allotment.rawValue, ["code": .string(code)])
+            }
+        }
         for hold in leftHolds {
             do throws(CommandFailure) {
                 _ = try client.sendWrite(
@@ -81,19 +100,7 @@ struct ImportFence {
                 guard error.problemCode == "hold_expired" else { throw error }
             }
         }
-        let homes = orders.map { order in
-            let wereOnSale = order.tickets.allSatisfy {
-                hall.states[$0.seat] == .available || keptSeats[$0.seat] == .onSale
-            }
-            return wereOnSale ? Allotment.onSale : .blocked
-        }
-        for allotment in Allotment.allCases where homes.contains(allotment) {
-            try put(
-                allotment.rawValue,
-                [
-                    "code": .string(code), "opens_at": .string(WallTime(0).text),
-                    "closes_at": .null, "then": .null,
-                ])
+        for allotment in Allotment.allCases {
             let seats = zip(orders, homes).filter { $1 == allotment }.flatMap {
                 $0.0.tickets.map(\.seat)
             }
@@ -102,31 +109,30 @@ struct ImportFence {
         return homes
     }
 
-    /// Closes the allotments, and frees the seats that an earlier run kept for lines that have been
-    /// removed since. Returns notes about such seats.
-    func release(booked: Set<String>) throws -> [String] {
-        var notes: [String] = []
-        for allotment in Allotment.allCases {
-            let left = keptSeats.filter { $1 == allotment && !booked.contains($0) }.keys.sorted()
-            let before = terms(of: allotment.rawValue)
-            let wasOpen = before != nil && before?.value("closes_at") == nil
-            if wasOpen, !left.isEmpty {
-                if allotment == .onSale { try block(left, for: nil) }
-                let state =
-                    allotment == .onSale
-                    ? "are back on sale" : "stay blocked until you run `holdfast event unblock`"
-                notes.append(
-                    "these seats of an earlier run aren't in the table, and \(state): "
-                        + shellLine(left)
-                )
-            }
+    /// Whether a later run has replaced this run's code.
+    func isTakenOver() throws -> Bool {
+        let now = try client.read(eventPath + "/allotments?consistency=linearizable").document
+        return (now?.list("data") ?? []).contains { terms in
+            guard let name = terms["allotment"]?.text, Allotment(rawValue: name) != nil
+            else { return false }
+            return ![code, self.terms(of: name)?["code"]?.text].contains(terms["code"]?.text)
         }
-        for terms in try client.read(eventPath + "/allotments?consistency=linearizable").document?
-            .list("data") ?? []
-        {
-            guard let allotment = Allotment(rawValue: terms["allotment"]?.text ?? ""),
-                terms.value("closes_at") == nil
+    }
+
+    /// Closes the allotments, unless they still keep seats of another import, which may be sold.
+    /// Returns those seats.
+    /// - Parameter imported: the seats that were imported, and may have come back since.
+    func release(imported: Set<String>) throws -> [String] {
+        let map = try client.read(eventPath + "/seatmap?consistency=linearizable").document
+        let now = try ImportFence(client, event, HallSeats(map ?? .null))
+        var left: [String] = []
+        for allotment in Allotment.allCases {
+            guard let terms = now.terms(of: allotment.rawValue), terms.value("closes_at") == nil,
+                terms["code"]?.text == code
             else { continue }
+            let seats = now.keptSeats.filter { $1 == allotment && !imported.contains($0) }.keys
+            left += seats
+            guard seats.isEmpty else { continue }
             try put(
                 allotment.rawValue,
                 [
@@ -134,15 +140,14 @@ struct ImportFence {
                     "then": allotment == .onSale ? .string("public") : nil,
                 ])
         }
-        return notes
+        return left.sorted()
     }
 
-    private func block(_ seats: [String], for allotment: Allotment?) throws {
+    private func block(_ seats: [String], for allotment: Allotment) throws {
         for start in stride(from: 0, to: seats.count, by: SeatBlocks.seatsMax) {
             let body: JSONValue = .fields([
                 "seat_ids": .texts(Array(seats[start...].prefix(SeatBlocks.seatsMax))),
-                "blocked": .boolean(allotment != nil),
-                "allotment": allotment.map { .string($0.rawValue) },
+                "blocked": .boolean(true), "allotment": .string(allotment.rawValue),
             ])
             _ = try client.sendWrite(.post, eventPath + "/blocks", body.bytes)
         }
@@ -156,6 +161,7 @@ struct ImportFence {
     // MARK: paused events
 
     private var isPaused: Bool { event["status"]?.text == "paused" }
+    private var takesOrders: Bool { isPaused || event["status"]?.text == "on_sale" }
 
     /// Whether an interrupted import has resumed the event, and nobody has set `on_sale_at` since.
     private var isLeftResumed: Bool {
@@ -177,7 +183,7 @@ struct ImportFence {
     /// Throws if the event can't take orders, or only if buyers could buy during its pause.
     func checkEvent(at now: WallTime) throws(CommandFailure) {
         let (id, status) = (event["event_id"]?.text ?? "", event["status"]?.text ?? "")
-        guard isPaused || status == "on_sale" else {
+        guard takesOrders else {
             throw CommandFailure("the event is \(status), so it takes no orders")
         }
         guard event.value("cancel_at") == nil else {

@@ -29,7 +29,8 @@ struct ImportPlan {
 
     private let sale: Sale
 
-    init(_ table: [SoldOrder], _ sale: Sale) {
+    /// - Parameter void: the lines that the table leaves out, with their orders' numbers.
+    init(_ table: [SoldOrder], void: [SoldOrder], _ sale: Sale) {
         self.sale = sale
         let earlier = sale.orders.byImportReference
         var lines: [String: Int] = [:]
@@ -45,6 +46,15 @@ struct ImportPlan {
             } else {
                 orders.append(order)
             }
+        }
+        let sold = Set(table.map(\.number))
+        for order in void where !sold.contains(order.number) {
+            guard let booked = earlier[order.paymentReference], booked.status == .confirmed
+            else { continue }
+            notes.append(
+                "line \(order.line): order \(order.number) is already imported, and keeps its "
+                    + "seats. If the old system has refunded it, run `holdfast order cancel "
+                    + "\(booked.id) --refund 0`")
         }
         checkSeats()
         checkLimits()

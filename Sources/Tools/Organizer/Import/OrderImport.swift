@@ -62,7 +62,8 @@ struct OrderImport {
             try client.read(eventPath + "/seatmap?consistency=linearizable").document ?? .null)
         let table = try readTable(file, for: event, hall)
         let fence = try ImportFence(client, event, hall)
-        let plan = ImportPlan(table.orders, try readSale(event, hall, fence, table.orders))
+        let sale = try readSale(event, hall, fence, table.orders)
+        let plan = ImportPlan(table.orders, void: table.voidLines, sale)
         report(table.notes + plan.notes)
         guard table.faults.isEmpty, plan.faults.isEmpty else {
             throw failure(table.faults + plan.faults)
@@ -73,7 +74,7 @@ struct OrderImport {
         if !plan.orders.isEmpty { try fence.checkEvent(at: SystemClock.wallNow()) }
         if !options.isDryRun {
             do {
-                try book(plan, of: table.orders, EventState(event), hall, fence)
+                try book(plan, of: table.orders, sale, fence)
             } catch {
                 throw CommandFailure(
                     "\(error)\nThe import is incomplete. Run it again to continue.")
@@ -129,10 +130,10 @@ struct OrderImport {
     // MARK: booking
 
     private func book(
-        _ plan: ImportPlan, of table: [SoldOrder], _ event: EventState, _ hall: HallSeats,
-        _ fence: ImportFence
+        _ plan: ImportPlan, of table: [SoldOrder], _ sale: ImportPlan.Sale, _ fence: ImportFence
     ) throws {
-        let allotments = try fence.keep(plan.orders, hall)
+        let event = sale.event
+        let allotments = try fence.keep(plan.orders, sale.hall)
         if options.sendsMail { try resendTickets(of: plan.imported) }
         var counts: [String?: Int] = [:]
         for order in table { counts[order.user, default: 0] += 1 }
@@ -146,11 +147,24 @@ struct OrderImport {
             if !jobs.isEmpty { try fence.resume() }
             try ImportWorkers(jobs, event: event.id).run(like: client)
         } catch {
+            guard (try? fence.isTakenOver()) != true else {
+                throw CommandFailure("another import of this event has begun; wait for its end")
+            }
             try? fence.restorePause(hasResumed: true)
             throw error
         }
         try fence.restorePause(hasResumed: !jobs.isEmpty)
-        report(try fence.release(booked: Set(plan.orders.flatMap(\.tickets).map(\.seat))))
+        let imported = sale.orders.byImportReference.values.flatMap {
+            $0.listedSeats + (sale.lostSeats[$0.id] ?? [])
+        }
+        let left = try fence.release(imported: Set(imported))
+        if !left.isEmpty {
+            report([
+                "\(left.count) seats of an unfinished import aren't in this table, and stay off "
+                    + "sale. Import their table again. If they aren't sold, run `holdfast event "
+                    + "unblock \(shellLine([event.id] + left))`, and repeat this import"
+            ])
+        }
         let mayLackUser =
             counts.contains { $0 != nil && $1 > Self.ordersPerUserMax }
             || plan.imported.contains { $0.user == $0.payment?.reference }

@@ -34,6 +34,8 @@ struct OrderTable {
     private typealias Line = Spreadsheet<OrderColumn>.Line
 
     private(set) var orders: [SoldOrder] = []
+    /// The lines whose status isn't `paid`, each as an order without tickets.
+    private(set) var voidLines: [SoldOrder] = []
     private(set) var faults: [PlanFault]
     private(set) var notes: [String] = []
 
@@ -75,7 +77,8 @@ struct OrderTable {
             && sheet.lines.contains { OrderID($0.cells[.order] ?? "") != nil }
         numberColumn = [.order, .reference].first(where: has)
         notes = [sheet.encodingNote].compactMap(\.self) + columnNotes
-        for line in sheet.lines {
+        // Sum is also a surname.
+        for line in sheet.lines where !line.beginsLikeTotal || (try? tickets(in: line)) != nil {
             do throws(PlanFault) { if try isSold(line) { try read(line) } } catch {
                 faults.append(error)
             }
@@ -86,6 +89,7 @@ struct OrderTable {
             }
         }
         checkUnit(event)
+        checkQuantities()
     }
 
     /// Says which column was taken for what.
@@ -118,6 +122,9 @@ struct OrderTable {
                 "line \(line.number) is left out because it isn't paid, so its seats stay on sale")
         } else if !Self.voidWords.contains(status) {
             throw sheet.fault(line, .status, "is unknown; write paid, pending or cancelled")
+        }
+        if let number = try? number(in: line, (try? tickets(in: line)) ?? []) {
+            voidLines.append(SoldOrder(number: number, line: line.number))
         }
         return false
     }
@@ -175,6 +182,21 @@ struct OrderTable {
         let count = Int64(tickets.count)
         for index in tickets.indices {
             tickets[index].price = total / count + (index < total % count ? 1 : 0)
+        }
+    }
+
+    /// A line that names fewer seats than its quantity would leave sold seats on sale.
+    private mutating func checkQuantities() {
+        guard sheet.columns[.quantity] != nil else { return }
+        var counts: [Int: Int] = [:]
+        for order in orders {
+            for ticket in order.tickets { counts[ticket.line] = order.tickets.count }
+        }
+        for line in sheet.lines {
+            guard let count = counts[line.number], let text = try? sheet.id(line, .quantity),
+                Int(text) ?? 0 > count
+            else { continue }
+            faults.append(sheet.fault(line, .quantity, "is more than the order's seats; name each"))
         }
     }
 

@@ -169,9 +169,15 @@ extension Comparison {
             }
         }
         lines += steps.sorted { $0.text < $1.text }.map { Line(id: id, step: $0) }
+        let ignored = (own + [ImportFence.pauseRecord]).map(EventEdits.setting)
+        let ofImport = ImportFence.Allotment.allCases.map(\.rawValue).map(EventEdits.setting)
         for (setting, at) in edits.settings.sorted(by: { $0.key < $1.key })
-        where known.settings[setting] ?? "" < at && !own.map(EventEdits.setting).contains(setting) {
-            lines.append(Line(id: id, note: "set \(setting) again. It was changed at \(at)"))
+        where known.settings[setting] ?? "" < at && !ignored.contains(setting) {
+            let advice =
+                ofImport.contains(setting)
+                ? "run `holdfast order import \(id) FILE` again, which sets \(setting)"
+                : "set \(setting) again"
+            lines.append(Line(id: id, note: "\(advice). It was changed at \(at)"))
         }
     }
 
