@@ -397,6 +397,7 @@ def test_order_commands_take_the_number_that_buyers_quote(cluster: Cluster, tmp_
         assert order["order_id"] in run(*show.command("order", *words))
     reissued = json.loads(run(*show.command("order", "reissue", number, "--json")))
     assert "cancelled" in run(*show.command("order", "cancel", reissued["number"], "--yes"))
+    show.buy("S-A-2", reference="twice")
     for word, message in (("twice", "2 orders have"), ("0000-0000", "no order has")):
         done = attempt(*show.command("order", "show", word))
         assert done.returncode == 1 and message in done.stdout
