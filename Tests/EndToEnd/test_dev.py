@@ -386,6 +386,13 @@ def test_an_advance_answers_after_its_webhooks(tmp_path):
             assert [one["type"] for one in receiver.messages].count("payment.overdue") == count
 
 
+def test_the_sender_of_webhooks_reports_no_failure_at_a_stop(tmp_path):
+    with (tmp_path / "log").open("w") as log, dev_node(
+            "--webhooks", f"http://127.0.0.1:{free_port()}/", stderr=log) as dev:
+        dev.advance(0)
+    assert '"stopped"' in (tmp_path / "log").read_text().splitlines()[-1]
+
+
 @pytest.mark.slow
 def test_a_silent_receiver_does_not_fail_an_advance():
     with socket.create_server(("127.0.0.1", 0)) as silent, dev_node(

@@ -63,8 +63,11 @@ final class DevProcess: DevHost {
             webhooks = try DevWebhooks(
                 to: receiver, from: url, filesIn: folder.path, logger: node.logger)
         }
+        let ending = node.run()
+        // The node's connections close when it is released.
+        withExtendedLifetime(node) { webhooks?.silence() }
         // A node without peers has no snapshot to restart from.
-        guard case .exit(let code) = node.run() else { return ExitCode.failure }
+        guard case .exit(let code) = ending else { return ExitCode.failure }
         return code
     }
 

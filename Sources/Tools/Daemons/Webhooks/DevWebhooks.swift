@@ -33,6 +33,12 @@ package final class DevWebhooks: Sendable {
         }
     }
 
+    /// Keeps the sender from reporting that the node is gone, while the process ends.
+    package func silence() {
+        let silent = Logger(level: .error, node: nil, now: SystemClock.wallNow) { _ in }
+        sharedLogger.withLock { $0 = silent }
+    }
+
     /// Starts to wait for the delivery of all changes so far.
     package func beginFlush() { requestedCount.add(1, ordering: .releasing) }
 
