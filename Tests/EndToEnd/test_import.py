@@ -287,6 +287,24 @@ def test_no_sold_seat_of_a_table_is_left_out_in_silence(cluster: Cluster, tmp_pa
     assert "line 2: order s1 is already imported, and keeps its seats" in output
 
 
+def test_orders_with_one_number_in_two_events_have_different_users(
+        cluster: Cluster, tmp_path: Path) -> None:
+    users = set()
+    for show in Show(cluster, tmp_path), Show(cluster, tmp_path):
+        show.load("Order,Seat,Price\ntwin,S-A-1,4\n")
+        users.add(show.ask("GET", f"{show.path}/orders")["data"][0]["user_id"])
+    assert len(users) == 2
+
+
+def test_the_output_names_a_missing_column_unpaid_lines_and_the_holder(
+        cluster: Cluster, tmp_path: Path) -> None:
+    show = Show(cluster, tmp_path)
+    assert "no column has what was paid" in show.refusal("Order,Seat,Cost\nh1,S-A-1,4\n")
+    table = "Order,Seat,Price,Status,Name\nh1,S-A-1,4,paid,Ann Lee\nh2,S-A-2,4,cancelled,Bob\n"
+    assert "lines that aren't paid: 1" in show.load(table)
+    assert "Ann Lee" in run(*show.command("order", "show", "h1"))
+
+
 def test_the_old_number_finds_an_order_after_its_reissue(cluster: Cluster, tmp_path: Path) -> None:
     show = Show(cluster, tmp_path)
     show.load("Order,Seat,Price\nlost-1,S-A-1,4\n")

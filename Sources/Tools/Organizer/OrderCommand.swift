@@ -191,6 +191,8 @@ package enum OrderCommand {
         ]
         lines.append(("number", order["number"]?.text))
         if let reference = order["reference"]?.text { lines.append(("reference", reference)) }
+        let holder = ["name", "email"].compactMap { order["holder"]?[$0]?.text }
+        if !holder.isEmpty { lines.append(("holder", holder.joined(separator: "  "))) }
         for payment in order.list("payments") {
             let words = ["payment_id", "provider", "status"].map { payment[$0]?.text ?? "" }
             lines.append(

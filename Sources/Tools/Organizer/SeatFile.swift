@@ -57,7 +57,7 @@ struct SeatFile {
             writeToStandardError(Self.table(of: columns) + Self.advice + "Roles: \(roles).\n")
         }
         let count = error.faults.count == 1 ? "one place" : "\(error.faults.count) places"
-        return CommandFailure("\(path) has errors in \(count), so nothing was created")
+        return CommandFailure("\(path) has errors in \(count)")
     }
 
     private static let advice =

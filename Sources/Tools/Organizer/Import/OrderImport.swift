@@ -139,9 +139,9 @@ struct OrderImport {
         for order in table { counts[order.user, default: 0] += 1 }
         let jobs = zip(plan.orders, allotments).map { order, allotment in
             let user = counts[order.user, default: 0] > Self.ordersPerUserMax ? nil : order.user
-            return job(
-                for: order, user: user ?? order.paymentReference, event, allotment, code: fence.code
-            )
+            let placeholder = SoldOrder.placeholderUser(
+                for: order.paymentReference, event: event.id)
+            return job(for: order, user: user ?? placeholder, event, allotment, code: fence.code)
         }
         do {
             if !jobs.isEmpty { try fence.resume() }
@@ -167,8 +167,10 @@ struct OrderImport {
         }
         let mayLackUser =
             counts.contains { $0 != nil && $1 > Self.ordersPerUserMax }
-            || plan.imported.contains { $0.user == $0.payment?.reference }
-        if mayLackUser, table.contains(where: { $0.user != nil }) { try handOver(table) }
+            || plan.imported.contains { Self.hasPlaceholderUser($0, event: event.id) }
+        if mayLackUser, table.contains(where: { $0.user != nil }) {
+            try handOver(table, event: event.id)
+        }
     }
 
     private func job(
@@ -204,12 +206,17 @@ struct OrderImport {
             commit: JSONValue.fields(["idempotency_key": key, "paid": paid]).bytes)
     }
 
-    /// Gives each order that still has the import's own user to the user in the table.
-    private func handOver(_ table: [SoldOrder]) throws {
+    private static func hasPlaceholderUser(_ order: OrderState, event: String) -> Bool {
+        order.user == SoldOrder.placeholderUser(for: order.payment?.reference ?? "", event: event)
+    }
+
+    /// Gives each order that still has a placeholder user to the user in the table.
+    private func handOver(_ table: [SoldOrder], event: String) throws {
         let imported = try readOrders().byImportReference
         let due = table.compactMap { order -> (id: String, body: JSONValue)? in
             guard let booked = imported[order.paymentReference], booked.status == .confirmed,
-                booked.user == order.paymentReference, let user = order.user, user != booked.user
+                Self.hasPlaceholderUser(booked, event: event), let user = order.user,
+                user != booked.user
             else { return nil }
             // A handover removes the holder unless the request repeats it.
             return (

@@ -27,6 +27,13 @@ struct SoldOrder {
     /// prefix keeps a shop from mistaking it for one of its own charges when it pays refunds.
     var paymentReference: String { "import-\(number)" }
     var amount: Int64 { tickets.sum(\.price) }
+
+    /// The owner of an order whose table names no user. Two events may each have an order 1001
+    /// from different buyers, who must not share a user.
+    static func placeholderUser(for paymentReference: String, event: String) -> String {
+        let digest = SHA256.digest(Array("\(event) \(paymentReference)".utf8))
+        return "import-" + Hex.encode(Array(digest.bytes.prefix(12)))
+    }
 }
 
 /// The orders in a table that has a line for each seat, or for each order.
@@ -62,13 +69,17 @@ struct OrderTable {
         throws(PlanFault)
     {
         let has = { (column: OrderColumn) in sheet.columns[column] != nil }
-        guard has(.seatID) || has(.seat) || has(.section),
-            let money = OrderColumn.money.first(where: has)
-        else {
+        guard has(.seatID) || has(.seat) || has(.section) else {
             throw PlanFault(
                 line: nil,
-                "no line names a column for seats and one for prices; begin the table with a line "
-                    + "such as Order,Seat,Price,Name,Email")
+                "no column is named Seat; begin the table with a line such as "
+                    + "Order,Seat,Amount,Name,Email")
+        }
+        guard let money = OrderColumn.money.first(where: has) else {
+            throw PlanFault(
+                line: nil,
+                "no column has what was paid; name it \"Seat price\", \"Amount\" (of the line) or "
+                    + "\"Order total\"")
         }
         (self.sheet, self.hall, faults, moneyColumn) = (sheet, hall, sheet.faults, money)
         (currency, ticketTypes) = (event.currency, event.list("ticket_types"))
@@ -83,6 +94,7 @@ struct OrderTable {
                 faults.append(error)
             }
         }
+        if !voidLines.isEmpty { notes.append("lines that aren't paid: \(voidLines.count)") }
         for index in orders.indices {
             if let total = totals[orders[index].number] {
                 Self.spread(total, over: &orders[index].tickets)
