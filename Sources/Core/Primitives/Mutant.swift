@@ -1,6 +1,8 @@
 /// A bug planted on purpose, to prove that the simulator's checkers notice it (mutation testing).
-/// The product's code checks `isPlanted` where the bug would be. Only test builds define `MUTANTS`.
-/// In all others `isPlanted` is the constant `false`, so the compiler removes the check.
+///
+/// The product's code states the correct rule, and then the bug on a line of its own: with `plant`,
+/// or with `if Mutant.….isPlanted` if the bug leaves early. Only test builds define `MUTANTS`. In
+/// all others `isPlanted` is the constant `false`, so the compiler removes these lines.
 @usableFromInline package enum Mutant: String, CaseIterable, Sendable {
     /// A vote is sent before it is on the disk.
     case voteBeforeSync = "vote-before-sync"
@@ -274,4 +276,13 @@
         /// The one bug of this run.
         @usableFromInline package nonisolated(unsafe) static var planted: Mutant?
     #endif
+}
+
+/// Runs `bug` only if the simulator has planted `mutant`.
+///
+///     var newCommit = min(request.commit, verified)
+///     plant(.commitBeyondVerified) { newCommit = min(request.commit, log.last.index) }
+@inlinable @inline(__always)
+package func plant<Failure>(_ mutant: Mutant, _ bug: () throws(Failure) -> Void) throws(Failure) {
+    if mutant.isPlanted { try bug() }
 }
