@@ -1,218 +1,338 @@
 // swift-tools-version: 6.2
-// A target is a directory. Its line names the directory, and then the targets that it may import.
-// It may also import their imports. The functions that make the targets are at the end.
 import PackageDescription
-
-let sources: [Target] = [
-    // Pure: no clock, thread, file, socket, lock or randomness.
-    .target(name: "CSHA256", path: "Sources/Core/CSHA256"),
-    library("Sources/Core/Primitives", "CSHA256"),
-    library("Sources/Core/Raft", "Primitives", exclude: ["README.md"]),
-    library("Sources/Core/Inventory", "Primitives", exclude: ["README.md"]),
-    library("Sources/Core/Wire", "Raft Inventory"),
-    library("Sources/Core/HTTPProtocol", "Primitives"),
-    library("Sources/Core/PaymentProtocol", "HTTPProtocol"),
-    library("Sources/Core/NodeCore", "Wire PaymentProtocol", exclude: ["README.md"]),
-    library("Sources/Core/SeatingPlans", "HTTPProtocol Inventory"),
-    library("Sources/Core/API", "NodeCore SeatingPlans"),
-
-    // The write-ahead log and the SQLite files.
-    .systemLibrary(
-        name: "CSQLite", path: "Sources/Storage/CSQLite", providers: [.apt(["libsqlite3-dev"])]),
-    library("Sources/Storage/Storage", "Wire HTTPProtocol CSQLite"),
-
-    // A node: its directory, threads and sockets.
-    .systemLibrary(name: "CLinux", path: "Sources/Server/CLinux"),
-    // `scripts/package` sets the commit that `holdfast version` prints.
-    .target(
-        name: "CBuildCommit", path: "Sources/Server/CBuildCommit",
-        cSettings: Context.environment["HOLDFAST_COMMIT"].map {
-            [.define("HOLDFAST_COMMIT", to: "\"\($0)\"")]
-        }),
-    .target(name: "CPages", path: "Sources/Web/CPages", exclude: ["embed-pages"]),
-    library("Sources/Server/SystemIO", "Primitives CLinux"),
-    library("Sources/Server/Telemetry", "HTTPProtocol CBuildCommit"),
-    library("Sources/Server/HTTPConnections", "HTTPProtocol SystemIO"),
-    library(
-        "Sources/Server/NodeDirectory", "API Storage HTTPConnections Telemetry",
-        exclude: ["README.md"]),
-    library("Sources/Server/NodeRuntime", "NodeDirectory CPages"),
-    program(
-        "Sources/Server/holdfast", "NodeRuntime PaymentPrograms Organizer Daemons Inspection"),
-
-    // The commands of `holdfast` that run outside a node.
-    library("Sources/Tools/CommandSupport", "HTTPConnections"),
-    library("Sources/Tools/Organizer", "CommandSupport API"),
-    library("Sources/Tools/Daemons", "CommandSupport NodeDirectory"),
-    library("Sources/Tools/Inspection", "CommandSupport NodeDirectory"),
-
-    // The program between the nodes and a payment provider.
-    library("Sources/Payments/PaymentProviders", "PaymentProtocol"),
-    library("Sources/Payments/PaymentPrograms", "PaymentProtocol CommandSupport Telemetry"),
-    library("Sources/Payments/PaymentGateway", "PaymentProviders PaymentPrograms"),
-    program("Sources/Payments/holdfast-payments", "PaymentGateway"),
-
-    library("Sources/Clients/HoldfastClient", "Primitives"),
-
-    // The simulator, checkers and load generators. None of them runs in production.
-    library("Sources/Verification/SaleChecks", "Inventory HTTPProtocol"),
-    library("Sources/Verification/Simulation", "NodeCore Storage SaleChecks"),
-    library(
-        "Sources/Verification/ProviderStandIns", "PaymentProviders",
-        embedding: "bank.html checkout-window.html checkout.js payment-element.html stripe.js"),
-    program("Sources/Verification/holdfast-stand-in", "ProviderStandIns PaymentPrograms"),
-    program("Sources/Verification/holdfast-bench", "HTTPProtocol SystemIO"),
-    program("Sources/Verification/holdfast-bench-shop", "HoldfastClient"),
-    // A static standard library makes the simulator a sixth faster.
-    program(
-        "Sources/Verification/holdfast-sim", "Simulation SystemIO", linking: ["-static-stdlib"]),
-]
-
-let tests: [Target] = [
-    // Code that several test targets share.
-    library("Tests/Support/TestSupport", "HTTPConnections"),
-    library("Tests/Support/RaftClusters", "Simulation"),
-    library("Tests/Support/RandomSales", "SaleChecks"),
-    library("Tests/Support/StripeDescription", "ProviderStandIns SystemIO"),
-    .target(name: "CAllocations", path: "Tests/Support/CAllocations"),
-    library("Tests/Support/Fuzzing", "NodeRuntime Simulation", exclude: ["Program"]),
-
-    // `test("Core/Raft", …)` is the directory Tests/Core/RaftTests.
-    test("Core/Primitives", "Primitives"),
-    test("Core/Raft", "RaftClusters"),
-    test("Core/Inventory", "RandomSales"),
-    test("Core/Wire", "Wire", exclude: ["Golden"]),
-    test("Core/HTTPProtocol", "HTTPProtocol"),
-    test("Core/PaymentProtocol", "PaymentProtocol"),
-    test("Core/NodeCore", "Simulation"),
-    test("Core/SeatingPlans", "API"),
-    test("Core/API", "API"),
-    test("Storage/WriteAheadLog", "Simulation"),
-    test("Storage/SeatStore", "Storage RandomSales TestSupport", exclude: ["Golden"]),
-    test("Server/SystemIO", "SystemIO"),
-    test("Server/Telemetry", "Telemetry"),
-    test("Server/HTTPConnections", "TestSupport"),
-    test("Server/Configuration", "NodeDirectory TestSupport"),
-    test("Server/NodeDirectory", "NodeDirectory Simulation TestSupport"),
-    test("Server/NodeRuntime", "NodeRuntime TestSupport"),
-    test("Server/PeerTransport", "NodeRuntime TestSupport"),
-    test("Server/PaymentClient", "NodeRuntime PaymentPrograms TestSupport"),
-    test("Server/Holdfast", "holdfast TestSupport"),
-    test("Tools/Inspection", "Inspection RandomSales"),
-    test("Payments/PaymentProviders", "StripeDescription"),
-    test("Payments/PaymentPrograms", "PaymentPrograms Simulation TestSupport"),
-    test("Payments/PaymentGateway", "PaymentGateway holdfast-stand-in TestSupport"),
-    test("Payments/HoldfastPayments", "holdfast-payments TestSupport"),
-    test("Clients/HoldfastClient", "HoldfastClient"),
-    test("Verification/SaleChecks", "RandomSales SystemIO"),
-    test("Verification/Simulation", "Simulation TestSupport"),
-    test(
-        "Verification/ProviderStandIns", "StripeDescription",
-        exclude: ["stripe.json", "additions.json"]),
-    test("Verification/HoldfastStandIn", "holdfast-stand-in TestSupport"),
-    test("Verification/HoldfastBench", "holdfast-bench TestSupport"),
-
-    // Tests that span layers.
-    test("Core/Golden", "RaftClusters", exclude: ["Scripts"]),
-    test("AcrossLayers/WholeLife", "Inspection SaleChecks TestSupport"),
-    test("AcrossLayers/Crash", "Inspection Simulation ProviderStandIns TestSupport RandomSales"),
-    test("AcrossLayers/Fuzzing", "Fuzzing"),
-    test("AcrossLayers/CallCosts", "Fuzzing CAllocations"),
-    test("Tools/Mail", "Daemons Fuzzing TestSupport"),
-    test("AcrossLayers/Integration", "NodeDirectory", exclude: ["Releases"]),
-    test("AcrossLayers/Tidy"),
-]
-
-/// `scripts/test` names the test targets that it needs, because SwiftPM would build all of them.
-let layers = words(Context.environment["HOLDFAST_LAYER"] ?? "").map { "\($0)Tests" }
-let wantedTests = tests.filter { layers.isEmpty || !$0.isTest || layers.contains($0.name) }
-
-/// Only `scripts/fuzz` builds this program. The variable is the path of libFuzzer.
-let fuzzer = Context.environment["HOLDFAST_FUZZER_LIBRARY"].map { path in
-    program(
-        "Tests/Support/Fuzzing/Program", named: "holdfast-fuzz", "Fuzzing",
-        linking: words(
-            "-sanitize=address -Xlinker --whole-archive -Xlinker \(path) "
-                + "-Xlinker --no-whole-archive -lstdc++"))
-}
 
 let package = Package(
     name: "holdfast",
     products: [.library(name: "HoldfastClient", targets: ["HoldfastClient"])],
-    targets: withIndirectImports(sources + wantedTests + (fuzzer.map { [$0] } ?? [])))
+    targets: [
+        // Pure: no clock, thread, file, socket, lock or randomness.
+        .target(name: "CSHA256", path: "Sources/Core/CSHA256"),
+        .target(name: "Primitives", dependencies: ["CSHA256"], path: "Sources/Core/Primitives"),
+        .target(
+            name: "Raft", dependencies: ["Primitives"], path: "Sources/Core/Raft",
+            exclude: ["README.md"]),
+        .target(
+            name: "Inventory", dependencies: ["Primitives"], path: "Sources/Core/Inventory",
+            exclude: ["README.md"]),
+        .target(name: "Wire", dependencies: ["Raft", "Inventory"], path: "Sources/Core/Wire"),
+        .target(
+            name: "HTTPProtocol", dependencies: ["Primitives"], path: "Sources/Core/HTTPProtocol"),
+        .target(
+            name: "PaymentProtocol", dependencies: ["HTTPProtocol"],
+            path: "Sources/Core/PaymentProtocol"),
+        .target(
+            name: "NodeCore", dependencies: ["Wire", "PaymentProtocol"],
+            path: "Sources/Core/NodeCore", exclude: ["README.md"]),
+        .target(
+            name: "SeatingPlans", dependencies: ["HTTPProtocol", "Inventory"],
+            path: "Sources/Core/SeatingPlans"),
+        .target(name: "API", dependencies: ["NodeCore", "SeatingPlans"], path: "Sources/Core/API"),
 
-// MARK: How targets are declared
+        // The write-ahead log and the SQLite files.
+        .systemLibrary(
+            name: "CSQLite", path: "Sources/Storage/CSQLite", providers: [.apt(["libsqlite3-dev"])]),
+        .target(
+            name: "Storage", dependencies: ["Wire", "HTTPProtocol", "CSQLite"],
+            path: "Sources/Storage/Storage"),
 
-func settings() -> [SwiftSetting] {
-    let isFuzzing = Context.environment["HOLDFAST_FUZZER_LIBRARY"] != nil
-    return [
+        // A node: its directory, threads and sockets.
+        .systemLibrary(name: "CLinux", path: "Sources/Server/CLinux"),
+        // `scripts/package` sets the commit that `holdfast version` prints.
+        .target(
+            name: "CBuildCommit", path: "Sources/Server/CBuildCommit",
+            cSettings: Context.environment["HOLDFAST_COMMIT"].map {
+                [.define("HOLDFAST_COMMIT", to: "\"\($0)\"")]
+            }),
+        .target(name: "CPages", path: "Sources/Web/CPages", exclude: ["embed-pages"]),
+        .target(
+            name: "SystemIO", dependencies: ["Primitives", "CLinux"],
+            path: "Sources/Server/SystemIO"),
+        .target(
+            name: "Telemetry", dependencies: ["HTTPProtocol", "CBuildCommit"],
+            path: "Sources/Server/Telemetry"),
+        .target(
+            name: "HTTPConnections", dependencies: ["HTTPProtocol", "SystemIO"],
+            path: "Sources/Server/HTTPConnections"),
+        .target(
+            name: "NodeDirectory",
+            dependencies: ["API", "Storage", "HTTPConnections", "Telemetry"],
+            path: "Sources/Server/NodeDirectory", exclude: ["README.md"]),
+        .target(
+            name: "NodeRuntime", dependencies: ["NodeDirectory", "CPages"],
+            path: "Sources/Server/NodeRuntime"),
+        .executableTarget(
+            name: "holdfast",
+            dependencies: ["NodeRuntime", "PaymentPrograms", "Organizer", "Daemons", "Inspection"],
+            path: "Sources/Server/holdfast"),
+
+        // The commands of `holdfast` that run outside a node.
+        .target(
+            name: "CommandSupport", dependencies: ["HTTPConnections"],
+            path: "Sources/Tools/CommandSupport"),
+        .target(
+            name: "Organizer", dependencies: ["CommandSupport", "API"],
+            path: "Sources/Tools/Organizer"),
+        .target(
+            name: "Daemons", dependencies: ["CommandSupport", "NodeDirectory"],
+            path: "Sources/Tools/Daemons"),
+        .target(
+            name: "Inspection", dependencies: ["CommandSupport", "NodeDirectory"],
+            path: "Sources/Tools/Inspection"),
+
+        // The program between the nodes and a payment provider.
+        .target(
+            name: "PaymentProviders", dependencies: ["PaymentProtocol"],
+            path: "Sources/Payments/PaymentProviders"),
+        .target(
+            name: "PaymentPrograms",
+            dependencies: ["PaymentProtocol", "CommandSupport", "Telemetry"],
+            path: "Sources/Payments/PaymentPrograms"),
+        .target(
+            name: "PaymentGateway", dependencies: ["PaymentProviders", "PaymentPrograms"],
+            path: "Sources/Payments/PaymentGateway"),
+        .executableTarget(
+            name: "holdfast-payments", dependencies: ["PaymentGateway"],
+            path: "Sources/Payments/holdfast-payments"),
+
+        .target(
+            name: "HoldfastClient", dependencies: ["Primitives"],
+            path: "Sources/Clients/HoldfastClient"),
+
+        // The simulator, checkers and load generators. None of them runs in production.
+        .target(
+            name: "SaleChecks", dependencies: ["Inventory", "HTTPProtocol"],
+            path: "Sources/Verification/SaleChecks"),
+        .target(
+            name: "Simulation", dependencies: ["NodeCore", "Storage", "SaleChecks"],
+            path: "Sources/Verification/Simulation"),
+        .target(
+            name: "ProviderStandIns", dependencies: ["PaymentProviders"],
+            path: "Sources/Verification/ProviderStandIns",
+            resources: [
+                .embedInCode("Pages/bank.html"), .embedInCode("Pages/checkout-window.html"),
+                .embedInCode("Pages/checkout.js"), .embedInCode("Pages/payment-element.html"),
+                .embedInCode("Pages/stripe.js"),
+            ]),
+        .executableTarget(
+            name: "holdfast-stand-in", dependencies: ["ProviderStandIns", "PaymentPrograms"],
+            path: "Sources/Verification/holdfast-stand-in"),
+        .executableTarget(
+            name: "holdfast-bench", dependencies: ["HTTPProtocol", "SystemIO"],
+            path: "Sources/Verification/holdfast-bench"),
+        .executableTarget(
+            name: "holdfast-bench-shop", dependencies: ["HoldfastClient"],
+            path: "Sources/Verification/holdfast-bench-shop"),
+        // A static standard library makes the simulator a sixth faster.
+        .executableTarget(
+            name: "holdfast-sim", dependencies: ["Simulation", "SystemIO"],
+            path: "Sources/Verification/holdfast-sim",
+            linkerSettings: [.unsafeFlags(["-static-stdlib"])]),
+
+        // Code that several test targets share.
+        .target(
+            name: "TestSupport", dependencies: ["HTTPConnections"],
+            path: "Tests/Support/TestSupport"),
+        .target(
+            name: "RaftClusters", dependencies: ["Simulation"], path: "Tests/Support/RaftClusters"),
+        .target(
+            name: "RandomSales", dependencies: ["SaleChecks"], path: "Tests/Support/RandomSales"),
+        .target(
+            name: "StripeDescription", dependencies: ["ProviderStandIns", "SystemIO"],
+            path: "Tests/Support/StripeDescription"),
+        .target(name: "CAllocations", path: "Tests/Support/CAllocations"),
+        .target(
+            name: "Fuzzing", dependencies: ["NodeRuntime", "Simulation"],
+            path: "Tests/Support/Fuzzing", exclude: ["Program"]),
+
+        // The tests of each layer.
+        .testTarget(
+            name: "PrimitivesTests", dependencies: ["Primitives"],
+            path: "Tests/Core/PrimitivesTests"),
+        .testTarget(
+            name: "RaftTests", dependencies: ["RaftClusters"], path: "Tests/Core/RaftTests"),
+        .testTarget(
+            name: "InventoryTests", dependencies: ["RandomSales"], path: "Tests/Core/InventoryTests"
+        ),
+        .testTarget(
+            name: "WireTests", dependencies: ["Wire"], path: "Tests/Core/WireTests",
+            exclude: ["Golden"]),
+        .testTarget(
+            name: "HTTPProtocolTests", dependencies: ["HTTPProtocol"],
+            path: "Tests/Core/HTTPProtocolTests"),
+        .testTarget(
+            name: "PaymentProtocolTests", dependencies: ["PaymentProtocol"],
+            path: "Tests/Core/PaymentProtocolTests"),
+        .testTarget(
+            name: "NodeCoreTests", dependencies: ["Simulation"], path: "Tests/Core/NodeCoreTests"),
+        .testTarget(
+            name: "SeatingPlansTests", dependencies: ["API"], path: "Tests/Core/SeatingPlansTests"),
+        .testTarget(name: "APITests", dependencies: ["API"], path: "Tests/Core/APITests"),
+        .testTarget(
+            name: "WriteAheadLogTests", dependencies: ["Simulation"],
+            path: "Tests/Storage/WriteAheadLogTests"),
+        .testTarget(
+            name: "SeatStoreTests", dependencies: ["Storage", "RandomSales", "TestSupport"],
+            path: "Tests/Storage/SeatStoreTests", exclude: ["Golden"]),
+        .testTarget(
+            name: "SystemIOTests", dependencies: ["SystemIO"], path: "Tests/Server/SystemIOTests"),
+        .testTarget(
+            name: "TelemetryTests", dependencies: ["Telemetry"], path: "Tests/Server/TelemetryTests"
+        ),
+        .testTarget(
+            name: "HTTPConnectionsTests", dependencies: ["TestSupport"],
+            path: "Tests/Server/HTTPConnectionsTests"),
+        .testTarget(
+            name: "ConfigurationTests", dependencies: ["NodeDirectory", "TestSupport"],
+            path: "Tests/Server/ConfigurationTests"),
+        .testTarget(
+            name: "NodeDirectoryTests",
+            dependencies: ["NodeDirectory", "Simulation", "TestSupport"],
+            path: "Tests/Server/NodeDirectoryTests"),
+        .testTarget(
+            name: "NodeRuntimeTests", dependencies: ["NodeRuntime", "TestSupport"],
+            path: "Tests/Server/NodeRuntimeTests"),
+        .testTarget(
+            name: "PeerTransportTests", dependencies: ["NodeRuntime", "TestSupport"],
+            path: "Tests/Server/PeerTransportTests"),
+        .testTarget(
+            name: "PaymentClientTests",
+            dependencies: ["NodeRuntime", "PaymentPrograms", "TestSupport"],
+            path: "Tests/Server/PaymentClientTests"),
+        .testTarget(
+            name: "HoldfastTests", dependencies: ["holdfast", "TestSupport"],
+            path: "Tests/Server/HoldfastTests"),
+        .testTarget(
+            name: "InspectionTests", dependencies: ["Inspection", "RandomSales"],
+            path: "Tests/Tools/InspectionTests"),
+        .testTarget(
+            name: "PaymentProvidersTests", dependencies: ["StripeDescription"],
+            path: "Tests/Payments/PaymentProvidersTests"),
+        .testTarget(
+            name: "PaymentProgramsTests",
+            dependencies: ["PaymentPrograms", "Simulation", "TestSupport"],
+            path: "Tests/Payments/PaymentProgramsTests"),
+        .testTarget(
+            name: "PaymentGatewayTests",
+            dependencies: ["PaymentGateway", "holdfast-stand-in", "TestSupport"],
+            path: "Tests/Payments/PaymentGatewayTests"),
+        .testTarget(
+            name: "HoldfastPaymentsTests", dependencies: ["holdfast-payments", "TestSupport"],
+            path: "Tests/Payments/HoldfastPaymentsTests"),
+        .testTarget(
+            name: "HoldfastClientTests", dependencies: ["HoldfastClient"],
+            path: "Tests/Clients/HoldfastClientTests"),
+        .testTarget(
+            name: "SaleChecksTests", dependencies: ["RandomSales", "SystemIO"],
+            path: "Tests/Verification/SaleChecksTests"),
+        .testTarget(
+            name: "SimulationTests", dependencies: ["Simulation", "TestSupport"],
+            path: "Tests/Verification/SimulationTests"),
+        .testTarget(
+            name: "ProviderStandInsTests", dependencies: ["StripeDescription"],
+            path: "Tests/Verification/ProviderStandInsTests",
+            exclude: ["stripe.json", "additions.json"]),
+        .testTarget(
+            name: "HoldfastStandInTests", dependencies: ["holdfast-stand-in", "TestSupport"],
+            path: "Tests/Verification/HoldfastStandInTests"),
+        .testTarget(
+            name: "HoldfastBenchTests", dependencies: ["holdfast-bench", "TestSupport"],
+            path: "Tests/Verification/HoldfastBenchTests"),
+
+        // Tests that span layers.
+        .testTarget(
+            name: "GoldenTests", dependencies: ["RaftClusters"], path: "Tests/Core/GoldenTests",
+            exclude: ["Scripts"]),
+        .testTarget(
+            name: "WholeLifeTests", dependencies: ["Inspection", "SaleChecks", "TestSupport"],
+            path: "Tests/AcrossLayers/WholeLifeTests"),
+        .testTarget(
+            name: "CrashTests",
+            dependencies: [
+                "Inspection", "Simulation", "ProviderStandIns", "TestSupport", "RandomSales",
+            ], path: "Tests/AcrossLayers/CrashTests"),
+        .testTarget(
+            name: "FuzzingTests", dependencies: ["Fuzzing"], path: "Tests/AcrossLayers/FuzzingTests"
+        ),
+        .testTarget(
+            name: "CallCostsTests", dependencies: ["Fuzzing", "CAllocations"],
+            path: "Tests/AcrossLayers/CallCostsTests"),
+        .testTarget(
+            name: "MailTests", dependencies: ["Daemons", "Fuzzing", "TestSupport"],
+            path: "Tests/Tools/MailTests"),
+        .testTarget(
+            name: "IntegrationTests", dependencies: ["NodeDirectory"],
+            path: "Tests/AcrossLayers/IntegrationTests", exclude: ["Releases"]),
+        .testTarget(name: "TidyTests", path: "Tests/AcrossLayers/TidyTests"),
+    ]
+)
+
+// MARK: Settings for all targets, and for the scripts' builds
+
+// `scripts/test` names the test targets that it needs, because SwiftPM would build all of them.
+let layers = (Context.environment["HOLDFAST_LAYER"] ?? "").split(separator: " ")
+if !layers.isEmpty {
+    package.targets.removeAll { $0.isTest && !layers.contains($0.name.dropLast("Tests".count)) }
+}
+
+// Only `scripts/fuzz` builds this program. The variable is the path of libFuzzer.
+let fuzzerLibrary = Context.environment["HOLDFAST_FUZZER_LIBRARY"]
+if let fuzzerLibrary {
+    let flags = [
+        "-sanitize=address", "-Xlinker", "--whole-archive", "-Xlinker", fuzzerLibrary, "-Xlinker",
+        "--no-whole-archive", "-lstdc++",
+    ]
+    package.targets.append(
+        .executableTarget(
+            name: "holdfast-fuzz", dependencies: ["Fuzzing"], path: "Tests/Support/Fuzzing/Program",
+            linkerSettings: [.unsafeFlags(flags)]))
+}
+
+let cTargets = ["CSHA256", "CSQLite", "CLinux", "CBuildCommit", "CPages", "CAllocations"]
+for target in package.targets where !cTargets.contains(target.name) {
+    var settings: [SwiftSetting] = [
         .enableUpcomingFeature("ExistentialAny"),
         .enableUpcomingFeature("InternalImportsByDefault"),
         .enableUpcomingFeature("MemberImportVisibility"),
         .treatAllWarnings(as: .error),
-    ] + (isFuzzing ? [.unsafeFlags(["-sanitize=fuzzer,address"])] : [])
+    ]
+    if fuzzerLibrary != nil { settings.append(.unsafeFlags(["-sanitize=fuzzer,address"])) }
+    if !isOptimised(target) { settings.append(.unsafeFlags(["-Onone"])) }
+    target.swiftSettings = settings
+    target.dependencies = allDependencies(of: target, in: package).map { .target(name: $0) }
 }
 
-func library(
-    _ folder: String, _ imports: String = "", exclude files: [String] = [],
-    embedding pages: String = ""
-) -> Target {
-    .target(
-        name: name(of: folder), dependencies: targets(imports), path: folder,
-        exclude: files, resources: words(pages).map { .embedInCode("Pages/\($0)") },
-        swiftSettings: settings() + optimisation(of: folder))
+/// Whether a release build optimises the target. The scripts set `HOLDFAST_QUICK` to save time.
+func isOptimised(_ target: Target) -> Bool {
+    // Most test code runs only once.
+    guard !target.isTest else { return false }
+    switch Context.environment["HOLDFAST_QUICK"] {
+    case nil:
+        return true
+    case "commands":
+        // CI optimises everything that runs as a service, but not what mostly waits for one.
+        return !["holdfast", "CommandSupport", "Organizer", "HoldfastClient", "holdfast-bench"]
+            .contains(target.name)
+    default:
+        // Only these targets' tests gain more time than the optimiser takes.
+        return ["Primitives", "Raft"].contains(target.name)
+    }
 }
 
-/// The quick build optimises only the targets whose tests gain more time than the optimiser takes.
-/// CI optimises everything that runs as a service, but not what mostly waits for one.
-func optimisation(of folder: String) -> [SwiftSetting] {
-    let target = name(of: folder)
-    let isOptimised =
-        switch Context.environment["HOLDFAST_QUICK"] {
-        case nil: true
-        case "commands":
-            !words("holdfast CommandSupport Organizer HoldfastClient holdfast-bench")
-                .contains(target)
-        default: words("Primitives Raft").contains(target)
-        }
-    return isOptimised ? [] : [.unsafeFlags(["-Onone"])]
-}
-
-func program(
-    _ folder: String, named title: String? = nil, _ imports: String, linking flags: [String] = []
-) -> Target {
-    .executableTarget(
-        name: title ?? name(of: folder), dependencies: targets(imports), path: folder,
-        swiftSettings: settings() + optimisation(of: folder),
-        linkerSettings: flags.isEmpty ? [] : [.unsafeFlags(flags)])
-}
-
-/// Test code is never optimised, because most of it runs only once.
-func test(_ folder: String, _ imports: String = "", exclude files: [String] = []) -> Target {
-    .testTarget(
-        name: "\(name(of: folder))Tests", dependencies: targets(imports),
-        path: "Tests/\(folder)Tests", exclude: files,
-        swiftSettings: settings() + [.unsafeFlags(["-Onone"])])
-}
-
+/// The names of the target's direct and indirect dependencies.
+///
 /// SwiftPM rebuilds a target only when a direct dependency changes. But its code also depends on
 /// the layout of types that it imports indirectly, and would crash after a change to one of them.
-func withIndirectImports(_ all: [Target]) -> [Target] {
-    func imports(of name: String) -> [String] {
-        all.first { $0.name == name }?.dependencies.compactMap {
-            if case .targetItem(let name, _) = $0 { name } else { nil }
-        } ?? []
-    }
-    for target in all {
-        var (found, next) = (Set<String>(), imports(of: target.name))
-        while let name = next.popLast() {
-            if found.insert(name).inserted { next += imports(of: name) }
+func allDependencies(of target: Target, in package: Package) -> [String] {
+    var found = Set<String>()
+    var pending = target.dependencies
+    while let dependency = pending.popLast() {
+        switch dependency {
+        case .byNameItem(let name, _), .targetItem(let name, _):
+            guard found.insert(name).inserted else { continue }
+            pending += package.targets.first { $0.name == name }?.dependencies ?? []
+        default:
+            continue
         }
-        target.dependencies = found.sorted().map { .target(name: $0) }
     }
-    return all
+    return found.sorted()
 }
-
-func words(_ text: String) -> [String] { text.split(separator: " ").map(String.init) }
-func targets(_ names: String) -> [Target.Dependency] { words(names).map { .target(name: $0) } }
-func name(of folder: String) -> String { String(folder.split(separator: "/").last ?? "") }
