@@ -29,6 +29,7 @@ public struct HoldfastClient: Sendable {
     /// Logs each retry. If this is nil, retries that aren't routine go to ``onWarning``.
     public var onRetry: (@Sendable (Retry) -> Void)?
 
+    /// Creates a client. It connects only when you make a call.
     /// - Parameters:
     ///   - node: the scheme, host and port of a node, or of a proxy in front of the nodes.
     ///   - others: further nodes, in case that one is down.
@@ -69,16 +70,20 @@ public struct NoAnswer: LocalizedError, CustomStringConvertible, Hashable, Senda
     public let requestID: String
     let reason: String
 
+    /// A message for your log, with the request's id.
     public var description: String {
         "Repeat the call with the same key. Last attempt: \(reason) (request \(requestID))"
     }
+    /// The same text as ``description``.
     public var errorDescription: String? { description }
 }
 
 extension Problem: LocalizedError, CustomStringConvertible {
+    /// A message for your log, with the request's id.
     public var description: String {
         "\(status) \(code): \(detail)" + (requestID.map { " (request \($0))" } ?? "")
     }
+    /// The same text as ``description``.
     public var errorDescription: String? { description }
 }
 
@@ -88,6 +93,8 @@ public struct Retry: Hashable, Sendable {
     public let message: String
     /// Whether nothing is wrong, as after a redirect to the leader.
     public internal(set) var isRoutine = false
+    /// The call's id in the logs of the edge and the nodes.
     public internal(set) var requestID: String?
+    /// How long the client waits before the next attempt.
     public internal(set) var wait = Duration.zero
 }

@@ -91,6 +91,18 @@ private let impureWords = [
         expectNone(Tree.swift.flatMap(longFunctions))
     }
 
+    @Test func theSwiftClientsPublicAPIIsDocumented() {
+        let files = Tree.swift.filter { $0.isPart(of: ["HoldfastClient"]) }
+        expectNone(
+            files.flatMap { file in
+                file.lines.indices.filter { number in
+                    file.lines[number].prefixMatch(of: /\s*public (?!import)/) != nil
+                        && file.lines[..<number].last { !$0.contains("@discardableResult") }?
+                            .contains("///") != true
+                }.map { "\(file.path):\($0 + 1): needs a comment" }
+            })
+    }
+
     @Test func everyInvariantIsDocumented() throws {
         let register = try #require(SourceFile("Sources/Documentation/Reference/Invariants.md"))
         let known = register.lines.flatMap { $0.matches(of: /^\| (INV-\w+)/).map(\.1) }

@@ -5,6 +5,7 @@ import Primitives
 public enum InvalidWebhook: Error, Hashable, Sendable {
     /// Your own secret isn't `whsec_` and at least 24 bytes in Base64.
     case secret
+    /// No signature matches the body.
     case signature
     /// The timestamp is too far from this machine's clock.
     case timestamp
@@ -13,25 +14,28 @@ public enum InvalidWebhook: Error, Hashable, Sendable {
 extension HoldfastClient {
     private static let webhookAgeSecondsMax = 300.0
 
-    /// The next changes of all groups. An empty page comes after a second for each group.
-    /// - Parameter cursor: a page's `next`, `latest`, or nothing for the oldest change.
+    /// Reads the next page of changes, such as sales and refunds, from all groups.
+    ///
+    /// If nothing has changed, the call waits a second for each group, and returns an empty page.
+    /// - Parameter cursor: the previous page's `next`, `latest` to skip all earlier changes, or an
+    ///   empty string to begin with the oldest change.
     public func changes(after cursor: String = "") async throws -> ChangePage {
         let isLatest = cursor == "latest"
         var cursors = isLatest ? [] : cursor.components(separatedBy: ".")
         var changes: [Change] = []
         _ = try await inEachGroup { group in
-            let place = group ?? 0
-            while cursors.count <= place { cursors.append("") }
+            let index = group ?? 0
+            while cursors.count <= index { cursors.append("") }
             let wait = changes.isEmpty && !isLatest ? "1" : "0"
-            let query = ["after": isLatest ? cursor : cursors[place], "wait_seconds": wait]
+            let query = ["after": isLatest ? cursor : cursors[index], "wait_seconds": wait]
             let call = Call("GET", ["changes"], query: query).to(group: group)
             let page: ChangePage = try await document(call)
             for var change in page.changes {
-                cursors[place] = change.cursor
+                cursors[index] = change.cursor
                 change.cursor = cursors.joined(separator: ".")
                 changes.append(change)
             }
-            cursors[place] = page.next
+            cursors[index] = page.next
         }
         return ChangePage(changes: changes, next: cursors.joined(separator: "."))
     }

@@ -1,5 +1,10 @@
 extension HoldfastClient {
-    /// Admits a ticket once. Each scan needs its own key.
+    /// Checks a ticket in at the door. Throws `already_admitted` if its guest is already inside.
+    /// - Parameters:
+    ///   - code: the text of the ticket's QR code.
+    ///   - event: the event's id.
+    ///   - gate: your name for the entrance. A second scan of the ticket reports it.
+    ///   - key: unique to this scan. Repeating the call with the same key gives the same answer.
     public func admit(_ code: String, to event: String, gate: String? = nil, key: String)
         async throws -> Admission
     {
@@ -12,10 +17,12 @@ extension HoldfastClient {
         _ = try await answer(to: Call("DELETE", ["events", event, "admissions", code]))
     }
 
+    /// Returns how many guests of the event have been checked in.
     public func attendance(of event: String) async throws -> Attendance {
         try await document(Call("GET", ["events", event, "admissions"]))
     }
 
+    /// Finds a guest's tickets by name, for a guest who can't show them.
     public func findTickets(of event: String, matching text: String) async throws -> [FoundTicket] {
         try await rows(Call("GET", ["events", event, "admissions", "search"], query: ["q": text]))
     }

@@ -10,10 +10,18 @@ extension HoldfastClient {
         return EventPage(merging: try await inEachGroup { try await document(call.to(group: $0)) })
     }
 
+    /// Reads an event with its prices and its status.
     public func event(_ id: String) async throws -> Event {
         try await document(Call("GET", ["events", id]))
     }
 
+    /// Reads which seats of an event are available. The map may lag behind the latest holds.
+    /// - Parameters:
+    ///   - event: the event's id.
+    ///   - withLayout: whether to include the sections, rows and seats. They never change, so
+    ///     pass `false` when you refresh a map.
+    ///   - allotment: the name of an allotment, to see which of its seats are available.
+    ///   - code: the allotment's code, if it has one.
     public func seatMap(
         of event: String, withLayout: Bool = true, allotment: String? = nil, code: String? = nil
     ) async throws -> SeatMap {
@@ -22,16 +30,21 @@ extension HoldfastClient {
         return try await document(Call("GET", ["events", event, "seatmap"], query: query))
     }
 
+    /// Reads the state of an event's waiting room.
     public func waitingRoom(of event: String) async throws -> WaitingRoom {
         try await document(Call("GET", ["events", event, "queue"]))
     }
 
-    /// A client with a buyer's token needs no `user`.
+    /// Takes a place in an event's waiting room, and returns the ticket that proves it.
+    /// - Parameters:
+    ///   - event: the event's id.
+    ///   - user: your id for the user. A client with a buyer's token needs none.
     public func joinQueue(of event: String, for user: String? = nil) async throws -> QueueTicket {
         let body = user.map { ["user_id": $0] } ?? [:]
         return try await document(Call("POST", ["events", event, "queue"], body))
     }
 
+    /// Reads a place in a waiting room. Poll it until the buyer is admitted.
     public func queueTicket(_ id: String, of event: String) async throws -> QueueTicket {
         try await document(Call("GET", ["events", event, "queue", id]))
     }

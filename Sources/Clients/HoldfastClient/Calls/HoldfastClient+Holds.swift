@@ -28,11 +28,14 @@ extension HoldfastClient {
         return try await document(Call("POST", ["events", event, "reservations"], body))
     }
 
+    /// Reads a hold with its seats, its price and its status.
     public func readHold(_ id: String) async throws -> Hold {
         try await document(Call("GET", ["reservations", id]))
     }
 
-    /// Without `user`, a token gets its user's holds, and an organizer gets everybody's.
+    /// Lists the holds of an event that haven't ended.
+    ///
+    /// If `user` is nil, a buyer's token gets its own holds, and an organizer's key gets all holds.
     public func liveHolds(of event: String, for user: String? = nil) async throws -> [Hold] {
         try await rows(Call("GET", ["events", event, "reservations"], query: ["user_id": user]))
     }
@@ -46,5 +49,4 @@ extension HoldfastClient {
     public func release(_ hold: String) async throws {
         _ = try await answer(to: Call("DELETE", ["reservations", hold]))
     }
-
 }

@@ -4,6 +4,11 @@ extension HoldfastClient {
         try await document(Call("GET", ["orders", id]))
     }
 
+    /// Lists the orders of an event.
+    /// - Parameters:
+    ///   - event: the event's id.
+    ///   - status: such as `confirmed`. Nil lists orders of any status.
+    ///   - text: a search text, such as a holder's name or an order's number.
     public func eventOrders(_ event: String, status: String? = nil, matching text: String? = nil)
         async throws -> [Order]
     {
@@ -11,6 +16,7 @@ extension HoldfastClient {
             Call("GET", ["events", event, "orders"], query: ["status": status, "q": text]))
     }
 
+    /// Gives an order to another user, or changes its holder.
     public func changeOrder(_ id: String, fields: OrderFields) async throws -> Order {
         try await document(Call("PATCH", ["orders", id], fields))
     }

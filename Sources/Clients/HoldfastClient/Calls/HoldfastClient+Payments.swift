@@ -20,11 +20,19 @@ extension HoldfastClient {
         return try await document(Call("POST", ["reservations", hold, "commit"], body))
     }
 
+    /// Returns what a page needs to show the provider's payment form for this event.
     public func paymentForm(of event: String) async throws -> PaymentForm {
         try await document(Call("GET", ["payment-form"]).to(group: Self.group(of: event)))
     }
 
-    /// Ends a payment that you began with `paying`.
+    /// Reports the result of a payment that you began with `paying`.
+    /// - Parameters:
+    ///   - id: the payment's id.
+    ///   - succeeded: whether you have the money. If so, the order is confirmed.
+    ///   - reference: your provider's id for the charge. The ledger keeps it.
+    ///   - method: how the buyer has paid, such as `card`.
+    ///   - expectedAmount: the amount that you have taken, in minor units. If the order costs
+    ///     something else, the call throws `amount_changed`.
     public func reportPayment(
         _ id: String, succeeded: Bool, reference: String? = nil, method: String? = nil,
         expectedAmount: Int64? = nil
@@ -43,7 +51,8 @@ extension HoldfastClient {
         _ = try await answer(to: Call("POST", ["payments", id, "refunded"], body))
     }
 
-    /// Records a payout if that amount is owed. Make it afterwards, unless this call is refused.
+    /// Records that you will pay out a refund, if exactly `expectedAmount` is owed. Pay the money
+    /// only after this call has succeeded, so that two processes can't both pay it.
     /// - Returns: the amount that the ledger has recorded. Nil if the node is older than 0.5.0.
     @discardableResult
     public func reportRefund(
@@ -66,6 +75,7 @@ extension HoldfastClient {
         return entries.sorted { $0.at < $1.at }
     }
 
+    /// Lists the refunds that are due and not yet paid, in all groups.
     public func owedRefunds() async throws -> [OwedRefund] {
         try await readAll(["ledger", "owed"])
     }

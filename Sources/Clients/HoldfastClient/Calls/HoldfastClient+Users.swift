@@ -5,12 +5,19 @@ import Primitives
 let aroundSecrets = CharacterSet.whitespacesAndNewlines.union(["\u{FEFF}"])
 
 extension HoldfastClient {
+    /// Returns a token for an anonymous buyer. The cluster must have `open_sales` set.
     public func beginSession() async throws -> BuyerSession {
         try await document(Call("POST", ["sessions"], [String: String]()))
     }
 
-    /// A buyer's token.
-    /// - Parameter secret: the text of the file that `buyer_tokens` names for `kid`.
+    /// Signs a token with which a buyer's browser can call the cluster as `user`.
+    /// - Parameters:
+    ///   - secret: the text of the file that the setting `buyer_tokens` names for `kid`.
+    ///   - kid: the id of that secret.
+    ///   - user: your id for the user.
+    ///   - seconds: how long the token is valid.
+    ///   - event: the id of the only event for which it is valid, or nil for all events.
+    ///   - audience: the token's `aud` claim, if the cluster requires one.
     public static func signToken(
         secret: String, kid: String, user: String, seconds: Int = 3_600, event: String? = nil,
         audience: String? = nil
@@ -32,7 +39,7 @@ extension HoldfastClient {
         return "\(content).\(encode(HMACSHA256.authenticate(Array(content.utf8), key: key)))"
     }
 
-    /// A user's orders in all groups, by their first payment.
+    /// Lists a user's orders in all groups, sorted by the time of their first payment.
     public func userOrders(_ user: String) async throws -> [Order] {
         func start(_ order: Order) -> Date {
             order.payments?.first?.createdAt ?? order.confirmedAt ?? .distantPast

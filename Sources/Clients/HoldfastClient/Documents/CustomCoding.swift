@@ -5,6 +5,7 @@ public enum FieldChange<Value: Encodable & Hashable & Sendable>: Encodable, Hash
     case set(Value)
     case remove
 
+    /// Encodes the new value, or `null` to remove the field.
     public func encode(to encoder: any Encoder) throws {
         var container = encoder.singleValueContainer()
         switch self {
@@ -15,13 +16,16 @@ public enum FieldChange<Value: Encodable & Hashable & Sendable>: Encodable, Hash
 }
 
 extension SeatMap {
+    /// One seat of a row.
     public struct Seat: Decodable, Hashable, Sendable {
+        /// The seat's label within its row, such as `12`.
         public let id: String
+        /// Whether it is an accessible seat.
         public let accessible: Bool
 
         private enum CodingKeys: CodingKey { case id, accessible }
 
-        /// An ordinary seat is only its label.
+        /// Decodes an object, or a bare label, which is how the API writes an ordinary seat.
         public init(from decoder: any Decoder) throws {
             let fields = try? decoder.container(keyedBy: CodingKeys.self)
             id = try fields?.decode(String.self, forKey: .id) ?? String(from: decoder)

@@ -11,12 +11,14 @@ public struct Holder: Codable, Hashable, Sendable {
     /// The language of mail, as a tag such as `de` or `de-CH`.
     public let language: String?
 
+    /// Each argument sets the property of the same name.
     public init(name: String? = nil, email: String? = nil) {
         self.name = name
         self.email = email
         self.language = nil
     }
 
+    /// Each argument sets the property of the same name.
     public init(name: String? = nil, email: String? = nil, language: String?) {
         self.name = name
         self.email = email

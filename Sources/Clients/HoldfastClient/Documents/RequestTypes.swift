@@ -31,6 +31,7 @@ public struct HoldFields: Encodable, Hashable, Sendable {
     /// The person whom the tickets are for. Anybody who can read the hold or order sees it.
     public var holder: Holder?
 
+    /// Each argument sets the property of the same name.
     public init(
         user: String? = nil, seats: [String]? = nil, pick: Pick? = nil, seconds: Int? = nil,
         queueTicket: String? = nil, allotment: String? = nil, code: String? = nil,
@@ -70,6 +71,7 @@ public struct HoldFields: Encodable, Hashable, Sendable {
         /// default, none are.
         public var accessible: Int?
 
+        /// Each argument sets the property of the same name.
         public init(
             quantity: Int, sections: [String]? = nil, priceMax: Int64? = nil, together: Bool? = nil,
             accessible: Int? = nil
@@ -94,6 +96,7 @@ public struct HoldFields: Encodable, Hashable, Sendable {
         /// The seats to return. Their value is deducted from the new hold's `amount`.
         public var seats: [String]
 
+        /// Each argument sets the property of the same name.
         public init(order: String, seats: [String]) {
             self.order = order
             self.seats = seats
@@ -134,6 +137,7 @@ public struct ChangeFields: Encodable, Hashable, Sendable {
     /// The person whom the tickets are for. Anybody who can read the hold or order sees it.
     public var holder: FieldChange<Holder>?
 
+    /// Each argument sets the property of the same name.
     public init(
         extendSeconds: Int? = nil, addSeats: [String]? = nil, releaseSeats: [String]? = nil,
         tickets: [String: String]? = nil, amounts: [String: Int64]? = nil,
@@ -170,6 +174,7 @@ public struct OrderFields: Encodable, Hashable, Sendable {
     /// The person whom the tickets are for. Anybody who can read the hold or order sees it.
     public var holder: FieldChange<Holder>?
 
+    /// Each argument sets the property of the same name.
     public init(
         user: String? = nil, reference: FieldChange<String>? = nil,
         metadata: FieldChange<[String: String]>? = nil, holder: FieldChange<Holder>? = nil
@@ -193,6 +198,7 @@ public struct ReissueFields: Encodable, Hashable, Sendable {
     /// The person whom the new tickets are for.
     public var holder: FieldChange<Holder>?
 
+    /// Each argument sets the property of the same name.
     public init(user: String? = nil, holder: FieldChange<Holder>? = nil) {
         self.user = user
         self.holder = holder
@@ -224,6 +230,7 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
     /// The person whom the tickets are for. Anybody who can read the hold or order sees it.
     public var holder: Holder?
 
+    /// Each argument sets the property of the same name.
     public init(
         token: String? = nil, signature: String? = nil, paid: Paid? = nil, paying: Paying? = nil,
         reference: String? = nil, metadata: [String: String]? = nil, holder: Holder? = nil
@@ -237,6 +244,7 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
         self.holder = holder
     }
 
+    /// Each argument sets the property of the same name.
     public init(
         token: String? = nil, signature: String? = nil, paid: Paid? = nil, paying: Paying? = nil,
         expectedAmount: Int64?, reference: String? = nil, metadata: [String: String]? = nil,
@@ -263,6 +271,7 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
         /// The ISO 4217 code of the currency, such as `EUR`.
         public var currency: String
 
+        /// Each argument sets the property of the same name.
         public init(method: String, reference: String, amount: Int64, currency: String) {
             self.method = method
             self.reference = reference
@@ -280,6 +289,7 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
         /// or else until six hours after its start.
         public var reservation: Bool?
 
+        /// Each argument sets the property of the same name.
         public init(seconds: Int? = nil, reservation: Bool? = nil) {
             self.seconds = seconds
             self.reservation = reservation

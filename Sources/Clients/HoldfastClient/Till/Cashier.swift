@@ -55,7 +55,12 @@ private func unlessRefused<Value>(_ call: () async throws -> Value) async throws
     do { return try await call() } catch  where finalCode(of: error) != nil { return nil }
 }
 
-/// Each step is saved before it begins, can be repeated, and returns the next one.
+/// Runs one sale through its steps. Each step is saved before it begins, can be repeated after a
+/// crash, and returns the next step.
+///
+/// For a hold of 45 EUR, the cashier checks the hold, locks its seats with a commit, charges 45 EUR
+/// through the till, and reports the charge, which confirms the order. If the show is cancelled
+/// after the charge, the sale goes to `undoing`, and the 45 EUR become a refund.
 private struct Cashier {
     let client: HoldfastClient
     let till: any Till

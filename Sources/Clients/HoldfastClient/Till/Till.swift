@@ -3,8 +3,11 @@ import Foundation
 /// Your database and your payment provider, for `takePayment` and `payRefunds`. After any error,
 /// the step is repeated later. The manual's `Reference/MoneySteps.md` explains the steps.
 public protocol Till: Sendable {
+    /// Returns the record with this key, or nil if there is none.
     func load(_ key: String) async throws -> TillRecord?
-    /// Stores the record for good, unless its `key` has this `revision` or a higher one already.
+    /// Stores the record durably, in place of an older revision.
+    /// - Returns: false if its `key` already has this `revision` or a higher one. In that case,
+    ///   store nothing.
     func save(_ record: TillRecord) async throws -> Bool
     /// The records of this `kind` that aren't done.
     func unfinished(_ kind: String) async throws -> [TillRecord]
@@ -20,19 +23,25 @@ public protocol Till: Sendable {
 
 /// One row of a till's table.
 public struct TillRecord: Codable, Hashable, Sendable {
+    /// The primary key.
     public var key: String
     /// `sale`, `refund` or `payment`.
     public var kind: String
+    /// Grows by one with each save, so that two processes can't overwrite each other.
     public var revision: Int
+    /// Whether all steps are finished. Records that aren't done must be continued.
     public var isDone: Bool
+    /// The client's own state. Store it unchanged.
     public var json: String
 
+    /// Creates a record from a row of your table.
     public init(key: String, kind: String, revision: Int, isDone: Bool, json: String) {
         (self.key, self.kind, self.revision) = (key, kind, revision)
         (self.isDone, self.json) = (isDone, json)
     }
 
-    /// Nil unless the record is a sale. Its `purchase` continues it.
+    /// The sale, or nil if the record is of another kind. To continue an unfinished sale, pass its
+    /// `purchase` to `takePayment`.
     public var sale: Sale? { get throws { try value(ofKind: "sale") } }
 
     func value<Value: Decodable>(ofKind kind: String) throws -> Value? {
@@ -42,9 +51,13 @@ public struct TillRecord: Codable, Hashable, Sendable {
 
 /// One attempt to pay for a hold.
 public struct Purchase: Codable, Hashable, Sendable {
-    /// As hard to guess as a UUID. After a decline, take a new one.
+    /// Identifies this attempt. It must be as hard to guess as a UUID. After a decline, use a new
+    /// key.
     public var key: String
-    public var user, hold: String
+    /// Your id for the buyer. The sale fails if the hold belongs to another user.
+    public var user: String
+    /// The hold's id.
+    public var hold: String
     /// The price that the buyer was shown.
     public var expectedAmount: Int64?
     /// The order's reference.
@@ -52,6 +65,7 @@ public struct Purchase: Codable, Hashable, Sendable {
     /// Saved for your `charge`, such as the token of a card.
     public var details: [String: String]
 
+    /// Each argument sets the property of the same name.
     public init(
         key: String, user: String, hold: String, expectedAmount: Int64? = nil,
         reference: String? = nil, details: [String: String] = [:]
@@ -63,20 +77,27 @@ public struct Purchase: Codable, Hashable, Sendable {
 
 /// How far a purchase has got.
 public struct Sale: Codable, Hashable, Sendable {
+    /// The steps of a sale, which ends as `sold` or `undone`. See `Reference/MoneySteps.md`.
     public enum Step: String, Codable, Sendable {
         case holding, locking, charging, booking, undoing, sold, undone
     }
 
+    /// The purchase that began the sale.
     public let purchase: Purchase
+    /// The step that comes next, or the result.
     public internal(set) var step = Step.holding
+    /// The amount to charge, in minor units.
     public internal(set) var amount: Int64 = 0
+    /// The ISO 4217 code of `amount`.
     public internal(set) var currency = ""
+    /// The cluster's id. Nil until the sale has learned it.
     public internal(set) var eventID, orderID, paymentID: String?
     /// The id that your `charge` has returned.
     public internal(set) var charge: String?
     /// Why the sale is undone.
     public internal(set) var failure: String?
-    /// Whether the ledger has refused the charge, which has then gone back without a refund there.
+    /// Whether the cluster has refused to book the charge. The client then returns the money
+    /// through your `refund`, and the ledger shows neither the charge nor the refund.
     public internal(set) var isUnbooked = false
     var staffReport: StaffReport?
 }
@@ -89,9 +110,11 @@ struct StaffReport: Codable, Hashable, Sendable {
 
 /// Throw it in `charge` if no money was taken, and none will be.
 public struct Declined: Error, Sendable {
+    /// Creates the error.
     public init() {}
 }
 
+/// Why `takePayment` or `payRefunds` can't go on, although the cluster has answered.
 public enum TillError: Error, Sendable {
     /// The key is empty, or belongs to another purchase.
     case invalidKey

@@ -33,7 +33,7 @@ struct Attempts {
 
     private let nodes: [URL]
     private let isSilent: (URL) -> Bool
-    private var place: Int
+    private var nodeIndex: Int
     private var pause = pauseMin
     private var redirects = 0
     /// The number of nodes that have answered 503 since the last pause.
@@ -45,8 +45,8 @@ struct Attempts {
     init(nodes: [URL], isSilent: @escaping (URL) -> Bool = { _ in false }) {
         self.nodes = nodes
         self.isSilent = isSilent
-        place = nodes.firstIndex { !isSilent($0) } ?? 0
-        first = nodes[place]
+        nodeIndex = nodes.firstIndex { !isSilent($0) } ?? 0
+        first = nodes[nodeIndex]
     }
 
     /// The next step after this outcome, or nil if the request is finished.
@@ -55,16 +55,16 @@ struct Attempts {
         case .answered: return nil
         case .redirected(let node):
             redirects += 1
-            if redirects > Self.redirectsMax || isAvoided(node) { return later() }
+            if redirects > Self.redirectsMax || isAvoided(node) { return afterBackoff() }
             return Step(node: node, pause: .zero)
         case .unavailable(let retryAfter):
             unavailable += 1
-            guard unavailable >= nodes.count else { return Step(node: another(), pause: .zero) }
-            var step = later()
+            guard unavailable >= nodes.count else { return Step(node: nextNode(), pause: .zero) }
+            var step = afterBackoff()
             step.pause = max(step.pause, retryAfter ?? .zero)
             return step
-        case .unknown: return later()
-        case .silent: return Step(node: another(), pause: Self.closingTime)
+        case .unknown: return afterBackoff()
+        case .silent: return Step(node: nextNode(), pause: Self.closingTime)
         }
     }
 
@@ -72,15 +72,15 @@ struct Attempts {
     private func isAvoided(_ node: URL) -> Bool { isSilent(node) && pause < Self.pauseMax }
 
     /// Tries another node after a pause, which grows each time.
-    private mutating func later() -> Step {
+    private mutating func afterBackoff() -> Step {
         defer { pause = min(pause * 2, Self.pauseMax) }
         (redirects, unavailable) = (0, 0)
-        return Step(node: another(), pause: pause)
+        return Step(node: nextNode(), pause: pause)
     }
 
-    private mutating func another() -> URL {
-        let inTurn = (1...nodes.count).map { (place + $0) % nodes.count }
-        place = inTurn.first { !isAvoided(nodes[$0]) } ?? inTurn[0]
-        return nodes[place]
+    private mutating func nextNode() -> URL {
+        let rotation = (1...nodes.count).map { (nodeIndex + $0) % nodes.count }
+        nodeIndex = rotation.first { !isAvoided(nodes[$0]) } ?? rotation[0]
+        return nodes[nodeIndex]
     }
 }

@@ -111,7 +111,7 @@ struct Call {
         request.setValue(requestID, forHTTPHeaderField: "X-Request-Id")
         if let id { request.setValue(id, forHTTPHeaderField: "Holdfast-Call") }
         if let idempotencyKey {
-            // Foundation would drop such a header without a word.
+            // Foundation would silently drop such a header.
             guard !idempotencyKey.utf8.contains(where: { $0 < 0x20 }) else {
                 throw Problem(
                     code: "invalid_field", status: 400, detail: "The key isn't printable.")

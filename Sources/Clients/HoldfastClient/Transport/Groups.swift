@@ -2,6 +2,7 @@ import Foundation
 
 /// One of several groups didn't answer, so a list would be incomplete.
 public struct GroupFailure: Error, Sendable {
+    /// The number of the first group that failed.
     public let group: Int
     /// A ``Problem`` or ``NoAnswer``.
     public let cause: any Error

@@ -5,7 +5,10 @@ import Synchronization
     import FoundationNetworking
 #endif
 
-/// Tells a silent node from a slow one, which still answers a probe. No caller waits for one.
+/// Detects nodes that have fallen silent, such as after a power cut, so that calls avoid them.
+///
+/// If an answer is late, the node gets a probe (`GET /healthz`). A slow node still answers that,
+/// and a silent node doesn't. Probes run in the background, so they never delay a call.
 final class Silence: Sendable {
     private struct Record {
         var isSilent = false
@@ -17,14 +20,14 @@ final class Silence: Sendable {
     /// A program may make a client for each buyer, and each shouldn't have to find out again.
     static let shared = Silence(transport: WebRoundTrip.send)
 
-    /// An answer is late after this time.
-    private static let lateness = Duration.milliseconds(250)
+    /// An attempt may go unanswered this long before its node is probed.
+    private static let probeDelay = Duration.milliseconds(250)
     /// How long a probe may go unanswered.
-    private static let patience = Duration.milliseconds(500)
+    private static let probeTimeout = Duration.milliseconds(500)
     private static let probeInterval = Duration.seconds(1)
     private static let failureMemory = Duration.seconds(60)
     private static let probeSecondsMax = 2.0
-    private static let lookInterval = Duration.milliseconds(50)
+    private static let pollInterval = Duration.milliseconds(50)
 
     private let transport: Transport
     private let records = Mutex([String: Record]())
@@ -50,13 +53,13 @@ final class Silence: Sendable {
 
     /// Runs beside an attempt, and returns once its node is silent while another node isn't.
     func watch(_ node: URL, against others: [URL]) async throws {
-        try await Task.sleep(for: Self.lateness)
+        try await Task.sleep(for: Self.probeDelay)
         // The answer may be late because the leader is silent. That is good to know for a retry.
         for other in others { check(other, against: [node] + others.filter { $0 != other }) }
         while true {
             check(node, against: others)
             if covers(node) { return }
-            try await Task.sleep(for: Self.lookInterval)
+            try await Task.sleep(for: Self.pollInterval)
         }
     }
 
@@ -72,7 +75,7 @@ final class Silence: Sendable {
         Task { await probe(node) }
         for other in others {
             Task {
-                try? await Task.sleep(for: Self.patience)
+                try? await Task.sleep(for: Self.probeTimeout)
                 guard withRecord(of: node, { $0.answerCount == answerCount }), await probe(other)
                 else { return }
                 withRecord(of: node) { if $0.answerCount == answerCount { $0.isSilent = true } }
