@@ -61,7 +61,8 @@ def test_coming_back_does_not_send_an_abandoned_payment(browser, cluster):
     event = cluster.make_event("Second thoughts", HALL, PRICES)
     with open_event(browser, cluster, event) as page:
         reserve(page, 1)
-        held_up = []
+        held_up, sent = [], []
+        page.on("request", lambda request: sent.append(request.url))
         page.route("**/reservations/*", lambda route: held_up.append(route), times=1)
         with page.expect_request("**/reservations/*"):
             pay_with(page, "Test card")
@@ -71,6 +72,10 @@ def test_coming_back_does_not_send_an_abandoned_payment(browser, cluster):
             held_up[0].continue_()
         page.get_by_role("link", name="Go to your basket").click()
         see_seats(page, 1)
+        # A page that is paying has no such button.
+        expect(page.get_by_role("button", name=re.compile("^Pay"))).to_be_enabled()
+        assert not [url for url in sent if url.endswith("/commit")]
+        assert not cluster.ask("GET", f"/events/{event}/orders?consistency=linearizable")["data"]
 
 
 def test_a_payment_without_an_answer_is_called_unknown_and_made_once(browser, cluster):

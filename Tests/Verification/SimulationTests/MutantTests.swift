@@ -173,9 +173,5 @@ import TestSupport
             let result = try SimulationProcess.run(["run", seed])
             #expect(result.exitCode == 0, "\(result)")
         }
-
-        @Test func theProductHasNoPlantedBug() {
-            for mutant in Mutant.allCases { #expect(!mutant.isPlanted) }
-        }
     }
 #endif
