@@ -64,110 +64,7 @@ package struct Scenario: Sendable {
             // At this level, nodes keep retrying a failed refund until all are upgraded.
             clientLoad.hasFailingRefunds = false
         }
-        addRarePlays(&random)
-    }
-
-    /// Chooses by the seed's remainders, so that a new play leaves the other seeds unaffected.
-    private mutating func addRarePlays(_ random: inout PRNG) {
-        if [9, 15].contains(seed % 16) {
-            clientLoad.hasCrowds = true
-            limits.featureLevelAtFirst = .current
-        }
-        if [7, 13].contains(seed % 16) {
-            clientLoad.changesEvents = true
-            limits.featureLevelAtFirst = .current
-        }
-        if [5, 11].contains(seed % 16) {
-            clientLoad.hasBoxOffice = true
-            clientLoad.hasDoor = seed % 32 == 27
-            limits.featureLevelAtFirst = .current
-        }
-        if seed % 16 == 14 {
-            clientLoad.hasAgency = true
-            clientLoad.changesEvents = seed % 32 == 30
-            clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
-            limits.featureLevelAtFirst = .current
-        }
-        if seed % 32 == 22 {
-            clientLoad.hasCouple = true
-            clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
-            limits.isOwnAtFirst = seed % 128 != 22
-            limits.featureLevelAtFirst = seed % 128 == 118 ? .eleventh : .current
-        }
-        if seed % 32 == 19 { addPostponements(&random) }
-        if [33, 34, 49, 58].contains(seed % 64) { addTills() }
-        clientLoad.hasVariedTills = [97, 113, 122].contains(seed % 128)
-        if seed % 128 == 26 { addWaverer() }
-        if seed % 128 == 122 { limits.featureLevelAtFirst = .eleventh }
-        limits.losesPaymentProgram = seed % 128 == 54
-        if seed % 64 == 6 { (limits.paysInWindow, limits.featureLevelAtFirst) = (true, .current) }
-        limits.beganWithBackup = seed % 64 == 38
-        if [18, 20, 23].contains(seed % 32) { addWishes() }
-        if [3, 10].contains(seed % 32) { addOwnCheckout(&random) }
-        tearsLog = seed % 16 == 1
-        if seed % 32 == 2 {
-            hasWrongClockAtLosses = nodes > 1
-            plan.addMonotonicJumps(nodes: nodes, within: span, &random)
-        }
-        if seed / 128 % 4 == 3 { clientLoad.playsCalls = true }
-        timings.reportsDisconnections = seed % 8 == 7 || seed % 32 == 24
-        if seed % 4 == 0 { restrictToCheckableRules() }
-    }
-
-    private mutating func addPostponements(_ random: inout PRNG) {
-        clientLoad.postponesShows = true
-        clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
-        limits.retirement = limits.retirement ?? Retirement(drawnFrom: &random)
-        limits.featureLevelAtFirst = .current
-    }
-
-    private mutating func addOwnCheckout(_ random: inout PRNG) {
-        if seed % 32 == 10 { addTills() }
-        (clientLoad.hasOwnCheckout, clientLoad.playsCalls) = (true, true)
-        clientLoad.operationsPerSecond = 10
-        clientLoad.saleInterval = .seconds(3)
-        limits.featureLevelAtFirst = .current
-        limits.recentCallsMax = [8, 32_768].pick(&random)
-        plan.addFreezes(nodes: nodes, within: span, &random)
-    }
-
-    /// Has few other buyers, so that the bank mostly acts on the tills' sales.
-    private mutating func addTills() {
-        (clientLoad.hasAgency, clientLoad.hasTills) = (true, true)
-        clientLoad.operationsPerSecond = 10
-        clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
-        clientLoad.webhookInterval = Milliseconds(250)
-        // An order needs time for several changes before its event is archived.
-        limits.retirement?.archiveAge.rawValue += 3_000
-        limits.retirement?.purgeAge.rawValue += 3_000
-        limits.featureLevelAtFirst = .current
-    }
-
-    /// Has the tills' shows, books and bank. Nobody takes cash, because a refund that waits for its
-    /// payout would keep its event from being forgotten.
-    private mutating func addWaverer() {
-        addTills()
-        (clientLoad.hasWaverer, clientLoad.hasAgency, clientLoad.blocksSeats) = (true, false, false)
-        clientLoad.saleInterval = .seconds(1)
-        limits.retirement = Retirement(archiveAge: .seconds(3), purgeAge: .seconds(3), stepMax: 3)
-    }
-
-    /// Uses small steps, so that a ballot needs many of them.
-    private mutating func addWishes() {
-        clientLoad.hasWishes = true
-        clientLoad.hasBoxOffice = seed % 64 == 50
-        clientLoad.hasCrowds = seed % 128 == 82
-        clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
-        limits.expiryStepMax = min(limits.expiryStepMax, 20)
-        limits.featureLevelAtFirst = .current
-    }
-
-    /// Restricts the run so that its answers can be judged by the linearizability checker, which
-    /// knows nothing about archives, forgotten keys and seats that are off sale.
-    private mutating func restrictToCheckableRules() {
-        limits.replayWindowSeconds = ExpireDue.replayWindowSecondsDefault
-        limits.retirement = nil
-        clientLoad.blocksSeats = false
+        for variant in Variant.allCases where variant.isChosen(by: seed) { add(variant, &random) }
     }
 
     /// Whether the linearizability checker can judge this run.
@@ -394,7 +291,7 @@ package struct ClientLoad: Hashable, Sendable {
 
 extension Retirement {
     /// Events live for seconds, and are then remembered for as long again, or for ever.
-    fileprivate init(drawnFrom random: inout PRNG) {
+    init(drawnFrom random: inout PRNG) {
         let archiveAge = Milliseconds([1_000, 3_000, 8_000].pick(&random))
         self.init(
             archiveAge: archiveAge,

@@ -57,12 +57,11 @@ package struct SimulationRun {
         cluster.changesProvider = scenario.limits.isOwnAtFirst
         cluster.losesPaymentProgram = scenario.limits.losesPaymentProgram
         cluster.provider.hasForgottenRefunds = scenario.limits.beganWithBackup
-        // In blocks of seeds, so that the seeds which catch planted bugs share one kind.
-        cluster.provider.confirmsAtOnce = scenario.seed / 1_024 % 2 == 1
+        cluster.provider.confirmsAtOnce = Variant.immediateConfirmation.isChosen(by: scenario.seed)
         cluster.provider.hasPartialDisputes =
             scenario.clientLoad.hasVariedTills
             || scenario.clientLoad.hasTills && cluster.provider.confirmsAtOnce
-        cluster.provider.isTroubled = scenario.seed % 128 == 65
+        cluster.provider.isTroubled = Variant.troubledProvider.isChosen(by: scenario.seed)
         // Separate generators, so that a fault's draws don't affect the clients.
         var random = PRNG(seed: ~scenario.seed)
         faults = FaultRun(scenario.plan, scenario.timings, PRNG(seed: random.next()))
@@ -72,7 +71,7 @@ package struct SimulationRun {
         people = scenario.clientLoad.participants(seed: scenario.seed)
         let hasTills = scenario.clientLoad.hasTills
         if hasTills { cluster.safety.sale.books = Books() }
-        if hasTills || scenario.seed / 512 % 2 == 1 && scenario.seed % 8 < 5 {
+        if hasTills || Variant.bank.isChosen(by: scenario.seed) {
             bank = Bank(
                 PRNG(seed: mix64(scenario.seed ^ 0xBA2C)),
                 disputesDebts: scenario.clientLoad.hasVariedTills)

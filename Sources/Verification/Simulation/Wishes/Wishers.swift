@@ -23,8 +23,8 @@ struct Wishers: Participant {
 
     init(seed: UInt64) {
         random = PRNG(seed: mix64(seed ^ 0x3154))
-        cancelsOrders = seed % 4 > 0
-        hasQuotas = seed % 64 == 55
+        cancelsOrders = !Variant.contractOnly.isChosen(by: seed)
+        hasQuotas = Variant.wishesBeyondQuota.isChosen(by: seed)
     }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {

@@ -1,0 +1,185 @@
+// The table that says which seeds get which optional part of a simulation.
+//
+// Most parameters of a run are random draws from its seed. A variant is chosen by the seed's
+// remainder instead, so a new variant leaves the runs of all other seeds as they were.
+//
+// For example, seed 122 is 58 modulo 64, so it has `tills`. It is also 122 modulo 128, so it has
+// `variedTills` and `upgradeFromLevel11`.
+//
+// The manual's Simulation.md repeats this table, and `VariantTests` compares the two.
+
+import Inventory
+import NodeCore
+import Primitives
+
+/// An optional part of a run: further participants, a setting of the nodes, or a further fault.
+///
+/// `Scenario` adds a seed's variants in the order of these cases. That order decides the random
+/// draws, and a later variant may override a setting of an earlier one.
+package enum Variant: String, CaseIterable, Sendable {
+    case crowds, eventChanges, boxOffice, door, agency, agencyWithEventChanges
+    case twoDevices, providerChanges, postponements, tills, variedTills, exchangeChains
+    case upgradeFromLevel11, lostPaymentProgram, providerWindow, restoredCluster
+    case wishes, wishesWithBoxOffice, wishesWithCrowds, wishesBeyondQuota, ownCheckout
+    case tornLog, monotonicJumps, calls, disconnections, contractOnly
+    case troubledProvider, immediateConfirmation, bank
+
+    /// The conditions that a seed must all meet to have this variant.
+    package var seeds: [Remainders] {
+        switch self {
+        case .crowds: [Remainders([9, 15], modulo: 16)]
+        case .eventChanges: [Remainders([7, 13], modulo: 16)]
+        case .boxOffice: [Remainders([5, 11], modulo: 16)]
+        case .door: [Remainders([27], modulo: 32)]
+        case .agency: [Remainders([14], modulo: 16)]
+        case .agencyWithEventChanges: [Remainders([30], modulo: 32)]
+        case .twoDevices: [Remainders([22], modulo: 32)]
+        case .providerChanges: [Remainders([54, 86, 118], modulo: 128)]
+        case .postponements: [Remainders([19], modulo: 32)]
+        case .tills: [Remainders([10, 33, 34, 42, 49, 58], modulo: 64)]
+        case .variedTills: [Remainders([97, 113, 122], modulo: 128)]
+        case .exchangeChains: [Remainders([26], modulo: 128)]
+        case .upgradeFromLevel11: [Remainders([118, 122], modulo: 128)]
+        case .lostPaymentProgram: [Remainders([54], modulo: 128)]
+        case .providerWindow: [Remainders([6], modulo: 64)]
+        case .restoredCluster: [Remainders([38], modulo: 64)]
+        case .wishes: [Remainders([18, 20, 23], modulo: 32)]
+        case .wishesWithBoxOffice: [Remainders([50], modulo: 64)]
+        case .wishesWithCrowds: [Remainders([82], modulo: 128)]
+        case .wishesBeyondQuota: [Remainders([55], modulo: 64)]
+        case .ownCheckout: [Remainders([3, 10], modulo: 32)]
+        case .tornLog: [Remainders([1], modulo: 16)]
+        case .monotonicJumps: [Remainders([2], modulo: 32)]
+        case .calls: [Remainders(384...511, modulo: 512)]
+        case .disconnections: [Remainders([7, 15, 23, 24, 31], modulo: 32)]
+        case .contractOnly: [Remainders([0], modulo: 4)]
+        case .troubledProvider: [Remainders([65], modulo: 128)]
+        // Whole blocks of seeds, so that the low seeds that catch planted bugs share one kind.
+        case .immediateConfirmation: [Remainders(1_024...2_047, modulo: 2_048)]
+        case .bank: [Remainders(512...1_023, modulo: 1_024), Remainders(0...4, modulo: 8)]
+        }
+    }
+
+    /// Whether the run of this seed has the variant.
+    package func isChosen(by seed: UInt64) -> Bool { seeds.allSatisfy { $0.contains(seed) } }
+}
+
+/// The seeds that leave one of some remainders when they are divided by a modulus.
+package struct Remainders: CustomStringConvertible {
+    private let ranges: [ClosedRange<UInt64>]
+    private let modulus: UInt64
+
+    fileprivate init(_ values: [UInt64], modulo modulus: UInt64) {
+        (ranges, self.modulus) = (values.map { $0...$0 }, modulus)
+    }
+
+    fileprivate init(_ range: ClosedRange<UInt64>, modulo modulus: UInt64) {
+        (ranges, self.modulus) = ([range], modulus)
+    }
+
+    fileprivate func contains(_ seed: UInt64) -> Bool {
+        ranges.contains { $0.contains(seed % modulus) }
+    }
+
+    /// The manual's wording, such as "9, 15 modulo 16" or "384 to 511 modulo 512".
+    package var description: String {
+        let values = ranges.map {
+            $0.count == 1 ? "\($0.lowerBound)" : "\($0.lowerBound) to \($0.upperBound)"
+        }
+        return "\(values.joined(separator: ", ")) modulo \(modulus)"
+    }
+}
+
+extension Scenario {
+    /// Changes the scenario as the variant requires.
+    mutating func add(_ variant: Variant, _ random: inout PRNG) {
+        switch variant {
+        case .crowds: (clientLoad.hasCrowds, limits.featureLevelAtFirst) = (true, .current)
+        case .eventChanges:
+            (clientLoad.changesEvents, limits.featureLevelAtFirst) = (true, .current)
+        case .boxOffice: (clientLoad.hasBoxOffice, limits.featureLevelAtFirst) = (true, .current)
+        case .door: clientLoad.hasDoor = true
+        case .agency:
+            clientLoad.hasAgency = true
+            openSalesOftenAtCurrentLevel()
+        case .agencyWithEventChanges: clientLoad.changesEvents = true
+        case .twoDevices:
+            clientLoad.hasCouple = true
+            openSalesOftenAtCurrentLevel()
+        case .providerChanges: limits.isOwnAtFirst = true
+        case .postponements:
+            clientLoad.postponesShows = true
+            limits.retirement = limits.retirement ?? Retirement(drawnFrom: &random)
+            openSalesOftenAtCurrentLevel()
+        case .tills: addTills()
+        case .variedTills: clientLoad.hasVariedTills = true
+        case .exchangeChains: addExchangeChains()
+        case .upgradeFromLevel11: limits.featureLevelAtFirst = .eleventh
+        case .lostPaymentProgram: limits.losesPaymentProgram = true
+        case .providerWindow: (limits.paysInWindow, limits.featureLevelAtFirst) = (true, .current)
+        case .restoredCluster: limits.beganWithBackup = true
+        case .wishes:
+            clientLoad.hasWishes = true
+            // Small steps of background work, so that a ballot needs many of them.
+            limits.expiryStepMax = min(limits.expiryStepMax, 20)
+            openSalesOftenAtCurrentLevel()
+        case .wishesWithBoxOffice: clientLoad.hasBoxOffice = true
+        case .wishesWithCrowds: clientLoad.hasCrowds = true
+        case .ownCheckout: addOwnCheckout(&random)
+        case .tornLog: tearsLog = true
+        case .monotonicJumps:
+            hasWrongClockAtLosses = nodes > 1
+            plan.addMonotonicJumps(nodes: nodes, within: span, &random)
+        case .calls: clientLoad.playsCalls = true
+        case .disconnections: timings.reportsDisconnections = true
+        case .contractOnly: restrictToCheckableRules()
+        // These change no parameter. `SimulationRun` and `Wishers` ask for them directly.
+        case .wishesBeyondQuota, .troubledProvider, .immediateConfirmation, .bank: break
+        }
+    }
+
+    /// Puts a new event on sale at least every 3 s, and starts the nodes with all features.
+    private mutating func openSalesOftenAtCurrentLevel() {
+        clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
+        limits.featureLevelAtFirst = .current
+    }
+
+    private mutating func addOwnCheckout(_ random: inout PRNG) {
+        (clientLoad.hasOwnCheckout, clientLoad.playsCalls) = (true, true)
+        clientLoad.operationsPerSecond = 10
+        clientLoad.saleInterval = .seconds(3)
+        limits.featureLevelAtFirst = .current
+        limits.recentCallsMax = [8, 32_768].pick(&random)
+        plan.addFreezes(nodes: nodes, within: span, &random)
+    }
+
+    /// Adds a theatre's cashiers. There are few other buyers, so that the bank's disputes mostly
+    /// hit the cashiers' sales.
+    private mutating func addTills() {
+        (clientLoad.hasAgency, clientLoad.hasTills) = (true, true)
+        clientLoad.operationsPerSecond = 10
+        clientLoad.webhookInterval = Milliseconds(250)
+        // An order needs time for several changes before its event is archived.
+        limits.retirement?.archiveAge.rawValue += 3_000
+        limits.retirement?.purgeAge.rawValue += 3_000
+        openSalesOftenAtCurrentLevel()
+    }
+
+    /// Adds `ExchangeChainClient`, with the shows, books and bank of `tills` but no cashiers.
+    /// Nobody takes cash, because a refund that waits for its payout would keep its event from
+    /// being purged.
+    private mutating func addExchangeChains() {
+        addTills()
+        (clientLoad.hasWaverer, clientLoad.hasAgency, clientLoad.blocksSeats) = (true, false, false)
+        clientLoad.saleInterval = .seconds(1)
+        limits.retirement = Retirement(archiveAge: .seconds(3), purgeAge: .seconds(3), stepMax: 3)
+    }
+
+    /// Restricts the run to what the linearizability checker understands. That checker knows
+    /// nothing about archives, expired idempotency keys and seats that are off sale.
+    private mutating func restrictToCheckableRules() {
+        limits.replayWindowSeconds = ExpireDue.replayWindowSecondsDefault
+        limits.retirement = nil
+        clientLoad.blocksSeats = false
+    }
+}

@@ -1,0 +1,40 @@
+import Foundation
+import Simulation
+import TestSupport
+import Testing
+
+/// The table that says which seeds have which variant.
+@Suite struct VariantTests {
+    @Test func manualListsEveryVariantWithItsSeeds() throws {
+        let path = "\(repository)/Sources/Documentation/Contributing/Simulation.md"
+        let listed = try String(contentsOfFile: path, encoding: .utf8).components(separatedBy: "\n")
+            .drop { !$0.hasPrefix("| variant |") }.dropFirst(2).prefix { $0.hasPrefix("|") }
+            .map { $0.split(separator: "|").prefix(2).joined(separator: "|") }
+        let expected = Variant.allCases.map { variant in
+            let seeds = variant.seeds.map(\.description).joined(separator: ", and also ")
+            return " `\(variant.rawValue)` | \(seeds) "
+        }
+        #expect(listed == expected)
+    }
+
+    @Test func seedHasTheVariantsWhoseRemaindersItLeaves() {
+        func variants(_ seed: UInt64) -> [Variant] {
+            Variant.allCases.filter { $0.isChosen(by: seed) }
+        }
+        #expect(variants(122) == [.tills, .variedTills, .upgradeFromLevel11])
+        #expect(variants(512) == [.contractOnly, .bank])
+        #expect(variants(517) == [.boxOffice])
+    }
+
+    /// The first variant of each pair only changes the second, and would do nothing without it.
+    @Test(arguments: [
+        (Variant.door, Variant.boxOffice), (.agencyWithEventChanges, .agency),
+        (.variedTills, .tills), (.lostPaymentProgram, .providerChanges),
+        (.wishesWithBoxOffice, .wishes), (.wishesWithCrowds, .wishes),
+        (.wishesBeyondQuota, .wishes),
+    ])
+    func variantOnlyOccursWithTheOneThatItChanges(_ variant: Variant, _ base: Variant) {
+        let seeds = (0..<2_048 as Range<UInt64>).filter(variant.isChosen)
+        #expect(!seeds.isEmpty && seeds.allSatisfy(base.isChosen))
+    }
+}
