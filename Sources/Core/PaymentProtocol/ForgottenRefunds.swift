@@ -1,15 +1,23 @@
 package import HTTPProtocol
 
-// A cluster that was restored from a backup has forgotten the refunds that came after the backup.
-// Ids can't identify them all, because a cancellation may be repeated with another fee, in other
-// steps, or by another release. So a restored cluster lists the refunds that it knows about, and
-// the money that any others have returned counts towards its next refund.
+// Prevents a second refund of the same money after a cluster was restored from a backup.
+//
+// A restored cluster has forgotten the refunds that came after the backup. Ids can't identify them
+// all, because a cancellation may be repeated with another fee, in other steps, or by another
+// version of Holdfast. So a restored cluster lists the refunds that it knows about, which are
+// called *settled*. The money that any other refunds have returned counts towards its next refund.
+//
+// For example, a buyer has paid 90 EUR and got 40 EUR back, and the restore has lost that refund.
+// The seat is cancelled again, this time without a fee, so the node asks for a refund of 45 EUR and
+// lists no settled refunds. The payment program finds the 40 EUR at the provider, refunds only the
+// missing 5 EUR, and reports a refund of 45 EUR.
 
-/// A refund of the same payment that the node's books show as paid.
+/// An earlier refund of the same payment, which the node has recorded as paid.
 package struct SettledRefund: Hashable, Sendable {
-    /// Our id.
+    /// Our id of the refund.
     package var id: String
-    /// The provider's id of the refund, or the words of a person who paid it out.
+    /// The provider's id of the refund. If a person paid the refund out, this is the text they
+    /// entered.
     package var reference: String
     /// In minor units, as defined by ISO 4217.
     package var amount: Int64
@@ -19,64 +27,82 @@ package struct SettledRefund: Hashable, Sendable {
         self.amount = amount
     }
 
-    /// The limit for one request. Providers list as many refunds on one page.
+    /// The most settled refunds in one request. Providers list as many refunds on one page.
     package static let countMax = 100
 }
 
 /// What a payment program does about a refund.
 package enum RefundStep: Hashable, Sendable {
+    /// Refund nothing more, and answer the node with this refund.
     case answer(ProviderRefund)
-    /// `part` counts the refunds that the provider has under the same id. Each part needs its own
-    /// idempotency key.
+    /// Create a refund of `amount`. `part` is the number of refunds that the provider already has
+    /// under the same id. Each part needs its own idempotency key.
     case make(amount: Int64, part: Int)
 }
 
 extension RefundTerms {
+    /// Decides whether money still has to be refunded, and how much.
     /// - Parameter found: the payment's refunds at the provider. Those that a person made there
     ///   have an empty id. They don't count, because they may be a gift.
     package func step(after found: [ProviderRefund]) -> RefundStep {
-        let own = found.filter { $0.id == id }
+        let sameID = found.filter { $0.id == id }
+        // The cluster was never restored, so the refund's id is enough to recognize it.
         guard let settled else {
-            return own.first.map { .answer($0) } ?? .make(amount: amount, part: 0)
+            return sameID.first.map { .answer($0) } ?? .make(amount: amount, part: 0)
         }
         let made = found.filter { !$0.id.isEmpty && $0.status != .failed }
-        // A refund that a person paid out in another way explains no money at the provider.
-        let explained = settled.filter { $0.usedTotal || made.contains(where: $0.matches) }
+        // Only these settled refunds account for money that the provider has paid. The others were
+        // paid out by a person in another way.
+        let explained = settled.filter {
+            $0.wasCoveredByEarlierRefund || made.contains(where: $0.matches)
+        }
         let paid = made.filter { $0.status == .succeeded }
+        // What the provider should have refunded, including this refund, minus what it has.
         let missing =
             explained.reduce(Int128(amount)) { $0 + Int128($1.amount) }
             - paid.reduce(Int128(0)) { $0 + Int128($1.amount) }
         let unexplained = paid.filter { refund in !settled.contains { $0.matches(refund) } }
-        let cover = unexplained.first { $0.id == id } ?? unexplained.first ?? paid.first
+        // If nothing is missing, this existing refund is reported in place of a new one.
+        let substitute = unexplained.first { $0.id == id } ?? unexplained.first ?? paid.first
+        // Otherwise, wait for a pending refund, or report that this refund has failed.
         let answer =
-            (missing <= 0 ? cover : nil) ?? made.first { $0.status == .pending }
-            ?? own.first { $0.status == .failed }
+            (missing <= 0 ? substitute : nil) ?? made.first { $0.status == .pending }
+            ?? sameID.first { $0.status == .failed }
         guard var answer else {
-            return .make(amount: Int64(min(missing, Int128(amount))), part: own.count)
+            return .make(amount: Int64(min(missing, Int128(amount))), part: sameID.count)
         }
         (answer.id, answer.amount) = (id, amount)
         return .answer(answer)
     }
 }
 
-/// A payment program that ignores `settled` still reports how much of a payment was refunded. Then
-/// the node itself asks for less. It can't tell who made the refunds, so all of them count.
+/// The fallback for a payment program that ignores `settled`. Such a program still reports how much
+/// of a payment was refunded, so the node itself asks for less. The node can't tell who made those
+/// refunds, so all of them count.
 extension RefundTerms {
-    /// The member by which a program's answer about a payment says that it doesn't need this.
+    /// A program sets this JSON field in its answer about a payment to say that it handles
+    /// `settled` itself, so the fallback isn't needed.
     package static let supportField = "counts_settled_refunds"
-    /// Begins the reference of a refund that such money has paid for, in part or in full.
+    /// The prefix of a refund's reference if forgotten refunds have covered it, in part or in full.
     package static let totalReference = "earlier refund"
-    /// Separates our id from the total that makes it unique.
+    /// Separates our id of a refund from the refunded total, which is appended to make a new id.
     package static let totalMark: Character = "-"
 
+    /// Returns this refund, reduced by the money that forgotten refunds have already returned.
+    ///
+    /// For example, if this refund is `ref_1` for 4500, no refund is settled, and `total` is 4000,
+    /// the result is `ref_1-4000` for 500.
     /// - Parameter total: the payment's `amount_refunded`.
     /// - Returns: nil if nothing is left to refund.
     package func remainder(afterTotal total: Int64) -> RefundTerms? {
         let known = settled ?? []
         let forgotten = known.reduce(max(0, total)) { max(0, $0 - $1.amount) }
-        guard forgotten > 0 || known.contains(where: \.usedTotal) else { return self }
+        guard forgotten > 0 || known.contains(where: \.wasCoveredByEarlierRefund) else {
+            return self
+        }
         guard forgotten < amount else { return nil }
-        // The provider may have our id, for money that has counted already.
+        // Use a new id, because the provider may already have a refund with our id, whose money is
+        // part of `total`.
         var rest = self
         (rest.id, rest.amount) = ("\(id)\(Self.totalMark)\(total)", amount - forgotten)
         return rest
@@ -84,7 +110,9 @@ extension RefundTerms {
 }
 
 extension SettledRefund {
-    fileprivate var usedTotal: Bool { reference.hasPrefix(RefundTerms.totalReference) }
+    fileprivate var wasCoveredByEarlierRefund: Bool {
+        reference.hasPrefix(RefundTerms.totalReference)
+    }
 
     fileprivate func matches(_ refund: ProviderRefund) -> Bool {
         refund.reference == reference || refund.id == id
@@ -92,7 +120,7 @@ extension SettledRefund {
 }
 
 extension ProviderPayment {
-    /// The answer of a program that counts `RefundTerms.settled`.
+    /// The HTTP answer about a payment, from a program that handles `RefundTerms.settled` itself.
     package var response: HTTPResponse {
         .json { object in
             writeProviderPayment(to: &object)

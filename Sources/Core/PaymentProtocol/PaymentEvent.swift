@@ -1,7 +1,8 @@
 package import HTTPProtocol
 package import Primitives
 
-/// A webhook from a provider. Its body stays the same when it is sent again:
+/// A webhook that tells a node about a payment, a refund or a dispute. Its body stays the same when
+/// it is sent again:
 ///
 ///     {"id":"evt_…","type":"payment.succeeded","created":1795342530,
 ///      "data":{"object":"payment","payment_id":"pi_…","attempt_id":"pay_…",
@@ -16,7 +17,7 @@ package import Primitives
 ///              "status":"open","amount":4500,"currency":"EUR"}}
 ///
 /// A refund that fails after all has `"status":"failed"`. `created` is in seconds since 1970,
-/// `amount` in minor units. `type` is for people. Nodes read `object` and `status`. Here, unlike in
+/// `amount` in minor units. Nodes ignore `type`, and read `object` and `status`. Here, unlike in
 /// answers, `refund_id` is the provider's id of the refund.
 package enum PaymentEvent: Hashable, Sendable {
     case payment(ProviderPayment)
@@ -65,8 +66,9 @@ package enum PaymentEvent: Hashable, Sendable {
         }
     }
 
-    /// Nil if the body reports nothing final, for example a pending refund. A refund needs only its
-    /// ids and its amount, because an operator may have typed it.
+    /// Parses a webhook's body. Returns nil if it is malformed, or reports a pending refund. Of a
+    /// refund's fields, only its ids, status and amount are required, because an operator may have
+    /// typed it.
     package init?(_ body: [UInt8]) {
         var reader = JSONReader(body)
         var found: PaymentEvent?
@@ -110,6 +112,8 @@ package enum PaymentEvent: Hashable, Sendable {
     }
 }
 
+/// A webhook's signature, in Stripe's format.
+///
 /// `Stripe-Signature: t=<unix seconds>,v1=<hex>[,v1=<hex>…]`: the HMAC-SHA256 of `<t>.<body>`
 /// (docs.stripe.com/webhooks, "Verify webhook signatures manually"). Other schemes in the header
 /// are ignored. There are several `v1` while a secret is being changed.
@@ -121,15 +125,17 @@ package struct WebhookSignature: Hashable, Sendable {
     package let timestamp: ArraySlice<UInt8>
     package let codes: [[UInt8]]
 
-    /// Each attempt to send a body needs a new signature, because old ones are refused. There is a
-    /// code for each reading of the secret, since a node may use another.
+    /// Signs a body. Sign again for each attempt to send it, because old signatures are refused.
+    ///
+    /// A secret's file can be read in two ways (see `SavedSecret`). There is a code for each,
+    /// because a node may read it the other way.
     package init(_ body: [UInt8], secret: SavedSecret, at now: WallTime) {
         let timestamp = Array(String(now.rawValue / 1_000).utf8)[...]
         self.timestamp = timestamp
         codes = secret.readings.map { Self.code(body, timestamp, $0) }
     }
 
-    /// Nil unless the header has one time and at least one code.
+    /// Parses the header's value. Returns nil unless it has one time and at least one code.
     package init?(_ header: ArraySlice<UInt8>) {
         var timestamp: ArraySlice<UInt8>?
         var codes: [[UInt8]] = []
@@ -147,7 +153,7 @@ package struct WebhookSignature: Hashable, Sendable {
         self.codes = codes
     }
 
-    /// The headers of the webhook that is signed.
+    /// The headers to send with the signed body.
     package var headers: HeaderBlock {
         var headers = HeaderBlock()
         headers.add("Content-Type", "application/json")
@@ -174,7 +180,7 @@ package struct WebhookSignature: Hashable, Sendable {
         HMACSHA256.authenticate(Array(timestamp) + [UInt8(ascii: ".")] + body, key: secret)
     }
 
-    /// Nil if it isn't a time, or is after the year 9999.
+    /// The parsed `timestamp`. Nil if it isn't a time, or is after the year 9999.
     private var signedAt: WallTime? {
         guard let seconds = Int64(String(decoding: timestamp, as: UTF8.self)),
             0...WallTime.rfc3339Range.upperBound.rawValue / 1_000 ~= seconds

@@ -3,7 +3,8 @@ package import HTTPProtocol
 /// The answer to `GET /v1/form`: what a page needs to show the provider's own payment form. Nodes
 /// pass `members` on to buyers unchanged, and allow the form's sources in their pages' policy.
 package struct PaymentForm: Hashable, Sendable {
-    /// Such as `provider`, `script` and `publishable_key`. No secrets.
+    /// The form's settings, such as `provider`, `script` and `publishable_key`. They contain no
+    /// secrets.
     package var members: [JSONValue.Member]
     /// The form's scripts, frames and calls come from these origins. Each belongs to a directive of
     /// a content security policy, such as `script-src`.
@@ -38,8 +39,8 @@ package struct PaymentForm: Hashable, Sendable {
         }
     }
 
-    /// Nil for anything but an object with a `provider`. Malformed origins are left out, because
-    /// they would end up in a header.
+    /// Parses the answer. Returns nil unless it is an object with a `provider`. Malformed origins
+    /// are left out, because they would end up in a header.
     package init?(_ value: JSONValue) {
         guard case .object(let members) = value, value["provider"]?.text != nil else { return nil }
         self.members = members.filter { $0.key != "sources" }
@@ -58,7 +59,7 @@ package struct PaymentForm: Hashable, Sendable {
         "script-src", "frame-src", "connect-src", "img-src", "style-src", "form-action",
     ]
 
-    /// `https://*.stripe.com` or `http://127.0.0.1:8901`.
+    /// Whether the text looks like `https://*.stripe.com` or `http://127.0.0.1:8901`.
     private static func isOrigin(_ text: String) -> Bool {
         (text.hasPrefix("https://") || text.hasPrefix("http://"))
             && text.utf8.allSatisfy { byte in

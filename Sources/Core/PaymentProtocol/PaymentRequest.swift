@@ -6,6 +6,10 @@ package import Primitives
 ///
 /// On the wire, `attempt_id` is our id of a payment and `payment_id` is the provider's. Here, the
 /// provider's id is called a reference.
+///
+/// A purchase usually takes two steps. `create` makes a payment of, say, 4500 EUR cents under our
+/// id `pay_…`, and the answer has the reference `pi_…`. `confirm` then takes the money. If an
+/// answer is lost, the node uses `fetch` to find out what has happened.
 package enum PaymentRequest: Hashable, Sendable {
     /// Create the payment, or return it if it exists.
     case create(PaymentTerms)
@@ -18,15 +22,16 @@ package enum PaymentRequest: Hashable, Sendable {
     /// Refund part or all of a payment that has succeeded.
     case refund(RefundTerms)
 
-    /// The limit for a body. The longest is that of a refund with all its `settled` refunds.
+    /// The largest request body. The longest is that of a refund with all its `settled` refunds.
     package static let bodyBytesMax = 64 * 1_024
 
-    /// In minor units. Enough for 100 seats at the highest price. Ninety thousand such amounts can
-    /// be added up without overflow.
+    /// The largest amount, in minor units. It is enough for 100 seats at the highest price. Ninety
+    /// thousand such amounts can be added up without overflow.
     private static let amountMax: Int64 = 100_000_000_000_000
 }
 
-/// The terms of a payment. Nothing else may go into it, because its key stands for exactly these.
+/// The data from which a payment is created. Don't add anything that can change between two
+/// attempts, because every attempt has the same idempotency key.
 package struct PaymentTerms: Hashable, Sendable {
     /// Our id.
     package var id: String
@@ -35,12 +40,12 @@ package struct PaymentTerms: Hashable, Sendable {
     package var currency: String
     /// The buyer's means of payment. Empty if they pay in the provider's own window.
     package var token: String
-    /// When the payment began. Nil if the node doesn't say. Providers forget keys after some time,
-    /// and would then create the payment again.
+    /// When the payment began. Nil if the node doesn't say. The program needs this because
+    /// providers forget idempotency keys after some time, and would then create the payment again.
     package var beganAt: WallTime?
     /// The purchase that it pays for. Nil if the node doesn't say.
     package var purpose: PaymentPurpose?
-    /// Set if the program may also confirm the payment. This is not one of the terms.
+    /// Set if the program may also confirm the payment. It is sent in headers, not in the body.
     package var earlyConfirmation: EarlyConfirmation?
     package init(
         id: String, amount: Int64, currency: String, token: String, beganAt: WallTime? = nil,
@@ -56,9 +61,10 @@ package struct PaymentTerms: Hashable, Sendable {
 }
 
 /// Lets a program confirm a payment in the call that creates it, which saves the node a call. It
-/// travels in headers, so the body under a key never changes, and any program can ignore it.
+/// travels in headers, so the body for an idempotency key never changes, and any program can ignore
+/// it.
 package struct EarlyConfirmation: Hashable, Sendable {
-    /// The `Idempotency-Key` that a separate call would have.
+    /// The `Idempotency-Key` that a separate confirm call would have.
     package var key: String
     package var receiptAddress: String?
     package init(key: String, receiptAddress: String? = nil) {
@@ -68,7 +74,8 @@ package struct EarlyConfirmation: Hashable, Sendable {
 }
 
 extension PaymentTerms {
-    /// The confirmation that follows at once when this payment has been created or found, if any.
+    /// Returns the confirmation to send as soon as `payment` has been created or found. Returns nil
+    /// unless the node has allowed that, and the payment is unconfirmed and matches these terms.
     package func confirmation(of payment: ProviderPayment) -> PaymentConfirmation? {
         guard let earlyConfirmation, payment.status == .requiresConfirmation, payment.id == id,
             payment.amount == amount, payment.currency == currency
@@ -83,7 +90,7 @@ extension PaymentTerms {
 /// purpose can differ between two calls for the same payment, because an organizer may rename the
 /// event and a shop may change its reference. It is still the same payment.
 package struct PaymentPurpose: Hashable, Sendable {
-    /// Such as the event's name. Never empty.
+    /// A text such as the event's name. Never empty.
     package var description: String
     package var order: String
     package var event: String
@@ -105,6 +112,7 @@ package struct PaymentPurpose: Hashable, Sendable {
 
 /// The data that confirms a payment.
 package struct PaymentConfirmation: Hashable, Sendable {
+    /// The provider's id of the payment.
     package var reference: String
     /// Our id. Empty if the node doesn't say.
     package var id: String
@@ -115,7 +123,7 @@ package struct PaymentConfirmation: Hashable, Sendable {
     package var proof: PaymentProof?
     /// Where the provider sends its receipt. Nil for the address that the buyer typed into its
     /// form. The address can be erased between two calls, so it isn't among the `PaymentTerms`,
-    /// whose key never changes.
+    /// which must stay the same for their idempotency key.
     package var receiptAddress: String?
     package init(
         reference: String, id: String = "", token: String = "", proof: PaymentProof? = nil,
@@ -140,6 +148,7 @@ package struct PaymentProof: Hashable, Sendable {
     }
 }
 
+/// The data from which a refund is created.
 package struct RefundTerms: Hashable, Sendable {
     /// Our id.
     package var id: String
@@ -149,7 +158,8 @@ package struct RefundTerms: Hashable, Sendable {
     package var amount: Int64
     /// Empty if the node doesn't say.
     package var currency: String
-    /// The payment's other refunds. Nil unless the node's cluster was restored from a backup.
+    /// The payment's other paid refunds. Nil unless the node's cluster was restored from a backup.
+    /// See `ForgottenRefunds.swift`.
     package var settled: [SettledRefund]?
     package init(
         id: String, paymentReference: String, amount: Int64, currency: String = "",
@@ -166,9 +176,11 @@ package struct RefundTerms: Hashable, Sendable {
 // MARK: the node's side
 
 extension PaymentRequest {
-    /// - Parameter serial: differs from call to call. For a key that it knows, a provider may
-    ///   repeat its first answer, even if that is outdated. So only calls that create something
-    ///   have a key without it.
+    /// Encodes the request as HTTP.
+    /// - Parameter serial: a text that differs from call to call. It goes into the idempotency keys
+    ///   of confirms and cancels, because a provider may replay its first answer to a key, even if
+    ///   that answer is outdated. Calls that create something keep their key, so that they create
+    ///   it only once.
     package func http(to host: HTTPHost, serial: String) -> HTTPRequest {
         switch self {
         case .create(let terms):
@@ -260,7 +272,7 @@ extension PaymentRequest {
 // MARK: the provider's side
 
 extension PaymentRequest {
-    /// Nil if the protocol has nothing at the request's path.
+    /// Decodes an HTTP request. Returns nil if the protocol has nothing at its path.
     package init?(_ head: RequestHead, _ body: [UInt8]) throws(ProviderProblem) {
         let path = PathSegments(head.path)
         guard path.segment(0, is: "v1"), path.count == 2 || path.count == 4 else { return nil }
@@ -372,7 +384,8 @@ extension PaymentRequest {
             }
         }
 
-        /// A description may have 300 bytes, like an event's name.
+        /// The description isn't read with `optionalText`, because it may have 300 bytes, like an
+        /// event's name.
         func purpose() throws(ProviderProblem) -> PaymentPurpose? {
             guard let description = value["description"]?.text, !description.isEmpty else {
                 return nil

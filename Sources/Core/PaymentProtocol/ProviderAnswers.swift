@@ -1,9 +1,12 @@
 package import HTTPProtocol
 
-/// A payment as its provider knows it. Used in answers, webhooks, and the simulated provider's
-/// book.
+// The answers of a payment program to a node: a payment, a refund, or an error. A payment program
+// is the process that talks to the payment provider on the nodes' behalf.
+
+/// A payment as its provider knows it. It appears in answers, in webhooks, and in the simulated
+/// provider's records.
 package struct ProviderPayment: Hashable, Sendable {
-    /// Raw values are the protocol's words.
+    /// The raw values are sent on the wire.
     package enum Status: String, Sendable {
         case requiresConfirmation = "requires_confirmation"
         /// The buyer has to do something at the provider, described by `action`.
@@ -99,7 +102,7 @@ package struct ProviderPayment: Hashable, Sendable {
         self = payment
     }
 
-    /// For a payment inside a document that was read as a tree.
+    /// Parses a payment that is part of a larger JSON document.
     package init?(_ value: JSONValue) {
         var text: [UInt8] = []
         value.appendJSON(to: &text)
@@ -107,7 +110,7 @@ package struct ProviderPayment: Hashable, Sendable {
     }
 }
 
-/// Why a payment was declined, as far as it helps the buyer. Raw values are the protocol's words.
+/// Why a payment was declined, as far as it helps the buyer. The raw values are sent on the wire.
 package enum DeclineReason: String, CaseIterable, Sendable {
     case insufficientFunds = "insufficient_funds"
     case expiredCard = "expired_card"
@@ -122,8 +125,8 @@ package enum DeclineReason: String, CaseIterable, Sendable {
     case requestRefused = "request_refused"
 }
 
-/// The buyer's next step at the provider. The buyer's page understands the members, and nodes
-/// don't.
+/// The buyer's next step at the provider, such as a redirect to their bank. Nodes pass the members
+/// on to the buyer's page without interpreting them.
 package struct PaymentAction: Hashable, Sendable {
     package let members: [JSONValue.Member]
 
@@ -144,7 +147,7 @@ package struct PaymentAction: Hashable, Sendable {
 
 /// A refund as its provider knows it.
 package struct ProviderRefund: Hashable, Sendable {
-    /// Whether the money has reached the buyer. Raw values are the protocol's words.
+    /// Whether the money has reached the buyer. The raw values are sent on the wire.
     package enum Status: String, Sendable {
         case pending
         /// The refund may still fail, days later.
@@ -153,9 +156,9 @@ package struct ProviderRefund: Hashable, Sendable {
         case failed
     }
 
-    /// Whether it is pending until the shop tops up its balance.
+    /// Whether the refund is pending until the shop tops up its balance.
     package var lacksFunds = false
-    /// Whether it has failed because the buyer has disputed the payment.
+    /// Whether the refund has failed because the buyer has disputed the payment.
     package var isDisputed = false
     /// Our id, set when the refund was requested.
     package var id: String

@@ -2,19 +2,20 @@ package import HTTPProtocol
 
 /// A cardholder has asked their bank to return the money of a payment.
 package struct ProviderDispute: Hashable, Sendable {
-    /// Raw values are the protocol's words.
+    /// The raw values are sent on the wire.
     package enum Status: String, Sendable {
         case open
         /// The shop keeps the money.
         case won
-        /// The cardholder got it back.
+        /// The cardholder has got the money back.
         case lost
     }
 
     /// The provider's own id of the dispute.
     package var reference: String
-    /// Our id of the payment, then the provider's.
+    /// Our id of the payment.
     package var payment: String
+    /// The provider's id of the payment.
     package var paymentReference: String
     package var status: Status
     /// In minor units.

@@ -2,9 +2,10 @@ import PaymentProviders
 import Primitives
 import SystemIO
 
-/// Finds out whether the provider accepts the key for every kind of call. No money moves.
+/// Implements `holdfast-payments --check`, which finds out whether the provider accepts the API key
+/// for every kind of call. No money moves.
 package enum AccountCheck {
-    /// Throws an error that says what is wrong.
+    /// Makes the trial calls, and throws an error that says what is wrong, if anything is.
     package static func run(_ configuration: GatewayConfiguration, isRehearsal: Bool) throws {
         let (caller, adapter) = (try BlockingCaller(configuration), configuration.adapter)
         func send(_ call: OutgoingCall) throws -> WebResponse {
@@ -32,7 +33,8 @@ package enum AccountCheck {
         "the provider refuses the API key for some calls. Give it the permissions that the guide "
         + "to card payments lists."
 
-    /// The provider's own words are left out, because they may quote the key.
+    /// Explains a failed call to the operator. The provider's own message is left out, because it
+    /// may quote the key.
     static func reason(for response: WebResponse?) -> String {
         switch response?.status {
         case 401:
@@ -42,5 +44,47 @@ package enum AccountCheck {
         case nil: "the provider doesn't answer. Check the network, and the provider's status page."
         case let status?: "the provider's answer (\(status)) is unusable. Check its status page."
         }
+    }
+}
+
+/// Calls the provider and waits for the answer. `--check` and `--rehearse` use it, because they
+/// serve no requests.
+struct BlockingCaller {
+    private let loop: EventLoop
+    private let link: ProviderLink
+    private let adapter: any ProviderAdapter
+
+    /// The pause before each call, which keeps us below the 25 calls a second of Stripe's sandbox.
+    private static let callInterval = Milliseconds(50)
+
+    init(_ configuration: GatewayConfiguration) throws(SystemError) {
+        adapter = configuration.adapter
+        loop = try EventLoop(wakeup: try Wakeup())
+        link = ProviderLink(
+            loop: loop, base: configuration.providerURL, callsMax: 1, timeout: .seconds(20))
+    }
+
+    var now: WallTime { loop.instant.wall }
+
+    /// Makes the call, and retries it once if the provider's rules allow that.
+    func send(_ call: OutgoingCall) -> (response: WebResponse?, failure: String) {
+        pause(for: Self.callInterval)
+        let answer = sendOnce(call)
+        guard adapter.shouldRepeat(call, after: answer.response) else { return answer }
+        pause(for: .seconds(2))
+        return sendOnce(call)
+    }
+
+    private func sendOnce(_ call: OutgoingCall) -> (response: WebResponse?, failure: String) {
+        link.send(call.request, as: 0)
+        while true {
+            loop.iterate(waitingAtMost: Milliseconds(100))
+            if let answer = link.takeAnswers().first { return (answer.response, answer.failure) }
+        }
+    }
+
+    func pause(for span: Milliseconds) {
+        let end = loop.now + span
+        while loop.now < end { loop.iterate(waitingAtMost: span) }
     }
 }

@@ -1,8 +1,13 @@
 import PaymentProviders
 import Primitives
 
-/// Finds a kind of call that keeps failing, although the provider answers others.
+/// Detects a kind of call that keeps failing, although the provider answers others. Nodes show the
+/// result in `/health`, as an *incident*: something that an operator has to act on.
+///
+/// For example, if `createRefund` gets a 500 three times in a row, over more than 30 s, there is an
+/// incident until a refund's call succeeds or five minutes pass without another failure.
 struct CallFailures {
+    /// The consecutive failures of one kind of call.
     private struct Streak {
         var status = 0
         var count = 0
@@ -12,16 +17,20 @@ struct CallFailures {
 
     private var streaks: [OutgoingCall.Operation: Streak] = [:]
 
+    /// The number of failures in a row that make an incident. For a 403, one is enough.
     private static let countMin = 3
-    /// Providers have errors for a moment.
-    private static let patience = Milliseconds.seconds(30)
-    /// Nodes repeat a call that has failed this way within five minutes, if they still need it.
-    private static let memory = Milliseconds.seconds(300)
+    /// How long server errors must last to be an incident, because providers have brief errors.
+    private static let durationMin = Milliseconds.seconds(30)
+    /// How long the last server error counts. Nodes repeat such a call within five minutes, if they
+    /// still need it.
+    private static let expiry = Milliseconds.seconds(300)
 
+    /// Records the result of a call.
     /// - Parameter status: nil if there was no answer.
     mutating func note(_ operation: OutgoingCall.Operation, _ status: Int?, at now: MonotonicTime) {
         let status = status ?? 503
-        // Only a payment's creation has nothing of the buyer's that could be wrong.
+        // A 400 usually concerns the buyer's data. A payment's creation has no such data, so there
+        // it means that our request or the account is wrong.
         guard status == 403 || status >= 500 || status == 400 && operation == .createPayment else {
             if status != 429 { streaks[operation] = nil }
             return
@@ -31,9 +40,11 @@ struct CallFailures {
         streaks[operation] = streak
     }
 
-    /// Call this when the provider is back after an outage, which explains its errors.
+    /// Forgets all server errors. Call this when the provider is back after an outage, which
+    /// explains them.
     mutating func forgetOutage() { streaks = streaks.filter { $0.value.status < 500 } }
 
+    /// The message for the operator, or nil if nothing keeps failing.
     func incident(at now: MonotonicTime) -> String? {
         streaks.values.compactMap { streak -> String? in
             if streak.status == 403 { return AccountCheck.lacksPermission }
@@ -42,7 +53,7 @@ struct CallFailures {
                 return "the provider rejects every new payment. Check that your account is "
                     + "activated, and see `journalctl -u holdfast-payments`."
             }
-            guard streak.last > streak.since + Self.patience, now < streak.last + Self.memory
+            guard streak.last > streak.since + Self.durationMin, now < streak.last + Self.expiry
             else { return nil }
             return "the provider keeps failing some payments or refunds. Check its status page."
         }.min()

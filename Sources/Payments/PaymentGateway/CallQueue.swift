@@ -1,117 +1,129 @@
 package import PaymentProviders
 package import Primitives
 
-/// Calls that wait to be made. Each operation is paced, and so is the total, because above its
-/// limits the provider answers 429 and counts those calls too. Payments go before lookups, and both
-/// go before refunds, of which only a few run at a time. Each operation is first come, first
-/// served.
+/// Calls to the provider that wait for its rate limits.
+///
+/// Each operation (a kind of call) has a rate limit, and so has the total, because above its limits
+/// the provider answers 429 and counts those calls too. Payments go before lookups, and both go
+/// before refunds, of which only a few run at a time. Calls of one operation are made in the order
+/// in which they were added.
 struct CallQueue<Element> {
-    private struct Line {
+    /// The waiting calls of one operation, either for payments or for refunds.
+    private struct Lane {
         let operation: OutgoingCall.Operation
-        let isOfRefunds: Bool
+        let isForRefunds: Bool
         var waiting: Ring<Element>
 
-        var urgency: CallUrgency { isOfRefunds ? .refund : operation.urgency }
+        var urgency: CallUrgency { isForRefunds ? .refund : operation.urgency }
     }
 
-    /// For payments and for refunds.
-    private var lines: [Line]
-    /// By operation.
+    /// One lane for each operation of payments, followed by one for each operation of refunds.
+    private var lanes: [Lane]
+    /// The rate limit of each operation, indexed by its raw value.
     private var paces: [CallPace]
+    /// The rate limit of all operations together.
     private var pace: CallPace
     private let limits: CallLimits
     private(set) var count = 0
-    private var refundsUnderWay = 0
+    private var refundCallsInFlight = 0
 
     init(_ limits: CallLimits) {
         let operations = OutgoingCall.Operation.allCases
         pace = CallPace(callsPerSecond: limits.callsPerSecond)
         paces = operations.map { _ in CallPace(callsPerSecond: limits.operationsPerSecond) }
-        lines = [false, true].flatMap { isOfRefunds in
+        lanes = [false, true].flatMap { isForRefunds in
             operations.map {
-                Line(
-                    operation: $0, isOfRefunds: isOfRefunds,
+                Lane(
+                    operation: $0, isForRefunds: isForRefunds,
                     waiting: Ring(capacity: limits.underWayMax))
             }
         }
         self.limits = limits
     }
 
-    private func line(_ operation: OutgoingCall.Operation, _ isOfRefund: Bool) -> Int {
-        operation.rawValue + (isOfRefund ? paces.count : 0)
+    private func laneIndex(_ operation: OutgoingCall.Operation, _ isForRefund: Bool) -> Int {
+        operation.rawValue + (isForRefund ? paces.count : 0)
     }
 
-    /// Whether a new conversation should be refused, because this call would wait for more than a
-    /// second, and its node waits only three. Conversations that have begun may continue.
-    func isFull(for operation: OutgoingCall.Operation, ofRefund isOfRefund: Bool = false) -> Bool {
-        let own = lines[line(operation, isOfRefund)]
-        let ahead = lines.reduce(0) { $1.urgency > own.urgency ? $0 : $0 + $1.waiting.count }
+    /// Whether a new conversation should be refused, because its first call would wait for more
+    /// than a second, and its node waits for only three. Conversations that have begun may
+    /// continue.
+    func isFull(for operation: OutgoingCall.Operation, ofRefund isForRefund: Bool = false) -> Bool {
+        let own = lanes[laneIndex(operation, isForRefund)]
+        let ahead = lanes.reduce(0) { $1.urgency > own.urgency ? $0 : $0 + $1.waiting.count }
         return own.waiting.count >= limits.operationsPerSecond || ahead >= limits.callsPerSecond
     }
 
-    /// - Parameter isOfRefund: whether the call is part of a refund, regardless of its operation.
+    /// - Parameter isForRefund: whether the call is part of a refund, regardless of its operation.
     mutating func add(
-        _ element: Element, for operation: OutgoingCall.Operation, ofRefund isOfRefund: Bool = false
+        _ element: Element, for operation: OutgoingCall.Operation,
+        ofRefund isForRefund: Bool = false
     ) {
-        let hasSpace = lines[line(operation, isOfRefund)].waiting.offer(element)
+        let hasSpace = lanes[laneIndex(operation, isForRefund)].waiting.offer(element)
         invariant(hasSpace, "INV-64: more calls wait than conversations are under way")
         count += 1
     }
 
     /// The next call, if one may begin now.
     mutating func next(at now: MonotonicTime) -> Element? {
-        guard pace.opensAt <= now, let line = firstOpen(at: now) else { return nil }
+        guard pace.opensAt <= now, let lane = firstOpen(at: now) else { return nil }
         pace.take(at: now)
-        paces[lines[line].operation.rawValue].take(at: now)
+        paces[lanes[lane].operation.rawValue].take(at: now)
         count -= 1
-        if lines[line].isOfRefunds { refundsUnderWay += 1 }
-        return lines[line].waiting.popFirst()
+        if lanes[lane].isForRefunds { refundCallsInFlight += 1 }
+        return lanes[lane].waiting.popFirst()
     }
 
     /// Records that a refund's call was answered, or has failed.
-    mutating func endRefundCall() { refundsUnderWay -= 1 }
+    mutating func endRefundCall() { refundCallsInFlight -= 1 }
 
-    /// When `next` will return a call. Nil if only refunds are queued, behind other refunds.
+    /// When `next` will return a call. Nil if the queue is empty, or has only refunds that wait for
+    /// other refunds to end.
     var opensAt: MonotonicTime? {
-        lines.indices.filter(mayProceed).map(opensAt(line:)).min().map { max($0, pace.opensAt) }
+        lanes.indices.filter(mayProceed).map(opensAt(lane:)).min().map { max($0, pace.opensAt) }
     }
 
-    private func opensAt(line: Int) -> MonotonicTime {
-        paces[lines[line].operation.rawValue].opensAt
+    private func opensAt(lane: Int) -> MonotonicTime {
+        paces[lanes[lane].operation.rawValue].opensAt
     }
 
-    private func mayProceed(line: Int) -> Bool {
-        !lines[line].waiting.isEmpty
-            && !(lines[line].isOfRefunds && refundsUnderWay >= limits.refundCallsMax)
+    private func mayProceed(lane: Int) -> Bool {
+        !lanes[lane].waiting.isEmpty
+            && !(lanes[lane].isForRefunds && refundCallsInFlight >= limits.refundCallsMax)
     }
 
-    /// Among equally urgent operations, picks the one whose pace has been open for longest.
+    /// The most urgent lane that may make a call now. Among equally urgent lanes, it picks the one
+    /// whose rate limit has allowed a call for longest.
     private func firstOpen(at now: MonotonicTime) -> Int? {
-        lines.indices.filter { mayProceed(line: $0) && opensAt(line: $0) <= now }.min { a, b in
-            (lines[a].urgency, opensAt(line: a)) < (lines[b].urgency, opensAt(line: b))
+        lanes.indices.filter { mayProceed(lane: $0) && opensAt(lane: $0) <= now }.min { a, b in
+            (lanes[a].urgency, opensAt(lane: a)) < (lanes[b].urgency, opensAt(lane: b))
         }
     }
 }
 
 /// The provider's rate limits, and our timeouts.
 package struct CallLimits: Hashable, Sendable {
-    /// The limits for one operation, and for all together.
+    /// The most calls a second of one operation.
     package var operationsPerSecond: Int
+    /// The most calls a second of all operations together.
     package var callsPerSecond: Int
-    /// The limit on concurrent conversations. Further ones are refused.
+    /// The most conversations (requests in progress) at once. Further ones are refused.
     package var underWayMax: Int
-    /// The limits on calls in flight, and on refunds' calls among them.
+    /// The most calls in flight.
     package var connectionsMax: Int
+    /// The most calls in flight that belong to refunds.
     package var refundCallsMax: Int
-    /// A bank may be slow, and Stripe's own libraries wait for 80 s (stripe-python,
-    /// `_http_client.py`). Giving up earlier is safe, because a retry finds the first call.
+    /// The timeout of one call. A bank may be slow, and Stripe's own libraries wait for 80 s
+    /// (stripe-python, `_http_client.py`). Giving up earlier is safe, because a retry finds the
+    /// first call.
     package var timeout = Milliseconds.seconds(30)
     /// The number of attempts, and the pauses between them, which double and have random jitter.
     package var triesMax = 3
     package var pauseMin = Milliseconds(500)
     package var pauseMax = Milliseconds.seconds(5)
 
-    /// An account may have raised limits, and several programs may share it.
+    /// The defaults can be overridden, because an account may have raised limits, and several
+    /// programs may share it.
     /// - Parameters:
     ///   - operationsPerSecond: nil for the provider's default limit.
     ///   - callsAtOnce: nil for Stripe's limit (docs.stripe.com/rate-limits), scaled up in
@@ -128,7 +140,8 @@ package struct CallLimits: Hashable, Sendable {
         refundCallsMax = max(1, connectionsMax / 8)
     }
 
-    /// One group's share of an account's limits. Nil if it would be too small to pace.
+    /// One group's share of the limits, if `groupCount` groups (separate clusters) use one account.
+    /// Nil if the share would be too small to pace.
     package func divided(by groupCount: Int) -> CallLimits? {
         var share = self
         share.operationsPerSecond /= groupCount
@@ -141,9 +154,42 @@ package struct CallLimits: Hashable, Sendable {
     /// The valid range of `operationsPerSecond` and `callsAtOnce`.
     package static let range = 5...10_000
 
-    /// - Parameter share: any number. It determines the jitter.
+    /// The pause before the next attempt: 500 ms after the first, then 1 s, and so on, each
+    /// shortened by up to a half.
+    /// - Parameter random: a random number, which determines the jitter.
     func pause(afterTries tries: Int, share: UInt64) -> Milliseconds {
         let full = min(pauseMax.rawValue, pauseMin.rawValue << Int64(min(tries - 1, 10)))
         return Milliseconds(full - Int64(share % UInt64(max(1, full / 2))))
+    }
+}
+
+/// Paces calls at a steady rate, allowing a burst after a pause. No second has more than
+/// `callsPerSecond` (the generic cell rate algorithm, ITU-T I.371).
+struct CallPace: Hashable, Sendable {
+    /// The nanoseconds between two calls at the steady rate.
+    private let interval: UInt64
+    /// How many nanoseconds early a call may begin. This allows the burst.
+    private let tolerance: UInt64
+    /// When the next call is due at the steady rate.
+    private var due: UInt64 = 0
+
+    /// - Parameter callsPerSecond: the provider's limit, at least 5.
+    init(callsPerSecond: Int) {
+        invariant(callsPerSecond >= 5, "a pace of \(callsPerSecond) calls per second")
+        // A second's quota is one fifth burst, and four fifths steady rate.
+        let burstCount = UInt64(callsPerSecond / 5)
+        interval = 1_000_000_000 / (UInt64(callsPerSecond) - burstCount)
+        tolerance = (burstCount - 1) * interval
+    }
+
+    /// When the next call may begin.
+    var opensAt: MonotonicTime {
+        MonotonicTime(nanoseconds: due > tolerance ? due - tolerance : 0)
+    }
+
+    /// Counts a call that begins now, which must not be before `nextCallAt`.
+    mutating func take(at now: MonotonicTime) {
+        invariant(now >= opensAt, "a call before its time")
+        due = max(due, now.nanoseconds) + interval
     }
 }

@@ -6,15 +6,18 @@ import Primitives
 import SystemIO
 import Telemetry
 
-/// Runs conversations with the provider. It makes their calls when the provider's limits allow,
-/// retries those that are safe to retry, and returns the answers. Everything runs on one loop.
+/// Runs conversations with the provider. A conversation is the series of calls that one request
+/// needs (see `Conversation`). The runner makes these calls when the provider's limits allow,
+/// retries those that are safe to retry, and passes on the results. Everything runs on one event
+/// loop.
 final class ConversationRunner {
-    /// The recipient of the answer.
+    /// What receives a call's answer: a conversation, or the caller of `make`.
     private enum Purpose {
         case conversation(any Conversation, completion: (Finding) -> Void)
         case single(completion: (WebResponse?) -> Void)
     }
 
+    /// A conversation or a single call that hasn't ended.
     private struct Running {
         var purpose: Purpose
         /// Whether this is a refund, which nobody waits for.
@@ -36,6 +39,7 @@ final class ConversationRunner {
     private var queue: CallQueue<UInt64>
     private var running: [UInt64: Running] = [:]
     private var lastID: UInt64 = 0
+    /// The number of calls in flight.
     private var connections = 0
     private var random: PRNG
     private var timer: TimerID?
@@ -64,8 +68,8 @@ final class ConversationRunner {
     /// The number of unfinished conversations.
     var count: Int { running.count }
 
-    /// Runs a conversation. `completion` may be called before this returns, if no call is needed or
-    /// too many are waiting. In that case, nothing was done.
+    /// Runs a conversation. `completion` is called before this returns if no call is needed, or if
+    /// too many are waiting. In both cases, nothing was sent to the provider.
     /// - Parameter isRefund: whether the conversation is a refund.
     func begin(
         _ conversation: any Conversation, isRefund: Bool = false,
@@ -115,22 +119,23 @@ final class ConversationRunner {
     }
 
     private func take(_ response: WebResponse?, for id: UInt64) {
-        guard let asked = running[id] else { return }
-        if asked.isRefund { queue.endRefundCall() }
-        metrics.count(asked.call.operation, response, from: asked.sentAt, to: loop.now)
+        guard let entry = running[id] else { return }
+        if entry.isRefund { queue.endRefundCall() }
+        metrics.count(entry.call.operation, response, from: entry.sentAt, to: loop.now)
         if response?.status == 200 { lastSuccessAt = loop.now }
-        // Such a refusal counts only at the end, because it may be about an optional field.
-        let isRefused = asked.call.operation == .createPayment && response?.status == 400
-        let wasRefused = asked.wasRefused || isRefused
-        if case .conversation = asked.purpose, !isRefused {
-            failures.note(asked.call.operation, response?.status, at: loop.now)
+        // A refused creation counts as a failure only when the conversation ends, because it may
+        // still succeed without an optional field.
+        let isRefused = entry.call.operation == .createPayment && response?.status == 400
+        let wasRefused = entry.wasRefused || isRefused
+        if case .conversation = entry.purpose, !isRefused {
+            failures.note(entry.call.operation, response?.status, at: loop.now)
         }
-        if asked.tries < limits.triesMax, adapter.shouldRepeat(asked.call, after: response) {
-            let pause = limits.pause(afterTries: asked.tries, share: random.next())
+        if entry.tries < limits.triesMax, adapter.shouldRepeat(entry.call, after: response) {
+            let pause = limits.pause(afterTries: entry.tries, share: random.next())
             loop.schedule(after: pause) { [weak self] in self?.enqueue(id) }
             return
         }
-        switch asked.purpose {
+        switch entry.purpose {
         case .single(let completion):
             running[id] = nil
             completion(response)
@@ -150,15 +155,15 @@ final class ConversationRunner {
             case .call(let call):
                 running[id] = Running(
                     purpose: .conversation(conversation, completion: completion),
-                    isRefund: asked.isRefund, call: call, wasRefused: wasRefused)
-                queue.add(id, for: call.operation, ofRefund: asked.isRefund)
+                    isRefund: entry.isRefund, call: call, wasRefused: wasRefused)
+                queue.add(id, for: call.operation, ofRefund: entry.isRefund)
             }
         }
     }
 
     private func enqueue(_ id: UInt64) {
-        guard let asked = running[id] else { return }
-        queue.add(id, for: asked.call.operation, ofRefund: asked.isRefund)
+        guard let entry = running[id] else { return }
+        queue.add(id, for: entry.call.operation, ofRefund: entry.isRefund)
         makeCalls()
     }
 
@@ -175,7 +180,8 @@ final class ConversationRunner {
         scheduleNext()
     }
 
-    /// If all connections are in use, the next answer makes space.
+    /// Sets a timer for when the rate limits allow the next call. If all connections are in use, no
+    /// timer is needed, because the next answer leads to `makeCalls`.
     private func scheduleNext() {
         if let timer { loop.cancel(timer) }
         timer = nil

@@ -3,13 +3,14 @@ import PaymentProviders
 import Primitives
 import Telemetry
 
-/// The metrics of `GET /metrics`.
+/// The metrics that `holdfast-payments` serves at `GET /metrics`.
 struct GatewayMetrics {
     let refusedConversations: Counter
     let waitingCalls: Gauge
     let callsUnderWay: Gauge
     let notices: Labeled<NoticeOutcome, Counter>
     let webhooks: Labeled<WebhookOutcome, Counter>
+    /// One counter for each pair of operation and outcome.
     private let calls: [Counter]
     private let durations: Histogram
     private let registry: MetricsRegistry
@@ -86,10 +87,11 @@ private enum CallOutcome: Int, MetricLabel {
     }
 }
 
-/// The result of sending a notice.
+/// The result of sending a notice, which is this program's own webhook to the nodes.
 enum NoticeOutcome: Int, MetricLabel {
+    /// A node accepted the notice.
     case taken
-    /// No node accepted it, so nodes will find out by polling.
+    /// No node accepted the notice, so the nodes will find out by polling.
     case untaken
 
     static var name: String { "outcome" }
@@ -97,10 +99,12 @@ enum NoticeOutcome: Int, MetricLabel {
 
 /// The result of handling a provider's webhook.
 enum WebhookOutcome: Int, MetricLabel {
+    /// A node accepted the notice about it.
     case told
     /// A node already has the payment's result.
     case known
     case irrelevant
+    /// The signature is wrong or too old.
     case forged
     /// Answered with 503, so that the provider sends it again.
     case postponed

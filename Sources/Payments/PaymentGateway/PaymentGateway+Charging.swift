@@ -6,32 +6,42 @@ import PaymentProviders
 import Primitives
 import SystemIO
 
-/// Creates and confirms payments, in two calls from the node or in one.
+/// Creates and confirms payments. Only the confirmation takes money.
+///
+/// A node can ask for the two steps in separate requests, or allow an *early confirmation* in its
+/// create request. For example, a node creates `pay_…` with the header `Holdfast-Confirm`. The
+/// gateway creates `pi_…` at the provider, confirms it at once, and answers `succeeded`. If the
+/// bank hasn't decided 2.5 s after the request arrived, the answer is `processing`, and the result
+/// follows in a notice (the gateway's own webhook to the nodes).
 extension PaymentGateway {
-    /// An older create may have been stuck on its way while the nodes gave its payment up.
+    /// Only payments younger than this are confirmed early. An older create request may have been
+    /// delayed on its way, and the nodes may have abandoned its payment meanwhile.
     private static let earlyConfirmationAgeMax = Milliseconds.seconds(10)
 
-    func create(_ terms: PaymentTerms, _ key: String, _ place: ResponsePlace) {
+    /// Creates the payment, or waits for the call that is already creating it.
+    func create(_ terms: PaymentTerms, _ key: String, _ slot: ResponsePlace) {
         let isFirst = !creates.isUnderWay(terms.id)
-        joinCall(terms.id, in: \.creates, place)
+        joinCall(terms.id, in: \.creates, slot)
         guard isFirst else { return }
         let deadline = loop.now + .paymentAnswerTimeout
         runner.begin(adapter.conversation(for: .create(terms), key: key, at: loop.instant.wall)) {
             [weak self] finding in
             guard let self else { return }
             note(finding)
-            // Only a node that still waits wants the confirmation. Otherwise it may be cancelling.
+            // Confirm only if the original request is still waiting. If it has timed out, its node
+            // may be cancelling the payment.
             for waiter in creates.end(terms.id) {
-                if waiter == place, confirmEarly(finding, terms, place, by: deadline) { continue }
+                if waiter == slot, confirmEarly(finding, terms, slot, by: deadline) { continue }
                 respond(awaitingConfirm(finding), at: waiter)
             }
         }
         readReceiptAddress(for: terms)
     }
 
+    /// Confirms the new payment at once, if the node has allowed that and there is time left.
     /// - Returns: false if the confirmation is left to a separate call.
     private func confirmEarly(
-        _ finding: Finding, _ terms: PaymentTerms, _ place: ResponsePlace,
+        _ finding: Finding, _ terms: PaymentTerms, _ slot: ResponsePlace,
         by deadline: MonotonicTime
     ) -> Bool {
         let age = terms.beganAt.map { loop.instant.wall - $0 } ?? .zero
@@ -40,13 +50,14 @@ extension PaymentGateway {
             age < Self.earlyConfirmationAgeMax, !receipts.pending.contains(terms.token)
         else { return false }
         confirm(
-            confirmation, key, ConfirmWaiter(place: place, created: payment),
+            confirmation, key, ConfirmWaiter(slot: slot, created: payment),
             within: deadline.milliseconds(since: loop.now))
         return true
     }
 
-    /// Runs in parallel with the payment's creation, so it adds no delay. If it is later than the
-    /// node's separate confirm, there is no receipt.
+    /// Fetches the email address that the buyer typed into the provider's form. This runs in
+    /// parallel with the payment's creation, so it adds no delay. If the address arrives after the
+    /// node's separate confirm request, no receipt is sent.
     private func readReceiptAddress(for terms: PaymentTerms) {
         guard terms.earlyConfirmation?.receiptAddress == nil, receipts[terms.token] == nil,
             let call = adapter.receiptCall(for: terms),
@@ -59,6 +70,8 @@ extension PaymentGateway {
         }
     }
 
+    /// Confirms the payment, or waits for the call that is already confirming it. After `timeout`,
+    /// the node is told that the payment is still processing.
     func confirm(
         _ confirmation: PaymentConfirmation, _ key: String, _ waiter: ConfirmWaiter,
         within timeout: Milliseconds
@@ -71,7 +84,7 @@ extension PaymentGateway {
         let ticket = confirms.add(waiter, for: reference)
         loop.schedule(after: timeout) { [weak self] in
             guard let self, let waiter = confirms.remove(ticket) else { return }
-            respond(isProcessing(reference), at: waiter.place)
+            respond(stillProcessing(reference), at: waiter.slot)
         }
         guard isFirst else { return }
         let conversation = adapter.conversation(
@@ -81,14 +94,16 @@ extension PaymentGateway {
             note(finding)
             if case .payment = finding { receipts.remove(token) }
             let waiting = confirms.end(reference)
-            for waiter in waiting { respond(waiter.answer(for: finding), at: waiter.place) }
-            // The node was told that this takes longer. A notice saves it from polling.
+            for waiter in waiting { respond(waiter.answer(for: finding), at: waiter.slot) }
+            // All requests have timed out. A notice gives the nodes the result before they poll
+            // again.
             if waiting.isEmpty, let event = finding.event { tell(event) { _ in } }
             for resume in earlyNews.end(reference) { resume() }
         }
     }
 
-    /// A payment that is being confirmed must not be confirmed again because of a stale status.
+    /// Reports `requiresConfirmation` as `processing` while a confirm is in flight, so that the
+    /// node doesn't confirm the payment again because of a stale status.
     func awaitingConfirm(_ finding: Finding) -> Finding {
         guard case .payment(var payment) = finding, payment.status == .requiresConfirmation,
             confirms.isUnderWay(payment.reference)
@@ -97,7 +112,8 @@ extension PaymentGateway {
         return .payment(payment)
     }
 
-    private func isProcessing(_ reference: String) -> Finding {
+    /// The answer to a confirm that has timed out.
+    private func stillProcessing(_ reference: String) -> Finding {
         guard var payment = recent[reference] else { return .problem(Self.isSlow) }
         payment.status = .processing
         payment.action = nil
@@ -105,14 +121,17 @@ extension PaymentGateway {
     }
 }
 
-/// A node's call that waits for a confirmation.
+/// A node's request that waits for a confirmation.
 struct ConfirmWaiter {
-    let place: ResponsePlace
-    /// The new payment, if the call is the create.
+    let slot: ResponsePlace
+    /// The new payment, if the request is a create with an early confirmation.
     var created: ProviderPayment?
 
-    /// A 4xx to a create means that no payment exists, and the node may free the seats. So a create
-    /// gets its payment instead, and the node confirms that separately.
+    /// The answer to this request, given the confirmation's result.
+    ///
+    /// A 4xx to a create request means that no payment exists, so the node may free the seats. If
+    /// an early confirmation fails with a 4xx, the request therefore gets the unconfirmed payment,
+    /// and the node confirms it separately.
     func answer(for finding: Finding) -> Finding {
         guard let created, case .problem(let problem) = finding, problem.status.rawValue < 500
         else { return finding }

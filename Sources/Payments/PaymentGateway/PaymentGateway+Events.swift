@@ -7,47 +7,56 @@ import Primitives
 import SystemIO
 import Telemetry
 
-/// Passes the provider's events on to the nodes, unless the nodes already have the result.
+/// Passes the provider's events on to the nodes, unless the nodes already have the result. The
+/// gateway's own webhook to the nodes is called a *notice*.
+///
+/// For example, Stripe sends `payment_intent.canceled` for `pi_…`. Webhooks can be late or out of
+/// order, so the gateway fetches the payment's current state. It sends that state to a node as a
+/// notice, and answers Stripe with 200 once the node has accepted it. If no node does, Stripe gets
+/// a 503 and sends the webhook again later.
 extension PaymentGateway {
-    /// Razorpay waits for five seconds, and disables an endpoint that fails for a day
-    /// (razorpay.com/docs/webhooks/best-practices).
+    /// The time in which a webhook is answered. Razorpay waits for five seconds, and disables an
+    /// endpoint that fails for a day (razorpay.com/docs/webhooks/best-practices).
     private static let webhookTimeout = Milliseconds(4_000)
-    /// How long an event waits for the answer to a confirm. That answer may also be lost.
-    private static let earlyNewsDelayMax = Milliseconds(500)
+    /// How long an event waits for the answer to a confirm of the same payment. The wait is limited
+    /// because that answer may be lost.
+    private static let earlyEventDelayMax = Milliseconds(500)
 
-    /// A webhook is acknowledged only after a node has accepted its notice, if it needs one.
-    func take(_ webhook: IncomingRequest, at place: ResponsePlace) {
+    /// Handles a provider's webhook. If it needs a notice, it is acknowledged only after a node has
+    /// accepted the notice.
+    func take(_ webhook: IncomingRequest, at slot: ResponsePlace) {
         let headers = WebHeaders(webhook.head.fields)
         switch adapter.read(webhook: webhook.body, headers, at: loop.instant.wall) {
         case .forged:
             logger.warn("rejected a webhook without a valid signature")
-            end(.forged, place)
-        case .irrelevant: end(.irrelevant, place)
-        case .relevant where served.areStrangers(to: webhook.body): end(.irrelevant, place)
+            end(.forged, slot)
+        case .irrelevant: end(.irrelevant, slot)
+        case .relevant where served.areStrangers(to: webhook.body): end(.irrelevant, slot)
         case .relevant(let conversation):
             let reply = Reply(loop, timeout: Self.webhookTimeout) { [weak self] in
-                self?.end(.postponed, place)
+                self?.end(.postponed, slot)
             }
             relay(conversation) { [weak self] outcome in
                 guard let self, reply.end() else { return }
                 switch outcome {
-                case .told: end(.told, place)
-                case .known: end(.known, place)
-                case .irrelevant: end(.irrelevant, place)
-                case .failed, .untaken: end(.postponed, place)
+                case .told: end(.told, slot)
+                case .known: end(.known, slot)
+                case .irrelevant: end(.irrelevant, slot)
+                case .failed, .untaken: end(.postponed, slot)
                 }
             }
         }
     }
 
-    /// Looks up the subject of an event, and notifies the nodes.
+    /// Looks up the subject of an event, and notifies the nodes. If the payment is being confirmed,
+    /// this first waits for that answer, which usually makes the lookup unnecessary.
     func relay(_ lookup: any Conversation, completion: @escaping (RelayOutcome) -> Void) {
         guard let reference = lookup.news?.reference, confirms.isUnderWay(reference) else {
             return relayNow(lookup, completion)
         }
         let ticket = earlyNews.add(
             { [unowned self] in relayNow(lookup, completion) }, for: reference)
-        loop.schedule(after: Self.earlyNewsDelayMax) { [weak self] in
+        loop.schedule(after: Self.earlyEventDelayMax) { [weak self] in
             if let resume = self?.earlyNews.remove(ticket) { resume() }
         }
     }
@@ -55,8 +64,10 @@ extension PaymentGateway {
     private func relayNow(
         _ lookup: any Conversation, _ completion: @escaping (RelayOutcome) -> Void
     ) {
-        if let news = lookup.news, let result = recent.result(of: news.reference, at: loop.now),
-            result.payment.status == .succeeded || !news.mayBeSuccess
+        // A cached final result saves the lookup, unless the event may report a success that the
+        // cache doesn't have.
+        if let hint = lookup.news, let result = recent.result(of: hint.reference, at: loop.now),
+            result.payment.status == .succeeded || !hint.mayBeSuccess
         {
             guard !result.isReported else { return completion(.known) }
             return passOn(.payment(result.payment), completion)
@@ -73,20 +84,21 @@ extension PaymentGateway {
         tell(event) { completion($0 ? .told : .untaken) }
     }
 
-    private func end(_ end: WebhookOutcome, _ place: ResponsePlace) {
+    private func end(_ end: WebhookOutcome, _ slot: ResponsePlace) {
         metrics.webhooks[end].add()
         switch end {
-        case .told, .known, .irrelevant: respond(.json { $0.field("received", true) }, at: place)
+        case .told, .known, .irrelevant: respond(.json { $0.field("received", true) }, at: slot)
         case .forged:
-            respond(ProviderProblem(.badRequest, "the signature is wrong").response, at: place)
+            respond(ProviderProblem(.badRequest, "the signature is wrong").response, at: slot)
         case .postponed:
             respond(
                 ProviderProblem(
                     .serviceUnavailable, "can't process this webhook now; send it again later"
-                ).response, at: place)
+                ).response, at: slot)
         }
     }
 
+    /// Sends a notice. `completion` gets whether a node has accepted it.
     func tell(_ event: PaymentEvent, completion: @escaping (Bool) -> Void) {
         notices.announce(event) { [weak self] end in
             self?.metrics.notices[end == .taken ? .taken : .untaken].add()
@@ -100,6 +112,7 @@ extension PaymentGateway {
 
 /// What became of a provider's event.
 enum RelayOutcome {
+    /// A node has accepted the notice.
     case told
     /// A node already has the payment's result.
     case known
@@ -108,4 +121,26 @@ enum RelayOutcome {
     case failed(ProviderProblem)
     /// No node accepted the notice.
     case untaken
+}
+
+/// The groups whose nodes call this program. A group is one of several clusters, and each of our
+/// ids names its group.
+///
+/// If groups share a provider's account, each gets the webhooks of all. Looking up the other
+/// groups' payments would use up this group's share of the provider's rate limit.
+struct ServedGroups {
+    private var groups: Set<GroupID> = []
+
+    mutating func note(payment id: String) {
+        if let group = GroupID(ofID: id.utf8) { groups.insert(group) }
+    }
+
+    /// Whether a webhook names payments or refunds, but only those of other groups. If that isn't
+    /// certain, the result is false, and the nodes decide.
+    func areStrangers(to webhook: [UInt8]) -> Bool {
+        let named = webhook.split(separator: UInt8(ascii: "\""))
+            .filter { $0.starts(with: "pay_".utf8) || $0.starts(with: "ref_".utf8) }
+            .compactMap { GroupID(ofID: $0) }
+        return !groups.isEmpty && !named.isEmpty && groups.isDisjoint(with: named)
+    }
 }

@@ -7,15 +7,16 @@ package import Primitives
 package import SystemIO
 package import Telemetry
 
+/// The settings of a `PaymentGateway`.
 package struct GatewayConfiguration: Sendable {
-    /// All addresses of one name.
+    /// The addresses to listen on. One host name may resolve to several.
     package var listen: [SocketAddress]
     package var adapter: any ProviderAdapter
-    /// Without a trailing slash.
+    /// The provider's address, without a trailing slash.
     package var providerURL: String
-    /// The nodes' endpoints for notices.
+    /// The nodes' endpoints for notices, which are the gateway's own webhooks.
     package var nodes: [ServerURL]
-    /// Signs the notices.
+    /// The secret that signs the notices.
     package var nodeSecret: SavedSecret
     package var limits: CallLimits
     package init(
@@ -34,6 +35,10 @@ package struct GatewayConfiguration: Sendable {
 /// Connects nodes to a payment provider. It serves the payment protocol on one side, and speaks the
 /// provider's on the other. Its state is only a cache, so it may be killed at any time, and several
 /// may run at once.
+///
+/// For each request of a node, the provider's adapter supplies a *conversation*: the series of
+/// calls to the provider that the request needs. `ConversationRunner` makes the calls, and the
+/// result goes back to the node. A *stand-in* is a test double of a provider.
 package final class PaymentGateway {
     let loop: EventLoop
     let adapter: any ProviderAdapter
@@ -44,11 +49,11 @@ package final class PaymentGateway {
     private let errorLog: ThrottledErrorLog
     private var server: HTTPServer<PaymentGateway>?
     private var reviewer: Reviewer?
-    /// By our id.
+    /// The creations in flight, by our id of the payment.
     var creates = OpenCalls<ResponsePlace>()
-    /// By the provider's id.
+    /// The confirmations in flight, by the provider's id of the payment.
     var confirms = OpenCalls<ConfirmWaiter>()
-    /// By our id of the refund.
+    /// The refunds in flight, by our id of the refund.
     private(set) var refunds = OpenCalls<ResponsePlace>()
     /// Webhooks that have overtaken the answer to a confirm, by the provider's id.
     var earlyNews = OpenCalls<() -> Void>()
@@ -60,7 +65,7 @@ package final class PaymentGateway {
     /// Nil until it is known whether the provider is a stand-in.
     private var form: PaymentForm?
 
-    /// A provider's event embeds a whole object.
+    /// The largest webhook body. It is large because a provider's event embeds a whole object.
     private static let webhookBytesMax = 512 * 1_024
 
     /// Listens, and asks the provider for events that may have been missed.
@@ -79,14 +84,16 @@ package final class PaymentGateway {
             loop: loop, adapter: configuration.adapter, url: configuration.providerURL,
             limits: configuration.limits, metrics: metrics, errorLog: errorLog,
             seed: UInt64(truncatingIfNeeded: random.nextUInt128()))
-        // One round is enough, because the provider retries for days, and nodes poll.
+        // Try each node only once for a notice, because the provider retries its webhook for days,
+        // and nodes poll.
         var limits = WebhookLimits()
         limits.roundsMax = 1
         limits.timeout = .seconds(2)
         notices = PaymentNotifier(
             loop: loop, secret: configuration.nodeSecret, urls: configuration.nodes,
             eventPrefix: "evt_\(Base32.encode(random.nextUInt128()))", limits: limits)
-        // The nodes' connections must leave descriptors for the calls. With TLS, each takes three.
+        // Limit the nodes' connections, so that file descriptors are left for the calls to the
+        // provider. With TLS, each call takes three.
         var serverLimits = HTTPServerLimits()
         let files = (try? ProcessUsage.descriptorsMax()) ?? .max
         let ownFiles = 64 + limits.connectionsMax + 3 * configuration.limits.connectionsMax
@@ -117,8 +124,8 @@ package final class PaymentGateway {
         server?.flush()
     }
 
-    /// Stops accepting connections, and closes the open ones after their answers. Keep turning
-    /// until `hasNoConnections`. There is no need to wait for calls to the provider.
+    /// Stops accepting connections, and closes the open ones after their answers. Keep calling
+    /// `iterate` until `hasNoConnections`. There is no need to wait for calls to the provider.
     package func stop() {
         reviewer = nil
         server?.drain()
@@ -126,68 +133,70 @@ package final class PaymentGateway {
 
     // MARK: nodes
 
-    private func serve(_ request: PaymentRequest, key: String, at place: ResponsePlace) {
+    private func serve(_ request: PaymentRequest, key: String, at slot: ResponsePlace) {
         switch request {
         case .create(let terms):
             served.note(payment: terms.id)
             reviewer?.noteTraffic()
-            create(terms, key, place)
-        case .fetch(let id, nil) where creates.isUnderWay(id): joinCall(id, in: \.creates, place)
+            create(terms, key, slot)
+        case .fetch(let id, nil) where creates.isUnderWay(id): joinCall(id, in: \.creates, slot)
         case .fetch(let id, let reference):
             let known = reference ?? recent.reference(of: id)
-            look(at: known, .fetch(id: id, reference: known), key, place)
+            answerFromCacheOrForward(reference: known, .fetch(id: id, reference: known), key, slot)
         case .confirm(let confirmation):
-            confirm(confirmation, key, ConfirmWaiter(place: place), within: .paymentAnswerTimeout)
+            confirm(confirmation, key, ConfirmWaiter(slot: slot), within: .paymentAnswerTimeout)
         case .cancel(_, let reference)
         where confirms.isUnderWay(reference) && !adapter.canCancelDuringConfirm:
             respond(
                 .problem(
                     ProviderProblem(.serviceUnavailable, "the payment is already being confirmed")),
-                at: place)
+                at: slot)
         // A payment that the bank is processing can't be cancelled.
         case .cancel(_, let reference) where recent[reference]?.status == .processing:
-            look(at: reference, request, key, place)
-        case .refund(let terms): refund(terms, request, key, place)
-        case .cancel: hold(request, key, place)
+            answerFromCacheOrForward(reference: reference, request, key, slot)
+        case .refund(let terms): refund(terms, request, key, slot)
+        case .cancel: forward(request, key, slot)
         }
     }
 
     /// Answers from the cache if it is too soon to ask the provider again.
     /// - Parameter reference: the provider's id of the payment, if it is known.
-    private func look(
-        at reference: String?, _ request: PaymentRequest, _ key: String, _ place: ResponsePlace
+    private func answerFromCacheOrForward(
+        reference: String?, _ request: PaymentRequest, _ key: String, _ slot: ResponsePlace
     ) {
         if let reference,
             let payment = recent.resting(
                 reference, isBeingConfirmed: confirms.isUnderWay(reference), at: loop.now)
         {
-            return respond(awaitingConfirm(.payment(payment)), at: place)
+            return respond(awaitingConfirm(.payment(payment)), at: slot)
         }
-        hold(request, key, place)
+        forward(request, key, slot)
     }
 
-    /// Runs a conversation for a waiting node.
-    private func hold(_ request: PaymentRequest, _ key: String, _ place: ResponsePlace) {
+    /// Runs the request's conversation, and answers with its result, or with 503 if that takes too
+    /// long.
+    private func forward(_ request: PaymentRequest, _ key: String, _ slot: ResponsePlace) {
         let reply = Reply(loop, timeout: .paymentAnswerTimeout) { [weak self] in
-            self?.respond(.problem(Self.isSlow), at: place)
+            self?.respond(.problem(Self.isSlow), at: slot)
         }
         let conversation = adapter.conversation(for: request, key: key, at: loop.instant.wall)
         runner.begin(conversation) { [weak self] finding in
             guard let self else { return }
             note(finding)
-            if reply.end() { respond(awaitingConfirm(finding), at: place) }
+            if reply.end() { respond(awaitingConfirm(finding), at: slot) }
         }
     }
 
+    /// Makes the refund, unless it is already in flight, or was refused a moment ago.
     private func refund(
-        _ terms: RefundTerms, _ request: PaymentRequest, _ key: String, _ place: ResponsePlace
+        _ terms: RefundTerms, _ request: PaymentRequest, _ key: String, _ slot: ResponsePlace
     ) {
         let id = terms.id
         let isFirst = !refunds.isUnderWay(id)
         if isFirst, let finding = refundPauses.finding(of: terms, at: loop.now) {
-            return respond(finding, at: place)
+            return respond(finding, at: slot)
         }
-        joinCall(id, in: \.refunds, place)
+        joinCall(id, in: \.refunds, slot)
         guard isFirst else { return }
         let conversation = adapter.conversation(for: request, key: key, at: loop.instant.wall)
         runner.begin(conversation, isRefund: true) { [weak self] finding in
@@ -195,27 +204,29 @@ package final class PaymentGateway {
             note(finding)
             refundPauses.note(finding, of: terms, at: loop.now)
             let waiting = refunds.end(id)
-            for place in waiting { respond(finding, at: place) }
+            for slot in waiting { respond(finding, at: slot) }
             // The node won't ask about the refund again for a while, so notify it.
             if waiting.isEmpty, let event = finding.event { tell(event) { _ in } }
         }
     }
 
+    /// Makes a request wait for the call with this id. After the timeout, it is answered with 503.
     func joinCall(
         _ id: String,
         in calls: ReferenceWritableKeyPath<PaymentGateway, OpenCalls<ResponsePlace>>,
-        _ place: ResponsePlace
+        _ slot: ResponsePlace
     ) {
-        let ticket = self[keyPath: calls].add(place, for: id)
+        let ticket = self[keyPath: calls].add(slot, for: id)
         loop.schedule(after: .paymentAnswerTimeout) { [weak self] in
-            guard let self, let place = self[keyPath: calls].remove(ticket) else { return }
-            respond(.problem(Self.isSlow), at: place)
+            guard let self, let slot = self[keyPath: calls].remove(ticket) else { return }
+            respond(.problem(Self.isSlow), at: slot)
         }
     }
 
     static let isSlow = ProviderProblem(
         .serviceUnavailable, "the provider has not responded yet")
 
+    /// Caches a payment, or logs a problem.
     func note(_ finding: Finding) {
         switch finding {
         case .payment(let payment): recent.note(payment, at: loop.now)
@@ -225,38 +236,42 @@ package final class PaymentGateway {
         }
     }
 
-    func respond(_ finding: Finding, at place: ResponsePlace) {
+    func respond(_ finding: Finding, at slot: ResponsePlace) {
         switch finding {
         case .payment(let payment):
-            // If a cancel and a confirm can both win, another copy of this program may have told
-            // the nodes that the payment is cancelled. Then only a notice is sure to reach them.
+            // An answer counts as reported only if the provider lets either a cancel or a confirm
+            // win, never both. Otherwise, another copy of this program may have told the nodes that
+            // the payment is cancelled, and only a notice is sure to reach them.
             if adapter.canCancelDuringConfirm { recent.noteAnswer(payment) }
-            respond(payment.response, at: place)
-        case .refund(let refund): respond(.json { refund.writeProviderRefund(to: &$0) }, at: place)
-        case .dispute(let dispute): respond(.json { dispute.writeDispute(to: &$0) }, at: place)
-        case .problem(let problem): respond(problem.response, at: place)
+            respond(payment.response, at: slot)
+        case .refund(let refund): respond(.json { refund.writeProviderRefund(to: &$0) }, at: slot)
+        case .dispute(let dispute): respond(.json { dispute.writeDispute(to: &$0) }, at: slot)
+        case .problem(let problem): respond(problem.response, at: slot)
         }
     }
 
-    func respond(_ response: HTTPResponse, at place: ResponsePlace) {
-        server?.respond(at: place, with: response)
+    func respond(_ response: HTTPResponse, at slot: ResponsePlace) {
+        server?.respond(at: slot, with: response)
     }
 
-    /// A stand-in serves the form's script, but a proxy in front of the provider doesn't.
-    private func giveForm(at place: ResponsePlace) {
-        if let form { return respond(withIncident(.json { form.writeForm(to: &$0) }), at: place) }
+    /// Answers `GET /v1/form`. If `--provider-url` is set, the first request tries to fetch the
+    /// form's script from there, because a stand-in serves it, and a proxy in front of the provider
+    /// doesn't.
+    private func respondWithForm(at slot: ResponsePlace) {
+        if let form { return respond(withIncident(.json { form.writeForm(to: &$0) }), at: slot) }
         runner.make(adapter.formCall) { [weak self] response in
             guard let self else { return }
             switch response?.status {
             case 200?: form = adapter.form(from: providerURL)
             case (201...428)?: form = adapter.form(from: nil)
-            default: return respond(withIncident(Self.isSlow.response), at: place)
+            default: return respond(withIncident(Self.isSlow.response), at: slot)
             }
-            giveForm(at: place)
+            respondWithForm(at: slot)
         }
     }
 
-    /// Nodes ask for the form all the time, so its answer also tells them how the account is.
+    /// Adds a header that describes a problem with the account, if there is one. It goes with the
+    /// form because nodes ask for that all the time.
     private func withIncident(_ response: HTTPResponse) -> HTTPResponse {
         notices.reporting(
             reviewer?.incident ?? runner.failures.incident(at: loop.now), in: response)
@@ -269,28 +284,29 @@ extension PaymentGateway: HTTPService {
         return .accept(bodyBytesMax: isWebhook ? Self.webhookBytesMax : PaymentRequest.bodyBytesMax)
     }
 
-    package func respond(to request: IncomingRequest, at place: ResponsePlace) {
+    package func respond(to request: IncomingRequest, at slot: ResponsePlace) {
         do throws(ProviderProblem) {
-            if let asked = try PaymentRequest(request.head, request.body) {
+            if let paymentRequest = try PaymentRequest(request.head, request.body) {
                 return serve(
-                    asked, key: request.head.fields.text("idempotency-key") ?? "", at: place)
+                    paymentRequest, key: request.head.fields.text("idempotency-key") ?? "", at: slot
+                )
             }
             let path = PathSegments(request.head.path)
             if path.count == 2, path.segment(0, is: "v1"), path.segment(1, is: "form") {
                 try request.head.require(.get, .head)
-                return giveForm(at: place)
+                return respondWithForm(at: slot)
             }
             guard path.count == 1 else { throw .noSuchResource }
             if path.segment(0, is: "webhooks") {
                 try request.head.require(.post)
-                return take(request, at: place)
+                return take(request, at: slot)
             }
             let isHealth = path.segment(0, is: "healthz")
             guard isHealth || path.segment(0, is: "metrics") else { throw .noSuchResource }
             try request.head.require(.get, .head)
-            respond(isHealth ? .json { $0.field("status", "ok") } : metrics.response, at: place)
+            respond(isHealth ? .json { $0.field("status", "ok") } : metrics.response, at: slot)
         } catch {
-            respond(error.response, at: place)
+            respond(error.response, at: slot)
         }
     }
 

@@ -12,7 +12,7 @@ final class ProviderLink {
     private let timeout: Milliseconds
     private var answers: [ProviderAnswer] = []
 
-    /// A list of a hundred payments has a few hundred KiB.
+    /// The largest answer. A list of a hundred payments has a few hundred KiB.
     private static let answerBytesMax = 16 << 20
 
     /// - Parameters:
@@ -45,7 +45,8 @@ final class ProviderLink {
         }
     }
 
-    /// Call this after each iteration of the loop.
+    /// Removes and returns the answers that have arrived. Call this after each iteration of the
+    /// loop.
     func takeAnswers() -> [ProviderAnswer] {
         defer { answers.removeAll(keepingCapacity: true) }
         return answers

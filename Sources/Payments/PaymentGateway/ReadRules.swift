@@ -3,26 +3,32 @@ import PaymentProtocol
 import PaymentProviders
 import Primitives
 
+// Rules that save calls to the provider: how long an answer is cached, and how long a refused
+// refund waits.
+//
 // Stripe allows 500 reads for each payment on average, and 10,000 a month in any case
-// (docs.stripe.com/rate-limits). Nodes ask as often as they like, so some of their reads are
-// answered here.
+// (docs.stripe.com/rate-limits). Nodes ask as often as they like, so the gateway answers some of
+// their requests from memory.
 
 extension ProviderPayment {
     /// How long to cache the provider's status of an open payment. Webhooks report its end, so
-    /// lookups become rare. A payment that takes days costs a few hundred.
+    /// lookups can become rarer as it gets older. For example, a payment that has been processing
+    /// for 20 minutes is cached for one minute. A payment that takes days costs a few hundred
+    /// lookups.
     /// - Parameter age: how long the payment has had this status.
     func cacheDuration(age: Milliseconds) -> Milliseconds {
         switch status {
         case .processing: Milliseconds(age.rawValue / 20)
-        // Buyers who have acted don't want to wait.
+        // Not cached for the first 15 minutes, because buyers who have acted don't want to wait.
         case .requiresAction: Milliseconds(max(0, age.rawValue - 900_000) / 10)
         case .requiresConfirmation, .succeeded, .declined, .cancelled: .zero
         }
     }
 }
 
-/// Refunds that the provider has refused, or keeps until it has money. Each is asked for after
-/// five minutes, then after longer pauses, up to an hour.
+/// Delays the retries of refunds that the provider has refused, or keeps pending until the shop's
+/// balance is topped up. Each is retried after five minutes, then after longer pauses, up to an
+/// hour.
 ///
 /// Providers keep a balance for each currency. If it is too low for one refund, it is too low for
 /// larger ones. Smaller ones are still tried, but their results imply nothing about the larger
@@ -31,16 +37,17 @@ struct RefundPauses {
     private struct Pause {
         var endsAt: MonotonicTime
         let span: Milliseconds
+        /// The provider's last answer, which is repeated during the pause.
         let finding: Finding
         /// Whether a refund is probing the balance right now.
-        var isTried = false
+        var isProbing = false
         /// The smallest refund that was refused.
         var amount: Int64 = 0
     }
 
-    /// By our id of the refund.
+    /// The pauses of single refunds, by our id.
     private var pauses: [String: Pause] = [:]
-    /// While the shop's balance is too low, by currency.
+    /// The pauses of all large refunds while the shop's balance is too low, by currency.
     private var lowBalances: [String: Pause] = [:]
 
     private static let spanMin = Milliseconds.seconds(300)
@@ -54,12 +61,13 @@ struct RefundPauses {
             return nil
         }
         if now < low.endsAt { return low.finding }
-        // This refund probes the balance for all of them.
-        lowBalances[refund.currency]?.isTried = true
+        // Let this refund through to probe the balance. The others keep waiting.
+        lowBalances[refund.currency]?.isProbing = true
         lowBalances[refund.currency]?.endsAt = now + Self.spanMin
         return nil
     }
 
+    /// Records the provider's answer to a refund, which begins, extends or ends a pause.
     mutating func note(_ finding: Finding, of refund: RefundTerms, at now: MonotonicTime) {
         let low = lowBalances[refund.currency]
         if case .refund(let made) = finding, made.lacksFunds {
@@ -72,7 +80,7 @@ struct RefundPauses {
         }
         if problem.status == .paymentRequired {
             // Refunds that were in flight at the first refusal don't count as new attempts.
-            if let low, !low.isTried, now < low.endsAt {
+            if let low, !low.isProbing, now < low.endsAt {
                 lowBalances[refund.currency]?.amount = min(low.amount, refund.amount)
                 return
             }
@@ -96,12 +104,13 @@ struct RefundPauses {
     }
 }
 
-/// The addresses that buyers typed into the provider's form, by the form's token, until they pay.
+/// The email addresses that buyers typed into the provider's form, by the form's token. Each is
+/// kept until its payment is confirmed.
 struct ReceiptAddresses {
     private var addresses: [String: String] = [:]
     /// The tokens whose addresses are being fetched.
     var pending: Set<String> = []
-    /// More than the conversations that can be under way.
+    /// The most addresses to keep. It exceeds the number of conversations that can run at once.
     private static let countMax = 16_384
 
     mutating func add(_ address: String, for token: String) {

@@ -1,12 +1,16 @@
 import PaymentProtocol
 import Primitives
 
-/// A cache of the payments that this instance has seen recently. Others are looked up.
+/// A cache of the payments that this program has seen recently. It saves lookups at the provider,
+/// and notices (webhooks to the nodes) about results that the nodes already have.
+///
+/// Its size is bounded by keeping two generations. When `current` is full, it replaces `former`.
 struct RecentPayments {
     private struct Entry {
         let payment: ProviderPayment
-        /// When it was first and last seen with this status.
+        /// When the payment was first seen with this status.
         var since: MonotonicTime
+        /// When the payment was last seen with this status.
         var seenAt: MonotonicTime
         /// Whether the payment had already ended in another way, or under another reference.
         let isRevised: Bool
@@ -24,19 +28,22 @@ struct RecentPayments {
     private var current = Generation()
     private var former = Generation()
 
-    /// The limit for each of the two generations.
+    /// The most payments in each of the two generations.
     private let countMax: Int
-    /// Longer than the pause between two reviews. Later events are passed on again, because the
-    /// cluster may have been restored from a backup that lacks the payment.
+    /// How long a final result suppresses notices. It is longer than the pause between two polls
+    /// for missed events. Later events are passed on again, because the cluster may have been
+    /// restored from a backup that lacks the payment.
     private static let resultLifetime = Milliseconds.seconds(120)
-    /// The answer to a confirm brings the result, so a lookup only helps if that answer is lost.
+    /// The pause between lookups during a confirm. The confirm's answer brings the result, so a
+    /// lookup only helps if that answer is lost.
     private static let confirmLookupPause = Milliseconds.seconds(5)
 
-    /// - Parameter callsAtOnce: a payment must stay here for longer than its calls take.
+    /// - Parameter callsAtOnce: the most calls in flight. The cache grows with it, because a
+    ///   payment must stay here for longer than its calls take.
     init(callsAtOnce: Int = 0) { countMax = max(8_192, 4 * callsAtOnce) }
 
-    /// Only `processing` needs the cached terms, because a node accepts that status only with the
-    /// right amount.
+    /// The cached payment, however old. The gateway needs it to answer `processing`, because a node
+    /// accepts that status only with the right amount.
     subscript(reference: String) -> ProviderPayment? { entry(reference)?.payment }
 
     private func entry(_ reference: String) -> Entry? {
@@ -56,12 +63,13 @@ struct RecentPayments {
         return now < entry.seenAt + pause ? entry.payment : nil
     }
 
-    /// The provider's id of a payment. Searching by our id makes a provider read long lists.
+    /// The provider's id of a payment. It is cached because a search by our id has to read long
+    /// lists at the provider.
     func reference(of id: String) -> String? {
         current.references[id] ?? former.references[id]
     }
 
-    /// The payment, if it has ended a moment ago.
+    /// The payment, if it has ended within `resultLifetime`.
     func result(
         of reference: String, at now: MonotonicTime
     ) -> (payment: ProviderPayment, isReported: Bool)? {
@@ -71,8 +79,9 @@ struct RecentPayments {
         return (entry.payment, entry.isReported)
     }
 
+    /// Caches the payment's latest state.
     mutating func note(_ payment: ProviderPayment, at now: MonotonicTime) {
-        let same = entry(payment.reference).flatMap {
+        let unchanged = entry(payment.reference).flatMap {
             $0.payment.status == payment.status ? $0 : nil
         }
         let last = reference(of: payment.id).flatMap(entry)
@@ -82,17 +91,19 @@ struct RecentPayments {
             current = Generation()
         }
         current.payments[payment.reference] = Entry(
-            payment: payment, since: same?.since ?? now, seenAt: now,
-            isRevised: same?.isRevised ?? hadEnded, isReported: same?.isReported ?? false)
+            payment: payment, since: unchanged?.since ?? now, seenAt: now,
+            isRevised: unchanged?.isRevised ?? hadEnded, isReported: unchanged?.isReported ?? false)
         if !payment.id.isEmpty { current.references[payment.id] = payment.reference }
     }
 
-    /// Records an answer to a node. If the answer is lost, the node asks again, but only about a
-    /// payment that it considers open.
+    /// Records that a node was answered with this status. That counts as reported, because the node
+    /// asks again if the answer is lost. A revised result is the exception, because nodes only ask
+    /// about payments that they consider open.
     mutating func noteAnswer(_ payment: ProviderPayment) {
         if entry(payment.reference)?.isRevised == false { noteReported(payment) }
     }
 
+    /// Records that the nodes have this status.
     mutating func noteReported(_ payment: ProviderPayment) {
         guard self[payment.reference]?.status == payment.status else { return }
         current.payments[payment.reference]?.isReported = true

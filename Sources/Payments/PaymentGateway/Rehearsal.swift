@@ -4,38 +4,43 @@ import PaymentProviders
 import Primitives
 package import SystemIO
 
-/// Plays an adapter's scenes against the provider, with the conversations that serve the nodes.
+/// Implements `holdfast-payments --rehearse`. It runs an adapter's test cases against the
+/// provider's test account, with the same code that serves the nodes, and prints each difference
+/// from what Holdfast expects.
 package struct Rehearsal {
     private let adapter: any ProviderAdapter
     private let caller: BlockingCaller
 
+    /// How often a step is repeated, two seconds apart, while its result may still change.
     private static let repetitionsMax = 60
 
     package init(_ configuration: GatewayConfiguration) throws(SystemError) {
         (adapter, caller) = (configuration.adapter, try BlockingCaller(configuration))
     }
 
-    /// Prints a line for each scene.
+    /// Prints a line for each test case.
     /// - Returns: how many differ from what we expect.
     package func run() -> Int {
-        adapter.scenes.count { scene in
-            let difference = play(scene)
+        adapter.scenes.count { testCase in
+            let difference = play(testCase)
             writeToStandardOutput(
-                difference.map { "DIFFERS  \(scene.name): \($0)\n" } ?? "ok       \(scene.name)\n")
+                difference.map { "DIFFERS  \(testCase.name): \($0)\n" }
+                    ?? "ok       \(testCase.name)\n")
             return difference != nil
         }
     }
 
-    /// - Returns: the first difference. Later steps would only repeat it.
-    private func play(_ scene: Scene) -> String? {
+    /// Runs one test case.
+    /// - Returns: a description of the first difference, or nil. Later steps would only repeat it.
+    private func play(_ testCase: Scene) -> String? {
         let terms = PaymentTerms(
             id: "rehearsal_\(UInt64.random(in: 0...UInt64.max))", amount: Scene.amount,
-            currency: scene.currency, token: "", beganAt: caller.now,
+            currency: testCase.currency, token: "", beganAt: caller.now,
             purpose: PaymentPurpose(
                 description: "Holdfast's rehearsal: Così fan tutte", order: "ord_rehearsal",
                 event: "evt_rehearsal", reference: "rehearsal"))
         var reference = ""
-        for (number, (step, expected)) in zip(1..., scene.steps) {
+        for (number, (step, expected)) in zip(1..., testCase.steps) {
             let mayWait = expected.hasPrefix(Scene.later)
             let wanted = String(expected.dropFirst(mayWait ? Scene.later.count : 0))
             var found = take(step, number, of: terms, reference)
@@ -50,7 +55,7 @@ package struct Rehearsal {
             }
             guard summary != wanted else { continue }
             if case .problem(let problem) = found { summary += ": \(problem.detail)" }
-            // A step's details may have the key.
+            // Leave out the step's payload, which may contain the API key.
             let name = "\(step)".prefix { $0 != "(" }
             return "step \(number) (\(name)) of \(reference.isEmpty ? terms.id : reference) "
                 + "should give '\(wanted)', but gave '\(summary)'"
@@ -115,6 +120,7 @@ package struct Rehearsal {
         return .problem(ProviderProblem(.notFound, "no event reports a dispute"))
     }
 
+    /// Runs a conversation to its end.
     private func finish(_ conversation: any Conversation) -> (Finding, ProviderRejection?) {
         var conversation = conversation
         var step = conversation.begin()

@@ -12,7 +12,7 @@ final class ThrottledErrorLog {
     init(logger: Logger) { self.logger = logger }
 
     func note(_ problem: ProviderProblem, at now: MonotonicTime) {
-        // Nodes look for payments that they may never have made.
+        // A 404 is normal, because nodes look for payments that may never have been created.
         guard problem.status != .notFound else { return }
         count(problem.detail, at: now) { times in
             let fields: LogFields = [
@@ -28,7 +28,8 @@ final class ThrottledErrorLog {
         }
     }
 
-    /// The provider has rejected a request of ours. Another card, or another try, won't help.
+    /// Logs that the provider has rejected a request of ours. Another card, or another try, won't
+    /// help.
     func note(_ rejection: ProviderRejection, at now: MonotonicTime) {
         count("\(rejection.code) \(rejection.parameter)", at: now) { times in
             logger.error(
@@ -40,13 +41,14 @@ final class ThrottledErrorLog {
         }
     }
 
-    /// The provider has not answered a call.
+    /// Logs that a refund waits for the shop's balance.
     func noteLowBalance(at now: MonotonicTime) {
         count("low balance", at: now) { times in
             logger.warn("refunds wait for your balance at the provider", ["times": .integer(times)])
         }
     }
 
+    /// Logs that the provider has not answered a call.
     func noteSilence(_ reason: String, at now: MonotonicTime) {
         count(reason, at: now) { times in
             logger.warn(
@@ -55,6 +57,7 @@ final class ThrottledErrorLog {
         }
     }
 
+    /// Counts an occurrence of `text`. If a line is due, it calls `write` with the count.
     private func count(_ text: String, at now: MonotonicTime, _ write: (Int64) -> Void) {
         if let times = throttle.admit(text, at: now) { write(Int64(times)) }
     }

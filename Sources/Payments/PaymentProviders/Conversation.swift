@@ -2,9 +2,15 @@ import HTTPProtocol
 package import PaymentProtocol
 package import Primitives
 
-/// An adapter's handling of one request or webhook. It requests calls to the provider one at a
-/// time, takes each answer, and ends with a finding. It keeps no state for the next conversation,
-/// so any instance of the program can continue where another stopped.
+/// The series of calls to a provider that one request or webhook needs, as a state machine without
+/// I/O.
+///
+/// It asks for one call at a time, takes each answer, and ends with a `Finding`. For example, a
+/// refund at Stripe asks for `GET /v1/refunds`, finds none in the answer, asks for `POST
+/// /v1/refunds`, and ends with the new refund.
+///
+/// It keeps no state for the next conversation, so any instance of the program can continue where
+/// another stopped.
 package protocol Conversation: Sendable {
     /// The first step. Called once, before anything else.
     mutating func begin() -> ConversationStep
@@ -29,7 +35,8 @@ extension Conversation {
 package struct PaymentNews: Sendable {
     /// The provider's id of the payment.
     package let reference: String
-    /// False if a success would have an event of its own.
+    /// Whether this event may be the one that reports the payment's success. False if a success
+    /// would have an event of its own.
     package let mayBeSuccess: Bool
 }
 
@@ -51,14 +58,15 @@ package enum ConversationStep: Hashable, Sendable {
     case end(Finding)
 }
 
-/// A conversation's result.
+/// A conversation's result: the current state of a payment, refund or dispute, or an error.
 package enum Finding: Hashable, Sendable {
     case payment(ProviderPayment)
     case refund(ProviderRefund)
     case dispute(ProviderDispute)
     case problem(ProviderProblem)
 
-    /// The notice for nodes. Nil for a problem, and for objects that aren't ours.
+    /// The event to send to the nodes. Nil for a problem, a pending refund, and objects that aren't
+    /// ours.
     package var event: PaymentEvent? {
         switch self {
         case .payment(let payment): payment.id.isEmpty ? nil : .payment(payment)
@@ -94,15 +102,16 @@ package struct OutgoingCall: Hashable, Sendable {
         case createMethod
         case confirmPayment
         case cancelPayment
+        /// Lists the buyer's attempts to pay an order at Razorpay.
         case listTries
         case createRefund
         case fetchRefund
         case listRefunds
         case listEvents
         case fetchDispute
-        /// For the address that a receipt goes to.
+        /// Reads the form's token, for the address that a receipt goes to.
         case fetchToken
-        /// For the script of a stand-in.
+        /// Fetches the form's script, which only a stand-in (a test double of a provider) serves.
         case fetchForm
 
         /// The priority among waiting calls: payments before refunds, money before lookups, and
@@ -142,8 +151,10 @@ package enum WebhookReading: Sendable {
     case relevant(any Conversation)
 }
 
-/// A provider's protocol, as values.
+/// Translates between Holdfast's payment protocol and one provider's API. It does no I/O: it only
+/// builds calls and reads their answers.
 package protocol ProviderAdapter: Sendable {
+    /// Returns the conversation that carries out a node's request.
     /// - Parameters:
     ///   - key: the request's `Idempotency-Key`, or empty if it has none.
     ///   - now: decides whether the provider still knows the payment's first key.
@@ -165,14 +176,14 @@ package protocol ProviderAdapter: Sendable {
     /// The details that a page needs to show the provider's own form.
     /// - Parameter standIn: the address of a stand-in, which serves the form's script itself.
     func form(from standIn: String?) -> PaymentForm
-    /// Requests that script, which only a stand-in serves beside its API.
+    /// Requests the form's script from the API's address. Only a stand-in serves it there.
     var formCall: OutgoingCall { get }
     /// Fetches what the buyer typed into the form, to get the address for a receipt. Nil if there
     /// is nothing to fetch.
     func receiptCall(for terms: PaymentTerms) -> OutgoingCall?
     /// Reads the answer to `receiptCall`.
     func receiptAddress(in response: WebResponse) -> String?
-    /// How far back `reviewCall` should ask.
+    /// How far back a review looks. A review is a poll for events whose webhooks were missed.
     var reviewSpan: Milliseconds { get }
     /// The longest pause between two reviews while nobody pays.
     var reviewPauseMax: Milliseconds { get }
@@ -183,12 +194,12 @@ package protocol ProviderAdapter: Sendable {
     func reviewPage(_ response: WebResponse, page: String?, at now: WallTime) -> ReviewPage?
     /// Whether the key is known to move no real money.
     var hasTestKey: Bool { get }
-    /// Tries what the shop or a rehearsal will need, without moving money.
+    /// Tries the calls that the shop or `--rehearse` will need, without moving money.
     /// - Returns: what the account's owner has to change, if anything.
     func accountProblem(
         isRehearsal: Bool, calling send: (OutgoingCall) throws -> WebResponse
     ) throws -> String?
-    /// Every flow that a test account can play without a browser.
+    /// The test cases for `--rehearse`: every flow that a test account can run without a browser.
     var scenes: [Scene] { get }
 }
 
@@ -238,5 +249,34 @@ struct SettledConversation: Conversation {
 extension ConversationStep {
     static func problem(_ status: ProblemMeaning, _ detail: String) -> Self {
         .end(.problem(ProviderProblem(status.http, detail)))
+    }
+}
+
+/// The payment protocol's error statuses, named by what they mean for a node.
+enum ProblemMeaning {
+    /// The provider will never make this payment, because the request is wrong.
+    case refused
+    /// The provider hasn't made this payment and never will, but may make an identical new one.
+    case notMade
+    /// The provider has no such payment.
+    case absent
+    /// Nothing was done. Retry soon.
+    case busy
+    /// The outcome isn't known yet. Look it up.
+    case unknown
+    /// The provider rejects our key or our request, so a person has to investigate.
+    case misconfigured
+    /// The shop's balance at the provider is less than the refund.
+    case balanceTooLow
+
+    var http: HTTPStatus {
+        switch self {
+        case .refused: .unprocessableContent
+        case .absent: .notFound
+        case .busy: .tooManyRequests
+        case .unknown: .serviceUnavailable
+        case .misconfigured: .badGateway
+        case .notMade, .balanceTooLow: .paymentRequired
+        }
     }
 }

@@ -1,7 +1,9 @@
 /// Converts amounts to a provider's units. Nodes use the minor units of ISO 4217, and providers
 /// mostly do.
+///
+/// For example, 500 ISK is 500 for a node, and 50000 for Stripe.
 struct MinorUnits: Sendable {
-    /// How a currency differs.
+    /// How a provider's unit for a currency differs from ours.
     enum Exception: Hashable, Sendable {
         /// The provider's number is this many times ours.
         case times(Int64)
@@ -14,8 +16,9 @@ struct MinorUnits: Sendable {
     /// By uppercase currency code.
     let exceptions: [String: Exception]
 
-    /// docs.stripe.com/currencies. The króna and the shilling have no decimals and are sent as if
-    /// they had two; the ariary has two and is sent without. The last digit of three must be 0.
+    /// From docs.stripe.com/currencies. The króna and the shilling have no decimals and are sent as
+    /// if they had two; the ariary has two and is sent without. In currencies with three decimals,
+    /// the last digit must be 0.
     static let stripe = MinorUnits(exceptions: [
         "ISK": .times(100), "UGX": .times(100), "MGA": .dividedBy(100), "BHD": .multipleOf(10),
         "JOD": .multipleOf(10), "KWD": .multipleOf(10), "OMR": .multipleOf(10),

@@ -1,7 +1,9 @@
 package import HTTPProtocol
 
-/// A request to a payment provider. The same value goes over TLS to the real provider, or to a
-/// test's stand-in.
+// The HTTP messages that adapters exchange with a payment provider, as plain values.
+
+/// A request to a payment provider. The same value goes over TLS to the real provider, or to a test
+/// double.
 package struct WebRequest: Hashable, Sendable {
     package var method: String
     /// The percent-encoded path and query.
@@ -60,9 +62,25 @@ package struct WebHeaders: Hashable, Sendable, ExpressibleByDictionaryLiteral {
         }
         set {
             let name = name.lowercased()
-            let place = fields.firstIndex { $0.name >= name } ?? fields.count
-            if place < fields.count, fields[place].name == name { fields.remove(at: place) }
-            if let newValue { fields.insert(Field(name: name, value: newValue), at: place) }
+            let index = fields.firstIndex { $0.name >= name } ?? fields.count
+            if index < fields.count, fields[index].name == name { fields.remove(at: index) }
+            if let newValue { fields.insert(Field(name: name, value: newValue), at: index) }
         }
     }
+}
+
+/// Percent-encoded names and values, for a query or an `application/x-www-form-urlencoded` body.
+struct FormBody: ExpressibleByDictionaryLiteral {
+    private(set) var text = ""
+
+    init(dictionaryLiteral fields: (String, String)...) {
+        for (name, value) in fields { add(name, value) }
+    }
+
+    mutating func add(_ name: String, _ value: String) {
+        if !text.isEmpty { text += "&" }
+        text += "\(percentEncoded(name))=\(percentEncoded(value))"
+    }
+
+    var bytes: [UInt8] { Array(text.utf8) }
 }

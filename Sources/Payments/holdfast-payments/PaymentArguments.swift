@@ -26,7 +26,7 @@ struct PaymentArguments {
     /// Whether the program only tries the account, and so needs nothing but its key.
     let isCheck: Bool
     let isRehearsal: Bool
-    /// All addresses of one name.
+    /// The addresses to listen on. One host name may resolve to several.
     let listen: [SocketAddress]
     let nodeSecretFile: String?
     let nodes: [ServerURL]
@@ -37,7 +37,7 @@ struct PaymentArguments {
     /// Nil for the provider's default limit.
     let callsPerSecond: Int?
     let callsAtOnce: Int?
-    /// How many groups share the account's limits.
+    /// How many groups (separate clusters) share the account's limits.
     let groupCount: Int
     let methods: StripeAdapter.Methods
     let publishableKey: String?
@@ -92,49 +92,52 @@ struct PaymentArguments {
         .option("--statement-suffix TEXT", "text after the account's name on card statements"),
     ]
 
-    init(_ kind: Kind, _ words: ParsedArguments) throws(UsageError) {
+    init(_ kind: Kind, _ arguments: ParsedArguments) throws(UsageError) {
         self.kind = kind
-        let isCheck = words.has("--check") || words.has("--rehearse")
-        (self.isCheck, isRehearsal) = (isCheck, words.has("--rehearse"))
-        func toServe(_ option: String) throws(UsageError) -> String? {
-            isCheck ? words.value(option) : try words.needed(option)
+        let isCheck = arguments.has("--check") || arguments.has("--rehearse")
+        (self.isCheck, isRehearsal) = (isCheck, arguments.has("--rehearse"))
+        func requiredUnlessChecking(_ option: String) throws(UsageError) -> String? {
+            isCheck ? arguments.value(option) : try arguments.needed(option)
         }
-        listen = isCheck && words.value("--listen") == nil ? [] : try words.addresses("--listen")
-        nodeSecretFile = try toServe("--node-secret-file")
-        nodes = try words.webhookURLs("--node", path: "/payments/webhooks/\(kind.rawValue)")
+        listen =
+            isCheck && arguments.value("--listen") == nil ? [] : try arguments.addresses("--listen")
+        nodeSecretFile = try requiredUnlessChecking("--node-secret-file")
+        nodes = try arguments.webhookURLs("--node", path: "/payments/webhooks/\(kind.rawValue)")
         guard
-            let firstNode = words.values("--node").first ?? (isCheck ? "https://example.com" : nil)
+            let firstNode = arguments.values("--node").first
+                ?? (isCheck ? "https://example.com" : nil)
         else {
             throw UsageError("--node: missing")
         }
-        keyFile = try words.needed("--key-file")
-        webhookSecretFile = try toServe("--webhook-secret-file")
-        providerURL = try Self.url("--provider-url", words, else: kind.providerURL)
+        keyFile = try arguments.needed("--key-file")
+        webhookSecretFile = try requiredUnlessChecking("--webhook-secret-file")
+        providerURL = try Self.url("--provider-url", arguments, else: kind.providerURL)
             .withoutTrailingSlashes
-        returnURL = try Self.url("--return-url", words, else: firstNode)
-        callsPerSecond = try words.integer("--calls-per-second", in: CallLimits.range)
-        callsAtOnce = try words.integer("--calls-at-once", in: CallLimits.range)
-        groupCount = try words.integer("--groups", in: 1...256) ?? 1
-        let word = words.value("--payment-methods") ?? "automatic"
-        guard let methods = StripeAdapter.Methods(rawValue: word) else {
-            throw UsageError("--payment-methods: must be automatic or card, not \(word)")
+        returnURL = try Self.url("--return-url", arguments, else: firstNode)
+        callsPerSecond = try arguments.integer("--calls-per-second", in: CallLimits.range)
+        callsAtOnce = try arguments.integer("--calls-at-once", in: CallLimits.range)
+        groupCount = try arguments.integer("--groups", in: 1...256) ?? 1
+        let methodsName = arguments.value("--payment-methods") ?? "automatic"
+        guard let methods = StripeAdapter.Methods(rawValue: methodsName) else {
+            throw UsageError("--payment-methods: must be automatic or card, not \(methodsName)")
         }
         self.methods = methods
-        publishableKey = words.value("--publishable-key")
+        publishableKey = arguments.value("--publishable-key")
         // The error omits the value, which may be a secret key.
         guard publishableKey?.hasPrefix("pk_") ?? true else {
             throw UsageError("--publishable-key: must begin with pk_")
         }
-        statementSuffix = words.value("--statement-suffix")
+        statementSuffix = arguments.value("--statement-suffix")
         guard statementSuffix.map(Self.isSuffix) ?? true else {
             throw UsageError(
                 "--statement-suffix: must have at most 22 characters, at least one letter, and "
                     + "none of < > \\ ' \" *")
         }
-        if kind == .stripe, words.value("--return-url") == nil {
+        if kind == .stripe, arguments.value("--return-url") == nil {
             warnings.append("without --return-url, banks send buyers back to \(returnURL)")
         }
-        // The account's prefix has 2 to 10 characters, and `* ` follows it.
+        // A statement has 22 characters: the account's prefix of 2 to 10, then `* `, then the
+        // suffix.
         if let length = statementSuffix?.count, length > 10 {
             warnings.append(
                 "--statement-suffix only fits if the account's prefix has at most "
@@ -142,7 +145,8 @@ struct PaymentArguments {
         }
     }
 
-    /// docs.stripe.com/get-started/account/statement-descriptors.
+    /// Whether the text follows Stripe's rules for card statements
+    /// (docs.stripe.com/get-started/account/statement-descriptors).
     private static func isSuffix(_ text: String) -> Bool {
         text.utf8.count <= 22 && text.contains(where: \.isLetter)
             && text.utf8.allSatisfy { (0x20...0x7E).contains($0) }
@@ -150,16 +154,16 @@ struct PaymentArguments {
     }
 
     private static func url(
-        _ flag: String, _ words: ParsedArguments, else other: String
+        _ flag: String, _ arguments: ParsedArguments, else other: String
     ) throws(UsageError) -> String {
-        guard let text = words.value(flag) else { return other }
+        guard let text = arguments.value(flag) else { return other }
         guard HTTPURL(text) != nil else {
             throw UsageError("\(flag): \(text): not an http or https URL")
         }
         return text
     }
 
-    /// Reads the files. Errors never show their contents.
+    /// Reads the files with the key and the secrets. Errors never show their contents.
     func configuration() throws -> GatewayConfiguration {
         let key = try line(keyFile, "the API key")
         let secrets = try webhookSecretFile.map(lines) ?? []
@@ -200,6 +204,8 @@ struct PaymentArguments {
         return configuration
     }
 
+    /// The file's only line.
+    /// - Parameter content: what the file should contain, for the error message.
     private func line(_ path: String, _ content: String) throws -> String {
         let found = try lines(path)
         guard found.count == 1, let text = String(validating: found[0], as: UTF8.self),

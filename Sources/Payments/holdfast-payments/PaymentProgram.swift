@@ -1,11 +1,12 @@
 import CommandSupport
-import PaymentPrograms
 import PaymentGateway
+import PaymentPrograms
 import PaymentProviders
 import SystemIO
 import Telemetry
 
-/// `holdfast-payments PROVIDER …`.
+/// The command line of `holdfast-payments PROVIDER …`, the program that connects the nodes to a
+/// payment provider. It serves them, or only tries the account with `--check` or `--rehearse`.
 enum PaymentProgram {
     private static let description = """
         It stores no data, so you can kill it at any time and run several at once. After SIGTERM or
@@ -48,7 +49,7 @@ enum PaymentProgram {
     static func run(_ arguments: [String], logger: Logger = .ofProcess) -> Int32 {
         StopSignal.endProcess()
         FileSystem.restrictNewFiles()
-        // `--help` also counts after a word that isn't a provider.
+        // `--help` also counts after an argument that isn't a provider.
         let isHelp = asksForHelp(arguments) && arguments.first != CommandTree.completionRequest
         return tree(logger: logger).run(isHelp ? ["help"] + arguments.prefix(1) : arguments)
     }
@@ -103,4 +104,13 @@ enum PaymentProgram {
 
 extension PaymentGateway: StoppableService {
     package static var failureMessage: StaticString { "gateway failure" }
+}
+
+/// The entry point. It contains no closures, because they would belong to the main actor and crash
+/// on other threads.
+@main
+struct HoldfastPayments {
+    static func main() {
+        exitAtOnce(PaymentProgram.run(Array(CommandLine.arguments.dropFirst())))
+    }
 }

@@ -1,6 +1,6 @@
 package import CommandSupport
-import HTTPConnections
-import Primitives
+package import HTTPConnections
+package import Primitives
 package import SystemIO
 package import Telemetry
 
@@ -38,7 +38,7 @@ package enum ProviderCommand {
         ) { serve(try ProviderArguments($0), logger: .ofProcess) }
     }
 
-    /// `holdfast-payments simulated`.
+    /// The same provider as the subcommand `holdfast-payments simulated`.
     package static func simulated(logger: Logger) -> Subcommand {
         Subcommand(
             "simulated", "run the simulated payment provider, which moves no money",
@@ -52,7 +52,7 @@ package enum ProviderCommand {
     }
 
     /// Runs the provider until a signal ends it. Call it on the main thread, before any other
-    /// starts.
+    /// thread starts.
     /// - Returns: the process's exit code.
     package static func serve(_ arguments: ProviderArguments, logger: Logger) -> Int32 {
         do {
@@ -64,7 +64,7 @@ package enum ProviderCommand {
                         listen: arguments.listen, directory: arguments.directory,
                         webhookSecret: secret, webhookURLs: arguments.webhookURLs))
             }
-            greet(process.service, logger)
+            logStartup(process.service, logger)
             if arguments.namesNodes { process.service.webhooks.watchNodeList(logger: logger) }
             return process.run()
         } catch {
@@ -73,7 +73,7 @@ package enum ProviderCommand {
         }
     }
 
-    private static func greet(_ service: ProviderService, _ logger: Logger) {
+    private static func logStartup(_ service: ProviderService, _ logger: Logger) {
         logger.info(
             "started",
             [
@@ -111,27 +111,55 @@ extension Logger {
 
 /// The arguments of `holdfast provider`.
 package struct ProviderArguments {
-    /// All addresses of one name.
+    /// The addresses to listen on. One host name may resolve to several.
     let listen: [SocketAddress]
+    /// The folder of the provider's book, which is its record of all payments.
     let directory: String
     let webhookSecretFile: String
     let webhookURLs: [ServerURL]
-    /// Whether the URLs are from `--node`. `--webhook-url` may name any receiver.
+    /// Whether the URLs are from `--node`, and so are known to be nodes. `--webhook-url` may name
+    /// any receiver.
     private(set) var namesNodes = false
 
-    package init(_ words: ParsedArguments) throws(UsageError) {
-        listen = try words.addresses("--listen")
-        directory = try words.needed("--dir")
-        webhookSecretFile = try words.needed("--webhook-secret-file")
-        webhookURLs = try words.webhookURLs("--webhook-url")
+    package init(_ arguments: ParsedArguments) throws(UsageError) {
+        listen = try arguments.addresses("--listen")
+        directory = try arguments.needed("--dir")
+        webhookSecretFile = try arguments.needed("--webhook-secret-file")
+        webhookURLs = try arguments.webhookURLs("--webhook-url")
     }
 
     /// Parses the arguments of `holdfast-payments simulated`.
-    package init(ofPaymentProgram words: ParsedArguments) throws(UsageError) {
-        listen = try words.addresses("--listen")
-        directory = try words.needed("--dir")
-        webhookSecretFile = try words.needed("--node-secret-file")
-        webhookURLs = try words.webhookURLs("--node", path: "/payments/webhooks/simulated")
+    package init(ofPaymentProgram arguments: ParsedArguments) throws(UsageError) {
+        listen = try arguments.addresses("--listen")
+        directory = try arguments.needed("--dir")
+        webhookSecretFile = try arguments.needed("--node-secret-file")
+        webhookURLs = try arguments.webhookURLs("--node", path: "/payments/webhooks/simulated")
         namesNodes = true
     }
+}
+
+extension ParsedArguments {
+    /// Parses and resolves a repeatable option's URLs.
+    /// - Parameter path: appended to each URL.
+    package func webhookURLs(
+        _ option: String, path: String = ""
+    ) throws(UsageError) -> [ServerURL] {
+        try values(option).map { text throws(UsageError) in
+            let base = path.isEmpty ? text : text.withoutTrailingSlashes
+            guard let url = ServerURL(base + path) else {
+                throw UsageError(
+                    "\(option): \(text): not an http(s) URL whose host can be resolved")
+            }
+            return url
+        }
+    }
+}
+
+/// Reads a secret that is shared with the nodes, in the same way as they do.
+package func readSecret(_ path: String) throws -> SavedSecret {
+    let secret = SavedSecret(file: try readFile(path))
+    guard 1...4_096 ~= secret.bytes.count else {
+        throw UsageError("\(path) must contain 1 to 4096 bytes")
+    }
+    return secret
 }

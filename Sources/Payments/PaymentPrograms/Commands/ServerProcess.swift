@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 package import SystemIO
 package import Telemetry
 
@@ -16,6 +16,7 @@ package protocol StoppableService: AnyObject {
 
 /// Runs a server as a process. It serves until a signal arrives, then stops gracefully.
 package final class ServerProcess<Service: StoppableService> {
+    /// The arrows name the states that can follow.
     private enum State {
         /// → stopping, ended
         case serving
@@ -91,4 +92,10 @@ package final class ServerProcess<Service: StoppableService> {
     private func end(_ exitCode: Int32) {
         if case .stopping = state { state = .ended(exitCode: exitCode) }
     }
+}
+
+extension Milliseconds {
+    /// How long a payment program lets a node's request wait for the bank. After three seconds, the
+    /// node would close the connection and report the program as unreachable.
+    package static let paymentAnswerTimeout = Milliseconds(2_500)
 }

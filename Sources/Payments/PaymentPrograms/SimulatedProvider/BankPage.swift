@@ -3,6 +3,7 @@ import PaymentProtocol
 
 /// The page on which a buyer approves or declines a simulated payment, as with 3-D Secure.
 enum BankPage {
+    /// Whether the request asks for HTML, as a browser's does.
     static func isWanted(by head: RequestHead) -> Bool {
         let accept = head.fields.values("accept")
         // `*/*` also accepts HTML, but doesn't ask for it.
@@ -11,7 +12,7 @@ enum BankPage {
             && MediaType.quality(type: "text", subtype: "html", accept: accept) > 0
     }
 
-    /// Whether a request's body comes from the page's second button.
+    /// Whether a request's body comes from the page's "Decline" button.
     static func declines(_ body: some Sequence<UInt8>) -> Bool {
         body.elementsEqual("decision=decline".utf8)
     }
@@ -52,7 +53,8 @@ enum BankPage {
         }
     }
 
-    /// The browser formats the amount, because it knows each currency's decimals.
+    /// The form with both buttons. The browser formats the amount, because it knows each currency's
+    /// decimals.
     private static func question(_ payment: ProviderPayment) -> String {
         """
         <h1>Do you want to pay <span id="amount"></span>?</h1>
@@ -69,7 +71,8 @@ enum BankPage {
         """
     }
 
-    /// The buyers' page opens the bank in a new tab. Other shops leave their own page for it.
+    /// The result, and a button back to the shop. The button closes the tab if the buyers' page has
+    /// opened one for the bank. Otherwise, it goes back in the history.
     private static func ending(_ outcome: String) -> String {
         """
         <h1>\(outcome)</h1>

@@ -3,17 +3,20 @@ package import HTTPProtocol
 import PaymentProtocol
 package import Primitives
 
-/// A provider's records on disk: one line per iteration, synced before any answer is sent. A line
-/// that a crash cut short was never acknowledged, so it is dropped. It can only be the last,
-/// because no line is written before the previous one is durable. Any other bad line is damage, and
-/// the provider refuses to start, because its money can no longer be counted.
+/// The file of a simulated provider's *book*, which is its record of all payments and refunds.
+///
+/// Each iteration of the event loop appends one line, and syncs it before any answer is sent. A
+/// line that a crash cut short (a *torn* line) was never acknowledged, so it is dropped. Only the
+/// last line can be torn, because no line is written before the previous one is durable. Any other
+/// bad line is damage, and the provider refuses to start, because its money can no longer be
+/// counted.
 package struct BookFile<Store: Disk, Record: BookRecord> {
     private var disk: Store
     private let file: FileHandle
     private var end: Int
     /// Records for the next line, with commas between them.
     private var pending: [UInt8] = []
-    /// The size of the torn line that was dropped at the start.
+    /// The size of the torn line that was dropped at startup.
     package let tornBytes: Int
 
     /// Opens or creates `directory/ledger.jsonl`, and reads it. This process must own the
@@ -28,15 +31,15 @@ package struct BookFile<Store: Disk, Record: BookRecord> {
         } catch {
             throw .disk(error)
         }
-        let sound = try BookLine.read(bytes, of: "\(directory)/\(bookFileName)", apply)
+        let intactEnd = try BookLine.read(bytes, of: "\(directory)/\(bookFileName)", apply)
         end = bytes.count
-        tornBytes = end - sound
+        tornBytes = end - intactEnd
         do throws(DiskError) {
             if tornBytes > 0 {
-                // Overwrites it with spaces, which readers skip. If this write is torn too, the
-                // rest still fails its checksum.
+                // Overwrite the torn line with spaces, which readers skip. If this write is torn
+                // too, the rest still fails its checksum.
                 let blanks = [UInt8](repeating: UInt8(ascii: " "), count: tornBytes - 1)
-                try disk.write(file, at: sound, blanks + [UInt8(ascii: "\n")])
+                try disk.write(file, at: intactEnd, blanks + [UInt8(ascii: "\n")])
                 try disk.sync(file)
             }
         } catch {
@@ -57,8 +60,8 @@ package struct BookFile<Store: Disk, Record: BookRecord> {
     }
 
     /// Makes the file's name durable, and those of its parent directories. This includes an
-    /// existing file, because its creator may have been killed before syncing. We didn't create an
-    /// unreadable directory, or any above it.
+    /// existing file, because its creator may have been killed before syncing. It stops at a
+    /// directory that we may not read, because we can't have created that one or any above it.
     private static func syncNames(
         upFrom directory: String, on disk: inout Store
     ) throws(DiskError) {
@@ -150,19 +153,21 @@ private enum BookLine {
     static func read<Record: BookRecord>(
         _ bytes: [UInt8], of path: String, _ apply: (Record) -> Void
     ) throws(ProviderError) -> Int {
-        var sound = 0
-        while let newline = bytes[sound...].firstIndex(of: UInt8(ascii: "\n")) {
-            let line = bytes[sound..<newline]
+        var intactEnd = 0
+        while let newline = bytes[intactEnd...].firstIndex(of: UInt8(ascii: "\n")) {
+            let line = bytes[intactEnd..<newline]
             if !line.allSatisfy({ $0 == UInt8(ascii: " ") }) {
                 guard let records: [Record] = records(in: line) else {
-                    guard newline == bytes.count - 1 else { throw .damaged(path, offset: sound) }
+                    guard newline == bytes.count - 1 else {
+                        throw .damaged(path, offset: intactEnd)
+                    }
                     break
                 }
                 for record in records { apply(record) }
             }
-            sound = newline + 1
+            intactEnd = newline + 1
         }
-        return sound
+        return intactEnd
     }
 
     private static func checksum(_ bytes: ArraySlice<UInt8>) -> [UInt8] {

@@ -1,15 +1,19 @@
 import PaymentProtocol
 import Primitives
 
-/// The provider's durable state. Every change is a record, and replaying the records in order
-/// rebuilds the book. It grows with the payments, without limit.
+/// The simulated provider's record of all payments and refunds. Every change is a `Record`, and
+/// replaying the records in order rebuilds the book. It grows with the payments, without limit.
+///
+/// For example, a purchase writes `.created`, then `.moved` to `succeeded`. Its refund writes
+/// `.refunded`. A payment's *reference* is the provider's id for it.
 struct ProviderBook {
     struct Payment: Hashable {
+        /// The payment as nodes see it.
         var shown: ProviderPayment
         /// Determines the payment's behaviour, as `PaymentToken` reads it.
         var token: String
         var createdAt: WallTime
-        /// When a late payment succeeds.
+        /// When the payment succeeds, if its token asks for a delay.
         var dueAt: WallTime?
         /// Whether the buyer has completed the required action.
         var hasActed = false
@@ -17,8 +21,10 @@ struct ProviderBook {
 
     enum Record: Hashable {
         case created(Payment)
+        /// A payment's status has changed.
         case moved(reference: String, ProviderPayment.Status, dueAt: WallTime?)
         case refunded(ProviderRefund)
+        /// A refund's status has changed.
         case refundMoved(id: String, ProviderRefund.Status)
     }
 
@@ -31,15 +37,16 @@ struct ProviderBook {
     }
 
     private(set) var payments: [Payment] = []
-    /// The slots of the payments that took money, in order of capture.
+    /// The indices in `payments` of those that took money, in order of capture.
     private var charged: [Int] = []
     /// By currency, in the order of their first charges.
     private(set) var totals: [Totals] = []
     private(set) var refunds: [String: ProviderRefund] = [:]
-    /// By the payment's reference.
+    /// The ids of each payment's refunds, by the payment's reference.
     private var refundIDs: [String: [String]] = [:]
     private var slotByReference: [String: Int] = [:]
     private var slotByID: [String: Int] = [:]
+    /// Each currency's index in `totals`.
     private var totalsByCurrency: [String: Int] = [:]
 
     func payment(reference: String) -> Payment? { slotByReference[reference].map { payments[$0] } }
@@ -76,17 +83,17 @@ struct ProviderBook {
             invariant(refunds[refund.id] == nil, "INV-60: \(refund) is given twice")
             refunds[refund.id] = refund
             refundIDs[refund.paymentReference, default: []].append(refund.id)
-            giveBack(refund.amount, of: refund)
+            addRefunded(refund.amount, of: refund)
         case .refundMoved(let id, let status):
             guard let refund = refunds[id] else {
                 invariantFailure("INV-60: refund \(id) is not in the provider's book")
             }
             refunds[id]?.status = status
-            if status == .failed { giveBack(-refund.amount, of: refund) }
+            if status == .failed { addRefunded(-refund.amount, of: refund) }
         }
     }
 
-    private mutating func giveBack(_ amount: Int64, of refund: ProviderRefund) {
+    private mutating func addRefunded(_ amount: Int64, of refund: ProviderRefund) {
         let slot = slot(of: refund.paymentReference)
         payments[slot].shown.amountRefunded += amount
         totals[totalsSlot(of: payments[slot].shown.currency)].amountRefunded += amount
@@ -94,9 +101,9 @@ struct ProviderBook {
 
     private mutating func charge(_ slot: Int) {
         charged.append(slot)
-        let place = totalsSlot(of: payments[slot].shown.currency)
-        totals[place].count += 1
-        totals[place].amount += payments[slot].shown.amount
+        let index = totalsSlot(of: payments[slot].shown.currency)
+        totals[index].count += 1
+        totals[index].amount += payments[slot].shown.amount
     }
 
     private func slot(of reference: String) -> Int {
@@ -115,7 +122,8 @@ struct ProviderBook {
 }
 
 extension ProviderRefund {
-    /// In the book, a further part of a refund has the refund's id, this mark and its number.
+    /// A refund can be made in several parts after a restore (see `RefundStep`). In the book, a
+    /// later part's id is the refund's id, this character, and the part's number.
     static let partMark: Character = "\t"
 
     /// The refund with the id that nodes know.

@@ -4,10 +4,11 @@ import PaymentProtocol
 package import Primitives
 package import SystemIO
 
+/// The settings of the simulated provider's server.
 package struct ProviderConfiguration: Sendable {
-    /// All addresses of one name.
+    /// The addresses to listen on. One host name may resolve to several.
     package var listen: [SocketAddress]
-    /// The book's directory.
+    /// The folder of the provider's book, which is its record of all payments.
     package var directory: String
     package var webhookSecret: SavedSecret
     package var webhookURLs: [ServerURL]
@@ -22,8 +23,11 @@ package struct ProviderConfiguration: Sendable {
     }
 }
 
-/// The simulated provider as a server. An iteration's requests share one sync of the book, and are
-/// answered after it.
+/// The simulated provider as an HTTP server. The requests of one iteration of the event loop share
+/// one sync of the book, and are answered after it.
+///
+/// A *late* payment is one whose token asks for a delay. Its confirm request is answered when it
+/// ends, or with `processing` after 2.5 s.
 package final class ProviderService {
     private let loop: EventLoop
     private let lock: DirectoryLock
@@ -31,8 +35,9 @@ package final class ProviderService {
     let webhooks: PaymentNotifier
     private var server: HTTPServer<ProviderService>?
     private var random = SecureRandom()
+    /// The answers that wait for the next sync.
     private var answers: [(ResponsePlace, ProviderAnswer)] = []
-    /// As many as the highest `payment_calls_max`.
+    /// The confirms of late payments. The limit is the highest `payment_calls_max` of a node.
     private var waiting = PendingConfirms(countMax: 16_384)
 
     /// Locks the directory, reads the book, resumes late payments, and listens.
@@ -90,13 +95,14 @@ package final class ProviderService {
         var events = try provider.commit()
         let iterationAnswers = answers
         answers.removeAll(keepingCapacity: true)
-        for (place, answer) in iterationAnswers { give(answer, at: place) }
-        // A result that is given as an answer needs no notice, because a node asks until it has it.
+        for (slot, answer) in iterationAnswers { send(answer, at: slot) }
+        // If a confirm waits for the result, answer it and send no webhook. That is safe because a
+        // node keeps asking until it has the result.
         events.removeAll { event in
             guard case .payment(let payment) = event else { return false }
-            let places = waiting.take(payment.reference)
-            for place in places { give(.payment(payment), at: place) }
-            return !places.isEmpty
+            let slots = waiting.take(payment.reference)
+            for slot in slots { send(.payment(payment), at: slot) }
+            return !slots.isEmpty
         }
         // Sending makes space for more requests, whose answers belong to the next iteration.
         server?.flush()
@@ -104,7 +110,8 @@ package final class ProviderService {
     }
 
     /// Stops accepting connections, and closes the open ones after their answers. Clients that wait
-    /// for a late payment are told that it is in progress. Keep turning until `hasNoConnections`.
+    /// for a late payment are told that it is in progress. Keep calling `iterate` until
+    /// `hasNoConnections`.
     package func stop() {
         answerWaitingClients()
         waiting = PendingConfirms(countMax: 0)
@@ -113,12 +120,13 @@ package final class ProviderService {
 
     /// Tells clients that wait for a late payment that it is in progress.
     package func answerWaitingClients() {
-        for (reference, places) in waiting.takeAll() {
-            for place in places { give(status(of: reference), at: place) }
+        for (reference, slots) in waiting.takeAll() {
+            for slot in slots { send(status(of: reference), at: slot) }
         }
     }
 
-    /// Requests that arrived while the last answers were sent must not wait for another event.
+    /// Whether requests arrived while the last answers were sent. If so, the next iteration must
+    /// not block.
     var areAnswersDue: Bool { !answers.isEmpty }
 
     private var timeout: Milliseconds {
@@ -128,15 +136,15 @@ package final class ProviderService {
         return min(longest, due.milliseconds(since: loop.now) + Milliseconds(1))
     }
 
-    private func give(_ answer: ProviderAnswer, at place: ResponsePlace) {
+    private func send(_ answer: ProviderAnswer, at slot: ResponsePlace) {
         switch answer {
-        case .now(let response): server?.respond(at: place, with: response)
-        case .never: server?.abandon(place)
+        case .now(let response): server?.respond(at: slot, with: response)
+        case .never: server?.abandon(slot)
         case .onceSettled(let reference):
             if waiting.isFull {
-                give(status(of: reference), at: place)
+                send(status(of: reference), at: slot)
             } else {
-                waiting.add(place, for: reference)
+                waiting.add(slot, for: reference)
                 loop.schedule(after: .paymentAnswerTimeout) { [weak self] in
                     guard let self else { return }
                     answers += waiting.take(reference).map { ($0, self.status(of: reference)) }
@@ -155,8 +163,8 @@ package final class ProviderService {
     private func answer(_ request: IncomingRequest) throws(ProviderProblem) -> ProviderAnswer {
         let host = request.head.fields.first("host").map { String(decoding: $0, as: UTF8.self) }
         let page = "http://\(host ?? "")/act/"
-        if let asked = try PaymentRequest(request.head, request.body) {
-            return try answer(asked, page)
+        if let paymentRequest = try PaymentRequest(request.head, request.body) {
+            return try answer(paymentRequest, page)
         }
         let path = PathSegments(request.head.path)
         if path.count == 2, path.segment(0, is: "act"), let reference = try? path.text(1) {
@@ -220,7 +228,8 @@ package final class ProviderService {
 }
 
 extension EventLoop {
-    /// Late payments wait by the monotonic clock, so `holdfast dev` advances that one too.
+    /// The provider's clock. Late payments wait by the monotonic clock, so that one is also
+    /// advanced when `holdfast dev` moves the time forward.
     fileprivate var providerTime: Instant { Instant(monotonic: now + wallLead, wall: instant.wall) }
 }
 
@@ -229,11 +238,11 @@ extension ProviderService: HTTPService {
         .accept(bodyBytesMax: PaymentRequest.bodyBytesMax)
     }
 
-    package func respond(to request: IncomingRequest, at place: ResponsePlace) {
+    package func respond(to request: IncomingRequest, at slot: ResponsePlace) {
         do throws(ProviderProblem) {
-            answers.append((place, try answer(request)))
+            answers.append((slot, try answer(request)))
         } catch {
-            answers.append((place, .now(error.response)))
+            answers.append((slot, .now(error.response)))
         }
     }
 
@@ -251,7 +260,7 @@ extension ProviderService: HTTPService {
 /// Confirms that are answered when their late payments settle. They are bounded, because a client
 /// may keep giving up and retrying for as long as a payment is in progress.
 struct PendingConfirms {
-    private var places: [String: [ResponsePlace]] = [:]
+    private var slots: [String: [ResponsePlace]] = [:]
     private var count = 0
     private let countMax: Int
 
@@ -259,23 +268,23 @@ struct PendingConfirms {
 
     var isFull: Bool { count >= countMax }
 
-    mutating func add(_ place: ResponsePlace, for reference: String) {
+    mutating func add(_ slot: ResponsePlace, for reference: String) {
         invariant(!isFull, "INV-62: \(count) confirms wait, at most \(countMax) may")
-        places[reference, default: []].append(place)
+        slots[reference, default: []].append(slot)
         count += 1
     }
 
     /// Takes the confirms that wait for the payment, in order of arrival.
     mutating func take(_ reference: String) -> [ResponsePlace] {
-        let taken = places.removeValue(forKey: reference) ?? []
+        let taken = slots.removeValue(forKey: reference) ?? []
         count -= taken.count
         return taken
     }
 
     /// Takes all waiting confirms.
-    mutating func takeAll() -> [(reference: String, places: [ResponsePlace])] {
+    mutating func takeAll() -> [(reference: String, slots: [ResponsePlace])] {
         defer { self = PendingConfirms(countMax: countMax) }
-        return places.map { ($0.key, $0.value) }
+        return slots.map { ($0.key, $0.value) }
     }
 }
 

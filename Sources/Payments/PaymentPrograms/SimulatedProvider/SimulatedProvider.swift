@@ -2,13 +2,16 @@ import HTTPProtocol
 import PaymentProtocol
 import Primitives
 
-/// The simulated payment provider: a small acquirer with a durable book, so that charges can be
-/// counted from outside after any crash. A payment's outcome depends on the token (`PaymentToken`).
-/// Every operation is idempotent, because payments and refunds are found by the ids that Holdfast
-/// gives them.
+/// The simulated payment provider, which moves no money. It keeps a durable record of all payments,
+/// its *book*, so that charges can be counted from outside after any crash. A payment's outcome
+/// depends on the token (`PaymentToken`). Every operation is idempotent, because payments and
+/// refunds are found by the ids that Holdfast gives them.
+///
+/// For example, a payment with `tok_declined` is declined when it is confirmed. One with
+/// `tok_slow_3000` is *late*: it is `processing` for three seconds, and then succeeds.
 struct SimulatedProvider<Store: Disk> {
     /// A payment or a refund that completes after a delay.
-    private struct Late: Comparable {
+    private struct DelayedCompletion: Comparable {
         enum Subject: Equatable {
             case payment
             case refund
@@ -19,12 +22,14 @@ struct SimulatedProvider<Store: Disk> {
         var id: String
         var subject: Subject
 
-        static func < (a: Late, b: Late) -> Bool { (a.dueAt, a.id) < (b.dueAt, b.id) }
+        static func < (a: DelayedCompletion, b: DelayedCompletion) -> Bool {
+            (a.dueAt, a.id) < (b.dueAt, b.id)
+        }
     }
 
     private(set) var book = ProviderBook()
     private var bookFile: BookFile<Store, ProviderBook.Record>
-    private var late = BinaryHeap<Late>()
+    private var late = BinaryHeap<DelayedCompletion>()
     private var events: [PaymentEvent] = []
 
     /// Reads the book, and resumes late payments.
@@ -42,7 +47,7 @@ struct SimulatedProvider<Store: Disk> {
         }
     }
 
-    /// The size of the torn record that was dropped at the start.
+    /// The size of the torn record that was dropped at startup.
     var tornBytes: Int { bookFile.tornBytes }
 
     /// When the next late payment or refund ends.
@@ -58,6 +63,7 @@ struct SimulatedProvider<Store: Disk> {
         return events
     }
 
+    /// Creates a payment, or returns the existing one with the same id.
     /// - Parameter new: the payment to create, unless one with its id exists.
     mutating func create(
         _ new: ProviderPayment, token: String, at now: Instant
@@ -74,6 +80,7 @@ struct SimulatedProvider<Store: Disk> {
         return new
     }
 
+    /// Tries to take the money, with the outcome that the payment's token selects.
     /// - Parameter page: the public URL where buyers act. The payment's reference is appended.
     mutating func confirm(
         _ reference: String, page: String = "", at now: Instant
@@ -98,7 +105,7 @@ struct SimulatedProvider<Store: Disk> {
         case .succeedsLate(let span):
             persistRecord(.moved(reference: reference, .processing, dueAt: now.wall + span))
             late.insert(
-                Late(dueAt: now.monotonic + span, id: reference, subject: .payment))
+                DelayedCompletion(dueAt: now.monotonic + span, id: reference, subject: .payment))
             return .onceSettled(reference: reference)
         case .succeedsSilently:
             persistRecord(.moved(reference: reference, .succeeded, dueAt: nil))
@@ -119,7 +126,8 @@ struct SimulatedProvider<Store: Disk> {
         return .payment(try payment(reference).shown)
     }
 
-    /// Exactly one of success and cancellation wins, because a final status never changes.
+    /// Cancels the payment unless it has ended. Exactly one of success and cancellation wins,
+    /// because a final status never changes.
     mutating func cancel(_ reference: String) throws(ProviderProblem) -> ProviderAnswer {
         let payment = try payment(reference).shown
         guard !payment.status.isFinal else { return .payment(payment) }
@@ -129,6 +137,7 @@ struct SimulatedProvider<Store: Disk> {
         return .payment(cancelled)
     }
 
+    /// Makes the refund, or the part of it that is still missing, or returns the existing one.
     /// - Parameter reference: the provider's id for the refund, if it is new.
     mutating func refund(
         _ terms: RefundTerms, as reference: String, at now: Instant
@@ -173,12 +182,12 @@ struct SimulatedProvider<Store: Disk> {
         var new = new
         if case .refundsLate = token { new.status = .pending }
         persistRecord(.refunded(new))
-        if new.status == .succeeded { tell(new) }
+        if new.status == .succeeded { queueEvent(new) }
         schedule(new, at: now)
         return new
     }
 
-    private mutating func tell(_ refund: ProviderRefund) {
+    private mutating func queueEvent(_ refund: ProviderRefund) {
         guard let payment = book.payment(reference: refund.paymentReference)?.shown else { return }
         events.append(.refund(refund.shown, of: payment.id, currency: payment.currency))
     }
@@ -191,7 +200,7 @@ struct SimulatedProvider<Store: Disk> {
         case .refundFailsLater? where refund.status == .succeeded: span = .seconds(1)
         default: return
         }
-        late.insert(Late(dueAt: now.monotonic + span, id: refund.id, subject: .refund))
+        late.insert(DelayedCompletion(dueAt: now.monotonic + span, id: refund.id, subject: .refund))
     }
 
     func find(id: String, page: String = "") throws(ProviderProblem) -> ProviderAnswer {
@@ -199,7 +208,8 @@ struct SimulatedProvider<Store: Disk> {
         return .payment(try shown(payment.shown.reference, page))
     }
 
-    /// Late payments that are due succeed, unless they were cancelled.
+    /// Completes the late payments and refunds that are due. A payment succeeds, unless it was
+    /// cancelled.
     mutating func settleDue(at now: Instant) {
         while let next = late.min, next.dueAt <= now.monotonic {
             _ = late.removeMin()
@@ -216,7 +226,7 @@ struct SimulatedProvider<Store: Disk> {
     private mutating func settleRefund(_ id: String) {
         guard let refund = book.refund(id: id) else { return }
         persistRecord(.refundMoved(id: id, refund.status == .pending ? .succeeded : .failed))
-        if let refund = book.refund(id: id) { tell(refund) }
+        if let refund = book.refund(id: id) { queueEvent(refund) }
     }
 
     /// Resumes a late payment from an earlier run. The wall clock may have jumped since, so the
@@ -226,7 +236,8 @@ struct SimulatedProvider<Store: Disk> {
         else { invariantFailure("INV-61: \(payment) is not late") }
         let left = min(max(.zero, due - now.wall), span)
         late.insert(
-            Late(dueAt: now.monotonic + left, id: payment.shown.reference, subject: .payment))
+            DelayedCompletion(
+                dueAt: now.monotonic + left, id: payment.shown.reference, subject: .payment))
     }
 
     /// The payment, with any action that its buyer must take.

@@ -2,11 +2,16 @@ import HTTPProtocol
 package import PaymentProtocol
 package import Primitives
 
-/// The adapter for Razorpay, where the buyer pays first, in Razorpay's own window. An order with
-/// manual capture represents our payment. Capturing takes the money, and uncaptured money returns
-/// to the buyer automatically (razorpay.com/docs, "Capture Settings"). Razorpay's payment ids begin
-/// with `pay_`, as ours do. An order's `receipt` is our id, and nodes use the order's id as the
-/// provider's id.
+/// The adapter for Razorpay, where the buyer pays first, in Razorpay's own window.
+///
+/// Our payment is a Razorpay *order* with manual capture. The order's `receipt` is our id, and
+/// nodes use the order's id as the provider's id. Each attempt of the buyer is a Razorpay
+/// *payment*, whose id begins with `pay_`, as ours do. Capturing such a payment takes the money,
+/// and uncaptured money returns to the buyer automatically (razorpay.com/docs, "Capture Settings").
+///
+/// For example, `create` makes `order_A`. The buyer pays it in the window, which makes the
+/// authorized payment `pay_B`. `confirm` captures `pay_B`, and the node sees that `order_A` has
+/// succeeded.
 package struct RazorpayAdapter: Sendable {
     let keyID: String
     private let keySecret: String
@@ -78,8 +83,8 @@ extension RazorpayAdapter: ProviderAdapter {
         }
     }
 
-    /// The signature has no timestamp, so a recorded webhook stays valid for ever. That is
-    /// harmless, because a webhook only triggers a lookup.
+    /// Checks and reads a webhook. The signature has no timestamp, so a recorded webhook stays
+    /// valid for ever. That is harmless, because a webhook only triggers a lookup.
     package func read(
         webhook body: [UInt8], _ headers: WebHeaders, at _: WallTime
     ) -> WebhookReading {
@@ -115,10 +120,11 @@ extension RazorpayAdapter: ProviderAdapter {
     package var url: String { Self.url }
     package static let url = "https://api.razorpay.com"
 
-    /// razorpay.com/docs/payments/payment-gateway/web-integration/standard/integration-steps. Its
-    /// window loads the rest into a frame. The sources are those that Razorpay's own module for
-    /// Magento allows (`razorpay/razorpay-magento`, `etc/csp_whitelist.xml`). The script lifts its
-    /// frame above its backdrop with a `style` attribute.
+    /// The script that opens Razorpay's window, which loads everything else into a frame
+    /// (razorpay.com/docs/payments/payment-gateway/web-integration/standard/integration-steps). The
+    /// sources are those that Razorpay's own module for Magento allows
+    /// (`razorpay/razorpay-magento`, `etc/csp_whitelist.xml`). The script lifts its frame above its
+    /// backdrop with a `style` attribute.
     package func form(from standIn: String?) -> PaymentForm {
         var members = [JSONValue.Member("provider", .string("razorpay"))]
         if let standIn {
@@ -164,8 +170,8 @@ extension RazorpayAdapter: ProviderAdapter {
 
     package var canCancelDuringConfirm: Bool { false }
 
-    /// Razorpay doesn't say which webhooks were delivered, so a review reads all orders in this
-    /// span.
+    /// Razorpay doesn't say which webhooks were delivered, so a review (a poll for missed events)
+    /// reads all orders in this span.
     package var reviewSpan: Milliseconds { .seconds(900) }
 
     /// Short enough that the next review still finds anything that this one failed to report.
@@ -198,10 +204,10 @@ extension RazorpayAdapter: ProviderAdapter {
 
     private func reviewItem(_ value: JSONValue) -> ReviewPage.Item? {
         guard let order = RazorpayOrder(value), !order.ourID.isEmpty,
-            let tries = value["payments"]?.items?.compactMap({ RazorpayPaymentObject($0) })
+            let attempts = value["payments"]?.items?.compactMap({ RazorpayPaymentObject($0) })
         else { return nil }
         let payment: ProviderPayment
-        switch order.outcome(of: tries) {
+        switch order.outcome(of: attempts) {
         case .taken(let paid): payment = order.payment(.succeeded, paid, keyID: keyID)
         case .capturable: payment = order.payment(.requiresConfirmation, keyID: keyID)
         case .cancelled, .open: return nil
@@ -209,5 +215,31 @@ extension RazorpayAdapter: ProviderAdapter {
         return ReviewPage.Item(
             id: "\(order.id) \(payment.status.rawValue)",
             conversation: SettledConversation(finding: .payment(payment)))
+    }
+}
+
+extension RazorpayAdapter {
+    /// The test cases for `--rehearse`. None takes money, because a buyer can only pay in
+    /// Razorpay's window.
+    package var scenes: [Scene] {
+        let open = "requires_action razorpay"
+        let forged = PaymentProof(payment: "pay_00000000000000", signature: "00")
+        return [
+            Scene(
+                "an order is made once, and found again", in: "INR",
+                [.find: "problem 404", .create: open, .create: open, .find: open, .fetch: open]),
+            Scene(
+                "an unpaid order is neither captured nor refunded", in: "INR",
+                [
+                    .create: open, .confirm(""): open, .confirm("", proof: forged): open,
+                    .refund(500): "problem 422",
+                ]),
+            Scene(
+                "a cancelled order stays cancelled", in: "INR",
+                [
+                    .create: open, .cancel: "cancelled", .fetch: "cancelled",
+                    .confirm(""): "cancelled",
+                ]),
+        ]
     }
 }

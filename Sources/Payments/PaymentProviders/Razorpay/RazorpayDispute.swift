@@ -1,9 +1,11 @@
 import HTTPProtocol
 import PaymentProtocol
 
-/// Looks up a dispute's state. The dispute names the buyer's payment, which names the order, which
-/// names our payment.
+/// Looks up a dispute's state at Razorpay, in three calls. The dispute names the buyer's payment,
+/// which names the order, which names our payment.
 struct RazorpayDispute: Conversation {
+    /// The call whose answer is awaited, with the dispute's JSON once it is known. An arrow names
+    /// the next state.
     private enum State {
         /// → fetchingPayment
         case fetchingDispute
@@ -34,12 +36,12 @@ struct RazorpayDispute: Conversation {
             return fetch("payments", payment, .fetchPayment)
         case .fetchingPayment(let dispute):
             // A payment without an order isn't ours.
-            guard let order = value["order_id"]?.text else { return tell(dispute, nil) }
+            guard let order = value["order_id"]?.text else { return finish(dispute, nil) }
             state = .fetchingOrder(dispute)
             return fetch("orders", order, .fetchPayment)
         case .fetchingOrder(let dispute):
             guard let order = RazorpayOrder(value) else { return .unreadable }
-            return tell(dispute, order)
+            return finish(dispute, order)
         }
     }
 
@@ -49,7 +51,7 @@ struct RazorpayDispute: Conversation {
         .call(adapter.get(operation, "/v1/\(kind)/\(percentEncoded(id))"))
     }
 
-    private func tell(_ value: JSONValue, _ order: RazorpayOrder?) -> ConversationStep {
+    private func finish(_ value: JSONValue, _ order: RazorpayOrder?) -> ConversationStep {
         guard let amount = value["amount"]?.integer, let currency = value["currency"]?.text,
             let status = value["status"]?.text
         else { return .unreadable }
@@ -61,10 +63,11 @@ struct RazorpayDispute: Conversation {
                     amount: MinorUnits.razorpay.received(amount, currency), currency: currency)))
     }
 
-    /// razorpay.com/docs/api/disputes/entity. A closed dispute was settled without the bank. A win
-    /// reverses a loss, so a closed dispute doesn't count as won if it has cost money.
-    private static func status(_ word: String, of dispute: JSONValue) -> ProviderDispute.Status {
-        switch word {
+    /// Translates Razorpay's status (razorpay.com/docs/api/disputes/entity). A closed dispute was
+    /// settled without the bank. It counts as lost if it has cost money, because nodes would take a
+    /// win to mean that the money is back.
+    private static func status(_ name: String, of dispute: JSONValue) -> ProviderDispute.Status {
+        switch name {
         case "closed" where dispute["amount_deducted"]?.integer ?? 0 > 0: .lost
         case "won", "closed": .won
         case "lost": .lost

@@ -1,6 +1,9 @@
 import HTTPProtocol
 import PaymentProtocol
 
+// The objects in Razorpay's answers, and their translation for the nodes. A Razorpay *order*
+// represents one of our payments. A Razorpay *payment* is one attempt of the buyer to pay an order.
+
 /// The parts of an order that we use.
 struct RazorpayOrder: Hashable, Sendable {
     enum Status: String, Sendable {
@@ -18,7 +21,8 @@ struct RazorpayOrder: Hashable, Sendable {
     /// In Razorpay's minor units.
     let amount: Int64
     let currency: String
-    /// Whether a node has cancelled the payment. No call closes an order, so this is a note on it.
+    /// Whether a node has cancelled the payment. Razorpay has no call that closes an order, so we
+    /// store this in the order's `notes`.
     let isCancelled: Bool
 
     static let ourIDField = "holdfast_attempt"
@@ -40,11 +44,13 @@ struct RazorpayOrder: Hashable, Sendable {
 
     /// An order's outcome.
     enum Outcome: Hashable, Sendable {
+        /// This payment was captured.
         case taken(RazorpayPaymentObject)
         /// Nothing is captured, and nothing will be.
         case cancelled
-        /// Has at least one payment.
+        /// These payments are authorized, and can be captured. There is at least one.
         case capturable([RazorpayPaymentObject])
+        /// The buyer hasn't paid yet.
         case open
     }
 
@@ -59,15 +65,15 @@ struct RazorpayOrder: Hashable, Sendable {
 
     /// The order as nodes know it. Its amount is what the shop gets. The buyer may have paid less
     /// with an offer, or more with a fee (razorpay.com/docs/payments/offers).
-    /// - Parameter tried: the buyer's payment, if it is known.
+    /// - Parameter attempt: the buyer's payment, if it is known.
     func payment(
-        _ status: ProviderPayment.Status, _ tried: RazorpayPaymentObject? = nil, keyID: String
+        _ status: ProviderPayment.Status, _ attempt: RazorpayPaymentObject? = nil, keyID: String
     ) -> ProviderPayment {
         let units = MinorUnits.razorpay
         return ProviderPayment(
             id: ourID, reference: id, status: status,
             amount: units.received(amount, currency), currency: currency,
-            amountRefunded: units.received(tried?.amountRefunded ?? 0, currency),
+            amountRefunded: units.received(attempt?.amountRefunded ?? 0, currency),
             action: status == .requiresAction ? action(keyID) : nil)
     }
 
@@ -101,7 +107,8 @@ struct RazorpayPaymentObject: Hashable, Sendable {
     let amount: Int64
     let currency: String
     let amountRefunded: Int64
-    /// Whether the money was ever ours. Money that returns automatically is `refunded` too.
+    /// Whether the money was ever ours. The status can't tell, because uncaptured money that
+    /// returns automatically is `refunded` too.
     let isCaptured: Bool
 
     /// Returns nil if the value isn't a payment.
@@ -151,7 +158,7 @@ struct RazorpayRefundObject: Hashable, Sendable {
     }
 
     /// - Parameters:
-    ///   - terms: the refund that we requested, if this one may stand in for it.
+    ///   - terms: the refund that we requested, if this one is to be reported in its place.
     ///   - order: the id by which nodes know the payment.
     func refund(for terms: RefundTerms? = nil, order: String) -> ProviderRefund {
         ProviderRefund(

@@ -1,41 +1,46 @@
 import HTTPProtocol
 import PaymentProtocol
 
-/// Handles a node's request about a payment at Razorpay.
+/// Handles a node's request about a payment at Razorpay. Our payment is a Razorpay *order*, and
+/// each attempt of the buyer to pay it is a Razorpay *payment*.
 ///
-/// Confirming captures the buyer's payment. Cancelling notes on the order that nothing will be
-/// captured, and then checks whether the note was in time. A concurrent capture by another instance
-/// may still succeed. Its webhook reports that, and nodes book the seats or refund the money.
+/// Confirming captures the buyer's payment. For example, to confirm `order_A`, this fetches the
+/// order, lists its payments, finds the authorized `pay_B`, and captures it. If the capture's
+/// answer is lost, it lists the payments again to see whether the money was taken.
+///
+/// Cancelling writes into the order's notes that nothing will be captured, and then checks whether
+/// something was captured already. A concurrent capture by another instance may still succeed. Its
+/// webhook reports that, and nodes book the seats or refund the money.
 struct RazorpayPayment: Conversation {
     /// The conversation's goal.
-    private enum Aim {
+    private enum Goal {
         case create(PaymentTerms)
         case find(id: String)
-        /// Also for a payment whose proof is wrong.
-        case look
+        /// Only read the order's state. This is also the goal if the buyer's proof is wrong.
+        case check
         /// - Parameter proven: Razorpay's id of the buyer's payment. Nil means any on the order.
         case capture(proven: String?)
         case cancel(id: String)
     }
 
-    /// The call whose answer is awaited.
+    /// The call whose answer is awaited. An arrow names the states that can follow.
     private enum State {
         case begun
-        /// Looks for the order by our id. → ordering, listingTries
+        /// Looks for the order by our id. → ordering, listingAttempts
         case finding
         /// → finding
         case ordering
-        /// → listingTries
+        /// → listingAttempts
         case fetchingOrder
-        /// → listingTries
-        case noting
+        /// → listingAttempts
+        case markingCancelled
         /// → capturing
-        case listingTries(RazorpayOrder, Capture)
-        /// → listingTries
+        case listingAttempts(RazorpayOrder, Capture)
+        /// → listingAttempts
         case capturing(RazorpayOrder, RazorpayPaymentObject)
     }
 
-    /// Whether this conversation has requested an order. It asks again only if Razorpay has
+    /// Whether this conversation has tried to create the order. It tries again only if Razorpay has
     /// refused, and a lookup has then found no order.
     private enum Ordering {
         case notAsked
@@ -45,6 +50,7 @@ struct RazorpayPayment: Conversation {
         case refused(String)
     }
 
+    /// What became of this conversation's attempt to capture the payment.
     private enum Capture {
         case notTried
         /// Somebody else has captured it, or it can no longer be captured.
@@ -55,27 +61,28 @@ struct RazorpayPayment: Conversation {
 
     private let adapter: RazorpayAdapter
     private let reference: String
-    private let aim: Aim
+    private let goal: Goal
     private var state = State.begun
     private var ordering = Ordering.notAsked
-    /// Set once an order was refused. The next request has no note but our id.
+    /// Set once Razorpay has refused to create the order. The next attempt then sends no notes
+    /// except our id.
     private(set) var rejection: ProviderRejection?
 
     init(adapter: RazorpayAdapter, request: PaymentRequest) {
         self.adapter = adapter
         switch request {
-        case .create(let terms): (aim, reference) = (.create(terms), "")
-        case .fetch(let id, let known): (aim, reference) = (.find(id: id), known ?? "")
-        case .cancel(let id, let known): (aim, reference) = (.cancel(id: id), known)
+        case .create(let terms): (goal, reference) = (.create(terms), "")
+        case .fetch(let id, let known): (goal, reference) = (.find(id: id), known ?? "")
+        case .cancel(let id, let known): (goal, reference) = (.cancel(id: id), known)
         case .confirm(let confirmation):
             reference = confirmation.reference
             guard let proof = confirmation.proof else {
-                aim = .capture(proven: nil)
+                goal = .capture(proven: nil)
                 return
             }
             let isProven = adapter.verifies(proof, order: reference)
-            aim = isProven ? .capture(proven: proof.payment) : .look
-        case .refund(let terms): (aim, reference) = (.look, terms.paymentReference)
+            goal = isProven ? .capture(proven: proof.payment) : .check
+        case .refund(let terms): (goal, reference) = (.check, terms.paymentReference)
         }
     }
 
@@ -83,13 +90,13 @@ struct RazorpayPayment: Conversation {
     init(adapter: RazorpayAdapter, order: String) {
         self.adapter = adapter
         reference = order
-        aim = .look
+        goal = .check
     }
 
     var news: PaymentNews? { PaymentNews(reference: reference, mayBeSuccess: true) }
 
     mutating func begin() -> ConversationStep {
-        switch aim {
+        switch goal {
         case .create(let terms):
             guard MinorUnits.razorpay.sent(terms.amount, terms.currency) != nil else {
                 return .problem(
@@ -97,9 +104,9 @@ struct RazorpayPayment: Conversation {
             }
             return find(terms.id)
         case .find(let id): return reference.isEmpty ? find(id) : fetchOrder()
-        case .look, .capture: return fetchOrder()
+        case .check, .capture: return fetchOrder()
         case .cancel(let id):
-            state = .noting
+            state = .markingCancelled
             return .call(
                 adapter.send(.cancelPayment, orderPath, method: "PATCH") { order in
                     order.object("notes") { notes in
@@ -116,8 +123,8 @@ struct RazorpayPayment: Conversation {
         case .begun: return .problem(.unknown, "unexpected response")
         case .finding: return found(reply)
         case .ordering: return ordered(reply)
-        case .fetchingOrder, .noting: return fetched(reply)
-        case .listingTries(let order, let capture): return listed(reply, order, capture)
+        case .fetchingOrder, .markingCancelled: return fetched(reply)
+        case .listingAttempts(let order, let capture): return listed(reply, order, capture)
         case .capturing(let order, _): return captured(reply, order)
         }
     }
@@ -141,9 +148,9 @@ struct RazorpayPayment: Conversation {
     private mutating func found(_ reply: RazorpayReply) -> ConversationStep {
         guard case .success(let list) = reply else { return reply.problem }
         guard let items = list.items else { return .unreadable }
-        switch aim {
+        switch goal {
         case .create(let terms):
-            if let order = Self.order(of: terms.id, in: items) { return listTries(of: order) }
+            if let order = Self.order(of: terms.id, in: items) { return listAttempts(of: order) }
             switch ordering {
             case .notAsked: return order(terms)
             case .unanswered: return RazorpayReply.unknown.problem
@@ -156,9 +163,9 @@ struct RazorpayPayment: Conversation {
                 return .problem(.refused, "Razorpay rejected the order: \(reason)")
             }
         case .find(let id):
-            if let order = Self.order(of: id, in: items) { return listTries(of: order) }
+            if let order = Self.order(of: id, in: items) { return listAttempts(of: order) }
             return .problem(.absent, "Razorpay has no such order")
-        case .look, .capture, .cancel: return .unreadable
+        case .check, .capture, .cancel: return .unreadable
         }
     }
 
@@ -200,7 +207,7 @@ struct RazorpayPayment: Conversation {
         switch reply {
         case .success(let value):
             guard let order = RazorpayOrder(value) else { return .unreadable }
-            return tell(order, .requiresAction)
+            return finish(order, .requiresAction)
         case .unknown: return findOrdered(.unanswered, reply)
         case .refused(let reason): return findOrdered(.refused(reason), reply)
         case .absent, .busy, .misconfigured: return reply.problem
@@ -210,7 +217,7 @@ struct RazorpayPayment: Conversation {
     private mutating func findOrdered(
         _ ordering: Ordering, _ reply: RazorpayReply
     ) -> ConversationStep {
-        guard case .create(let terms) = aim else { return reply.problem }
+        guard case .create(let terms) = goal else { return reply.problem }
         self.ordering = ordering
         return find(terms.id)
     }
@@ -219,20 +226,21 @@ struct RazorpayPayment: Conversation {
         if case .absent = reply { return .problem(.absent, "Razorpay has no such order") }
         guard case .success(let value) = reply else { return reply.problem }
         guard let order = RazorpayOrder(value) else { return .unreadable }
-        return listTries(of: order)
+        return listAttempts(of: order)
     }
 
     // MARK: the order's payments
 
-    private mutating func listTries(
+    private mutating func listAttempts(
         of order: RazorpayOrder, after capture: Capture = .notTried
     ) -> ConversationStep {
         var isCapturing = false
-        if case .capture = aim { isCapturing = true }
+        if case .capture = goal { isCapturing = true }
+        // Nobody has tried to pay this order, so it has no payments to list.
         if order.status == .created, !isCapturing {
-            return tell(order, order.isCancelled ? .cancelled : .requiresAction)
+            return finish(order, order.isCancelled ? .cancelled : .requiresAction)
         }
-        state = .listingTries(order, capture)
+        state = .listingAttempts(order, capture)
         return .call(
             adapter.get(.listTries, "/v1/orders/\(percentEncoded(order.id))/payments"))
     }
@@ -243,17 +251,17 @@ struct RazorpayPayment: Conversation {
         guard case .success(let list) = reply else { return reply.problem }
         guard let items = list.items else { return .unreadable }
         switch order.outcome(of: items.compactMap { RazorpayPaymentObject($0) }) {
-        case .taken(let paid): return tell(order, .succeeded, paid)
-        case .cancelled: return tell(order, .cancelled)
-        case .open: return tell(order, .requiresAction)
+        case .taken(let paid): return finish(order, .succeeded, paid)
+        case .cancelled: return finish(order, .cancelled)
+        case .open: return finish(order, .requiresAction)
         case .capturable(let paid):
-            switch (aim, capture) {
+            switch (goal, capture) {
             case (.capture(let proven), .notTried):
                 return self.capture(paid.first { $0.id == proven } ?? paid[0], of: order)
             case (.capture, .unanswered), (.capture, .refused):
                 return RazorpayReply.unknown.problem
-            case (.create, _), (.find, _), (.look, _), (.cancel, _):
-                return tell(order, .requiresConfirmation)
+            case (.create, _), (.find, _), (.check, _), (.cancel, _):
+                return finish(order, .requiresConfirmation)
             }
         }
     }
@@ -279,16 +287,16 @@ struct RazorpayPayment: Conversation {
         switch reply {
         case .success(let value):
             guard let paid = RazorpayPaymentObject(value), paid.isCaptured else {
-                return listTries(of: order, after: .unanswered)
+                return listAttempts(of: order, after: .unanswered)
             }
-            return tell(order, .succeeded, paid)
-        case .refused, .absent: return listTries(of: order, after: .refused)
-        case .unknown: return listTries(of: order, after: .unanswered)
+            return finish(order, .succeeded, paid)
+        case .refused, .absent: return listAttempts(of: order, after: .refused)
+        case .unknown: return listAttempts(of: order, after: .unanswered)
         case .busy, .misconfigured: return reply.problem
         }
     }
 
-    private func tell(
+    private func finish(
         _ order: RazorpayOrder, _ status: ProviderPayment.Status,
         _ paid: RazorpayPaymentObject? = nil
     ) -> ConversationStep {

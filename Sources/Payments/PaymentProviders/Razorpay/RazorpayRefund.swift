@@ -4,11 +4,16 @@ import PaymentProtocol
 /// A refund at Razorpay. Nodes name the order, and its captured payment is refunded. The
 /// conversation looks for the refund before creating it, because it may be pending for days, and
 /// its key's lifetime is undocumented.
+///
+/// For example, to refund 500 of `order_A`, this lists the order's payments and finds the captured
+/// `pay_B`. It lists the refunds of `pay_B`, finds none with our id, and creates one. If Razorpay
+/// refuses that, it lists them again, because somebody else may have been faster.
 struct RazorpayRefund: Conversation {
+    /// The call whose answer is awaited. An arrow names the states that can follow.
     private enum State {
         case begun
         /// Looks for the captured payment. → listingRefunds
-        case listingTries(RefundTerms)
+        case listingAttempts(RefundTerms)
         /// → creating, or the end
         case listingRefunds(RefundTerms, RazorpayPaymentObject, refusal: String?)
         /// → listingRefunds
@@ -16,32 +21,32 @@ struct RazorpayRefund: Conversation {
         case fetching(order: String)
     }
 
-    private enum Aim {
+    private enum Goal {
         case make(RefundTerms)
-        case look(reference: String, order: String)
+        case check(reference: String, order: String)
     }
 
     private let adapter: RazorpayAdapter
-    private let aim: Aim
+    private let goal: Goal
     private var state = State.begun
 
     init(adapter: RazorpayAdapter, terms: RefundTerms) {
         self.adapter = adapter
-        aim = .make(terms)
+        goal = .make(terms)
     }
 
     init(adapter: RazorpayAdapter, lookingAt reference: String, order: String) {
         self.adapter = adapter
-        aim = .look(reference: reference, order: order)
+        goal = .check(reference: reference, order: order)
     }
 
     mutating func begin() -> ConversationStep {
-        switch aim {
+        switch goal {
         case .make(let terms):
-            state = .listingTries(terms)
+            state = .listingAttempts(terms)
             let order = percentEncoded(terms.paymentReference)
             return .call(adapter.get(.listTries, "/v1/orders/\(order)/payments"))
-        case .look(let reference, let order):
+        case .check(let reference, let order):
             state = .fetching(order: order)
             return .call(adapter.get(.fetchRefund, "/v1/refunds/\(percentEncoded(reference))"))
         }
@@ -50,46 +55,46 @@ struct RazorpayRefund: Conversation {
     mutating func takeResponse(_ response: WebResponse?) -> ConversationStep {
         let reply = RazorpayReply(response)
         switch (state, reply) {
-        case (.listingTries(let terms), .success(let list)):
-            guard let tries = list.items?.compactMap({ RazorpayPaymentObject($0) }) else {
+        case (.listingAttempts(let terms), .success(let list)):
+            guard let attempts = list.items?.compactMap({ RazorpayPaymentObject($0) }) else {
                 return .unreadable
             }
-            guard let taken = tries.first(where: \.isCaptured) else {
+            guard let captured = attempts.first(where: \.isCaptured) else {
                 return .problem(.refused, "this payment captured no money")
             }
-            return listRefunds(terms, taken)
-        case (.listingRefunds(let terms, let taken, let refusal), .success(let list)):
+            return listRefunds(terms, captured)
+        case (.listingRefunds(let terms, let captured, let refusal), .success(let list)):
             guard let refunds = list.items?.compactMap({ RazorpayRefundObject($0) }) else {
                 return .unreadable
             }
-            return listed(refunds, terms, taken, refusal)
+            return listed(refunds, terms, captured, refusal)
         case (.creating(let terms, _), .success(let value)):
             guard let refund = RazorpayRefundObject(value) else { return .unreadable }
             return .end(.refund(refund.refund(for: terms, order: terms.paymentReference)))
-        case (.creating(let terms, let taken), .refused(let reason)):
-            return listRefunds(terms, taken, refusal: reason)
+        case (.creating(let terms, let captured), .refused(let reason)):
+            return listRefunds(terms, captured, refusal: reason)
         case (.fetching(let order), .success(let value)):
             guard let refund = RazorpayRefundObject(value) else { return .unreadable }
             return .end(.refund(refund.refund(order: order)))
-        case (.begun, _), (.listingTries, _), (.listingRefunds, _), (.creating, _), (.fetching, _):
+        case (.begun, _), (.listingAttempts, _), (.listingRefunds, _), (.creating, _),
+            (.fetching, _):
             return reply.problem
         }
     }
 
     private mutating func listRefunds(
-        _ terms: RefundTerms, _ taken: RazorpayPaymentObject, refusal: String? = nil
+        _ terms: RefundTerms, _ captured: RazorpayPaymentObject, refusal: String? = nil
     ) -> ConversationStep {
-        state = .listingRefunds(terms, taken, refusal: refusal)
+        state = .listingRefunds(terms, captured, refusal: refusal)
         return .call(
             adapter.get(
-                .listRefunds, "/v1/payments/\(percentEncoded(taken.id))/refunds",
+                .listRefunds, "/v1/payments/\(percentEncoded(captured.id))/refunds",
                 ["count": "100"]))
     }
 
-    /// If nothing is left, the buyer is fully refunded. They may have paid less with an offer, or a
-    /// person may have refunded them in Razorpay's dashboard.
+    /// Decides from the payment's refunds whether to create one.
     private mutating func listed(
-        _ refunds: [RazorpayRefundObject], _ terms: RefundTerms, _ taken: RazorpayPaymentObject,
+        _ refunds: [RazorpayRefundObject], _ terms: RefundTerms, _ captured: RazorpayPaymentObject,
         _ refusal: String?
     ) -> ConversationStep {
         let order = terms.paymentReference
@@ -98,12 +103,14 @@ struct RazorpayRefund: Conversation {
             refund.amount = terms.amount
             return .end(.refund(refund))
         case .make(let amount, let part):
-            if taken.amountRefunded >= taken.amount,
+            // If nothing is left, the buyer is fully refunded. They may have paid less with an
+            // offer, or a person may have refunded them in Razorpay's dashboard.
+            if captured.amountRefunded >= captured.amount,
                 let refund = refunds.first(where: { $0.status != .failed })
             {
                 return .end(.refund(refund.refund(for: terms, order: order)))
             }
-            guard let refusal else { return create(terms, taken, amount, part: part) }
+            guard let refusal else { return create(terms, captured, amount, part: part) }
             return .problem(
                 refusal == RazorpayReply.lowBalance ? .balanceTooLow : .refused,
                 "Razorpay rejected the refund: \(refusal)")
@@ -111,18 +118,18 @@ struct RazorpayRefund: Conversation {
     }
 
     private mutating func create(
-        _ terms: RefundTerms, _ taken: RazorpayPaymentObject, _ missing: Int64, part: Int
+        _ terms: RefundTerms, _ captured: RazorpayPaymentObject, _ missing: Int64, part: Int
     ) -> ConversationStep {
-        guard let amount = MinorUnits.razorpay.sent(missing, taken.currency) else {
+        guard let amount = MinorUnits.razorpay.sent(missing, captured.currency) else {
             return .problem(.refused, "Razorpay can't refund this amount")
         }
-        state = .creating(terms, taken)
+        state = .creating(terms, captured)
         return .call(
             adapter.send(
-                .createRefund, "/v1/payments/\(percentEncoded(taken.id))/refund",
+                .createRefund, "/v1/payments/\(percentEncoded(captured.id))/refund",
                 refundKey: part == 0 ? terms.id : "\(terms.id)-\(part)"
             ) { refund in
-                refund.field("amount", min(amount, taken.amount - taken.amountRefunded))
+                refund.field("amount", min(amount, captured.amount - captured.amountRefunded))
                 refund.object("notes") { notes in
                     notes.field(key: RazorpayRefundObject.ourIDField, terms.id)
                     notes.field(key: RazorpayRefundObject.ourAmountField, "\(missing)")

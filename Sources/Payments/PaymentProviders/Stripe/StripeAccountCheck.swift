@@ -1,6 +1,11 @@
 import HTTPProtocol
 
+// Stripe's part of `holdfast-payments --check`, which finds out whether the API key and the account
+// allow everything that the shop needs.
+
 extension StripeAdapter {
+    /// Returns what the account's owner has to change, if anything.
+    ///
     /// No call lists a key's permissions, so each is tried with a call that can't move money.
     /// Stripe answers 403 if the key lacks the permission. Otherwise, it may answer 400 or 404.
     ///
@@ -52,7 +57,7 @@ extension StripeAdapter {
         {
             return "the account can't take real payments. Activate it in Stripe's dashboard."
         }
-        // The shop needn't accept dollars.
+        // The trial payment is in dollars, which the shop needn't accept.
         if ["currency", "amount"].contains(error["param"]?.text) { return nil }
         return
             "Stripe refuses to create a payment\(code.map { " (\($0))" } ?? ""). Check that cards "

@@ -5,6 +5,9 @@ package import Primitives
 /// The adapter for Stripe's PaymentIntents. Their client secrets never leave this program, so
 /// nobody else can confirm one, and an intent that a node has closed stays closed
 /// (docs.stripe.com/api/payment_intents/confirm).
+///
+/// This file builds the calls and reads Stripe's events. `StripePayment` and `StripeRefund` have
+/// the steps of each request.
 package struct StripeAdapter: Sendable {
     /// The buyer's payment methods. The form and the PaymentIntent must agree, or Stripe rejects
     /// every payment (docs.stripe.com/payments/payment-methods/dynamic-payment-methods).
@@ -23,7 +26,8 @@ package struct StripeAdapter: Sendable {
 
     /// The API version for answers, regardless of the account's default.
     static let version = "2026-05-27.dahlia"
-    /// Stripe forgets a key after 24 hours, and would then execute the request again.
+    /// How long we rely on an idempotency key. Stripe forgets a key after 24 hours, and would then
+    /// execute the request again.
     static let keyLifetime = Milliseconds.seconds(20 * 3_600)
 
     private let key: String
@@ -32,7 +36,7 @@ package struct StripeAdapter: Sendable {
     /// Where buyers return to from their bank's page.
     let returnURL: String
     let methods: Methods
-    /// Follows the account's own name on card statements.
+    /// The text that follows the account's own name on card statements.
     let statementSuffix: String?
     /// The key with which a page shows the form. Without it, there is no form.
     private let publishableKey: String?
@@ -116,10 +120,10 @@ extension StripeAdapter: ProviderAdapter {
             let signature = WebhookSignature(Array(header.utf8)[...]),
             webhookSecrets.contains(where: { signature.verifies(body, secret: $0, at: now) })
         else { return .forged }
-        guard let event = try? JSONValue(parsing: body), let look = look(at: event, now) else {
+        guard let event = try? JSONValue(parsing: body), let lookup = lookup(for: event, now) else {
             return .irrelevant
         }
-        return .relevant(look)
+        return .relevant(lookup)
     }
 
     package var url: String { Self.url }
@@ -172,10 +176,10 @@ extension StripeAdapter: ProviderAdapter {
         return token["payment_method_preview"]?["billing_details"]?["email"]?.text
     }
 
-    /// Matches how long Stripe retries a webhook.
+    /// A review (a poll for missed events) looks back as far as Stripe retries a webhook.
     package var reviewSpan: Milliseconds { .seconds(3 * 86_400) }
 
-    /// Three idle programs make 9,000 reads a month, and 10,000 are always allowed
+    /// With this pause, three idle programs make 9,000 reads a month, and 10,000 are always allowed
     /// (docs.stripe.com/rate-limits).
     package var reviewPauseMax: Milliseconds { .seconds(900) }
 
@@ -197,14 +201,17 @@ extension StripeAdapter: ProviderAdapter {
             case .array(let events)? = list["data"]
         else { return nil }
         let items = events.compactMap { event -> ReviewPage.Item? in
-            guard let id = event["id"]?.text, let look = look(at: event, now) else { return nil }
-            return ReviewPage.Item(id: id, conversation: look)
+            guard let id = event["id"]?.text, let lookup = lookup(for: event, now) else {
+                return nil
+            }
+            return ReviewPage.Item(id: id, conversation: lookup)
         }
         let hasMore = list["has_more"] == .boolean(true)
         return ReviewPage(items: items, next: hasMore ? events.last?["id"]?.text : nil)
     }
 
-    /// A lost dispute can be won later, when it is already closed. Its funds are then reinstated.
+    /// The events that matter to nodes. `funds_reinstated` is among them because a lost dispute can
+    /// be won later, when it is already closed.
     private static let eventTypes = [
         "payment_intent.succeeded", "payment_intent.payment_failed", "payment_intent.canceled",
         "refund.created", "refund.updated", "refund.failed", "charge.dispute.created",
@@ -214,7 +221,7 @@ extension StripeAdapter: ProviderAdapter {
     /// The conversation that fetches the current state of the event's subject. Nil if nodes needn't
     /// know. No event reports that a buyer has authenticated, and the other events of open payments
     /// change nothing.
-    private func look(at event: JSONValue, _ now: WallTime) -> (any Conversation)? {
+    private func lookup(for event: JSONValue, _ now: WallTime) -> (any Conversation)? {
         guard let type = event["type"]?.text, Self.eventTypes.contains(type),
             event["livemode"] == .boolean(isLive), let object = event["data"]?["object"]
         else { return nil }

@@ -6,19 +6,25 @@ import PaymentProtocol
 /// it looks at the idempotency key (docs.stripe.com/api/idempotent_requests), so an earlier call,
 /// such as one with the event's former name, may have an intent under that key. A new key would
 /// then create a second intent, and both could be charged. So the changed call keeps the key.
-///
 /// Other refusals are stored under the key, which can then never create anything. To tell the two
 /// kinds apart, a refused call is sent again. Only a replayed refusal leads to the next key. Every
 /// program counts the keys in the same way, so at most one key of a payment has an intent.
+///
+/// For example, Stripe refuses `description` under the key `pay_1:create`, so the same call is sent
+/// again. If the second refusal isn't marked as a replay, the third call leaves out `description`
+/// and keeps the key. If it is a replay, the third call also changes the key to `pay_1:create:1`.
 struct StripeCreation {
     let terms: PaymentTerms
     private let adapter: StripeAdapter
     private var required: FormBody
     private var optional: [(name: String, value: String)] = []
+    /// How many keys have a stored refusal.
     private var usedKeys = 0
+    /// Whether this call repeats a refused one unchanged, to see whether the refusal is replayed.
     private var isRepetition = false
 
-    /// A different body with the same key is an error, so nothing here depends on the clock.
+    /// The body must not depend on the clock, because Stripe rejects a different body under the
+    /// same key.
     /// - Parameter amount: in Stripe's units.
     init(_ terms: PaymentTerms, amount: Int64, _ adapter: StripeAdapter) {
         (self.terms, self.adapter) = (terms, adapter)

@@ -1,7 +1,11 @@
 import HTTPProtocol
 import PaymentProtocol
 
-/// Looks up a dispute's state, and its payment.
+/// Looks up a dispute's state at Stripe, together with its payment, in one call.
+///
+/// For example, an event names the dispute `dp_…`. Stripe answers that it is `needs_response`, and
+/// that its PaymentIntent has our id `pay_…` in its metadata. The result is an open dispute of
+/// `pay_…`.
 struct StripeDisputeLookup: Conversation {
     let adapter: StripeAdapter
     /// Stripe's id of the dispute.
@@ -31,11 +35,12 @@ struct StripeDisputeLookup: Conversation {
                     currency: currency.uppercased())))
     }
 
-    /// docs.stripe.com/api/disputes/object. A closed inquiry has cost nothing. A dispute is
-    /// prevented by a `block`, or by a `resolution`, in which Stripe refunds the buyer.
-    private static func status(_ word: String, of dispute: JSONValue) -> ProviderDispute.Status {
+    /// Translates Stripe's status (docs.stripe.com/api/disputes/object). A closed inquiry has cost
+    /// nothing. A dispute is prevented by a `block`, or by a `resolution`, in which Stripe refunds
+    /// the buyer.
+    private static func status(_ name: String, of dispute: JSONValue) -> ProviderDispute.Status {
         let caseType = dispute["payment_method_details"]?["card"]?["case_type"]?.text
-        return switch word {
+        return switch name {
         case "prevented" where caseType == "resolution": .lost
         case "won", "warning_closed", "prevented": .won
         case "lost": .lost

@@ -1,6 +1,9 @@
 import HTTPProtocol
 import PaymentProtocol
 
+// The objects in Stripe's answers, and their translation for the nodes. A PaymentIntent, or
+// *intent*, is Stripe's object for one of our payments.
+
 /// The parts of a PaymentIntent that we use.
 struct StripeIntent: Hashable, Sendable {
     enum Status: String, Sendable {
@@ -26,6 +29,7 @@ struct StripeIntent: Hashable, Sendable {
     /// Why the last attempt failed. Nil if the intent no longer has it, although its charge may.
     let declineReason: DeclineReason?
     private let cancellationReason: String?
+    /// The page that the buyer must visit next, if there is one.
     private let redirect: String?
 
     /// Returns nil if the value isn't a PaymentIntent.
@@ -58,6 +62,7 @@ struct StripeIntent: Hashable, Sendable {
             .compactMap { details?[$0]?.text }.first
     }
 
+    /// The metadata key under which the intent has our id.
     static let ourIDField = "holdfast_attempt"
     /// The reason that we give when we cancel an intent because Stripe rejected our request. Later,
     /// nothing else distinguishes it from a declined one.
@@ -73,7 +78,7 @@ struct StripeIntent: Hashable, Sendable {
         case .processing: .processing
         case .requiresCapture: nil
         case .succeeded: .succeeded
-        // We give no reason when we cancel a declined intent.
+        // We cancel a declined intent without a reason, and an abandoned one with a reason.
         case .canceled:
             cancellationReason == nil || cancellationReason == Self.refusalMark
                 ? .declined : .cancelled
@@ -91,7 +96,8 @@ struct StripeIntent: Hashable, Sendable {
             reason: status == .declined ? declineReason ?? .declined : nil)
     }
 
-    /// BLIK, MB WAY and Bizum have no page, because the buyer approves in their bank's app.
+    /// The buyer's next step. BLIK, MB WAY and Bizum have no page, because the buyer approves in
+    /// their bank's app.
     private var action: PaymentAction {
         guard let redirect else { return .object([JSONValue.Member("type", .string("app"))]) }
         return .object([
@@ -132,7 +138,7 @@ struct StripeRefundObject: Hashable, Sendable {
         isDisputed = value["failure_reason"]?.text == "charge_for_pending_refund_disputed"
     }
 
-    /// - Parameter terms: the refund that we requested, if this one may stand in for it.
+    /// - Parameter terms: the refund that we requested, if this one is to be reported in its place.
     func refund(for terms: RefundTerms? = nil) -> ProviderRefund {
         var refund = ProviderRefund(
             id: terms?.id ?? ourID, reference: id, paymentReference: intent,
@@ -211,4 +217,39 @@ extension StripeReply {
 
 extension ConversationStep {
     static let unreadable = problem(.unknown, "unreadable response")
+}
+
+extension DeclineReason {
+    /// Maps Stripe's codes to reasons that help a buyer (docs.stripe.com/declines/codes).
+    /// - Parameter error: from an answer, or from a PaymentIntent's last attempt.
+    init(stripeError error: JSONValue?) {
+        self.init(
+            stripeCode: error?["decline_code"]?.text ?? error?["code"]?.text,
+            advice: error?["advice_code"]?.text)
+    }
+
+    /// - Parameter charge: a declined charge. A cancelled PaymentIntent no longer has the reason.
+    init(stripeCharge charge: JSONValue?) {
+        let outcome = charge?["outcome"]
+        self.init(
+            stripeCode: outcome?["reason"]?.text ?? charge?["failure_code"]?.text,
+            advice: outcome?["advice_code"]?.text)
+    }
+
+    private init(stripeCode code: String?, advice: String?) {
+        switch code {
+        case "insufficient_funds", "card_velocity_exceeded", "withdrawal_count_limit_exceeded":
+            self = .insufficientFunds
+        case "expired_card": self = .expiredCard
+        case "authentication_required", "payment_intent_authentication_failure",
+            "payment_method_customer_decline":
+            self = .authenticationFailed
+        case "processing_error", "issuer_not_available", "reenter_transaction", "try_again_later",
+            "approve_with_id", "payment_method_provider_timeout":
+            self = .tryAgain
+        // Banks use these codes when they withhold the reason, regardless of the advice.
+        case "generic_decline", "do_not_honor": self = .declined
+        default: self = advice == "try_again_later" ? .tryAgain : .declined
+        }
+    }
 }

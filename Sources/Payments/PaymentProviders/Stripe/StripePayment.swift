@@ -7,8 +7,14 @@ import Primitives
 /// If a call's answer is inconclusive, the PaymentIntent is fetched. It makes at most one
 /// successful charge, and its status is authoritative. A decline is reported only after the intent
 /// is cancelled, because a repeated confirm that is still in flight could take the money after all.
+///
+/// For example, a node confirms `pi_…`, and Stripe answers 402 because the card has insufficient
+/// funds. This conversation then cancels the intent. If the cancel succeeds, the node is told
+/// `declined`. If Stripe answers that the intent has changed, it is fetched, and the node is told
+/// its real status.
 struct StripePayment: Conversation {
-    /// The call whose answer is awaited. Each but the last may lead to `fetching`.
+    /// The call whose answer is awaited. An arrow names the states that can follow. In addition,
+    /// every state but the last may lead to `fetching`.
     private enum State {
         /// → creating, searching, listing, makingMethod, confirming, cancelling, fetching
         case begun
@@ -37,8 +43,9 @@ struct StripePayment: Conversation {
 
     private let adapter: StripeAdapter
     private let request: PaymentRequest
+    /// The idempotency key of the confirm or cancel.
     private var key: String
-    /// Nil once Stripe has refused a confirm that had it.
+    /// Where Stripe sends the receipt. It is dropped once Stripe has refused a confirm that had it.
     private var receiptAddress: String?
     private let now: WallTime
     private var state = State.begun
@@ -137,7 +144,8 @@ struct StripePayment: Conversation {
 
     /// - Parameter token: empty if the intent already has a payment method.
     private mutating func confirm(_ token: String) -> ConversationStep {
-        // Otherwise, a confirmation token would need Stripe's own script for the next step.
+        // Without `use_stripe_sdk=false`, a confirmation token would need Stripe's own script for
+        // the next step.
         var body: FormBody = ["return_url": adapter.returnURL, "use_stripe_sdk": "false"]
         if token.hasPrefix("ctoken_") {
             body.add("confirmation_token", token)
@@ -160,7 +168,8 @@ struct StripePayment: Conversation {
         return call(adapter.get(.fetchPayment, path))
     }
 
-    /// The search lags by up to an hour, but an old payment is older than that.
+    /// Searches for a payment that is too old for its idempotency key. Stripe's search lags by up
+    /// to an hour, but such a payment is older than that.
     private mutating func search(_ terms: PaymentTerms) -> ConversationStep {
         state = .searching(terms)
         let query = "metadata['\(StripeIntent.ourIDField)']:'\(terms.id)'"
@@ -182,14 +191,15 @@ struct StripePayment: Conversation {
         case .success(let value, let isReplay):
             guard let intent = StripeIntent(value) else { return .unreadable }
             reference = intent.id
-            return isReplay ? fetch() : tell(intent)
+            return isReplay ? fetch() : finish(intent)
         case .refused(let rejection, let isReplay):
             self.rejection = rejection
             if let next = creation.after(rejection, isReplay: isReplay) { return send(next) }
             return .problem(.refused, "Stripe rejected the payment: \(rejection.code)")
         case .declined(let reason):
             return .problem(.notMade, "Stripe declined the payment: \(reason.rawValue)")
-        // The payment's purpose or a setting of ours has changed since the first call.
+        // The key was used with another body, because the payment's purpose or a setting of ours
+        // has changed since the first call. So look for the payment that the first call made.
         case .keyTaken: return list(PaymentWindow(creation.terms))
         case .failed(isReplay: true):
             // It was never confirmed, and only our key could confirm it, so nobody is charged.
@@ -246,7 +256,8 @@ struct StripePayment: Conversation {
             declineReason = reason
             return cancel([:], "")
         case .refused(let rejection, _): return fetch(.fetchingRefused(rejection))
-        // Stripe would replay this failure until the payment's deadline.
+        // Stripe would replay this failure until the payment's deadline, so decline the payment
+        // now.
         case .failed(isReplay: true):
             declineReason = .tryAgain
             return cancel([:], "")
@@ -258,7 +269,7 @@ struct StripePayment: Conversation {
         switch reply {
         case .success(let value, let isReplay):
             guard let intent = StripeIntent(value) else { return .unreadable }
-            return isReplay ? fetch() : tell(intent)
+            return isReplay ? fetch() : finish(intent)
         case .declined(let reason):
             declineReason = reason
             return cancel([:], "")
@@ -275,8 +286,8 @@ struct StripePayment: Conversation {
         switch reply {
         case .success(let value, let isReplay):
             guard let intent = StripeIntent(value) else { return .unreadable }
-            return isReplay ? fetch() : tell(intent)
-        // Too late, or done already.
+            return isReplay ? fetch() : finish(intent)
+        // It is too late to cancel, or the intent is cancelled already.
         case .movedOn, .refused, .declined: return fetch()
         case .keyTaken, .busy, .misconfigured, .failed, .unknown: return reply.problem
         }
@@ -298,12 +309,12 @@ struct StripePayment: Conversation {
             return confirm(token)
         // Earlier versions of this program created intents that wait for a second confirm.
         case .fetchingActed where intent.status == .requiresConfirmation: return confirm("")
-        default: return tell(intent)
+        default: return finish(intent)
         }
     }
 
     /// Ends with the intent's status, once that is final enough to report.
-    private mutating func tell(_ intent: StripeIntent) -> ConversationStep {
+    private mutating func finish(_ intent: StripeIntent) -> ConversationStep {
         guard let status = intent.settledStatus else {
             if intent.hasFailed { declineReason = intent.declineReason }
             return cancel([:], "")
@@ -318,7 +329,8 @@ struct StripePayment: Conversation {
         return call(adapter.get(.fetchPayment, path, ["expand[]": "latest_charge"]))
     }
 
-    /// If the key may not read charges, the reason stays unknown.
+    /// Adds the decline's reason from the charge. If the API key may not read charges, the reason
+    /// stays unknown.
     private func fetchedReason(
         _ reply: StripeReply, _ payment: ProviderPayment
     ) -> ConversationStep {
@@ -330,8 +342,9 @@ struct StripePayment: Conversation {
     }
 }
 
-/// Where to look for a payment whose id was lost with the answer. Lists have no lag, unlike the
-/// search, but can't be filtered by our id (docs.stripe.com/search).
+/// The part of Stripe's list of intents in which to look for a payment whose Stripe id was lost
+/// with an answer. Lists have no lag, unlike the search, but can't be filtered by our id
+/// (docs.stripe.com/search).
 struct PaymentWindow: Hashable, Sendable {
     enum Next {
         case page(PaymentWindow)
@@ -340,8 +353,9 @@ struct PaymentWindow: Hashable, Sendable {
     }
 
     let id: String
-    /// Nil if it was created a moment ago. If it isn't among the newest, the node creates it again,
-    /// which returns the same payment.
+    /// When the payment began. Nil if it was created a moment ago, in which case only the newest
+    /// page is read. If the payment isn't there, the node creates it again, which returns the same
+    /// payment.
     let beganAt: WallTime?
     private var after: String?
     private var pagesLeft = 20
@@ -356,15 +370,16 @@ struct PaymentWindow: Hashable, Sendable {
         beganAt = terms.beganAt
     }
 
-    /// A payment is created soon after it has begun, or the node gives up.
-    private static let before: Int64 = 300
-    private static let behind: Int64 = 3_600
+    /// The window's extent around `beganAt`. A payment is created soon after it has begun, or the
+    /// node gives up.
+    private static let secondsBefore: Int64 = 300
+    private static let secondsAfter: Int64 = 3_600
 
     var query: FormBody {
         var query: FormBody = ["limit": "100"]
         if let beganAt {
-            query.add("created[gte]", "\(beganAt.rawValue / 1_000 - Self.before)")
-            query.add("created[lte]", "\(beganAt.rawValue / 1_000 + Self.behind)")
+            query.add("created[gte]", "\(beganAt.rawValue / 1_000 - Self.secondsBefore)")
+            query.add("created[lte]", "\(beganAt.rawValue / 1_000 + Self.secondsAfter)")
         }
         if let after { query.add("starting_after", after) }
         return query

@@ -2,14 +2,19 @@ import HTTPProtocol
 import PaymentProtocol
 
 /// A refund at Stripe. The conversation looks for the refund before creating it, because a refund
-/// may be pending for days, and its key is forgotten after one.
+/// may be pending for days, and Stripe forgets its idempotency key after one day.
 ///
 /// Until then, the key replays its first answer. A rejection for lack of money would therefore be
 /// replayed even after the balance was topped up (docs.stripe.com/error-low-level). After a
 /// replayed answer, the refund is requested with the next key. Keys are numbered, so every
 /// conversation tries the same ones in the same order. It therefore runs into any call that is
 /// still in progress, and money is never refunded twice.
+///
+/// For example, Stripe rejects the key `ref_1:refund` because the balance is too low. When the node
+/// asks again, that key replays the rejection, so the conversation tries `ref_1:refund:1`, which
+/// Stripe decides afresh.
 struct StripeRefund: Conversation {
+    /// The call whose answer is awaited. An arrow names the states that can follow.
     private enum State {
         /// → listing, fetching
         case begun
@@ -22,42 +27,44 @@ struct StripeRefund: Conversation {
         case fetching
     }
 
-    private enum Aim {
+    private enum Goal {
         case make(RefundTerms)
-        case look(reference: String)
+        case check(reference: String)
     }
 
     private let adapter: StripeAdapter
-    private let aim: Aim
+    private let goal: Goal
     private var state = State.begun
     private let key: String
     /// How many keys have replayed an old answer.
     private var usedKeys = 0
-    /// What to create, according to the last list.
+    /// The amount that is still to be refunded, according to the last list, and its part's number
+    /// (see `RefundStep`).
     private var missing: (amount: Int64, part: Int) = (0, 0)
     private(set) var rejection: ProviderRejection?
 
-    /// A refund is rejected some 30 times a day, and by then Stripe forgets its first key.
+    /// The most keys to try. A refund is rejected some 30 times a day, and after a day Stripe
+    /// forgets its first key.
     private static let keysMax = 100
 
     init(adapter: StripeAdapter, terms: RefundTerms, key: String) {
         self.adapter = adapter
         self.key = key.isEmpty ? "\(terms.id):refund" : key
-        aim = .make(terms)
+        goal = .make(terms)
     }
 
     init(adapter: StripeAdapter, lookingAt reference: String) {
         self.adapter = adapter
         key = ""
-        aim = .look(reference: reference)
+        goal = .check(reference: reference)
     }
 
     mutating func begin() -> ConversationStep {
-        switch aim {
+        switch goal {
         case .make(let terms):
             state = .listing(terms)
             return list(terms)
-        case .look(let reference): return fetch(reference)
+        case .check(let reference): return fetch(reference)
         }
     }
 
@@ -97,16 +104,17 @@ struct StripeRefund: Conversation {
         }
     }
 
-    /// A refund that tops up forgotten ones stands for the whole amount.
+    /// Ends with this refund. After a restore, it may only be the rest that forgotten refunds left
+    /// open, but the node is told the whole amount that it asked for.
     private func end(with refund: StripeRefundObject) -> ConversationStep {
-        guard case .make(let terms) = aim, terms.settled != nil else {
+        guard case .make(let terms) = goal, terms.settled != nil else {
             return .end(.refund(refund.refund()))
         }
         return .end(.refund(refund.refund(for: terms)))
     }
 
-    /// A person may have refunded money in Stripe's dashboard. If nothing is left, the buyer is
-    /// fully refunded.
+    /// Handles the list that was read after a refusal. A person may have refunded money in Stripe's
+    /// dashboard. If nothing is left, the buyer is fully refunded.
     private mutating func found(
         _ refunds: [StripeRefundObject], _ terms: RefundTerms, _ rejection: ProviderRejection
     ) -> ConversationStep {
@@ -140,7 +148,7 @@ struct StripeRefund: Conversation {
                 ], idempotencyKey: usedKeys == 0 ? key : "\(key):\(usedKeys)"))
     }
 
-    /// A payment has few refunds.
+    /// Lists the payment's refunds. One page is enough, because a payment has few.
     private func list(_ terms: RefundTerms) -> ConversationStep {
         .call(
             adapter.get(

@@ -5,13 +5,15 @@ package import Primitives
 package import SystemIO
 package import Telemetry
 
-/// Notifies Holdfast's nodes of payments and refunds. An event goes to one node after another until
-/// one accepts it. After a round without success, the pause before the next round doubles.
+/// Notifies Holdfast's nodes of payments and refunds, with signed webhooks that are called
+/// *notices*. An event goes to one node after another until one accepts it. After a round without
+/// success, the pause before the next round doubles.
 ///
 /// Events may be dropped, because the nodes also poll for what they are waiting for.
 package final class PaymentNotifier {
     /// How a delivery ended.
     package enum End: Hashable, Sendable {
+        /// A node has accepted the event.
         case taken
         /// No node accepted the event in any round, or too many events were outstanding.
         case dropped
@@ -46,7 +48,8 @@ package final class PaymentNotifier {
         sender.avoidSilentNodes()
     }
 
-    /// Begins to watch whether the list of nodes is running out.
+    /// Begins to poll the configured nodes, and warns if the list of them is running out (see
+    /// `NodeListWatch`).
     package func watchNodeList(logger: Logger) {
         list = NodeListWatch(
             loop: loop, nodes: nodes, program: "holdfast-payments",
@@ -55,7 +58,8 @@ package final class PaymentNotifier {
     }
 
     /// Adds the header that nodes show in `/health`, after the words "Payments fail:".
-    /// - Parameter incident: the program's own, which is more urgent than a short list of nodes.
+    /// - Parameter incident: a problem of the program itself. It takes priority over a warning
+    ///   about the list of nodes.
     package func reporting(_ incident: String? = nil, in response: HTTPResponse) -> HTTPResponse {
         let incident = incident ?? list?.incident.map { "their notices are at risk. \($0)" }
         guard let incident, let value = HTTPHeaderValue(incident) else { return response }
@@ -64,6 +68,7 @@ package final class PaymentNotifier {
         return response
     }
 
+    /// Sends an event to the nodes.
     /// - Parameter completion: called once, perhaps before this returns.
     package func announce(
         _ event: PaymentEvent, completion: @escaping (End) -> Void = { _ in }
@@ -79,13 +84,16 @@ package final class PaymentNotifier {
         let message = WebhookSender.Message(body: body) { [unowned self] in
             WebhookSignature(body, secret: secret, at: loop.realWall).headers
         } judge: { [unowned self] result, failures in
-            let isTaken = (try? result.get())?.isSuccess == true
-            let (rounds, tried) = (failures + 1).quotientAndRemainder(dividingBy: nodes.count)
-            if !isTaken, tried > 0 { return .zero }
-            if !isTaken, rounds < limits.roundsMax { return limits.pause(afterRounds: rounds) }
+            // This closure returns the pause before the next attempt, or nil to stop. A round tries
+            // each node once, without pauses.
+            let isAccepted = (try? result.get())?.isSuccess == true
+            let (rounds, triedInRound) = (failures + 1).quotientAndRemainder(
+                dividingBy: nodes.count)
+            if !isAccepted, triedInRound > 0 { return .zero }
+            if !isAccepted, rounds < limits.roundsMax { return limits.pause(afterRounds: rounds) }
             outstanding -= 1
-            if !isTaken { dropped += 1 }
-            completion(isTaken ? .taken : .dropped)
+            if !isAccepted { dropped += 1 }
+            completion(isAccepted ? .taken : .dropped)
             return nil
         }
         sender.deliver(message)
@@ -99,13 +107,14 @@ package struct WebhookLimits: Hashable, Sendable {
     package var outstandingMax = 16_384
     /// The timeout for one attempt.
     package var timeout = Milliseconds.seconds(5)
-    /// Some hours, once the pauses have their full length.
+    /// How often all nodes are tried. The default lasts for some hours, once the pauses have their
+    /// full length.
     package var roundsMax = 200
     package var pauseMin = Milliseconds(500)
     package var pauseDoublingsMax = 7
     package init() {}
 
-    /// 500 ms, 1 s, 2 s, up to 64 s.
+    /// The pause before the next round: 500 ms, 1 s, 2 s, and so on up to 64 s.
     func pause(afterRounds rounds: Int) -> Milliseconds {
         Milliseconds(pauseMin.rawValue << Int64(min(rounds - 1, pauseDoublingsMax)))
     }

@@ -1,7 +1,11 @@
 import HTTPProtocol
 package import PaymentProtocol
 
-/// One payment of a rehearsal: what a node asks for, and the results that Holdfast relies on.
+/// A test case for `holdfast-payments --rehearse`. It has the requests that a node would make about
+/// one payment, each with the result that Holdfast relies on.
+///
+/// For example, `[.create: "requires_confirmation", .cancel: "cancelled"]` creates a payment,
+/// cancels it, and checks both answers.
 package struct Scene: Sendable {
     package enum Step: Sendable {
         case create, fetch, cancel
@@ -10,7 +14,7 @@ package struct Scene: Sendable {
         case confirm(String, proof: PaymentProof? = nil)
         /// Confirms as for a buyer's page, with the token that this call makes.
         case pay(OutgoingCall, receiptAddress: String)
-        /// The same amount stands for the same refund.
+        /// Refunds this amount. Repeating the amount repeats the same refund.
         case refund(Int64)
         /// Looks for the payment's dispute among the events that this call lists.
         case findDispute(OutgoingCall)
@@ -18,9 +22,11 @@ package struct Scene: Sendable {
 
     package let name: String
     package let currency: String
-    /// Each with its `Finding.summary`. If that begins with `later`, the step may be repeated.
+    /// Each step, with the expected `Finding.summary`. If that text begins with `laterPrefix`, the
+    /// step is repeated until it gives the rest of the text.
     package let steps: KeyValuePairs<Step, String>
 
+    /// The amount of every test payment, in minor units.
     package static let amount: Int64 = 2_000
     package static let later = "later "
     package static let invalidAddress = "rehearsal@.example.com"
@@ -31,7 +37,7 @@ package struct Scene: Sendable {
 }
 
 extension Finding {
-    /// The parts that are the same in every rehearsal.
+    /// The result as text, such as `succeeded 2000`, without the ids that differ in each run.
     package var summary: String {
         switch self {
         case .payment(let payment):

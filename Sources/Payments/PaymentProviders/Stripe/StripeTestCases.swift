@@ -1,3 +1,5 @@
+// The test cases that `holdfast-payments stripe --rehearse` runs against a Stripe test account.
+
 extension StripeAdapter {
     /// Makes the token that Stripe's form would make for a test card
     /// (docs.stripe.com/api/confirmation_tokens/test_create).
@@ -11,7 +13,7 @@ extension StripeAdapter {
         .pay(testTokenCall(card: card), receiptAddress: address)
     }
 
-    /// With the cards of docs.stripe.com/testing.
+    /// The cards are those of docs.stripe.com/testing.
     package var scenes: [Scene] {
         let (new, paid) = ("requires_confirmation", "succeeded \(Scene.amount)")
         let disputes = get(.listEvents, "/v1/events", ["types[]": "charge.dispute.created"])

@@ -4,9 +4,11 @@ import PaymentProviders
 import Primitives
 import SystemIO
 
-/// Polls the provider each minute for events that webhooks may have missed, and notifies the nodes.
-/// While nobody pays, it polls less and less often. It doesn't repeat a notice that a node has
-/// accepted, as long as it remembers it. Its calls also show whether the account works.
+/// Polls the provider for events whose webhooks may have been missed, and notifies the nodes. One
+/// such poll is called a *review*, and its message to a node is a *notice*.
+///
+/// It polls each minute, and less and less often while nobody pays. It doesn't repeat a notice that
+/// a node has accepted, as long as it remembers it. Its calls also show whether the account works.
 final class Reviewer {
     /// Looks up the subject of an event, and notifies the nodes.
     typealias Relay = (any Conversation, _ completion: @escaping (RelayOutcome) -> Void) -> Void
@@ -19,8 +21,10 @@ final class Reviewer {
     private var pause = Reviewer.pauseMin
     /// Whether there were payments since the last review began.
     private var hasTraffic = false
-    private var told: Set<String> = []
-    private var toldBefore: Set<String> = []
+    /// The ids of the events that need no further notice. When the set is full, it replaces
+    /// `handledBefore`.
+    private var handled: Set<String> = []
+    private var handledBefore: Set<String> = []
     private let pauseMax: Milliseconds
     /// Why the last review's call failed, and how many have failed in a row.
     private var failure: (reason: String, count: Int)?
@@ -28,11 +32,13 @@ final class Reviewer {
     private static let firstPause = Milliseconds.seconds(5)
     private static let pauseMin = Milliseconds.seconds(60)
     private static let pauseWhileFailing = Milliseconds.seconds(20)
-    /// One idle program then finds a revoked key within five minutes, and stays below Stripe's
-    /// 10,000 reads a month. A cluster usually has a program for each node.
+    /// The longest pause, in seconds, is this times the number of nodes, because a cluster usually
+    /// has a program for each node. A single idle program then finds a revoked key within five
+    /// minutes, and stays below Stripe's 10,000 reads a month.
     private static let idlePausePerNode: Int64 = 265
-    private static let notifiedMax = 50_000
-    /// Counts pages with news, of a hundred items each. The rest follow a minute later.
+    private static let handledMax = 50_000
+    /// The most pages with new events in one review. A page has a hundred events. The rest follow a
+    /// minute later.
     private static let pagesMax = 20
 
     init(
@@ -69,9 +75,11 @@ final class Reviewer {
         schedule(after: pause)
     }
 
-    /// Why the account doesn't work. A single failure is normal.
+    /// Why the account doesn't work. Nil until two reviews in a row have failed, because a single
+    /// failure is normal.
     var incident: String? { failure.flatMap { $0.count > 1 ? $0.reason : nil } }
 
+    /// Ends a review, and schedules the next one.
     private func finish() {
         pause =
             if let failure {
@@ -92,9 +100,9 @@ final class Reviewer {
             guard let response,
                 let found = adapter.reviewPage(response, page: page, at: loop.instant.wall)
             else {
-                // In a rush, payments use up the provider's limits, and this call may never be
-                // made. A refused key is no rush, even if the form's call, which needs none, has
-                // worked.
+                // During a rush, payments use up the provider's limits, and this call may never be
+                // made. That says nothing against the account. A 401 always does, even if another
+                // call has just succeeded, because the call for the form needs no key.
                 let isBusy = loop.now < runner.lastSuccessAt + Self.firstPause
                 let isRush = response?.status == 429 || isBusy && response?.status != 401
                 let count = (failure?.count ?? 0) + 1
@@ -103,11 +111,11 @@ final class Reviewer {
             }
             if failure.take() != nil { runner.failures.forgetOutage() }
             let new = found.items.filter {
-                !self.told.contains($0.id) && !self.toldBefore.contains($0.id)
+                !self.handled.contains($0.id) && !self.handledBefore.contains($0.id)
             }
-            tell(new[...]) { [weak self] areTaken in
+            tell(new[...]) { [weak self] allAccepted in
                 guard let self else { return }
-                guard areTaken, let next = found.next, number < Self.pagesMax else {
+                guard allAccepted, let next = found.next, number < Self.pagesMax else {
                     return finish()
                 }
                 read(page: next, number: new.isEmpty ? number : number + 1)
@@ -134,10 +142,10 @@ final class Reviewer {
     }
 
     private func remember(_ id: String) {
-        if told.count >= Self.notifiedMax {
-            toldBefore = told
-            told = []
+        if handled.count >= Self.handledMax {
+            handledBefore = handled
+            handled = []
         }
-        told.insert(id)
+        handled.insert(id)
     }
 }
