@@ -1,5 +1,8 @@
 import Primitives
 
+// Cleans up the text of a table's cell, and recognises what spreadsheets and databases have done to
+// it, such as turning the seats `1-12` into a date.
+
 extension String {
     /// A cell's text without spaces at its ends, with full-width letters and digits of East Asian
     /// keyboards as plain ones, and without the marks that stop spreadsheets from changing a text
@@ -24,8 +27,8 @@ extension String {
         return String(self[..<point])
     }
 
-    /// The text without details that people overlook. If two ids have the same `look`, they are
-    /// probably the same.
+    /// The text in lower case, without blanks and full stops, which people overlook. If two ids
+    /// have the same loose form, such as `Block A.` and `block a`, they are probably the same.
     var look: String { lowercased().filter { !$0.isWhitespace && $0 != "." } }
 
     /// The words in lower case and without accents, also those of `camelCase`.
@@ -38,8 +41,8 @@ extension String {
         return spaced.split { !$0.isLetter }.map { Column.letters(of: String($0)) }
     }
 
-    /// How a spreadsheet or another program damaged the text, so that it can't be an id. Nil if it
-    /// is intact.
+    /// A message that says how a spreadsheet or another program has damaged the text, so that it
+    /// can't be an id. Nil if the text is intact.
     var damage: String? {
         if hasPrefix("#"), hasSuffix("!") || hasSuffix("?") || hasSuffix("/A") || hasPrefix("##") {
             return "is a spreadsheet error; fix it there and save the file again"
@@ -49,17 +52,18 @@ extension String {
         }
         if contains("\u{FFFD}") { return "has lost a letter to a wrong encoding; type it again" }
         if isOmission { return "stands for entries that are left out; write them all" }
-        let word = lowercased()
-        if dittos.contains(word) { return "refers to the line above; repeat that line's text" }
-        return wordsForNothing.contains(word) ? "is a placeholder for a missing value" : nil
+        let lowered = lowercased()
+        if dittos.contains(lowered) { return "refers to the line above; repeat that line's text" }
+        return wordsForNothing.contains(lowered) ? "is a placeholder for a missing value" : nil
     }
 
     /// Whether the text is how a database or a program exports a missing value. MySQL and
     /// PostgreSQL write `\N`, and R writes `NA`.
     var isMissingValue: Bool {
         guard 1...12 ~= utf8.count else { return false }
-        let word = lowercased().filter { !"()<>[]#".contains($0) }
-        return wordsForNothing.contains(word) || ["\\n", "na", "-", "undefined"].contains(word)
+        let lowered = lowercased().filter { !"()<>[]#".contains($0) }
+        return wordsForNothing.contains(lowered)
+            || ["\\n", "na", "-", "undefined"].contains(lowered)
     }
 
     /// Whether the text means "and so on".
@@ -73,6 +77,7 @@ extension String {
     /// Whether a spreadsheet has probably turned a text such as `1-12` into a date: 12-Jan, 01.
     /// Dez, Jan-12, 01.12., 2026-12-01, 1/12/2026, or the number of days since 1900.
     var looksLikeDate: Bool {
+        // These day numbers are the years 2000 to 2049.
         if let days = Int(self), 36_526...54_789 ~= days { return true }
         let parts = lowercased().split { " .-/".contains($0) }
         let numbers = parts.filter(\.isDigits)
@@ -118,7 +123,9 @@ private let monthNames: Set<Substring> = [
     "juli", "august", "sept", "september", "october", "oktober", "november", "december", "dezember",
 ]
 
-private func isMonth(_ word: Substring) -> Bool { word.count == 3 || monthNames.contains(word) }
+private func isMonth(_ lowered: Substring) -> Bool {
+    lowered.count == 3 || monthNames.contains(lowered)
+}
 
 extension Unicode.Scalar {
     /// The plain version of a full-width character (U+FF01 to U+FF5E).

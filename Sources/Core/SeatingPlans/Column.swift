@@ -1,13 +1,15 @@
 import HTTPProtocol
 import Primitives
 
-/// The meaning of a table's column, recognised by the names that people use.
+/// The meaning of a column in a table of seats, recognised by the names that people give it. For
+/// example, `Row`, `Reihe` and `row_number` all name `.row`.
 enum Column: String, CaseIterable {
     case section
     case sectionName = "section_name"
     case row, seat, accessible, standing, quantity, color
 
-    /// In English and German, in lower case, without accents, blanks and punctuation.
+    /// The usual names in English and German, in lower case, without accents, blanks and
+    /// punctuation.
     private var names: [StaticString] {
         switch self {
         case .section:
@@ -38,7 +40,7 @@ enum Column: String, CaseIterable {
         }
     }
 
-    /// In French, Spanish, Italian, Dutch, Polish, Czech, Slovak and Hungarian.
+    /// The names in French, Spanish, Italian, Dutch, Polish, Czech, Slovak and Hungarian.
     private var translations: String {
         switch self {
         case .section:
@@ -82,17 +84,21 @@ enum Column: String, CaseIterable {
         }
     }
 
-    /// How certain a name is. If several cells name a column, the most certain one wins.
+    /// How certain it is that a name means its column, from the most certain to the least. If
+    /// several cells name a column, the most certain one wins.
     enum Rank: Comparable {
+        /// `usual` is one of `names`. `other` is a translation or a compound.
         case usual, other
-        /// `section_code`, `num_fila`
+        /// A database's name, such as `section_code` or `num_fila`.
         case derived
-        /// `section_id`, which may be a number that only a database knows.
+        /// A database's key, such as `section_id`, which may be a number that only the database
+        /// knows.
         case key
+        /// One of `ambiguousNames`, such as `level`.
         case lesser
-        /// `zone_code`, `seat_code`
+        /// A database's code that may mean something else, such as `zone_code` or `seat_code`.
         case lesserCode
-        /// `level_id`, `seat_id`
+        /// A database's key that may mean something else, such as `level_id` or `seat_id`.
         case lesserKey
 
         var isFromDatabase: Bool { [.derived, .key, .lesserCode, .lesserKey].contains(self) }
@@ -157,6 +163,7 @@ enum Column: String, CaseIterable {
         similarName(to: Self.letters(of: text), among: names)
     }
 
+    /// The text's letters in lower case and without accents: `Plätze (Nr.)` becomes `platzenr`.
     static func letters(of text: String) -> String {
         String(
             String.UnicodeScalarView(
@@ -164,5 +171,37 @@ enum Column: String, CaseIterable {
                     $0.properties.isAlphabetic
                         && $0.properties.canonicalCombiningClass == .notReordered
                 }))
+    }
+}
+
+/// The words that databases put around a column's name: `sectionId`, `fk_row`, `seats.number`.
+enum NameAffixes {
+    private static let keys = ["id", "key", "ref", "fk", "pk", "uuid", "guid"]
+    private static let numbers = [
+        "no", "nr", "num", "nbr", "number", "nummer", "numer", "numero", "numerode", "numerodi",
+    ]
+    private static let labels = [
+        "code", "cd", "label", "name", "naam", "nom", "nome", "letter", "slug",
+    ]
+    private static let tables = ["venue", "hall", "seat", "seats", "seating", "ticket", "sections"]
+    private static let prefixes = [""] + keys + numbers + labels + tables
+    /// German joins words with an s, as in `Bereichs-ID`.
+    private static let suffixes = [""] + (keys + numbers + labels).flatMap { [$0, "s" + $0] }
+    /// Plurals of rows and seats end like this.
+    private static let plurals = ["s", "posti", "ze", "hen", "len", "sen"]
+
+    /// Each way to read a name as a stem with affixes, and whether those affixes make it a key. For
+    /// `sectionid`, the results include the stem `section` as a key.
+    /// - Parameter name: in lower case, and without punctuation.
+    static func stems(of name: String) -> [(stem: String, isKey: Bool)] {
+        let endings = suffixes.filter(name.hasSuffix)
+        return prefixes.filter(name.hasPrefix).flatMap { prefix in
+            endings.compactMap { suffix in
+                let stem = String(name.dropFirst(prefix.count).dropLast(suffix.count))
+                let isKey = keys.contains(prefix) || keys.contains(where: suffix.hasSuffix)
+                // `num_rows` and `hall_seats` are counts.
+                return !isKey && plurals.contains(where: stem.hasSuffix) ? nil : (stem, isKey)
+            }
+        }
     }
 }

@@ -1,6 +1,7 @@
 import Primitives
 
-/// A user's instruction on how to read a table's column. It replaces the guess from the name.
+/// A user's instruction on how to read a table's column, such as `--column Level=section`. It
+/// replaces the guess from the column's name.
 package struct ColumnOverride: Sendable {
     /// The column's name, or its number from 1.
     let name: String
@@ -40,14 +41,14 @@ package struct ColumnOverride: Sendable {
     func matches(in cells: [String]) -> [Int] {
         if let index, cells.indices.contains(index) { return [index] }
         let exact = cells.indices.filter { cells[$0] == name }
-        let look = name.look
-        return exact.isEmpty ? cells.indices.filter { cells[$0].look == look } : exact
+        let looseName = name.look
+        return exact.isEmpty ? cells.indices.filter { cells[$0].look == looseName } : exact
     }
 }
 
 /// How one column of a table was read.
 package struct ColumnReading: Hashable, Sendable {
-    /// From 1.
+    /// The column's number, from 1.
     package let number: Int
     /// Empty if the column has no name.
     package let name: String

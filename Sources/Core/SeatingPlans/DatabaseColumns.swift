@@ -1,9 +1,17 @@
+// Decides whether to use the columns of a table that was exported from a database.
+//
 // A name such as `section_id` or `ga_capacity` only suggests a meaning, because the table wasn't
-// written for this reader. Earlier releases ignored such columns. So one of them may add what the
-// table would lose without it, but it must not rename the seats of a good table, or get it refused.
+// written for this reader. Such a column is called *doubtful*. Earlier versions of Holdfast ignored
+// these columns. So one of them may add what the table would lose without it, but it must not
+// rename the seats of a good table, or get it refused.
+//
+// For example, a table has the columns `section_id`, `Level`, `Row` and `Seat`. If each level has
+// one `section_id`, the ids add nothing, and the levels are the sections. If row A of one level
+// appears under two ids, the ids are needed to tell its seats apart, and they are the sections.
 
 extension TableHeader {
-    /// The same header, but without a column of section keys that tell no seats apart.
+    /// The same header, but without its doubtful section column if the seats can be told apart
+    /// without it.
     func withoutNeedlessKeys(in text: [UInt8]) -> TableHeader {
         guard isDoubtful(.section) else { return self }
         let plain = ignoring(.section)
@@ -25,16 +33,17 @@ extension TableHeader {
             if hasPrices, seat != nil, !seats.insert([key, row, seat]).inserted { return self }
             // A level's name tells buyers where to go, unless two of its rows have the same name.
             // A price's name doesn't, so a readable key is better wherever it says more.
-            let namesPlace = !name.isEmpty && !(hasPrices && key.isReadable)
-            let place = namesPlace ? [name, row] : [name]
-            if let former = keys.updateValue(key, forKey: place), former != key { return self }
+            let namesLocation = !name.isEmpty && !(hasPrices && key.isReadable)
+            let location = namesLocation ? [name, row] : [name]
+            if let former = keys.updateValue(key, forKey: location), former != key { return self }
         }
         return plain
     }
 
-    /// The sets of columns that a refused table may be read without, beginning with the smallest.
+    /// The sets of columns to leave out when reading a refused table again, beginning with the
+    /// smallest.
     var doubtfulColumns: [[Column]] {
-        // A name that is the only sign of the sections can't be spared.
+        // Keep the sections' names if no other column identifies the sections.
         let names: [Column] = columns[.section] == nil ? [] : [.sectionName]
         let details = (names + [.color, .standing, .quantity]).filter(isDoubtful)
         let hasNames = isDoubtful(.section) && ignoring(.section).columns[.section] != nil
@@ -50,7 +59,7 @@ extension TableHeader {
         }
     }
 
-    /// Says what is lost without these columns.
+    /// Notes for the user on what is lost if these columns are ignored.
     func losses(without ignored: [Column]) -> [String] {
         ignored.filter { $0 == .standing || $0 == .quantity }.compactMap { columns[$0] }.map {
             "\(cells[$0].excerpt) isn't read, so it adds no places; write missing seats as 1-12, "
@@ -58,16 +67,19 @@ extension TableHeader {
         }
     }
 
-    /// Whether keys name the sections although the table has categories.
+    /// Whether a database's keys are used as the sections, although the table also has a column of
+    /// categories.
     var overridesCategories: Bool { isDoubtful(.section) && ignoring(.section).hasCategories }
 
-    /// Whether the sections are categories, which are often prices instead of places.
+    /// Whether the sections come from a column of categories, which are often prices instead of
+    /// parts of the hall.
     private var hasCategories: Bool {
         let name = columns[.section].map { Column.letters(of: cells[$0]) } ?? ""
         return ["categ", "kateg"].contains(where: name.hasPrefix)
     }
 
-    /// MySQL and PostgreSQL export a missing value as `\N`.
+    /// The cell's text, or nil if it is empty, damaged or `\N`, which MySQL and PostgreSQL export
+    /// for a missing value.
     private func value(of column: Column, in record: DelimitedText.Record) -> String? {
         guard let index = columns[column], index < record.cells.count else { return nil }
         let text = record.cells[index].cellText

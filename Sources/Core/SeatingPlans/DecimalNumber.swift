@@ -1,7 +1,7 @@
 /// A decimal number, exactly as written: `-2.84E-14`, `12`, `400.0`.
 package struct DecimalNumber {
     private var isNegative = false
-    /// Without sign and decimal point.
+    /// The digits, without the sign and the decimal point.
     private var digits: [UInt8] = []
     /// The number of digits before the decimal point. Beyond both ends, there are zeros.
     private var pointIndex = 0
@@ -42,11 +42,12 @@ package struct DecimalNumber {
         }
     }
 
+    /// The integer that the first `end` digits form, padded with zeros. Nil if it is 10¹⁵ or more.
     private func digits(before end: Int) -> Int64? {
         var value: Int64 = 0
         // Zero stays zero, even in `0e9999`. Other numbers are too large after 15 more places.
-        for place in 0..<max(min(end, digits.count + 15), 0) {
-            value = value * 10 + Int64(place < digits.count ? digits[place] : 0)
+        for index in 0..<max(min(end, digits.count + 15), 0) {
+            value = value * 10 + Int64(index < digits.count ? digits[index] : 0)
             guard value < 1_000_000_000_000_000 else { return nil }
         }
         return value

@@ -1,5 +1,5 @@
-/// Text in lines of cells, as in RFC 4180 and as people type them, with any line ending, blanks
-/// around quotes, and quotes in the middle of a cell.
+/// A reader of CSV and similar text. It accepts RFC 4180, and also what people type: any line
+/// ending, blanks around quotes, and quotes in the middle of a cell.
 package struct DelimitedText {
     /// A line of cells. It may take several lines of the file, if it has line breaks in quotes.
     package struct Record: Sendable {
@@ -37,7 +37,7 @@ package struct DelimitedText {
         return record
     }
 
-    private mutating func cell(_ isOpen: inout Bool) -> String {
+    private mutating func cell(_ hasUnclosedQuote: inout Bool) -> String {
         let start = position
         while position < text.count, text[position] == UInt8(ascii: " "),
             text[position] != separator
@@ -66,7 +66,7 @@ package struct DelimitedText {
             quoted.append(text[position])
             position += 1
         }
-        isOpen = true
+        hasUnclosedQuote = true
         return String(decoding: quoted, as: UTF8.self)
     }
 

@@ -1,5 +1,8 @@
-/// Looks through the columns that a table doesn't need. It finds wheelchair places there, and says
-/// what else a sale loses without them.
+/// Examines the columns of a table of seats that aren't used otherwise, such as `Type` or `Remark`.
+/// It finds wheelchair places there, and writes notes for the user on what else is lost.
+///
+/// For example, `wheelchair` beside a single seat marks that seat as accessible. `restricted view`
+/// can't be stored, so it leads to a note that buyers aren't told about the view.
 struct DescribingColumns {
     private static let columnsMax = 32
     private var columns: [DescribingColumn]
@@ -32,25 +35,31 @@ struct DescribingColumns {
         return isAccessible
     }
 
-    /// Standing places have no traits, but they may be in another hall.
+    /// Reads a line of standing places. They have no traits, but they may be in another hall.
     mutating func readHall(of line: TableLine) {
         for index in columns.indices { columns[index].readHall(of: line) }
     }
 }
 
+/// The findings for one such column.
 private struct DescribingColumn {
+    /// Values which say that a seat is for sale, so nothing is lost by ignoring them.
     private static let onSale: Set = ["available", "free", "open", "active", "ok", "frei"]
     /// A column with more different texts than this has names or keys, which are costly to search.
     private static let textsMax = 200
 
     let name: String
+    /// Whether the column has marked a wheelchair place.
     private(set) var hasMarked = false
     private var notes: [String] = []
     let index: Int
+    /// The trait that the column's name mentions. See `SeatTrait.mentioned`.
     private let subject: (trait: SeatTrait, isPlain: Bool)?
+    /// The losses that already have a note.
     private var losses: Set<String> = []
     /// The first value in each section, and in each row.
     private var firstValues: [[String]: String] = [:]
+    /// A cache of the trait that each value mentions.
     private var mentions: [String: (trait: SeatTrait, isPlain: Bool)?] = [:]
     private var varying: VaryingColumn
 
@@ -66,6 +75,7 @@ private struct DescribingColumn {
         varying = VaryingColumn(named: name)
     }
 
+    /// Returns whether this column marks the line's seats as wheelchair places.
     mutating func read(_ line: TableLine, section: String, rows: [String], seats: Int) -> Bool {
         let value = cell(of: line)
         // A hall's name says nothing about its seats, even if it is "Main House".
@@ -73,7 +83,7 @@ private struct DescribingColumn {
             compare(line, section: section, rows: rows)
             return false
         }
-        // The column that is made for wheelchair places has the last word.
+        // The column `Accessible` takes priority.
         if trait == .wheelchair, AccessibleWords.answer(line[.accessible]) != false { return false }
         // Beside several seats, a remark or a number may mean only some of them.
         let meansAll = seats == 1 || subject != nil && !value.isDigits
@@ -90,9 +100,12 @@ private struct DescribingColumn {
         if varying.namesHalls { varying.read(cell(of: line).look, section: "", row: "") }
     }
 
+    /// The trait that a value stands for: one that it mentions itself, or else that of the column's
+    /// name.
     private mutating func meaning(of value: String) -> (trait: SeatTrait, isPlain: Bool)? {
         guard !value.isEmpty, !Self.onSale.contains(value.look) else { return nil }
-        // Ids and coordinates differ in every line, but not in their letters.
+        // Ids and coordinates differ in every line, but only in their digits. So replace those, and
+        // the cache stays small.
         let shape = String(value.excerpt.map { $0.isNumber ? "0" : $0 })
         if mentions[shape] == nil, mentions.count < Self.textsMax {
             mentions[shape] = .some(SeatTrait.mentioned(in: shape))
@@ -104,7 +117,7 @@ private struct DescribingColumn {
         return (subject.trait, subject.isPlain && answer == true)
     }
 
-    /// Notes prices and marks that differ between seats which are sold alike.
+    /// Adds a note if prices or marks differ between seats that will be sold alike.
     private mutating func compare(_ line: TableLine, section: String, rows: [String]) {
         let value = cell(of: line).look
         guard subject?.trait == .price else {
@@ -115,9 +128,9 @@ private struct DescribingColumn {
             }
             return
         }
-        func differs(in place: [String]) -> Bool {
-            if let first = firstValues[place] { return first != value }
-            firstValues[place] = value
+        func differs(in scope: [String]) -> Bool {
+            if let first = firstValues[scope] { return first != value }
+            firstValues[scope] = value
             return false
         }
         if differs(in: [section] + rows.prefix(1)) {

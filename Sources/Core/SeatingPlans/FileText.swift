@@ -1,6 +1,7 @@
 import Primitives
 
-/// A file's text, whichever program saved it.
+/// A file's text as UTF-8, whichever program saved it. A file without a Unicode encoding is read as
+/// Windows-1252, unless its words show that this is wrong.
 struct FileText {
     /// UTF-8, without a byte-order mark.
     private(set) var bytes: [UInt8]
@@ -36,8 +37,8 @@ struct FileText {
         return ["{", "[", "//"].contains { text.starts(with: $0.utf8) }
     }
 
-    /// Blanks the lines of ``` that are copied along from a chat or a page. Other lines keep their
-    /// numbers.
+    /// Blanks the Markdown code fences (```) that are copied along from a chat or a page. Other
+    /// lines keep their numbers.
     private mutating func blankFences() {
         guard bytes.starts(with: "```".utf8) else { return }
         let space = UInt8(ascii: " ")
@@ -57,7 +58,7 @@ struct FileText {
         0x2122, 0x0161, 0x203A, 0x0153, 0, 0x017E, 0x0178,
     ]
 
-    /// A byte without a character becomes a control character.
+    /// Decodes the file as Windows-1252. A byte without a character becomes a control character.
     private static func windows1252(_ file: [UInt8]) throws(PlanFaults) -> String {
         var text = String.UnicodeScalarView()
         for (offset, byte) in file.enumerated() {
@@ -101,6 +102,8 @@ struct FileText {
 }
 
 extension String {
+    /// Whether the text has so many combining marks in a row that it would be slow to process.
+    ///
     /// Normalizing a text sorts the marks on each letter, in quadratic time. The limit is that of
     /// `JSONReader`. Invisible characters count, because removing them brings marks together.
     /// Flags count, too, because a search finds each flag's start by counting those before it.

@@ -1,12 +1,13 @@
 import HTTPProtocol
 
-/// Names the formats that people bring and that can't be read, and says what to bring instead.
+/// Recognises files that people offer as a seating plan but that can't be read, such as a PDF, so
+/// that the error can say what to use instead.
 enum ForeignFormat {
     private static let table = "a table (CSV) with the columns Section, Row and Seat"
     private static let advice = "bring \(table), or a pretix plan, or draw the hall at /organize"
 
-    /// How files begin. A page reads a binary file as Windows-1252 before it sends it, so some
-    /// signatures have that second form.
+    /// The first bytes of each format. The web page decodes a binary file as Windows-1252 before it
+    /// sends it, so some signatures are also listed as the text that results.
     private static let signatures: [(name: String, bytes: [UInt8]?, texts: [String])] = [
         ("a spreadsheet file or an archive", nil, ["PK\u{3}\u{4}"]),
         ("an old spreadsheet file", [0xD0, 0xCF, 0x11, 0xE0], ["ÐÏ\u{11}à"]),
@@ -17,6 +18,7 @@ enum ForeignFormat {
         ("a CAD drawing", nil, [12, 14, 15, 18, 21, 24, 27, 32].map { "AC10\($0)" }),
     ]
 
+    /// Throws if the file begins like one of these formats.
     static func refuse(bySignature file: [UInt8]) throws(PlanFaults) {
         for (name, bytes, texts) in signatures
         where bytes.map(file.starts) == true

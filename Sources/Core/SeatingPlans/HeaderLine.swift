@@ -1,9 +1,10 @@
 import Primitives
 
-/// The line of a table that names its columns, with the user's overrides for them.
+/// Finds the line of a table that names its columns, and the separator, and applies the user's
+/// `ColumnOverride`s. `TableHeader` then decides what the other names mean.
 struct HeaderLine {
     let separator: UInt8
-    /// From 1, or 0 if the table has no header.
+    /// The line's number from 1, or 0 if the table has no header.
     let number: Int
     let cells: [String]
     /// The index of each column that the user chose.
@@ -14,16 +15,17 @@ struct HeaderLine {
     private static let separators = [",", ";", "\t", "|"].map { UInt8(ascii: $0) }
     /// How many lines of notes may precede the header.
     private static let linesMax = 100
-    /// As many as a spreadsheet has.
+    /// The most columns, which is as many as a spreadsheet has.
     private static let columnsMax = 16_384
 
     init(in text: [UInt8], overrides: [ColumnOverride]) throws(PlanFaults) {
-        let seats = [Column.seat, .standing, .quantity].lazy.compactMap { column in
+        let seatsIndex = [Column.seat, .standing, .quantity].lazy.compactMap { column in
             overrides.first { $0.column == column }
         }.first?.index
         guard
-            let (record, separator) = Self.byNames(in: text, overrides, mayBeAbsent: seats != nil)
-                ?? seats.flatMap({ Self.byPosition(in: text, ofSeats: $0) })
+            let (record, separator) = Self.byNames(
+                in: text, overrides, mayBeAbsent: seatsIndex != nil)
+                ?? seatsIndex.flatMap({ Self.byPosition(in: text, ofSeats: $0) })
         else {
             let names = overrides.filter { $0.index == nil }.map { "\"\($0.name.excerpt)\"" }
             throw PlanFaults(
@@ -85,19 +87,20 @@ struct HeaderLine {
 
     private mutating func apply(_ override: ColumnOverride) throws(PlanFaults) {
         let indexes = override.matches(in: cells)
-        func fault(_ message: String) -> PlanFaults {
+        func makeError(_ message: String) -> PlanFaults {
             PlanFaults(message, value: override.name, at: place)
         }
         guard let index = indexes.first else {
             let names = cells.filter { !$0.isEmpty }.joined(separator: ", ").excerpt
-            throw fault(
+            throw makeError(
                 "is not a column; use a number from 1 to \(cells.count)"
                     + (names.isEmpty ? "" : ", or one of \(names)"))
         }
         guard indexes.count == 1 else {
-            throw fault("may be column \(index + 1) or \(indexes[1] + 1); use the column's number")
+            throw makeError(
+                "may be column \(index + 1) or \(indexes[1] + 1); use the column's number")
         }
-        guard !isOverridden(index) else { throw fault("is given two roles; keep one of them") }
+        guard !isOverridden(index) else { throw makeError("is given two roles; keep one of them") }
         if let column = override.column { chosen[column] = index } else { ignored.insert(index) }
     }
 
@@ -123,7 +126,7 @@ struct HeaderLine {
                 guard !given.isEmpty || names.contains(where: { $0.rank < .lesser }) else {
                     continue
                 }
-                // So is `A,1,wheelchair`.
+                // `A,1,wheelchair` is a seat too, if the user has said which column has the seats.
                 if mayBeAbsent, count < 2, given.isEmpty, cells.contains(where: \.hasNumberInName) {
                     continue
                 }
@@ -135,8 +138,9 @@ struct HeaderLine {
         return best.map { ($0.record, $0.separator) }
     }
 
-    /// For a table without known names. Its first entry in the seats' column is a name if it is a
-    /// word. Otherwise the table has no header, and gets one of empty cells.
+    /// Finds the header of a table without known names, given the index of the seats' column. The
+    /// first entry in that column is a name if it is a word. Otherwise the table has no header, and
+    /// gets one of empty cells.
     private static func byPosition(in text: [UInt8], ofSeats index: Int)
         -> (DelimitedText.Record, UInt8)?
     {

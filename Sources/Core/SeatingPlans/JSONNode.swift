@@ -38,7 +38,8 @@ struct JSONNode {
         subscript(index: Int) -> JSONNode { JSONNode(values[index], "\(path)[\(index)]") }
     }
 
-    /// A text, or a whole number as digits, in the spelling that the API uses for ids.
+    /// A string, or a whole number as digits, normalized as the API does for ids. Nil for other
+    /// values.
     var label: String? {
         switch value {
         case .string(let text): text.normalized
@@ -56,8 +57,8 @@ struct JSONNode {
         }
     }
 
-    /// An object whose keys are ids, by the spelling that the API uses for them. Its members have
-    /// no paths, because a key may be long.
+    /// An object's members by their keys, which are normalized like ids. The members have no paths,
+    /// because a key may be long.
     var members: [String: JSONNode] {
         guard case .object(let members) = value else { return [:] }
         return Dictionary(members.map { ($0.key.normalized, JSONNode($0.value)) }) { old, _ in old }
@@ -67,17 +68,50 @@ struct JSONNode {
 }
 
 extension PlanBuilder {
-    /// The array. If there is none, a fault is noted.
+    /// The array. If there is none, an error is recorded.
     mutating func elements(_ key: String, of node: JSONNode) -> JSONNode.Elements {
         if let elements = node.elements(key) { return elements }
         complain("must have an array \"\(key)\"", at: node.place)
         return JSONNode.Elements()
     }
 
-    /// The text. If there is none, a fault is noted.
+    /// The text. If there is none, an error is recorded.
     mutating func label(_ key: String, of node: JSONNode) -> String? {
         if let label = node[key]?.label { return label }
         complain("must have a string \"\(key)\"", at: node.place)
         return nil
+    }
+}
+
+/// Writes notes for the user about members of a JSON file that aren't read but matter to a sale,
+/// such as `"blocked"`.
+struct IgnoredMembers {
+    /// The most different names to examine, because each new name is costly to search.
+    private static let namesMax = 200
+
+    private(set) var notes: [String] = []
+    private var seen: Set<String>
+
+    init(besides known: Set<String>) { seen = known }
+
+    mutating func read(_ node: JSONNode) {
+        guard case .object(let members) = node.value else { return }
+        for member in members where seen.count < Self.namesMax && seen.insert(member.key).inserted {
+            let trait = [member.value.text ?? "", member.key].compactMap(SeatTrait.mentioned).first
+            guard let loss = trait?.trait.lossInJSON else { continue }
+            notes.append(
+                "\"\(member.key.excerpt)\" in \(node.path) isn't read, so \(loss)".lineForTerminal)
+        }
+    }
+}
+
+extension SeatTrait {
+    fileprivate var lossInJSON: String {
+        switch self {
+        case .wheelchair: "it marks no wheelchair place; mark those in the hall editor"
+        case .aisle: "it separates no neighbours; add aisles in the hall editor"
+        case .price: "it sets no price; an event has prices for whole sections and rows"
+        case .companion, .view, .availability: loss
+        }
     }
 }

@@ -1,11 +1,12 @@
 import Primitives
 
-/// Lists of seats or rows in which dots stand for the numbers in between: `1, 3, 5, ..., 11`.
+/// Expands a list of seats or rows in which dots stand for the numbers in between: `1, 3, 5, ...,
+/// 11`.
 enum LabelList {
     private static let dots = "…"
 
     enum Entry {
-        /// As it is written. It may be a range.
+        /// An entry as it is written. It may be a range.
         case text(String)
         /// The labels that dots stand for, with the one after them.
         case continuation(LabelRun)
@@ -50,7 +51,8 @@ enum LabelList {
         return labels
     }
 
-    /// Dots become a token of their own, unless they are in a range that follows no single number.
+    /// Splits the dots off as tokens of their own. Dots inside a range such as `1...12` stay,
+    /// unless a single number comes before that range.
     private static func tokens(of entries: [String]) -> [String] {
         var tokens: [String] = []
         for entry in entries {
@@ -66,7 +68,8 @@ enum LabelList {
         return tokens
     }
 
-    /// Whether the entry is like the last one of `1, 3, 5 to 11`.
+    /// Whether the entry is a range that may continue a count in twos, like the last one of `1, 3,
+    /// 5 to 11`. That is ambiguous.
     private static func mayKeepStep(_ entry: String, of run: [SeatNumber]) -> Bool {
         guard !entry.isDigits, !entry.contains(where: "-–".contains),
             let start = Int(entry.prefix(while: \.isNumber))
@@ -74,7 +77,7 @@ enum LabelList {
         return run.suffix(2).map(\.value) == [start - 4, start - 2] && entry.last?.isNumber == true
     }
 
-    /// Nil for a range or a word.
+    /// The entry's number. Nil for a range or a word.
     private static func single(_ entry: String) -> SeatNumber? {
         SeatNumber(entry).flatMap { $0.word.contains(where: \.isNumber) ? nil : $0 }
     }

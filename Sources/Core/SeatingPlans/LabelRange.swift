@@ -7,7 +7,7 @@ struct LabelRange {
     /// The prefix that only the first end has, such as `Box ` in `Box 1-4`. May be empty.
     let lonePrefix: String
 
-    /// Many halls have no row I or O.
+    /// The error for a range of letters, which is refused because many halls have no row I or O.
     static let letters = SeatCell.Fault("may skip some letters; write A,B,C")
 
     /// Nil if the text is a label and not a range, such as `L-12`. Throws if the range's labels
@@ -41,8 +41,9 @@ struct LabelRange {
         ends.count > 1 && ends.allSatisfy { 1...2 ~= $0.utf8.count && $0.allSatisfy(\.isLetter) }
     }
 
-    /// The ends without the words around them. In many halls, the numbers on one side are odd, so
-    /// the text may also say which `remainder` its numbers leave when divided by 2.
+    /// Splits a range into its ends, without the words around them. `remainder` is 1 if the text
+    /// says "odd", 0 if it says "even", and otherwise nil. For example, `from 1 to 23 odd` gives
+    /// `["1", "23"]` and 1.
     private static func split(_ text: String) -> (ends: [String], remainder: Int?) {
         var words = Self.words(of: text)
         var remainder: Int?
@@ -95,6 +96,7 @@ struct LabelRange {
             .split(separator: " ").map(String.init)
     }
 
+    /// The word in lower case, without brackets and colons.
     private static func bare(_ word: String) -> String {
         word.lowercased().filter { !"():".contains($0) }
     }

@@ -1,7 +1,9 @@
-/// Finds rows whose only entry is a number. `A;20` may mean seat 20 of row A, or its 20 seats.
+/// Finds rows whose only entry in a table is a number. That is ambiguous: `A;20` may mean seat 20
+/// of row A, or its 20 seats. The rest of the table decides whether such a line is read as one
+/// seat, or refused.
 struct LoneNumbers {
     private struct Row {
-        /// The row's only line, if its cell may be a count.
+        /// The row's only line, if its number may be a count of seats.
         var doubtful: TableLine?
         /// The lone numbers of its lines.
         var numbers: [Int] = []
@@ -32,7 +34,7 @@ struct LoneNumbers {
         }
     }
 
-    /// - Parameter seats: nil if the line has a fault.
+    /// - Parameter seats: nil if the line has an error.
     mutating func read(_ line: TableLine, seats: SeatCell?, rows keys: [[String]]) {
         if let seats, !seats.isLoneNumber, line[.seat].idText != seats.firstLabel {
             hasLineOfSeveralSeats = true
@@ -43,14 +45,15 @@ struct LoneNumbers {
             let isDoubtful = mayBeCount && rows[key] == nil
             rows[key, default: Row()].doubtful = isDoubtful ? line : nil
             if let number { rows[key]?.numbers.append(number) }
-            // One fault is enough for a line.
+            // One error is enough for a line.
             if isDoubtful { mayBeCount = false }
         }
     }
 
-    /// In a table with a line for each seat, a lone number is a seat, too. If the rows' votes tie,
-    /// no number may be higher than the count of all numbers, as in `A,1`, `A,2`, `B,3`. A hall
-    /// may also be numbered straight through.
+    /// Whether the lone numbers are seats, as they are in a table with a line for each seat.
+    ///
+    /// If the rows' votes tie, no number may be higher than the count of all numbers, as in `A,1`,
+    /// `A,2`, `B,3`. The numbers are also seats if the hall is numbered straight through.
     private var areSeats: Bool {
         guard !hasLineOfSeveralSeats else { return false }
         let balance = rows.values.map(\.vote).reduce(0, +)
@@ -71,6 +74,7 @@ struct LoneNumbers {
         return "each number was read as one seat, not as a count; for 12 seats, write 1-12"
     }
 
+    /// An error for each line whose number may be a count.
     var faults: [TableLine.Fault] {
         guard !areSeats else { return [] }
         return rows.values.compactMap(\.doubtful).sorted { $0.number < $1.number }.map { line in

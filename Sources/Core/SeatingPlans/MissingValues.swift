@@ -6,11 +6,12 @@ struct MissingValues {
 
     init(in text: [UInt8], _ header: TableHeader) {
         self.header = header
-        // A column such as `Level` may still take the place of a key.
+        // Also check a column such as `Level`, which replaces a database's section key if that is
+        // ignored.
         let indexes = Set(
             [Column.section, .sectionName, .row, .color].compactMap { header.columns[$0] }
                 + [header.ignoring(.section).columns[.section]].compactMap(\.self))
-        // Most cells repeat the one above.
+        // Most cells repeat the one above, so they needn't be checked again.
         var above: [Int: String] = [:]
         header.source.forEachRecord(in: text) { record in
             for index in indexes where index < record.cells.count {
@@ -33,6 +34,7 @@ struct MissingValues {
             && header.columns[header.sectionColumn].flatMap { found[$0] } != nil
     }
 
+    /// A note for the user on each column that has placeholders.
     /// - Parameter final: the header with which the table was read in the end.
     func notes(for final: TableHeader) -> [String] {
         found.sorted { $0.key < $1.key }.map { index, first in

@@ -2,6 +2,10 @@ import Inventory
 
 /// Finds seats that follow each other in a table's row, but may be far apart in the hall. A table
 /// has no positions, so the numbers are the only clue.
+///
+/// For example, row A of "Stalls 2" has the seats 1-4 and 15-18, and row A of "Stalls 1" has 5-14.
+/// Then an aisle is added between 4 and 15. If no other section has seat 5, the two remain
+/// neighbours, and the user gets a note.
 struct Neighbours {
     private(set) var plan: SeatingPlan
     /// Pairs of seats that got an aisle between them.
@@ -9,6 +13,7 @@ struct Neighbours {
     /// Pairs of seats that remain neighbours, although their numbers jump.
     private var doubtful = Pairs()
 
+    /// Counts pairs of seats, and keeps the first as an example for the note.
     private struct Pairs {
         private var first: String?
         private var count = 0
@@ -27,12 +32,12 @@ struct Neighbours {
         for case .rows(let rows) in plan.sections.map(\.content) {
             for row in rows { rowsByID[row.id, default: []].append(row) }
         }
-        let namesakes = rowsByID.filter { $0.value.count > 1 }.mapValues(Namesakes.init)
+        let sameID = rowsByID.filter { $0.value.count > 1 }.mapValues(RowsWithSameID.init)
         for (index, section) in plan.sections.enumerated() {
             guard case .rows(let rows) = section.content else { continue }
             let prefix = section.id.isEmpty ? "" : "\(section.id)-"
-            let judged = rows.map { judge($0, name: prefix + $0.id, among: namesakes[$0.id]) }
-            self.plan.sections[index].content = .rows(judged)
+            let updated = rows.map { addingAisles($0, name: prefix + $0.id, among: sameID[$0.id]) }
+            self.plan.sections[index].content = .rows(updated)
         }
     }
 
@@ -48,13 +53,14 @@ struct Neighbours {
         ].compactMap(\.self)
     }
 
-    /// - Parameter namesakes: each section's row with the same id. If such a row shares no label
+    /// Returns the row with an aisle in each gap that another section fills.
+    /// - Parameter sameID: each section's row with the same id. If such a row shares no label
     ///   with this one, it is probably the same row at another price.
-    private mutating func judge(_ row: PlanRow, name: String, among namesakes: Namesakes?)
+    private mutating func addingAisles(_ row: PlanRow, name: String, among sameID: RowsWithSameID?)
         -> PlanRow
     {
         guard case .list(let listed) = row.seats else { return row }
-        let overlapping = namesakes?.rows(withAnyOf: row.labels) ?? []
+        let overlapping = sameID?.rows(withAnyOf: row.labels) ?? []
         var places: [RowPlace] = []
         var copied = 0
         for gap in row.gaps {
@@ -62,7 +68,7 @@ struct Neighbours {
             func pair() -> String {
                 "\(name)-\(one.label(one.value)) and \(name)-\(other.label(other.value))"
             }
-            if namesakes?.fills(gap, besides: overlapping) == true {
+            if sameID?.fills(gap, besides: overlapping) == true {
                 places += listed[copied..<gap.index] + [.aisle]
                 copied = gap.index
                 separated.add(pair)
@@ -75,12 +81,14 @@ struct Neighbours {
     }
 }
 
-/// A place in a row where the numbers jump.
+/// A point in a row where the seat numbers jump.
 private struct Gap {
     /// The index of the seat after the gap.
     let index: Int
     let before: SeatNumber
     let after: SeatNumber
+    /// The row's usual difference between neighbours: 1, or 2 if it has only odd or even numbers
+    /// here.
     let step: Int
     /// Whether the row may be numbered from the centre, but is too short to show it: `1, 2, 4`.
     let mayCountInTwos: Bool
@@ -138,13 +146,14 @@ extension PlanRow {
     }
 }
 
-/// Rows of several sections that have the same id, by their labels. There may be a thousand, so
-/// they aren't compared in pairs.
-private struct Namesakes {
-    /// A bit for each row.
+/// An index of the rows that have the same id in several sections, by their seats' labels. There
+/// may be a thousand such rows, so they aren't compared in pairs.
+private struct RowsWithSameID {
+    /// A set of rows, with a bit for each.
     typealias Rows = [UInt64]
 
     private let noRows: Rows
+    /// The rows that have only odd or only even numbers.
     private var oneSided: Rows
     /// Indexes only the labels that lists contain or skip, because no others are looked up.
     private var rowsByLabel: [String: Rows] = [:]

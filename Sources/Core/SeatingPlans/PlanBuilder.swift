@@ -1,5 +1,5 @@
-/// Builds a plan from what a reader has found, and notes everything that a venue can't have, with
-/// its place in the file.
+/// Builds a seating plan from the sections, rows and seats that a reader finds in a file. For
+/// everything that a venue can't have, it records an error with its location in the file.
 struct PlanBuilder {
     /// A section as described in a line or an object of the file.
     struct SectionText {
@@ -12,110 +12,117 @@ struct PlanBuilder {
     fileprivate struct Section {
         var text: SectionText
         var place: PlanFault.Place
-        var rows: [(id: String, place: PlanFault.Place, seats: RowDraft)] = []
+        var rows: [(id: String, location: PlanFault.Place, seats: RowDraft)] = []
         var rowIndexes: [String: Int] = [:]
         var standing: Int?
     }
 
-    /// Added to the fault for a seat that appears twice.
+    /// Added to the error for a seat that appears twice.
     var repetitionAdvice = ""
     var ignored = IgnoredMembers(besides: [])
     private(set) var faults: [PlanFault] = []
     private var sections: [Section] = []
     private var sectionIndexes: [String: Int] = [:]
+    /// The number of seats and standing places so far.
     private var placeCount = 0
-    /// Seats that can't be part of a range, whatever else their rows get.
+    /// The number of seats that must be listed one by one, because their labels aren't a range of
+    /// plain numbers.
     private var listedCount = 0
-    /// All seats' ids, tagged with their place's index in `claims`.
+    /// All seats' ids, each tagged with an index in `claims`.
     private var seatIDs = SeatSet()
+    /// Where in the file each group of seats was added.
     private var claims: [PlanFault.Place] = []
 
-    mutating func complain(_ message: String, value: String? = nil, at place: PlanFault.Place) {
+    mutating func complain(_ message: String, value: String? = nil, at location: PlanFault.Place) {
         guard faults.count < PlanLimits.faultCount else { return }
-        faults.append(PlanFault(place: place, value: value, message: message))
+        faults.append(PlanFault(place: location, value: value, message: message))
     }
 
     /// Adds seats at the end of a row. Creates the section and the row if they are new.
     mutating func add(
-        _ places: RowDraft, toRow row: String, of section: SectionText, at place: PlanFault.Place
+        _ places: RowDraft, toRow row: String, of section: SectionText, at location: PlanFault.Place
     ) {
-        if let fault = PlanLimits.fault(in: row) {
-            return complain("the row \(fault)", value: row, at: place)
+        if let reason = PlanLimits.fault(in: row) {
+            return complain("the row \(reason)", value: row, at: location)
         }
-        guard count(places.seatCount, at: place), let index = open(section, at: place) else {
+        guard count(places.seatCount, at: location), let index = open(section, at: location) else {
             return
         }
         guard sections[index].standing == nil else {
             return complain(
                 "this section has standing places, so it can't have rows; put the rows in another "
-                    + "section", value: section.id, at: place)
+                    + "section", value: section.id, at: location)
         }
         let runs = places.runs.map(\.labels)
         for labels in runs {
-            if let fault = PlanLimits.fault(in: labels) {
-                return complain("the seat \(fault)", value: labels[0], at: place)
+            if let reason = PlanLimits.fault(in: labels) {
+                return complain("the seat \(reason)", value: labels[0], at: location)
             }
             if labels.range == nil { listedCount += labels.count }
         }
         // `plan` refuses too many labels, and comparing them would take long.
         let prefix = section.id.isEmpty ? "\(row)-" : "\(section.id)-\(row)-"
-        guard listedCount > PlanLimits.labels || claim(runs, prefix: prefix, at: place) else {
+        guard listedCount > PlanLimits.labels || claim(runs, prefix: prefix, at: location) else {
             return
         }
         if let known = sections[index].rowIndexes[row] {
             sections[index].rows[known].seats.append(contentsOf: places)
         } else {
             sections[index].rowIndexes[row] = sections[index].rows.count
-            sections[index].rows.append((row, place, places))
+            sections[index].rows.append((row, location, places))
         }
     }
 
     /// Creates a section of standing places.
-    mutating func add(standing count: Int, to section: SectionText, at place: PlanFault.Place) {
+    mutating func add(standing count: Int, to section: SectionText, at location: PlanFault.Place) {
         guard 1...PlanLimits.seats ~= count else {
             return complain(
-                "must be from 1 to \(PlanLimits.seats) places", value: "\(count)", at: place)
+                "must be from 1 to \(PlanLimits.seats) places", value: "\(count)", at: location)
         }
         guard !section.id.isEmpty else {
-            return complain("standing places need a named section", at: place)
+            return complain("standing places need a named section", at: location)
         }
-        guard self.count(count, at: place), let index = open(section, at: place) else { return }
+        guard self.count(count, at: location), let index = open(section, at: location) else {
+            return
+        }
         guard sections[index].rows.isEmpty, sections[index].standing == nil else {
             return complain(
                 "this section already exists (\(sections[index].place)); put these places in "
-                    + "another one", value: section.id, at: place)
+                    + "another one", value: section.id, at: location)
         }
         let numbers = LabelRun(from: 1, count: count)
-        guard claim([numbers], prefix: "\(section.id)-", at: place) else { return }
+        guard claim([numbers], prefix: "\(section.id)-", at: location) else { return }
         sections[index].standing = count
     }
 
-    /// Whether the file has more places than a venue can have, or too many faults. Even a short
+    /// Whether the file has more places than a venue can have, or too many errors. Even a short
     /// file may have any number of both, so readers stop then.
     var isFull: Bool { placeCount > PlanLimits.seats || faults.count >= PlanLimits.faultCount }
 
-    /// Whether there is space for more places. If not, a fault is noted.
-    private mutating func count(_ places: Int, at place: PlanFault.Place) -> Bool {
+    /// Adds to the count of places. If that exceeds the limit, it records an error and returns
+    /// false.
+    private mutating func count(_ places: Int, at location: PlanFault.Place) -> Bool {
         guard !isFull else { return false }
         placeCount += places
         if isFull {
             complain(
                 "these exceed the limit of \(PlanLimits.seats) places in a venue",
-                at: place)
+                at: location)
         }
         return !isFull
     }
 
-    /// The section's index. Nil if the text can't be a section.
-    private mutating func open(_ text: SectionText, at place: PlanFault.Place) -> Int? {
+    /// Finds or creates the section, and returns its index. If the text can't be a section, it
+    /// records an error and returns nil.
+    private mutating func open(_ text: SectionText, at location: PlanFault.Place) -> Int? {
         for part in [text.id.isEmpty ? nil : text.id, text.name, text.color].compactMap(\.self) {
-            guard let fault = PlanLimits.fault(in: part) else { continue }
-            complain("the section \(fault)", value: part, at: place)
+            guard let reason = PlanLimits.fault(in: part) else { continue }
+            complain("the section \(reason)", value: part, at: location)
             return nil
         }
         guard let index = sectionIndexes[text.id] else {
             sectionIndexes[text.id] = sections.count
-            sections.append(Section(text: text, place: place))
+            sections.append(Section(text: text, place: location))
             return sections.count - 1
         }
         let known = sections[index].text
@@ -123,7 +130,7 @@ struct PlanBuilder {
             if let new, let old, new != old {
                 complain(
                     "differs from \"\(old)\" for the same section in \(sections[index].place)",
-                    value: new, at: place)
+                    value: new, at: location)
                 return nil
             }
         }
@@ -134,17 +141,17 @@ struct PlanBuilder {
 
     /// Records the seats' ids. False if some occurred before.
     private mutating func claim(
-        _ runs: [LabelRun], prefix: String, at place: PlanFault.Place
+        _ runs: [LabelRun], prefix: String, at location: PlanFault.Place
     ) -> Bool {
         let space = PlanLimits.textBytes - prefix.utf8.count
         var repeated: SeatSet.Repetition?
         var count = 0
-        claims.append(place)
+        claims.append(location)
         for labels in runs {
             if let label = labels.ends.first(where: { $0.utf8.count > space }) {
                 complain(
                     "section, row and seat together exceed \(PlanLimits.textBytes) bytes",
-                    value: prefix + label, at: place)
+                    value: prefix + label, at: location)
                 return false
             }
             let repetition = seatIDs.insert(labels, prefix: prefix, tag: claims.count - 1)
@@ -154,12 +161,12 @@ struct PlanBuilder {
         guard let repeated else { return true }
         let others = count > 1 ? ", as do \(count - 1) more of these seats" : ""
         let old = claims[repeated.tag]
-        let earlier = old == place ? "appears twice" : "already appears in \(old)"
-        complain("the seat \(repeated.id) \(earlier)\(others)\(repetitionAdvice)", at: place)
+        let earlier = old == location ? "appears twice" : "already appears in \(old)"
+        complain("the seat \(repeated.id) \(earlier)\(others)\(repetitionAdvice)", at: location)
         return false
     }
 
-    /// The plan, if there were no faults. Only then are lists of labels spelled out.
+    /// The plan, if there were no errors. Only then are lists of labels spelled out.
     func plan(name: String?) throws(PlanFaults) -> SeatingPlan {
         let more = PlanFault(
             place: .init(), message: "there may be more errors; correct these first")
@@ -172,7 +179,7 @@ struct PlanBuilder {
         let limits = PlanLimits.faults(sectionCount: sections.count, rows: rows.map(\.seats))
         guard limits.isEmpty else { throw PlanFaults(limits) }
         if let row = rows.first(where: { $0.seats.seatCount == 0 }) {
-            throw PlanFaults("the row has no seats", value: row.id, at: row.place)
+            throw PlanFaults("the row has no seats", value: row.id, at: row.location)
         }
         return SeatingPlan(name: name, sections: sections.map(\.section))
     }

@@ -9,7 +9,7 @@ package struct PlanDrawing: Hashable, Sendable {
         var label: String
     }
 
-    /// These three are written as in the body of `PUT /venues/{id}/drawing`.
+    /// The size, positions and shapes are JSON, as in the body of `PUT /venues/{id}/drawing`.
     var size: JSONValue
     var positions: [Seat: JSONValue]
     var shapes: [JSONValue]
@@ -51,7 +51,7 @@ extension PlanDrawing {
         self.init(
             size: drawing["size"]?.value ?? .null, positions: [:],
             shapes: drawing.elements("shapes")?.values ?? [])
-        var faults: [PlanFault] = []
+        var errors: [PlanFault] = []
         let seats = drawing["seats"]?.members ?? [:]
         for section in sections {
             guard case .rows(let rows) = section.content else { continue }
@@ -61,7 +61,7 @@ extension PlanDrawing {
                 guard case .array(let points)? = lists[row.id]?.value, points.count == count else {
                     let field = "drawing.seats.\(section.id).\(row.id)"
                     let message = "must have \(count) positions, one for each seat"
-                    faults.append(PlanFault(place: .init(field: field), message: message))
+                    errors.append(PlanFault(place: .init(field: field), message: message))
                     continue
                 }
                 for (label, point) in zip(row.labels, points) {
@@ -69,25 +69,28 @@ extension PlanDrawing {
                 }
             }
         }
-        guard faults.isEmpty else { throw PlanFaults(faults) }
+        guard errors.isEmpty else { throw PlanFaults(errors) }
     }
 
-    /// Refuses what the nodes would refuse, because by then the venue would exist.
+    /// Throws if the nodes would refuse the drawing. It is checked beforehand, because the drawing
+    /// is sent after the venue was created.
+    /// - Parameter refusalReason: returns the nodes' reason to refuse a body, if they have one.
     func check(as sections: [PlanSection], fault: ([UInt8]) -> String?) throws(PlanFaults) {
-        let place = PlanFault.Place(field: "drawing")
+        let location = PlanFault.Place(field: "drawing")
         var bytes: [UInt8] = []
         try body(for: sections).appendJSON(to: &bytes)
-        if let fault = fault(bytes) { throw PlanFaults(fault, at: place) }
+        if let reason = fault(bytes) { throw PlanFaults(reason, at: location) }
         let named = shapes.compactMap { JSONNode($0)["section"]?.label }
         let ids = Set(sections.map(\.id))
         if let id = named.first(where: { !ids.contains($0) }) {
-            throw PlanFaults("a shape names this section, which is missing", value: id, at: place)
+            throw PlanFaults(
+                "a shape names this section, which is missing", value: id, at: location)
         }
         let counts = Dictionary(named.map { ($0, 1) }, uniquingKeysWith: +)
         for section in sections {
             guard case .standing = section.content, counts[section.id] != 1 else { continue }
             throw PlanFaults(
-                "this standing section needs exactly one shape", value: section.id, at: place)
+                "this standing section needs exactly one shape", value: section.id, at: location)
         }
     }
 }

@@ -1,7 +1,8 @@
 import HTTPProtocol
 import Primitives
 
-/// A venue's seats, read from a file.
+/// A venue's seats, read from an organizer's file. This is the module's entry point: it recognises
+/// the format, and runs the reader for it.
 package struct PlanFile: Sendable {
     /// The kind of file. A new kind needs a reader like `PretixReader` that fills a `PlanBuilder`.
     package enum Format: String, CaseIterable, Sendable {
@@ -55,7 +56,8 @@ package struct PlanFile: Sendable {
         }
     }
 
-    /// Has "Best available" begin with these sections, given by id or name.
+    /// Moves these sections, given by id or name, to the front, so that "Best available" offers
+    /// their seats first.
     package mutating func sellFirst(_ sections: [String]) throws(PlanFaults) {
         try plan.sellFirst(sections)
     }

@@ -4,11 +4,11 @@ import Primitives
 /// sent.
 package enum PlanLimits {
     static let seats = 1_000_000
-    /// Seats in rows that aren't a range of plain numbers.
+    /// The most seats in rows that aren't a range of plain numbers.
     static let labels = 200_000
     static let sections = 1_000
     static let rows = 20_000
-    /// For an id, a name, a colour or a label, and for a seat's whole id.
+    /// The longest id, name, colour or label. A seat's whole id has the same limit.
     static let textBytes = 128
     /// Limits on a drawing: its width and height, its shapes, and a shape's points and characters.
     static let extent: Int64 = 1_000_000
@@ -17,14 +17,14 @@ package enum PlanLimits {
     package static let shapeText = 100
     /// The largest file, far more than a venue with a million seats needs.
     static let fileBytes = 256 * 1_024 * 1_024
-    /// Reading stops after this many, because every few bytes of a file may be wrong.
+    /// Reading stops after this many errors, because every few bytes of a file may be wrong.
     static let faultCount = 1_000
 
     /// Why a text can't be an id or a name. Nil if it can.
     static func fault(in text: String) -> String? {
         let count = text.utf8.count
         guard count <= textBytes else { return "has \(count) bytes; the limit is \(textBytes)" }
-        if let fault = text.isEmpty ? "is empty" : controlFault(in: text) { return fault }
+        if let reason = text.isEmpty ? "is empty" : controlFault(in: text) { return reason }
         // `POST /venues` normalizes the text again, which may remove characters that the first pass
         // left.
         return text.normalized == text ? nil : "contains an invisible character; type it again"
@@ -39,7 +39,7 @@ package enum PlanLimits {
             ? "contains a control character; type it again" : nil
     }
 
-    /// Limits that the plan as a whole exceeds.
+    /// An error for each limit that the plan as a whole exceeds.
     static func faults(sectionCount: Int, rows drafts: [RowDraft]) -> [PlanFault] {
         let labelCount = drafts.reduce(0) { $0 + ($1.range == nil ? $1.seatCount : 0) }
         let checks = [

@@ -1,6 +1,6 @@
 import HTTPProtocol
 
-/// A position in the drawing, in thousandths of the plan's unit. y grows downwards. A file's
+/// A position in a hall's drawing, in thousandths of the plan's unit. y grows downwards. A file's
 /// numbers are below 10¹², so sums of a few can't overflow.
 struct Position {
     var x: Int64
@@ -29,10 +29,12 @@ struct Position {
         }
     }
 
+    /// 1.0 in the fixed-point format of `pi` and `sine`.
     private static let one: Int128 = 1_000_000_000_000
     private static let pi: Int128 = 3_141_592_653_590
 
-    /// In units of `one`, by Taylor's series, because the core has no floating point.
+    /// The sine of an angle in thousandths of a degree, as a multiple of 1 / `one`. It uses
+    /// Taylor's series, because the core has no floating point.
     private static func sine(_ angle: Int64) -> Int128 {
         let radians = Int128(angle % 360_000) * pi / 180_000
         var (sum, term, power): (Int128, Int128, Int128) = (0, radians, 1)

@@ -1,6 +1,9 @@
 import HTTPProtocol
 import Primitives
 
+// Converts the decorations in a seating plan of pretix, another ticket shop, to the shapes of a
+// drawing.
+
 /// An outline or a label in a drawing.
 struct PlanShape {
     var points: [Position]
@@ -25,7 +28,8 @@ struct PretixArea {
 
     let node: JSONNode
 
-    /// Its outline, and a separate label if the text isn't in the middle. Nil if it is unreadable.
+    /// The area's outline, and a separate label if the text isn't in the middle. Nil if the area is
+    /// unreadable.
     func shapes(from origin: Position) -> [PlanShape]? {
         guard let outline else { return nil }
         let anchor = origin + (Position(node["position"]) ?? .zero)
@@ -43,7 +47,8 @@ struct PretixArea {
         }
     }
 
-    /// Empty for a text.
+    /// The corners, relative to the area's position. Empty for a text, and nil if the shape is
+    /// unreadable.
     private var outline: [Position]? {
         switch node["shape"]?.label {
         case "text": return []
@@ -71,6 +76,8 @@ struct PretixArea {
         circle.map { Position(x: $0.x * radius.x / 1_000_000, y: $0.y * radius.y / 1_000_000) }
     }
 
+    /// Whether a text's position is away from the outline's middle, but not so far outside that it
+    /// counts as misplaced.
     private static func isBesideMiddle(_ spot: Position, of outline: [Position]) -> Bool {
         let (low, high) = outline.bounds
         let axes = [\Position.x, \.y].map { axis in

@@ -1,8 +1,8 @@
 import HTTPProtocol
 
-/// Reads a seating plan from pretix's editor or API. It has zones with rows of seats, each with a
-/// position and a category. In pretix, prices belong to categories, as they belong to sections
-/// here. So each category in a zone becomes a section.
+/// Reads a seating plan from the editor or API of pretix, another ticket shop. Such a plan has
+/// zones with rows of seats, each with a position and a category. In pretix, prices belong to
+/// categories, as they belong to sections here. So each category in a zone becomes a section.
 struct PretixReader {
     /// A section's row, collected from all rows of the zone with the same number. A row in the
     /// editor is one straight line, so an aisle in the middle often splits a row in two.
@@ -58,8 +58,8 @@ struct PretixReader {
         return (read, reader.notes(isDrawn: read.drawing != nil) + reader.builder.ignored.notes)
     }
 
-    /// The plan's own size grows, and everything moves, if something lies outside. Nil if the
-    /// result is too large.
+    /// Builds the drawing. If something lies outside the plan's own size, the size grows, and
+    /// everything moves. Nil if the result is too large.
     private func drawing(of rows: [Row], size: Position?) -> PlanDrawing? {
         let shapes = shapes.prefix(PlanLimits.shapes)
         let points = seats.map(\.seat.position) + shapes.flatMap(\.points)
@@ -93,6 +93,7 @@ struct PretixReader {
         ].compactMap(\.self)
     }
 
+    /// Collects a zone's seats and shapes.
     private mutating func gather(_ zone: JSONNode) {
         let name = [zone["name"]?.label, zone["zone_id"]?.label].compactMap(\.self)
             .first { !$0.isEmpty }
@@ -141,17 +142,17 @@ struct PretixReader {
         }
     }
 
-    /// Notes a fault if a name is too long. This can't wait for the builder, because each seat is
-    /// looked up by its names.
+    /// Whether a name is short enough. If it isn't, an error is recorded. This can't wait for the
+    /// builder, because each seat is looked up by its names.
     private mutating func isShort(_ name: String, _ kind: String, _ row: JSONNode) -> Bool {
-        guard name.utf8.count > PlanLimits.textBytes, let fault = PlanLimits.fault(in: name) else {
+        guard name.utf8.count > PlanLimits.textBytes, let reason = PlanLimits.fault(in: name) else {
             return true
         }
-        builder.complain("the \(kind) \(fault)", value: name, at: row.place)
+        builder.complain("the \(kind) \(reason)", value: name, at: row.place)
         return false
     }
 
-    /// In the order of their first appearance in the file.
+    /// Groups the seats into rows, in the order of their first appearance in the file.
     private func rows(colors: [String: String]) -> [Row] {
         var categories: [String: Set<String>] = [:]
         for seat in seats { categories[seat.zone, default: []].insert(seat.category) }

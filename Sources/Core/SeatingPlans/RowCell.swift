@@ -1,6 +1,7 @@
 import Primitives
 
-/// The rows that a cell names: `A`, `1-20`, `A,B,C`, `Table 1-10`, `Box 1, left`.
+/// Parses a cell in a table's Row column into the rows that it names: `A`, `1-20`, `A,B,C`, `Table
+/// 1-10`, `Box 1, left`.
 struct RowCell {
     private(set) var ids: [LabelRun] = []
 
@@ -8,7 +9,8 @@ struct RowCell {
 
     init(_ cell: String) throws(SeatCell.Fault) {
         let entries = cell.split { ",;".contains($0) }.map { String($0).normalized }
-        // Longer entries mean that it is a name, which may have a comma.
+        // If an entry is a word of more than three characters, the cell is no list but a name,
+        // which may contain a comma.
         guard entries.allSatisfy({ $0.count <= 3 || $0.allSatisfy { !$0.isLetter } }) else {
             ids = try Self.rows(inWords: cell)
             return
@@ -23,6 +25,8 @@ struct RowCell {
         }
     }
 
+    /// Parses a cell with words, such as `Rows 1-5` or `Box 1`. Throws if it is unclear whether
+    /// that is one row or several.
     private static func rows(inWords cell: String) throws(SeatCell.Fault) -> [LabelRun] {
         let ambiguous = SeatCell.Fault(
             "may be one row or several; write a range such as 1-5, or give each row its own line")
@@ -45,7 +49,8 @@ struct RowCell {
         return [LabelRun(cell)]
     }
 
-    /// `1-5 (front)`, `5 rows`, `A and B`, or a range in an unknown language.
+    /// Whether the words may name several rows: `1-5 (front)`, `5 rows`, `A and B`, or a range in
+    /// an unknown language.
     private static func mayBeSeveral(_ words: [Substring]) -> Bool {
         guard words.count > 1 else { return false }
         if words.count == 3, words[0].count <= 2, words[2].count <= 2,

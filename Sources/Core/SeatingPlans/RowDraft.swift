@@ -1,5 +1,5 @@
-/// The places of a row, or of a part of it, while a file is read. Its size depends on the file's
-/// text, not on the number of seats.
+/// The seats and aisles of a row, or of a part of it, while a file is read. It stores runs of
+/// labels, so its size depends on the file's text, not on the number of seats.
 struct RowDraft {
     /// Seats that follow each other.
     struct Run {

@@ -1,5 +1,7 @@
 import Primitives
 
+/// Describes and changes the order in which a plan's seats are sold.
+///
 /// "Best available" takes sections and rows in the order of the plan. A venue's seats never change,
 /// so the organizer has to see that order before the venue exists.
 extension SeatingPlan {
@@ -45,7 +47,8 @@ extension SeatingPlan {
 }
 
 extension PlanSection {
-    /// The floor counts most, then the depth, then the side.
+    /// Words in a section's name, and how far from the best seats they place it. The floor counts
+    /// most, then the depth, then the side.
     private static let weights: [(weight: Int, words: Set<Substring>)] = [
         (8, "balcony gallery circle mezzanine balkon galerie rang empore balcon galleria"),
         (3, "rear back upper hinten oben arriere achter"),
@@ -54,7 +57,8 @@ extension PlanSection {
         (-1, "centre center central middle mitte centro centrale midden front vorne"),
     ].map { (weight: Int, words: String) in (weight, Set(words.split(separator: " "))) }
 
-    /// How far from the best seats the name says that the section is.
+    /// How far the section is from the best seats, judging by its name. For example, "Rear Balcony"
+    /// has 11, and "Front Stalls" has -1.
     var remoteness: Int {
         let words = name.plainWords.map { $0[...] }
         return Self.weights.filter { !$0.words.isDisjoint(with: words) }.map(\.weight).reduce(0, +)

@@ -1,6 +1,7 @@
 import Primitives
 
-/// The seats that a cell names: `12`, `1-24`, `1..24`, `1,3,5`, `1-6, aisle, 7-12`.
+/// Parses a cell in a table's Seat column into the seats that it names: `12`, `1-24`, `1..24`,
+/// `1,3,5`, `1-6, aisle, 7-12`.
 struct SeatCell {
     /// Why a cell names no seats, and how to correct it.
     struct Fault: Error {
@@ -19,7 +20,7 @@ struct SeatCell {
     let isLoneNumber: Bool
 
     init(_ cell: String) throws(Fault) {
-        // Most lines of most files.
+        // The fast path for a short number, which most lines of most files have.
         if 1...4 ~= cell.utf8.count, cell.isDigits {
             places = RowDraft(LabelRun(cell))
             isLoneNumber = true
@@ -80,7 +81,7 @@ struct SeatCell {
         places.append(labels)
     }
 
-    /// `1 3 5`, `A1 A2`, `1-6 and 8-12`.
+    /// Whether the text seems to be a list without commas: `1 3 5`, `A1 A2`, `1-6 and 8-12`.
     private static func lacksCommas(_ part: String) -> Bool {
         let words = part.lowercased().split { " +&|".contains($0) }.map(String.init).filter {
             !SeatWords.and.contains($0) && !SeatWords.aisle.contains($0)
@@ -91,7 +92,8 @@ struct SeatCell {
 }
 
 extension SeatCell {
-    /// Marks the seats that a line's cell means: all, none, or those with the numbers in it.
+    /// Marks seats as accessible, according to the line's cell in the Accessible column: all, none,
+    /// or those that the cell lists.
     mutating func mark(by cell: String, _ budget: inout RangeBudget) throws(Fault) {
         let count = places.seatCount
         // In a line with several seats, a number may be a seat's label or a count.
@@ -99,16 +101,18 @@ extension SeatCell {
             if answer { places.markAllAccessible() }
             return
         }
-        let fault = Fault(
+        let invalidCell = Fault(
             "must be yes, no or seats of this line such as 1,2; a single seat needs a line of its "
                 + "own")
-        guard count > 1, !cell.isDigits, let meant = try? SeatCell(cell).places else { throw fault }
-        try budget.spend(seats: count + meant.seatCount)
-        let own = labels(of: places)
-        guard meant.runs.allSatisfy({ !own.containsEach(of: $0.labels).contains(false) }) else {
-            throw fault
+        guard count > 1, !cell.isDigits, let listed = try? SeatCell(cell).places else {
+            throw invalidCell
         }
-        places = places.marked(accessible: labels(of: meant))
+        try budget.spend(seats: count + listed.seatCount)
+        let own = labels(of: places)
+        guard listed.runs.allSatisfy({ !own.containsEach(of: $0.labels).contains(false) }) else {
+            throw invalidCell
+        }
+        places = places.marked(accessible: labels(of: listed))
     }
 
     private func labels(of places: RowDraft) -> SeatSet {

@@ -1,16 +1,17 @@
 /// Recognises a column of seats that holds codes such as `R01-S01` or `3-1`, `3-2`. They look like
-/// bad or overlapping ranges, so each line would get a fault with advice that doesn't help.
+/// bad or overlapping ranges, so each line would get an error with advice that doesn't help.
 struct SeatCodes {
     private let header: TableHeader
     private let faults: [PlanFault]
-    /// The faults' indexes in `faults`, by their lines. Only faults of the seats' column count.
+    /// The indexes in `errors`, by line. It has only the errors of the seats' column count.
     private var seatFaults: [Int: Int] = [:]
-    /// The faulty lines whose seats have the shape of a code.
+    /// The refused lines whose seats have the shape of a code.
     private var codes: [(line: Int, code: String, seat: SeatNumber)] = []
     private var previousInRow: [[String]: SeatNumber] = [:]
+    /// Whether codes count up from line to line, which ranges wouldn't do.
     private var hasCountingCodes = false
 
-    /// The same faults, but with a single one for all codes.
+    /// Returns the same errors, but with a single one for all codes.
     static func merge(_ error: PlanFaults, in text: [UInt8], _ header: TableHeader) -> PlanFaults {
         var finder = SeatCodes(header: header, faults: error.faults)
         guard let lastLine = finder.seatFaults.keys.max() else { return error }
@@ -23,8 +24,8 @@ struct SeatCodes {
     private init(header: TableHeader, faults: [PlanFault]) {
         (self.header, self.faults) = (header, faults)
         let field = header.columns[.seat].map { header.name(at: $0).excerpt }
-        for (index, fault) in faults.enumerated() where field != nil && fault.place.field == field {
-            if let line = fault.place.line { seatFaults[line] = index }
+        for (index, error) in faults.enumerated() where field != nil && error.place.field == field {
+            if let line = error.place.line { seatFaults[line] = index }
         }
     }
 
@@ -44,7 +45,8 @@ struct SeatCodes {
         }
     }
 
-    /// The fault for a repeated seat quotes no value.
+    /// Whether the line's cell couldn't be parsed, as opposed to repeating a seat. Only the first
+    /// kind of error quotes a value.
     private func isUnreadable(_ line: Int) -> Bool {
         seatFaults[line].map { faults[$0].value != nil } ?? false
     }
@@ -58,15 +60,16 @@ struct SeatCodes {
         guard let first = evident.first, hasCountingCodes || evident.count > 1 else { return nil }
         let lines = Set(evident.map(\.line))
         let label = String(first.code.map { $0.isLetter || $0.isNumber ? $0 : "_" })
-        let fault = PlanFault(
+        let combined = PlanFault(
             place: faults[seatFaults[first.line] ?? 0].place, value: first.code,
             message: "seems to be a seat's code, like others in this column; on each line, keep "
                 + "only the seat's number, such as \(first.seat.value), or write the code as "
                 + label)
         let others = faults.filter {
-            $0.place.line.map { !lines.contains($0) } == true || $0.place.field != fault.place.field
+            $0.place.line.map { !lines.contains($0) } == true
+                || $0.place.field != combined.place.field
         }
-        // The last of too many faults has no line, and only says that there may be more.
-        return PlanFaults(inOrderOfLines: [fault] + others.filter { $0.place.line != nil })
+        // The last of too many errors has no line, and only says that there may be more.
+        return PlanFaults(inOrderOfLines: [combined] + others.filter { $0.place.line != nil })
     }
 }

@@ -7,8 +7,10 @@ enum SeatLabel {
     static let unknownRange = SeatCell.Fault(
         "is not a range of numbers such as 1-24; list the seats, such as 2a,2b,2c")
 
+    /// `doubtful` labels are accepted, but the user gets a note.
     enum Verdict { case usual, doubtful }
 
+    /// Classifies a label. Throws if it is clearly something else, such as a remark or a count.
     static func check(_ label: String) throws(SeatCell.Fault) -> Verdict {
         if label.isDigits { return .usual }
         guard label.contains(where: { $0.isLetter || $0.isNumber }) else {
@@ -21,7 +23,7 @@ enum SeatLabel {
         guard label.last != "-", !label.hasSuffix("…") else { throw unknownRange }
         let number = label.prefix(while: \.isNumber)
         guard number.isEmpty else { return try check(label[number.endIndex...], after: number) }
-        guard !label.contains(where: isStray), let verdict = judge(name: label) else {
+        guard !label.contains(where: isStray), let verdict = classify(name: label) else {
             throw remark
         }
         return verdict
@@ -33,12 +35,13 @@ enum SeatLabel {
             || text.split { !$0.isLetter }.contains { $0.count > 2 }
     }
 
+    /// Classifies a label that begins with a number, by what follows the number.
     private static func check(_ rest: Substring, after number: Substring) throws(SeatCell.Fault)
         -> Verdict
     {
         let suffix = rest.drop { " -_".contains($0) }
         let isAttached = !rest.contains(" ")
-        // `2x6`, `1:12` and `1 kuni 12`, but not `1A2`.
+        // Refuse `2x6`, `1:12` and `1 kuni 12`, but accept `1A2`.
         if suffix.last?.isNumber == true {
             guard isAttached, !suffix.contains(where: { $0.isLowercase || isStray($0) }) else {
                 throw unknownRange
@@ -60,8 +63,8 @@ enum SeatLabel {
                 + "\(number)-\(number), and put remarks in another column")
     }
 
-    /// For labels that don't begin with a number. Nil if the text isn't a name.
-    private static func judge(name label: String) -> Verdict? {
+    /// Classifies a label that doesn't begin with a number. Nil if the text isn't a name.
+    private static func classify(name label: String) -> Verdict? {
         let words = label.split(separator: " ")
         let first = label.prefix(while: \.isLetter)
         let lead = first.lowercased()
@@ -88,7 +91,8 @@ enum SeatLabel {
         return first.count == 1 || first.first?.isLowercase != true ? .usual : .doubtful
     }
 
-    /// Letters that count seats or tell them apart: `b`, `AB`, `AAA`, `VIII`, `left`.
+    /// Whether the word is one that counts seats or tells them apart: `b`, `AB`, `AAA`, `VIII`,
+    /// `left`.
     private static func isCode(_ word: Substring) -> Bool {
         guard word.allSatisfy(\.isLetter), !["NA", "GA", "xx", "xxx"].contains(word) else {
             return false
@@ -98,6 +102,7 @@ enum SeatLabel {
             || word.allSatisfy("IVX".contains) || SeatWords.positions.contains(word.lowercased())
     }
 
+    /// Whether the character doesn't belong in a label.
     private static func isStray(_ character: Character) -> Bool {
         !character.isLetter && !character.isNumber && !" -_./#'’°".contains(character)
     }

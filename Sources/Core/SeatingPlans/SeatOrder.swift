@@ -1,3 +1,6 @@
+// Derives the order of a row's seats, and its aisles, from the seats' positions in a drawing.
+// Distances are compared as squares, which avoids square roots.
+
 /// A seat with its position in the drawing.
 struct PlacedSeat {
     var label: String
@@ -22,7 +25,7 @@ func inOrder(_ seats: [PlacedSeat], spacing: Int128) -> [RowPlace] {
         if index > 0 {
             let drawn = max(seat.spacing ?? spacing, sorted[index - 1].spacing ?? spacing)
             let distance = distances[index - 1]
-            // The squares of 1.5, 1.8 and 3.
+            // The factors are the squares of 1.5 (9/4), 1.8 (81/25) and 3.
             if 4 * distance > 9 * usual || 25 * distance > 81 * drawn || distance > 9 * spacing {
                 places.append(.aisle)
             }
@@ -37,7 +40,8 @@ func spacing(of seats: [PlacedSeat]) -> Int128? {
     seats.count < 3 ? nil : lowerMedian(squaredDistances(sortedAlongRow(seats)))
 }
 
-/// The lower one, so that the aisle between two pairs of seats isn't the usual distance.
+/// The median, or the lower of the two middle values, so that the aisle between two pairs of seats
+/// doesn't count as the usual distance.
 func lowerMedian(_ values: [Int128]) -> Int128? {
     values.isEmpty ? nil : values.sorted()[(values.count - 1) / 2]
 }
@@ -46,8 +50,8 @@ private func squaredDistances(_ seats: [PlacedSeat]) -> [Int128] {
     zip(seats, seats.dropFirst()).map { $0.position.squaredDistance(to: $1.position) }
 }
 
-/// From left to right, from top to bottom, or as in the file, whichever is the shortest walk. Only
-/// the file's order can follow a horseshoe or go around a table.
+/// Sorts the seats from left to right, from top to bottom, or as in the file, whichever is the
+/// shortest walk. Only the file's order can follow a horseshoe or go around a table.
 private func sortedAlongRow(_ seats: [PlacedSeat]) -> [PlacedSeat] {
     let across = seats.sorted { ($0.position.x, $0.position.y) < ($1.position.x, $1.position.y) }
     let down = seats.sorted { ($0.position.y, $0.position.x) < ($1.position.y, $1.position.x) }

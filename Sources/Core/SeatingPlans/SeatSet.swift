@@ -1,9 +1,13 @@
-/// A set of seats' ids that remembers which insertion added each id last. Numbered seats are bits,
-/// so that a range needs no text for each of its seats.
+/// A set of seats' ids, for finding seats that a file lists twice. It remembers which insertion
+/// added each id last.
+///
+/// Numbered seats are stored as bits, so that a range needs no text for each of its seats. For
+/// example, `A-1` to `A-70` have the stem `A-`, and take two blocks: one for the numbers below 64,
+/// and one for the rest.
 struct SeatSet {
     /// Ids that an insertion found in the set.
     struct Repetition {
-        /// The first one.
+        /// The first of these ids.
         let id: String
         /// The tag that it was last inserted with.
         let tag: Int
@@ -18,9 +22,10 @@ struct SeatSet {
         let number: Int
     }
 
-    /// Numbers the texts that precede the ids' numbers.
+    /// A number for each stem, which is the text before an id's number.
     private var stems: [String: Int] = [:]
-    /// No two entries of a block have a bit in common, so a block has at most 64.
+    /// The ids in each block, as bit masks with the tag of their insertion. No two entries of a
+    /// block have a bit in common, so a block has at most 64.
     private var blocks: [Block: [(bits: UInt64, tag: Int)]] = [:]
 
     /// Inserts the ids that consist of the prefix and a label.

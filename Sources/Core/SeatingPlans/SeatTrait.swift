@@ -1,4 +1,6 @@
-/// Something that a cell or a column's name says about seats, and that matters to their sale.
+/// A property of seats that matters to their sale, such as a restricted view, as a cell or a
+/// column's name mentions it. A seating plan can only store `wheelchair` and `aisle`, so ignored
+/// traits lead to notes for the user.
 enum SeatTrait: CaseIterable {
     /// In order of precedence: a "wheelchair companion" needs no wheelchair place.
     case companion, wheelchair, view, availability, aisle, price
@@ -24,11 +26,13 @@ enum SeatTrait: CaseIterable {
     }
 
     private static let allStems = allCases.map { ($0, $0.stems.split(separator: " ")) }
+    /// Words that add no meaning beside a trait, as in "wheelchair space".
     private static let fillers = Set(
         ("is seat seats space spaces place places spot position bay user access platz fauteuil "
             + "silla de sedia a has flag").split(separator: " ").map(String.init))
 
-    /// The trait that a text mentions, and whether the text says nothing else, such as "not".
+    /// The trait that a text mentions, if any. `isPlain` is true if the text says nothing else:
+    /// true for "wheelchair space", and false for "not accessible".
     static func mentioned(in text: String) -> (trait: SeatTrait, isPlain: Bool)? {
         // PostgreSQL turns `isBlocked` into `isblocked`.
         let words = text.plainWords.replacing(["wheel", "chair"], with: ["wheelchair"]).map {

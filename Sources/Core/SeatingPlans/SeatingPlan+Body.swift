@@ -1,5 +1,7 @@
 import HTTPProtocol
 
+// Writes a seating plan as the JSON that creates its venue.
+
 extension SeatingPlan {
     /// The body of `POST /venues`.
     /// - Parameter name: replaces the plan's own name.

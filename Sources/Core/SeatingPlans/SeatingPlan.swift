@@ -22,6 +22,7 @@ package struct PlanSection: Hashable, Sendable {
     }
 }
 
+/// A row of seats.
 package struct PlanRow: Hashable, Sendable {
     package var id: String
     var seats: Seats
@@ -57,7 +58,7 @@ package struct PlanRow: Hashable, Sendable {
     }
 }
 
-/// A place in a row.
+/// An element of a row: a seat or an aisle.
 package enum RowPlace: Hashable, Sendable {
     case seat(label: String, isAccessible: Bool)
     /// Separates the seats on both sides of it.

@@ -1,7 +1,10 @@
 /// Finds an ignored column that tells parts of a hall apart. Without it, seats on two floors would
 /// become neighbours.
+///
+/// For example, if a column `Floor` has the values 1 and 2 within one section, the table is
+/// refused, with the advice to make the floor a part of the section's name.
 struct SeparatingColumns {
-    private static let placeNames = Set(
+    private static let floorNames = Set(
         ("level levels tier floor storey deck stand ebene etage stock stockwerk geschoss rang "
             + "niveau nivel planta piso piano livello verdieping pietro poziom patro podlazi "
             + "emelet szint").split(separator: " ").map(String.init))
@@ -12,9 +15,10 @@ struct SeparatingColumns {
         + "view sicht side seite").split(separator: " ")
 
     private let header: TableHeader
-    private var columns: [(index: Int, namesPlaces: Bool)] = []
-    /// By column, section and row: how many seats have each value, and the first group's value.
+    private var columns: [(index: Int, namesFloors: Bool)] = []
+    /// By column, section and row: how many seats have each value.
     private var values: [[String]: [String: Int]] = [:]
+    /// By column, section and row: the first value that enough seats share to form a group.
     private var grouped: [[String]: String] = [:]
 
     init(of header: TableHeader) {
@@ -25,10 +29,11 @@ struct SeparatingColumns {
                 SeatTrait.mentioned(in: cell) == nil,
                 !Self.descriptions.contains(where: name.contains)
             else { continue }
-            columns.append((index, Self.placeNames.contains(name)))
+            columns.append((index, Self.floorNames.contains(name)))
         }
     }
 
+    /// Whether the values are yes and no, or traits, which don't name parts of the hall.
     private static func describeSeats(_ values: [String]) -> Bool {
         Set(values.map(AccessibleWords.answer)) == [true, false]
             || values.contains { SeatTrait.mentioned(in: $0).map { $0.trait != .price } == true }
@@ -39,23 +44,23 @@ struct SeparatingColumns {
     mutating func read(
         _ line: TableLine, section: String, rows: [String], seats: Int
     ) throws(TableLine.Fault) {
-        for (index, namesPlaces) in columns where index < line.cells.count {
+        for (index, namesFloors) in columns where index < line.cells.count {
             let value = line.cells[index].look
             guard !value.isEmpty,
-                namesPlaces || value.count == 1 || value.contains(where: \.isLetter)
+                namesFloors || value.count == 1 || value.contains(where: \.isLetter)
             else { continue }
-            let key = ["\(index)", section] + (namesPlaces ? [] : rows.prefix(1))
+            let key = ["\(index)", section] + (namesFloors ? [] : rows.prefix(1))
             let before = values[key]?[value] ?? 0
             values[key, default: [:]][value] = before + seats
-            let least = namesPlaces ? 1 : 2
-            guard before < least, before + seats >= least else { continue }
+            let groupSizeMin = namesFloors ? 1 : 2
+            guard before < groupSizeMin, before + seats >= groupSizeMin else { continue }
             guard let first = grouped[key] else {
                 grouped[key] = line.cells[index]
                 continue
             }
             // One verdict is enough for a column.
             columns.removeAll { $0.index == index }
-            if !namesPlaces, Self.describeSeats([first, line.cells[index]]) { continue }
+            if !namesFloors, Self.describeSeats([first, line.cells[index]]) { continue }
             throw TableLine.Fault(
                 place: .init(line: line.number, field: header.cells[index]),
                 value: line.cells[index],

@@ -1,6 +1,9 @@
 /// Finds seats that a table seems to list once for each price. If the prices have become sections,
 /// such a seat has two ids and can be sold twice. Two floors with the same seat numbers look alike,
 /// so the table is still read.
+///
+/// For example, if the sections "Stalls Adult" and "Stalls Child" both have seat 1 of row A, the
+/// user gets a note that A-1 can be sold twice.
 struct SharedSeats {
     private static let ticketTypes = Set(
         ("adult adults child children kid kids youth junior senior seniors student students "
@@ -47,6 +50,7 @@ struct SharedSeats {
         for row in rows { keysOfRows[[section, row]] = keys }
     }
 
+    /// The note about such seats, or nil if there are none.
     func note(for plan: SeatingPlan) -> String? {
         var groups: [[(section: String, row: PlanRow)]] = []
         var groupIndexes: [[String]: Int] = [:]
@@ -87,7 +91,7 @@ struct SharedSeats {
         }
     }
 
-    /// The same text for all sections that may be one part of the hall.
+    /// A key that is equal for all sections that may be the same part of the hall.
     private func area(of section: PlanSection) -> String {
         if hasPrices, !keys.isEmpty { return "" }
         if hasPrices || !keys.isEmpty { return "\(section.remoteness)" }

@@ -1,12 +1,13 @@
 import Primitives
 
-/// A table that isn't a seating plan, with the same encodings and separators.
+/// Reads a table that isn't a seating plan, such as a list of orders to import. It accepts the same
+/// encodings and separators. `Role` is the caller's type for the meanings of columns.
 ///
 /// Titles above the header, repeated headers and empty lines are skipped.
 package struct Spreadsheet<Role: Hashable> {
     package struct Line {
         package let number: Int
-        /// Has no entry for an empty cell.
+        /// The cells by their column's role. Empty cells have no entry.
         package let cells: [Role: String]
         /// Whether its first cell is a word such as "Total".
         package let beginsLikeTotal: Bool
@@ -18,7 +19,7 @@ package struct Spreadsheet<Role: Hashable> {
     package let header: [String]
     package private(set) var columns: [Role: Int] = [:]
     package private(set) var lines: [Line] = []
-    /// The lines that are left out of `lines`, because their cells don't fit the header.
+    /// An error for each line that is left out of `lines`, because its cells don't fit the header.
     package private(set) var faults: [PlanFault] = []
     package let encodingNote: String?
 
@@ -86,8 +87,8 @@ package struct Spreadsheet<Role: Hashable> {
     package func name(of role: Role) -> String? { columns[role].map { header[$0] } }
 
     package func fault(_ line: Line, _ role: Role, _ message: String) -> PlanFault {
-        let place = PlanFault.Place(line: line.number, field: name(of: role))
-        return PlanFault(place: place, value: line.cells[role], message: message)
+        let location = PlanFault.Place(line: line.number, field: name(of: role))
+        return PlanFault(place: location, value: line.cells[role], message: message)
     }
 
     /// A cell with an id. Throws if a spreadsheet has damaged it, as in `1.2E+11`.

@@ -1,6 +1,10 @@
 import Primitives
 
-/// What a table's columns mean.
+/// Decides which column of a table has the sections, the rows, the seats and so on, from the names
+/// in its header line.
+///
+/// For example, in `Level,Block,Row,Seat`, both `Level` and `Block` may name the section. `Block`
+/// is the more certain name, so it wins, and `Level` is unread.
 struct TableHeader {
     let source: HeaderLine
     /// The index of each column.
@@ -52,13 +56,14 @@ struct TableHeader {
     func ignoring(_ column: Column) -> TableHeader {
         guard let index = columns[column] else { return self }
         var header = self
-        header.columns[column] = lesserCell(for: column)
+        header.columns[column] = ambiguousCell(for: column)
         header.unread.append(cells[index])
         if let other = header.columns[column] { header.unread.removeAll { $0 == cells[other] } }
         return header
     }
 
-    private func lesserCell(for column: Column) -> Int? {
+    /// The index of an unused cell with an ambiguous name for the column, such as `Level`.
+    private func ambiguousCell(for column: Column) -> Int? {
         cells.indices.first {
             let name = Column.named(by: cells[$0])
             return name?.column == column && name?.rank == .lesser && !columns.values.contains($0)
@@ -78,13 +83,13 @@ struct TableHeader {
         }
     }
 
-    /// Whether the rows' column has its Czech or Slovak name.
+    /// Whether the rows' column has its Czech or Slovak name. In these languages, "a" means "and".
     let isCzech: Bool
 
     init(_ source: HeaderLine) throws(PlanFaults) {
         self.source = source
         isCzech = source.cells.contains { ["rada", "rad"].contains(Column.letters(of: $0)) }
-        var faults = assignColumns()
+        var errors = assignColumns()
         for (index, cell) in cells.enumerated()
         where !columns.values.contains(index) && !cell.isEmpty {
             if source.ignored.contains(index) {
@@ -93,7 +98,7 @@ struct TableHeader {
                 let name = Column.allCases.lazy.filter({ [columns] in columns[$0] == nil })
                     .compactMap({ $0.similar(to: cell) }).first
             {
-                faults.append(fault(cell, "is unknown; did you mean \"\(name)\"?"))
+                errors.append(fault(cell, "is unknown; did you mean \"\(name)\"?"))
             } else {
                 unread.append(cell)
                 if endsRange(cell, followsSeats: columns[.seat] == index - 1) {
@@ -101,11 +106,12 @@ struct TableHeader {
                 }
             }
         }
-        if faults.isEmpty, let missing { faults = [fault(nil, missing)] }
-        guard faults.isEmpty else { throw PlanFaults(faults).with(columns: readings()) }
+        if errors.isEmpty, let missing { errors = [fault(nil, missing)] }
+        guard errors.isEmpty else { throw PlanFaults(errors).with(columns: readings()) }
     }
 
-    /// `Last`, `Last seat`, `seat_to`. A word such as `To` or `A` counts only beside the seats.
+    /// Whether a column's name suggests the last seat of a range: `Last`, `Last seat`, `seat_to`. A
+    /// word such as `To` or `A` counts only directly after the seats' column.
     private func endsRange(_ cell: String, followsSeats: Bool) -> Bool {
         let name = Column.letters(of: cell)
         return Self.rangeEndWords.contains { word in
@@ -115,9 +121,9 @@ struct TableHeader {
         }
     }
 
-    /// Gives each column to the cell that names it best. Returns faults for cells that tie.
+    /// Gives each column to the cell that names it best. Returns errors for cells that tie.
     private mutating func assignColumns() -> [PlanFault] {
-        var faults: [PlanFault] = []
+        var errors: [PlanFault] = []
         let names = cells.indices.map {
             source.isOverridden($0) ? nil : Column.named(by: cells[$0])
         }
@@ -134,7 +140,7 @@ struct TableHeader {
             let advice =
                 "means the same as \"\(cells[indexes[0]].excerpt)\"; rename or remove one of them"
             for index in indexes.dropFirst() where rank < .derived {
-                faults.append(fault(cells[index], advice))
+                errors.append(fault(cells[index], advice))
             }
         }
         // A Rang is a tier in German, but a row in French.
@@ -153,12 +159,12 @@ struct TableHeader {
         }
         // Prices and seat ids use the section's id, so a `section_name` is better than a key.
         if isDoubtful(.section), columns[.sectionName] != nil, !isFromDatabase(.sectionName) {
-            columns[.section] = lesserCell(for: .section)
+            columns[.section] = ambiguousCell(for: .section)
         }
-        return faults
+        return errors
     }
 
-    /// A column that every plan needs and that is missing.
+    /// The error message if a column that every plan needs is missing.
     private var missing: String? {
         let hasStanding = columns[.standing] != nil || columns[.quantity] != nil
         if columns[.seat] == nil, !(hasStanding && columns[.section] != nil) {

@@ -1,6 +1,6 @@
 import Primitives
 
-/// One line of a table, interpreted by the header.
+/// One line of a table of seats, whose cells are read by their columns' meanings.
 struct TableLine {
     /// Why a line can't be read.
     struct Fault: Error {
@@ -9,14 +9,13 @@ struct TableLine {
         let message: String
     }
 
-    /// For faults that a table has because its sections weren't recognised.
+    /// The advice for errors that a table may have because its sections weren't recognised.
     static let sectionAdvice = "if the hall has sections, put them in a column named Section"
     private static let totalMessage = "is a total, not a part of the hall; remove this line"
 
     let number: Int
     let cells: [String]
     private let header: TableHeader
-    /// Whether the line has an opening quote without a closing one.
     private let isOpen: Bool
 
     init(_ record: DelimitedText.Record, _ header: TableHeader) {
@@ -37,10 +36,10 @@ struct TableLine {
         return cells[index]
     }
 
-    /// The same, but nil if there is none.
+    /// The text in a column, or nil if there is none.
     func text(_ column: Column) -> String? { self[column].isEmpty ? nil : self[column] }
 
-    /// Whether all other known columns are empty.
+    /// Whether all known columns except these are empty.
     func hasOnly(_ columns: Set<Column>) -> Bool {
         Column.allCases.allSatisfy { columns.contains($0) || self[$0].isEmpty }
     }
@@ -55,18 +54,18 @@ struct TableLine {
 
     /// Refuses lines whose cells aren't aligned with their columns, and lines of totals.
     func requireShape() throws(Fault) {
-        let place = PlanFault.Place(line: number)
+        let location = PlanFault.Place(line: number)
         guard !isOpen else {
             throw Fault(
-                place: place, value: nil, message: "the quote that begins here is never closed")
+                place: location, value: nil, message: "the quote that begins here is never closed")
         }
         // The label of a line of totals is in the first column, even if that column is ignored.
         if !header.columns.values.contains(0), cells[0].isSum {
-            throw Fault(place: place, value: cells[0], message: Self.totalMessage)
+            throw Fault(place: location, value: cells[0], message: Self.totalMessage)
         }
         if let extra = cells.dropFirst(header.cells.count).first(where: { !$0.isEmpty }) {
             throw Fault(
-                place: place, value: extra,
+                place: location, value: extra,
                 message: "is past the last column; name every column, and put a list of seats in "
                     + "quotes, such as \"1,3,5\""
             )
@@ -93,6 +92,7 @@ struct TableLine {
         return runs.flatMap(\.self)
     }
 
+    /// The cell's text as an id. Throws if it is empty, damaged, or the label of a total.
     private func word(_ column: Column) throws(Fault) -> String {
         let text = self[column].idText
         guard !text.isEmpty else { throw fault(column, "is empty; fill it in on each line") }
@@ -193,5 +193,33 @@ struct TableLine {
             throw fault(column, "must be a whole number, written as 1200")
         }
         return number
+    }
+}
+
+/// Limits the work that a table's ranges cause beyond reading their text. A line such as
+/// `1-20000,1-2` is carried out once for each row, and nothing else limits how many such lines a
+/// table has.
+struct RangeBudget {
+    /// The budget. It is enough to name each row of the largest venue on five lines, or to list all
+    /// its labels in the columns Seat and Accessible.
+    private static let stepsMax = 500_000
+    /// A row takes about as long as this many runs of seats.
+    private static let stepsOfRow = 4
+
+    private var steps = 0
+
+    var isSpent: Bool { steps > Self.stepsMax }
+
+    /// Counts work, and throws once the budget is used up.
+    /// - Parameters:
+    ///   - rows: the number of rows for which a line is repeated.
+    ///   - seats: the number of seats, or runs of them, that are handled one by one.
+    mutating func spend(rows: Int = 0, seats: Int = 0) throws(SeatCell.Fault) {
+        steps += rows * Self.stepsOfRow + seats
+        guard !isSpent else {
+            throw SeatCell.Fault(
+                "the ranges up to here name too many rows and seats; correct their ends, or write "
+                    + "all seats of a row in one line")
+        }
     }
 }

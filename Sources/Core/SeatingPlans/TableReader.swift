@@ -1,6 +1,15 @@
 import Primitives
 
-/// Reads a table. Each line is a seat, several seats of a row, or a section of standing places.
+/// Reads a seating plan from a table (CSV). Each line is a seat, several seats of a row, or a
+/// section of standing places:
+///
+///     Section,Row,Seat,Standing
+///     Stalls,A,1-20,
+///     Stalls,B,21,
+///     Floor,,,400
+///
+/// Tables are written by people and by databases, so several helpers watch the lines for signs that
+/// the table means something else. They refuse it, or add notes for the user.
 struct TableReader {
     /// A line with only a section's name, which applies to the lines below it.
     private struct Heading {
@@ -8,7 +17,7 @@ struct TableReader {
         var isUsed = false
     }
 
-    /// What a table has become.
+    /// The result of reading a table.
     struct Table {
         let plan: SeatingPlan
         let header: TableHeader
@@ -17,13 +26,14 @@ struct TableReader {
     }
 
     private let header: TableHeader
-    /// A database leaves the key empty if the hall has no sections.
+    /// Whether a line may have no section. A database leaves the key empty if the hall has no
+    /// sections.
     private let mayLackSection: Bool
     private var builder = PlanBuilder()
     private var budget = RangeBudget()
     private var section: PlanBuilder.SectionText?
     private var heading: Heading?
-    /// The first spelling of each id, by its `look`.
+    /// The first spelling of each id, by its `looseForm`.
     private var spellings: [[String]: (text: String, line: Int)] = [:]
     private var loneNumbers: LoneNumbers
     private var unnamed: UnnamedColumns
@@ -37,7 +47,8 @@ struct TableReader {
     /// Labels that may also be remarks, with their lines.
     private var doubtfulLabels: [String] = []
 
-    /// Other readings are tried only for a table that is refused, so they rename no seats.
+    /// Reads the table. If it is refused, this tries again without the columns that may have been
+    /// misread. A table that works is never read another way, so these retries rename no seats.
     static func read(_ text: [UInt8], overrides: [ColumnOverride]) throws(PlanFaults) -> Table {
         let line: HeaderLine
         do { line = try HeaderLine(in: text, overrides: overrides) } catch {
@@ -71,6 +82,8 @@ struct TableReader {
         return table
     }
 
+    /// Reads the table, and if that fails, tries without the columns that were chosen only for
+    /// their database names.
     private static func readDroppingDoubtfulColumns(
         _ text: [UInt8], _ header: TableHeader
     ) throws(PlanFaults) -> Table {
@@ -114,11 +127,11 @@ struct TableReader {
 
     private mutating func finish() throws(PlanFaults) -> SeatingPlan {
         try unnamed.requireIgnorable()
-        // The lines that weren't read might have resolved these.
+        // If reading has stopped early, the remaining lines might have resolved these errors.
         if !isStopped {
             endHeading()
-            for fault in loneNumbers.faults {
-                builder.complain(fault.message, value: fault.value, at: fault.place)
+            for lineError in loneNumbers.faults {
+                builder.complain(lineError.message, value: lineError.value, at: lineError.place)
             }
         }
         return try builder.plan(name: nil)
@@ -194,7 +207,7 @@ struct TableReader {
     ) throws(TableLine.Fault) {
         let names = try line.rows(&budget)
         for row in names { try requireOneSpelling(of: row, in: [section.id], line, .row) }
-        // A line with a fault is still a line of its rows.
+        // A line with an error is still a line of its rows.
         var found: SeatCell?
         defer { loneNumbers.read(line, seats: found, rows: names.map { [section.id, $0] }) }
         let seats = try line.seats(inEachOf: names, &budget)
@@ -243,17 +256,18 @@ struct TableReader {
         return section
     }
 
-    /// A line with only a section's name has a meaning only if lines without a section follow.
+    /// Ends the current heading. It is an error if no line has used it.
     private mutating func endHeading() {
         if let heading, !heading.isUsed {
             let advice = header.hasSections ? "fill in its rows and seats" : TableLine.sectionAdvice
-            let fault = heading.line.fault(.section, "has no seats; \(advice)")
-            builder.complain(fault.message, value: fault.value, at: fault.place)
+            let lineError = heading.line.fault(.section, "has no seats; \(advice)")
+            builder.complain(lineError.message, value: lineError.value, at: lineError.place)
         }
         heading = nil
     }
 
-    /// `Block A`, `block a` and `Block A.` probably mean the same section.
+    /// Throws if an id was spelled differently before, because `Block A`, `block a` and `Block A.`
+    /// probably mean the same section.
     private mutating func requireOneSpelling(
         of id: String, in parents: [String], _ line: TableLine, _ column: Column
     ) throws(TableLine.Fault) {

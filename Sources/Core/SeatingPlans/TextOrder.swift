@@ -4,6 +4,7 @@ struct TextOrder {
     private(set) var plan: SeatingPlan
     private var hasMovedRows = false
     private var hasMovedSeats = false
+    /// Whether rows seem to be sorted as A, AA, B.
     private var hasTwinLetters = false
 
     init(in plan: SeatingPlan) {
@@ -54,8 +55,8 @@ struct TextOrder {
     private static func byNumber(_ labels: [String]) -> [Int]? {
         guard isSorted(labels) else { return nil }
         let keys = labels.enumerated().map { index, label in
-            let word = label.prefix { !$0.isNumber }
-            return (word, Int(label[word.endIndex...].prefix(while: \.isNumber)) ?? 0, index)
+            let stem = label.prefix { !$0.isNumber }
+            return (stem, Int(label[stem.endIndex...].prefix(while: \.isNumber)) ?? 0, index)
         }
         let steps = zip(keys, keys.dropFirst())
         // 10, 9 is in the order of texts too, but counts down.

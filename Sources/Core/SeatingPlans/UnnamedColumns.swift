@@ -1,5 +1,5 @@
-/// The columns of a table that have text but no name. Line numbers and remarks can be ignored, but
-/// sections and seats must not get lost.
+/// Checks the columns of a table that have text but no name. Line numbers and remarks can be
+/// ignored, but sections and seats must not get lost.
 struct UnnamedColumns {
     private let header: TableHeader
     private let indexes: [Int]
@@ -22,6 +22,7 @@ struct UnnamedColumns {
         }
     }
 
+    /// The indexes of the unnamed columns that have text.
     var filled: [Int] { values.keys.sorted() }
 
     /// Throws if a column may hold sections or seats.
@@ -36,6 +37,8 @@ struct UnnamedColumns {
         }
     }
 
+    /// How to correct the table if the column seems to hold seats or sections. Nil if it can be
+    /// ignored.
     private func advice(for cells: [String], at index: Int) -> String? {
         let hasNoWords = cells.allSatisfy { !$0.contains(where: \.isLetter) }
         if header.columns[.seat] == index - 1, hasNoWords {

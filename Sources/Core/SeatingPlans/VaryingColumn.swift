@@ -1,5 +1,8 @@
-/// Says what a sale loses with an ignored column whose values differ within a section or name
-/// several halls, although they mention no `SeatTrait`.
+/// Watches an ignored column of a table whose values mention no `SeatTrait`. If they differ within
+/// a section, or name several halls, the user gets a note on what is lost.
+///
+/// For example, a column `Entrance` with the values North and South in one section leads to the
+/// note that tickets name no entrance.
 struct VaryingColumn {
     private static let losses: [(words: Set<String>, loss: String)] = [
         (
@@ -55,6 +58,7 @@ struct VaryingColumn {
         }
     }
 
+    /// The end of the note, or nil if nothing is lost.
     var loss: String? {
         if namesHalls, variesInARow || Set(values.values.flatMap(\.values)).count > 1 {
             return Self.mergedHalls

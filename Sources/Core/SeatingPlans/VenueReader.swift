@@ -1,6 +1,7 @@
 import HTTPProtocol
 
-/// Reads a body of `POST /venues`, or a venue from the API's answer.
+/// Reads a seating plan in Holdfast's own format: a body of `POST /venues`, or a venue from the
+/// API's answer.
 enum VenueReader {
     static func read(_ document: JSONValue) throws(PlanFaults) -> (
         plan: SeatingPlan, notes: [String]
@@ -54,6 +55,7 @@ extension PlanBuilder {
         add(places, toRow: id, of: section, at: row.place)
     }
 
+    /// Reads a row's seats, which are a range or a list. Nil after an error.
     private mutating func places(_ seats: JSONNode, _ row: JSONNode) -> RowDraft? {
         if case .object = seats.value {
             guard let first = seats["from"]?.value.integer, let last = seats["to"]?.value.integer,
@@ -90,7 +92,8 @@ extension PlanBuilder {
         return places
     }
 
-    /// Notes members that are probably misspelt, because the API refuses them, too.
+    /// Records an error for each member that is probably misspelt, because the API refuses those,
+    /// too.
     fileprivate mutating func requireKnown(_ names: [StaticString], of node: JSONNode) {
         guard case .object(let members) = node.value else { return }
         ignored.read(node)

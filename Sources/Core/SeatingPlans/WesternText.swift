@@ -2,9 +2,9 @@
 /// name its code page, but the wrong one puts letters where no Western language has them: the Czech
 /// "Přízemí" becomes "Pøízemí", and the Polish "Łódź" becomes "£ódŸ".
 enum WesternText {
-    /// Characters that Windows-1250 has in the same place, in lower case.
+    /// Characters that Windows-1250 has at the same code, in lower case.
     private static let shared = "áâäçéëíîóôöúüýßšž‘’‚“”„«»´–—…·•°§€™×\u{A0}\u{AD}"
-    /// How ří, třed, před, pięt, ńsk, ičk, śr, ści and ść look.
+    /// How ří, třed, před, pięt, ńsk, ičk, śr, ści and ść look if they are decoded as Windows-1252.
     private static let garbled = ["øí", "tøed", "pøed", "piêt", "ñsk", "ièk", "œr", "œci", "œæ"]
 
     /// Whether a word would be spelled differently in Windows-1250.
@@ -13,7 +13,8 @@ enum WesternText {
             && word.lowercased().contains { !$0.isASCII && !shared.contains($0) }
     }
 
-    /// False only on strong evidence, because names break most rules of spelling.
+    /// Whether a Western language could have this word. It is false only on strong evidence,
+    /// because names break most rules of spelling.
     static func isPlausible(_ word: String) -> Bool {
         let text = Array(" \(word) ")
         return !word.lowercased().split { !$0.isLetter }.contains(where: isGarbled)

@@ -1,11 +1,11 @@
 import HTTPProtocol
 import Primitives
 
-/// Something in a file that can't be read, and how to correct it.
+/// An error in a seating plan's file: where it is, what can't be read, and how to correct it.
 package struct PlanFault: Hashable, Sendable, CustomStringConvertible {
-    /// A place in a file.
+    /// A location in a file.
     package struct Place: Hashable, Sendable, CustomStringConvertible {
-        /// From 1. Nil in JSON, and for the file as a whole.
+        /// The line's number, from 1. Nil in JSON, and for the file as a whole.
         package var line: Int?
         /// The column's name in the header, or the path in JSON: `zones[0].rows[2]`.
         package var field: String?
@@ -23,7 +23,7 @@ package struct PlanFault: Hashable, Sendable, CustomStringConvertible {
     package var place: Place
     /// The value in the file. Nil if something is missing.
     package var value: String?
-    /// The fault, and how to correct it.
+    /// What is wrong, and how to correct it.
     package var message: String
 
     init(place: Place, value: String? = nil, message: String) {
@@ -41,44 +41,44 @@ package struct PlanFault: Hashable, Sendable, CustomStringConvertible {
 
 extension PlanFault: JSONEncodable {
     package func appendJSON(to bytes: inout [UInt8]) {
-        bytes.appendJSONObject { fault in
-            fault.field("line", place.line)
-            fault.field("field", place.field)
-            fault.field("value", value)
-            fault.field("message", message)
+        bytes.appendJSONObject { object in
+            object.field("line", place.line)
+            object.field("field", place.field)
+            object.field("value", value)
+            object.field("message", message)
         }
     }
 }
 
-/// All faults that prevent a file from being a seating plan.
+/// All errors that prevent a file from being a seating plan.
 package struct PlanFaults: Error, Hashable, Sendable {
     /// At least one, in the order of the file.
     package let faults: [PlanFault]
     /// How the columns were read. Nil unless the file is a table, and empty without a header.
     package var columns: [ColumnReading]?
 
-    init(_ faults: [PlanFault]) { self.faults = faults }
+    init(_ list: [PlanFault]) { self.faults = list }
 
-    init(inOrderOfLines faults: [PlanFault]) {
-        self.faults = faults.enumerated().sorted { one, other in
+    init(inOrderOfLines list: [PlanFault]) {
+        self.faults = list.enumerated().sorted { one, other in
             (one.element.place.line ?? 0, one.offset)
                 < (other.element.place.line ?? 0, other.offset)
         }.map(\.element)
     }
 
-    init(_ message: String, value: String? = nil, at place: PlanFault.Place = .init()) {
-        faults = [PlanFault(place: place, value: value, message: message)]
+    init(_ message: String, value: String? = nil, at location: PlanFault.Place = .init()) {
+        faults = [PlanFault(place: location, value: value, message: message)]
     }
 
     func with(columns: [ColumnReading]) -> PlanFaults {
-        var faults = self
-        faults.columns = columns
-        return faults
+        var copy = self
+        copy.columns = columns
+        return copy
     }
 }
 
 extension String {
-    /// The text, or its beginning if it is much longer than an id may be. Many faults may quote the
+    /// The text, or its beginning if it is much longer than an id may be. Many errors may quote the
     /// same text.
     var excerpt: String {
         let scalarsMax = 200
