@@ -76,7 +76,7 @@ package struct HistoryRecorder: Sendable {
         .readHold(hold: hold.text, consistency, outcome(answer, returned, shownHold))
     }
 
-    /// The seats as a map shows them, without those that are off sale.
+    /// Translates the states of a seat map. Seats that are off sale are left out.
     package func seats(_ states: [(SeatIndex, SeatState)]) -> [History.SeatView] {
         states.compactMap { seat, state in
             let shown: History.SeatState? =
@@ -171,5 +171,40 @@ package struct HistoryRecorder: Sendable {
             .orderReplaced, .amountChanged, .noProvider, .refundPaid, .seatsRefused:
             .other(code: "\(refusal)")
         }
+    }
+}
+
+extension HistoryRecorder {
+    /// Returns the offers in the feed. An offer is the hold that a waiting buyer gets without a
+    /// request of their own, so it is recorded as if its user had asked for that hold.
+    /// - Parameters:
+    ///   - position: the last change read so far.
+    ///   - span: the times between which a change took effect.
+    package func offers(
+        in inventory: Inventory, after position: inout FeedPosition?,
+        span: (FeedPosition) -> ClosedRange<History.Instant>
+    ) -> [History.Operation] {
+        var operations: [History.Operation] = []
+        while let page = inventory.changes(after: position, limit: 1_000),
+            let last = page.changes.last
+        {
+            position = last.position
+            for change in page.changes {
+                guard let made = change.offer, let event = change.event else { continue }
+                let (seats, times) = (made.offer.seats.map(seatName), span(change.position))
+                let request = History.HoldRequest(
+                    event: event.content.event.event.text, user: made.user, key: made.wish.text,
+                    seats: seats, ttl: made.offer.expiresAt - change.at)
+                let view = History.HoldView(
+                    hold: made.offer.hold.text, status: .held, seats: seats,
+                    expiresAt: made.offer.expiresAt)
+                let answer = History.HoldAnswer(view: view, isReplayed: false)
+                operations.append(
+                    History.Operation(
+                        process: 0, call: times.lowerBound,
+                        action: .hold(request, .ok(answer, at: times.upperBound))))
+            }
+        }
+        return operations
     }
 }

@@ -32,28 +32,28 @@ import Testing
             RandomSale.Plan(seed: seed, operationCount: 2_000)
         ).history
         var random = PRNG(seed: seed)
-        let places = history.operations.indices.filter { place in
-            if case .readHold(_, _, .ok(let view, _)) = history.operations[place].action {
+        let indexes = history.operations.indices.filter { index in
+            if case .readHold(_, _, .ok(let view, _)) = history.operations[index].action {
                 return view.status == .held
             }
             return false
         }
-        let place = places[random.next(in: 0...(places.count - 1))]
+        let index = indexes[random.next(in: 0...(indexes.count - 1))]
         guard
             case .readHold(let hold, let consistency, .ok(var view, let returned)) =
-                history.operations[place].action
+                history.operations[index].action
         else {
             Issue.record("the operation reads no hold")
             return
         }
         view.status = .expired
-        history.operations[place].action = .readHold(
+        history.operations[index].action = .readHold(
             hold: hold, consistency, .ok(view, at: returned))
         guard case .contradictory(let found) = LinearizabilityCheck.judge(history).judgement else {
             Issue.record("the false answer passed")
             return
         }
-        #expect(found.contains { $0.operations.contains(place) })
+        #expect(found.contains { $0.operations.contains(index) })
         #expect(found.allSatisfy { $0.operations.count <= 4 }, "\(found)")
     }
 }

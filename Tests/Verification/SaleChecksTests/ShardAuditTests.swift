@@ -33,10 +33,10 @@ private struct AuditedShard {
         let delta = ShardDelta(
             shard: ShardAuditTests.shard, appliedIndex: LogIndex(1), clock: WallTime(clock),
             digest: 0, checksum: 0, changes: changes)
-        var words = EntryFacts()
-        words.observed = observed
-        words.asked = Set(changes.holds.map(\.id))
-        return Set(audit.take(delta, words).map(\.rule))
+        var facts = EntryFacts()
+        facts.observed = observed
+        facts.asked = Set(changes.holds.map(\.id))
+        return Set(audit.take(delta, facts).map(\.rule))
     }
 }
 
@@ -198,13 +198,13 @@ private struct AuditedShard {
         freed.holds = [hold(1, seats: [0, 1], status: .expired, endedAt: 1, order: 1)]
         freed.orders = [order(.failed)]
         freed.payments = [payment(1, .cancelled)]
-        let words = number.map { number in
+        let report = number.map { number in
             ObservePayment(
                 payment: payment(number, .cancelled).id, status: .cancelled, amount: 20,
                 currency: "EUR", reference: "",
                 refund: RefundID(group: .first, shard: shard, bits: 1))
         }
-        return audit.take(freed, observed: [words].compactMap(\.self))
+        return audit.take(freed, observed: [report].compactMap(\.self))
     }
 
     @Test func onlyAProvidersReportFreesLockedSeats() {

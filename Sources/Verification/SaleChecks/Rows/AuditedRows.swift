@@ -1,7 +1,8 @@
 import Inventory
 import Primitives
 
-// Facts that the audit derives from rows, by the written rules instead of the inventory's code.
+// Facts that the audits derive from the rows of events, holds and seats. They follow the written
+// rules and don't call the inventory's code, so that a mistake there can't hide itself.
 
 extension EventRow {
     /// Whether the organizer allows no holds at `time`. The end of the sale doesn't stop sellers.
@@ -10,7 +11,7 @@ extension EventRow {
         return terms.status != .onSale || !toSellers && terms.offSaleAt.map { $0 <= time } ?? false
     }
 
-    /// The price of each of the hold's seats, if all sections cost the same.
+    /// Returns the seat price that applied when the hold was made. Nil if sections differ in price.
     func onlyPrice(ofHold number: UInt64) -> SectionPrice? {
         let former = terms?.formerPrices.first { number <= $0.lastHold }
         let prices = former?.prices ?? content.prices

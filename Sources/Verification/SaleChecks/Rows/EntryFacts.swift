@@ -1,7 +1,8 @@
 import Inventory
 import Primitives
 
-/// Facts from an entry's commands that no row shows.
+/// What the audits need to know about a log entry besides the rows that it changes: what its
+/// commands asked for, and which rules its feature level has.
 struct EntryFacts {
     /// The provider's reports on payments.
     var observed: [ObservePayment] = []
@@ -11,7 +12,7 @@ struct EntryFacts {
     var window: Milliseconds?
     /// Whether the feed reports changes to orders.
     var hasFeed = false
-    /// Whether the feed must outlive purged data.
+    /// Whether an order must stay for as long as the feed mentions it.
     var retainsFeedReferences = false
     /// The holds that commands ask for.
     var asked: Set<HoldID> = []
@@ -22,13 +23,13 @@ struct EntryFacts {
     var inheritsTypes = false
     /// Each hold's requested options.
     var options: [HoldID: HoldOptions] = [:]
-    /// Whether only an organizer exchanges one user's seats for another's.
+    /// Whether only an organizer may exchange one user's seats for another user.
     var keepsHolders = false
-    /// Whether offers end with their shows.
+    /// Whether offers to waiting buyers end with their shows at the latest.
     var boundsWishes = false
     /// Holds that sellers request or add seats to.
     var bySellers: Set<HoldID> = []
-    /// New holds that sellers ask for, even with a buyer's ticket.
+    /// New holds that sellers ask for, even with a buyer's waiting room ticket.
     var atTills: Set<HoldID> = []
     /// Holds that sellers change, at a level where that includes pay-later orders.
     var changedAtTills: Set<HoldID> = []
@@ -36,7 +37,7 @@ struct EntryFacts {
     var hasTillRules = false
     /// Whether an exchange keeps the sequence in which payments are refunded.
     var keepsRefundOrder = false
-    /// Whether seats that are added to a hold need a turn, and a presale's don't.
+    /// Whether adding seats to a hold needs a turn in the waiting room, while presale seats don't.
     var keepsTurns = false
     /// Events that a command cancels at once.
     var cancelled: Set<EventID> = []
@@ -46,13 +47,14 @@ struct EntryFacts {
     var roomsSwitchedOff: Set<EventID> = []
     /// Whether a command blocks or unblocks seats.
     var blocksSeats = false
-    /// Whether events remember when they were moved.
+    /// Whether events remember when their date was changed.
     var storesDateHistory = false
     /// The ages at which commands archive events.
     var archiveAges: [EventID: Milliseconds] = [:]
     var wishing = WishFacts()
 
-    /// Whether the hold is new, although no command asked for it.
+    /// Whether the hold is an offer to a waiting buyer: it is new, although no command asked for
+    /// it.
     func isOffer(_ hold: HoldChange) -> Bool { hold.former == nil && !asked.contains(hold.row.id) }
 
     var hasPaymentReports: Bool { !observed.isEmpty || !settled.isEmpty }
@@ -75,10 +77,10 @@ extension EntryFacts {
         storesDateHistory = level >= .eleventh
         hasTillRules = level >= .twelfth
         keepsRefundOrder = level >= .twelfth
-        for command in commands {
-            switch command.unsigned {
-            case .shard(_, .observePayment(let word)): observed.append(word)
-            case .shard(_, .settlePayment(let word)): settled.append(word)
+        for logged in commands {
+            switch logged.unsigned {
+            case .shard(_, .observePayment(let report)): observed.append(report)
+            case .shard(_, .settlePayment(let report)): settled.append(report)
             case .shard(_, .expireDue(let step)): window = step.replayWindow
             case .shard(_, .archiveEvent(let step)):
                 archiveAges[step.event] = .seconds(Int64(step.ageMinSeconds))
@@ -101,10 +103,14 @@ extension EntryFacts {
                 if amendment.isBySeller, hasTillRules { changedAtTills.insert(amendment.hold) }
             case .shard(_, .correctOrder(let correction)):
                 if case .reissue(let reissue) = correction.action { asked.insert(reissue.hold) }
-            case .shard(_, .cancelOrder(let word)):
-                if let amount = word.amount { refundsAsked[word.order, default: []].append(amount) }
-            case .shard(_, .cancelSeats(let word)):
-                if let amount = word.amount { refundsAsked[word.order, default: []].append(amount) }
+            case .shard(_, .cancelOrder(let command)):
+                if let amount = command.amount {
+                    refundsAsked[command.order, default: []].append(amount)
+                }
+            case .shard(_, .cancelSeats(let command)):
+                if let amount = command.amount {
+                    refundsAsked[command.order, default: []].append(amount)
+                }
             case .shard, .system, .signed: break
             }
         }

@@ -1,6 +1,9 @@
 import Inventory
 import Primitives
 
+// Connects the audits of features (waiting rooms, the door and wishes) to `ShardAudit`, which calls
+// them for each log entry.
+
 /// A hold that an entry created or changed, with its previous row.
 struct HoldChange {
     var row: HoldRow
@@ -25,15 +28,37 @@ struct FeatureAudits {
 
     mutating func take(
         _ delta: ShardDelta, _ rows: RowsAfterEntry, _ changed: [UInt32: TermsChange],
-        _ holds: [HoldChange], _ words: EntryFacts, _ terms: TermsAudit
+        _ holds: [HoldChange], _ facts: EntryFacts, _ terms: TermsAudit
     ) -> [Violation] {
         [
-            queues.take(delta, rows.events, changed, holds, words, terms),
+            queues.take(delta, rows.events, changed, holds, facts, terms),
             doors.take(delta.changes),
-            wishes.take(delta, rows, holds, words),
+            wishes.take(delta, rows, holds, facts),
         ].flatMap { (found: [Violation]) in found }
     }
 
     /// Reports background work that is due at this time, but isn't done.
     func unfinished(at clock: WallTime) -> [Violation] { wishes.unfinished(at: clock) }
+}
+
+/// Checks the check-ins at the door: a ticket admits one guest at a time, and no guest's record
+/// disappears.
+struct DoorAudit {
+    /// By event number and seat.
+    private var rows: [[UInt32]: CheckInRow] = [:]
+
+    mutating func take(_ changes: RowChanges) -> [Violation] {
+        changes.features.checkIns.compactMap { row in
+            let former = rows.updateValue(row, forKey: [row.eventNumber, row.seat.rawValue])
+            let guest = former?.orderNumber == row.orderNumber ? former?.inside : nil
+            // The guest may have gone out, but can't vanish.
+            let isKnown = row.checkIns.contains { $0.at == guest?.at && $0.scanID == guest?.scanID }
+            // A cancelled ticket's guest stays on record, even if the seat is sold again.
+            let losesVoids = row.voids.count < former?.voids.count ?? 0
+            guard
+                row.checkIns.count(where: \.isInside) > 1 || guest != nil && !isKnown || losesVoids
+            else { return nil }
+            return Violation(.oneGuestATicket, "\(row) follows \(String(describing: former))")
+        }
+    }
 }

@@ -1,9 +1,15 @@
 import Inventory
 
+// Checks the rows of payments and orders against their previous versions: disputes, the reasons for
+// declines, and the fees that sellers keep. `ShardAudit` calls these functions for each such row
+// that a log entry changes.
+
 extension PaymentRow {
-    /// The rules that this row breaks by replacing `before`.
+    /// Returns the rules that this payment's row breaks by replacing `before`. An ended payment
+    /// keeps its reason, a closed dispute stays closed, and the feed reports each change of a
+    /// dispute.
     /// - Parameter feed: the feed rows of the same entry.
-    func flaws(after before: PaymentRow?, told feed: [FeedRow], _ words: EntryFacts) -> [Violation]
+    func flaws(after before: PaymentRow?, told feed: [FeedRow], _ facts: EntryFacts) -> [Violation]
     {
         var flaws: [Violation] = []
         if let before, !before.status.isOpen, cause != before.cause {
@@ -13,7 +19,7 @@ extension PaymentRow {
         let isKept =
             former.count <= disputes.count
             && zip(former, disputes).allSatisfy { old, new in
-                let isReversed = words.hasTillRules && (old.status, new.status) == (.lost, .won)
+                let isReversed = facts.hasTillRules && (old.status, new.status) == (.lost, .won)
                 return old.reference == new.reference
                     && (old.status == .open || old == new || isReversed)
             }
@@ -21,11 +27,11 @@ extension PaymentRow {
             flaws.append(Violation(.disputeCloses, "\(disputes) after \(former)"))
         }
         // One entry may open a dispute and close it.
-        let told = feed.count { $0.kind.isOfDispute && $0.subjectNumber == number }
+        let reported = feed.count { $0.kind.isOfDispute && $0.subjectNumber == number }
         let changed = disputes.count - zip(former, disputes).count { $0 == $1 }
-        if told < changed || changed == 0 && told > 0 {
+        if reported < changed || changed == 0 && reported > 0 {
             flaws.append(
-                Violation(.feedTells, "\(told) of \(changed) changes of disputes: \(self)"))
+                Violation(.feedTells, "\(reported) of \(changed) changes of disputes: \(self)"))
         }
         return flaws
     }
@@ -42,4 +48,20 @@ extension FeedKind {
             false
         }
     }
+}
+
+extension OrderRow {
+    /// Checks that a seller keeps a fee only if they asked for one, and no more than they asked
+    /// for. The balance of the order's payments then proves that the buyer gets the rest.
+    func feeFlaws(after before: OrderRow?, _ facts: EntryFacts) -> [Violation] {
+        guard let before, fees > before.fees else { return [] }
+        // One entry may both book an order and cancel some of its seats.
+        let worthBefore = before.confirmedAt == nil ? before.amount : before.worth
+        let returned = worthBefore - worth - (fees - before.fees)
+        if let asked = facts.refundsAsked[id]?.min(), returned >= asked { return [] }
+        return [Violation(.moneyBalances, "\(self) returns \(returned) of \(before)")]
+    }
+
+    private var fees: Int64 { terms?.fees.reduce(0) { $0 + $1.amount } ?? 0 }
+    private var worth: Int64 { status == .confirmed ? amount : 0 }
 }

@@ -3,8 +3,11 @@ import Primitives
 
 /// Checks that a hold costs what its seats do, less the worth of the seats that it replaces. It
 /// doesn't know the venue's sections, so it skips events whose sections have different prices.
+///
+/// For example, a hold of two seats at 25 EUR must cost 50 EUR. If it is an exchange that gives
+/// back one seat at 20 EUR, it must cost 30 EUR.
 struct PriceAudit {
-    /// By hold number.
+    /// The prices that sellers have set themselves, by hold number.
     private var sellersPrices: [UInt64: HoldPricesRow] = [:]
 
     mutating func note(_ changes: RowChanges) {

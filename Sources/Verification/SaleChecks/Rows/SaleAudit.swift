@@ -1,25 +1,26 @@
 package import Inventory
 package import Primitives
 
-/// Checks the sale's rules in all shards, using the rows that each entry changes.
+/// Checks the sale's rules after each log entry, using the rows that the entry changes. It runs a
+/// `ShardAudit` for each shard, and itself checks what spans shards or needs the inventory's sums.
 package struct SaleAudit {
     private var shards: [ShardAudit]
     private var exchanges = ExchangeAudit()
     /// Open payments, and for each whether its seller reports the result.
     private var openPayments: [PaymentID: Bool] = [:]
-    /// A payment report is refused if it reuses an earlier refund's id for a new refund.
+    /// All refund ids so far. A payment report is refused if it reuses one for a new refund.
     private var refunds: Set<RefundID> = []
     private let reportsKnownFaults: Bool
 
     /// - Parameters:
     ///   - inventory: an empty inventory. Its system shard sells nothing.
-    ///   - reportsKnownFaults: whether to report violations that a `KnownFault` explains.
+    ///   - reportsKnownFaults: whether to report violations that a `KnownBug` explains.
     package init(_ inventory: Inventory, reportsKnownFaults: Bool = false) {
         shards = inventory.shards.dropLast().map { ShardAudit($0) }
         self.reportsKnownFaults = reportsKnownFaults
     }
 
-    /// Judges an entry.
+    /// Checks one entry.
     /// - Parameters:
     ///   - commands: the entry's commands.
     ///   - deltas: the rows that it changes.
@@ -30,12 +31,12 @@ package struct SaleAudit {
         _ commands: [Command], _ deltas: [ShardDelta], _ inventory: Inventory,
         by level: FeatureLevel = .current
     ) -> [Violation] {
-        let words = EntryFacts(commands, inventory, by: level)
-        var violations = exchanges.take(deltas, words)
+        let facts = EntryFacts(commands, inventory, by: level)
+        var violations = exchanges.take(deltas, facts)
         for delta in deltas {
             guard let slot = inventory.shards.firstIndex(of: delta.shard), slot < shards.count
             else { continue }
-            violations += shards[slot].take(delta, words)
+            violations += shards[slot].take(delta, facts)
             for order in delta.changes.orders {
                 guard let money = inventory.money(of: order.id), !money.isBalanced else { continue }
                 violations.append(Violation(.moneyBalances, "order \(order.number) has \(money)"))
@@ -55,7 +56,7 @@ package struct SaleAudit {
                         "event \(event.number): \(counts), by its rows \(counted)"))
             }
         }
-        violations += checkPayments(words, deltas, inventory)
+        violations += checkPayments(facts, deltas, inventory)
         return reportsKnownFaults
             ? violations
             : violations.filter { violation in
@@ -63,34 +64,35 @@ package struct SaleAudit {
             }
     }
 
-    /// A payment ends with its final report, even if that report is refused.
+    /// Checks that a payment ends with its final report, even if that report is refused.
     private mutating func checkPayments(
-        _ words: EntryFacts, _ deltas: [ShardDelta], _ inventory: Inventory
+        _ facts: EntryFacts, _ deltas: [ShardDelta], _ inventory: Inventory
     ) -> [Violation] {
         for row in deltas.lazy.flatMap(\.changes.payments) {
             openPayments[row.id] = row.status.isOpen ? row.provider == PaymentRow.external : nil
         }
         let ended =
-            words.observed.filter {
+            facts.observed.filter {
                 openPayments[$0.payment] != nil && !refunds.contains($0.refund)
             }
             .map(\.payment)
-            + words.settled.filter {
-                openPayments[$0.payment] == true && !mayStayOpen(after: $0, words, inventory)
+            + facts.settled.filter {
+                openPayments[$0.payment] == true && !mayStayOpen(after: $0, facts, inventory)
             }.map(\.payment)
         refunds.formUnion(deltas.lazy.flatMap(\.changes.refunds).map(\.id))
         return ended.map { Violation(.lastWordEnds, "\($0.text) is still open") }
     }
 
-    /// A till must not take another amount than it expects, nor money for a cancelled show.
+    /// Whether a seller's report may leave the payment open. That is so if the seller expected
+    /// another amount, or took the money of a pay-later order whose show is cancelled.
     private func mayStayOpen(
-        after report: SettlePayment, _ words: EntryFacts, _ inventory: Inventory
+        after report: SettlePayment, _ facts: EntryFacts, _ inventory: Inventory
     ) -> Bool {
         guard report.isPaid, let payment = inventory.payment(report.payment),
             let order = inventory.order(payment.order)
         else { return false }
         if let expected = report.expectedAmount,
-            expected != payment.amount || words.changedAtTills.contains(payment.hold)
+            expected != payment.amount || facts.changedAtTills.contains(payment.hold)
         {
             return true
         }

@@ -52,16 +52,16 @@ package struct ShardAudit {
         if !holds { violations.append(Violation(rule, "shard \(shard.rawValue): \(what())")) }
     }
 
-    /// Judges the changes of one entry.
+    /// Checks the changes of one entry.
     /// - Returns: the rules that it breaks.
-    mutating func take(_ delta: ShardDelta, _ words: EntryFacts) -> [Violation] {
+    mutating func take(_ delta: ShardDelta, _ facts: EntryFacts) -> [Violation] {
         violations = []
         let changes = delta.changes
         for row in changes.events {
-            violations += row.cancellationFlaws(after: events[row.number], at: delta.clock, words)
-            violations += row.dateFlaws(after: events[row.number], at: delta.clock, words)
+            violations += row.cancellationFlaws(after: events[row.number], at: delta.clock, facts)
+            violations += row.dateFlaws(after: events[row.number], at: delta.clock, facts)
         }
-        noteEventChanges(changes, at: delta.clock)
+        recordEventChanges(changes, at: delta.clock)
         checkRevisions(changes)
         for row in changes.events where row.number > lastEvent {
             lastEvent = row.number
@@ -69,50 +69,50 @@ package struct ShardAudit {
             seatCounts[row.number] =
                 SeatCounts(available: Int(row.seatCount), held: 0, booked: 0, blocked: 0)
         }
-        for word in words.observed
-        where word.status == .succeeded && amountsTaken[word.payment] == nil {
-            amountsTaken[word.payment] = word.amount
+        for report in facts.observed
+        where report.status == .succeeded && amountsTaken[report.payment] == nil {
+            amountsTaken[report.payment] = report.amount
         }
         prices.note(changes)
-        if !words.blocksSeats {
+        if !facts.blocksSeats {
             let seats = terms.allotments.unreleased(changes, at: delta.clock)
             expect(seats.isEmpty, .termsOfSale, "nobody has released \(seats)")
         }
         terms.note(changes)
-        violations += payLaterOrders.take(delta, orders, words)
-        for change in changes.seats { step(change, at: delta.clock, words) }
+        violations += payLaterOrders.take(delta, orders, facts)
+        for change in changes.seats { applySeatChange(change, at: delta.clock, facts) }
         for number in changes.forgottenHolds {
             let row = changes.holds.last { $0.number == number } ?? holds[number]
-            if let row { forget(row, words.window, at: delta.clock) }
+            if let row { forget(row, facts.window, at: delta.clock) }
         }
         // The archive may take a hold that the same entry changed.
         let forgotten = Set(changes.forgottenHolds)
         let rows = changes.holds.filter { !forgotten.contains($0.number) }
-        // No rule of the sale applies to a reissue.
+        // A reissue (a new order for the same seats) isn't a sale, so it doesn't count as new.
         let new = rows.filter {
             holds[$0.number] == nil && terms.holds[$0.number]?.isReissue != true
         }
         let holdChanges = rows.map { HoldChange(row: $0, former: holds[$0.number]) }
-        for row in holdChanges.filter(words.isOffer).map(\.row) {
+        for row in holdChanges.filter(facts.isOffer).map(\.row) {
             offerLengths[row.number] = row.expiresAt - row.createdAt
         }
-        for row in rows { note(row, at: delta.clock, words) }
-        for row in new { checkSale(row, at: delta.clock, words) }
+        for row in rows { record(row, at: delta.clock, facts) }
+        for row in new { checkSale(row, at: delta.clock, facts) }
         let after = RowsAfterEntry(events: events, seats: seats, holds: holds)
-        violations += features.take(delta, after, changedEvents, holdChanges, words, terms)
-        for row in new { violations += terms.check(row, words) }
-        violations += feed.take(changes, orders, words)
+        violations += features.take(delta, after, changedEvents, holdChanges, facts, terms)
+        for row in new { violations += terms.check(row, facts) }
+        violations += feed.take(changes, orders, facts)
         for row in changes.orders {
-            violations += row.feeFlaws(after: orders.updateValue(row, forKey: row.number), words)
+            violations += row.feeFlaws(after: orders.updateValue(row, forKey: row.number), facts)
         }
         for row in changes.payments {
-            violations += row.flaws(after: payments[row.number], told: changes.feed, words)
-            note(row)
+            violations += row.flaws(after: payments[row.number], told: changes.feed, facts)
+            record(row)
         }
         let wereMade = changes.refunds.map(\.number).filter { refunds[$0]?.status == .confirmed }
-        for row in changes.refunds { note(row) }
+        for row in changes.refunds { record(row) }
         for row in changes.events { archive(row, despite: wereMade) }
-        checkWhatFitsTogether(changes)
+        checkConsistency(changes)
         purge(changes)
         return violations
     }
@@ -121,19 +121,20 @@ package struct ShardAudit {
 
     /// Whether the provider or the seller has reported on a payment for the hold, or the seller's
     /// report is overdue.
-    private func hasPaymentReport(_ words: EntryFacts, onHold number: UInt64, at clock: WallTime)
+    private func hasPaymentReport(_ facts: EntryFacts, onHold number: UInt64, at clock: WallTime)
         -> Bool
     {
         guard let order = holds[number]?.orderNumber else { return false }
         return paymentsOfOrder[order, default: []].contains { number in
             payments[number].map { row in
-                words.speak(of: row.id) || row.deadlineRule == .free && row.deadline <= clock
+                facts.speak(of: row.id) || row.deadlineRule == .free && row.deadline <= clock
             } ?? false
         }
     }
 
-    private mutating func step(
-        _ change: SeatChange, at clock: WallTime, _ words: EntryFacts
+    /// Checks and applies one change of a seat's state.
+    private mutating func applySeatChange(
+        _ change: SeatChange, at clock: WallTime, _ facts: EntryFacts
     ) {
         let (event, seat) = (change.eventNumber, Int(change.seat.rawValue))
         guard let found = seats[event]?[seat] else {
@@ -159,7 +160,7 @@ package struct ShardAudit {
         }
         if before.state == .paymentPending, !payLaterOrders.unlocked.contains(before.holdNumber) {
             expect(
-                hasPaymentReport(words, onHold: before.holdNumber, at: clock), .lockHolds,
+                hasPaymentReport(facts, onHold: before.holdNumber, at: clock), .lockHolds,
                 "\(change) without the provider's word")
         }
         expect(
@@ -168,9 +169,9 @@ package struct ShardAudit {
         seats[event]?[seat] = after
     }
 
-    private mutating func note(_ row: HoldRow, at clock: WallTime, _ words: EntryFacts) {
+    private mutating func record(_ row: HoldRow, at clock: WallTime, _ facts: EntryFacts) {
         checkTerms(of: row)
-        let isPaymentKnown = hasPaymentReport(words, onHold: row.number, at: clock)
+        let isPaymentKnown = hasPaymentReport(facts, onHold: row.number, at: clock)
         if let before = holds[row.number] {
             // A late payment may still book a hold that expired in the same entry.
             let isOver = before.status == .held && before.expiresAt <= clock
@@ -194,7 +195,8 @@ package struct ShardAudit {
         holds[row.number] = row
     }
 
-    /// Holds with an order are removed with their event, others when their replay window ends.
+    /// Drops a removed hold. A hold with an order goes with its event. Any other hold must stay
+    /// until its replay window ends, so that a repeated request gets the same answer.
     private mutating func forget(_ row: HoldRow, _ window: Milliseconds?, at clock: WallTime) {
         holds[row.number] = nil
         holdsByKey[Key(eventNumber: row.eventNumber, user: row.user, key: row.key)] = nil
@@ -205,7 +207,7 @@ package struct ShardAudit {
             "\(row) is forgotten at \(clock), to be remembered for \(window as Any)")
     }
 
-    private mutating func note(_ row: PaymentRow) {
+    private mutating func record(_ row: PaymentRow) {
         guard payments.updateValue(row, forKey: row.number) == nil else { return }
         paymentsOfOrder[row.orderNumber, default: []].append(row.number)
         guard let key = key(of: row) else { return }
@@ -214,14 +216,14 @@ package struct ShardAudit {
         }
     }
 
-    /// Commit keys are scoped to user and event, regardless of the hold.
+    /// The payment's idempotency key, which is scoped to user and event, regardless of the hold.
     private func key(of payment: PaymentRow) -> Key? {
         orders[payment.orderNumber].map {
             Key(eventNumber: $0.eventNumber, user: $0.user, key: payment.key)
         }
     }
 
-    private mutating func note(_ row: RefundRow) {
+    private mutating func record(_ row: RefundRow) {
         refunds[row.number] = row
         refundsOfPayment[row.paymentNumber, default: []].insert(row.number)
     }
@@ -232,7 +234,7 @@ package struct ShardAudit {
 
     // MARK: the organizer's terms
 
-    private mutating func noteEventChanges(_ changes: RowChanges, at clock: WallTime) {
+    private mutating func recordEventChanges(_ changes: RowChanges, at clock: WallTime) {
         for row in changes.events {
             guard let terms = row.terms else { continue }
             let before = events[row.number]
@@ -244,7 +246,7 @@ package struct ShardAudit {
         }
     }
 
-    /// Two reads of the same revision must see the same seats.
+    /// Checks that an event's revision rises whenever its seats change.
     private mutating func checkRevisions(_ changes: RowChanges) {
         let former = Set(changes.seats.lazy.map(\.eventNumber)).map { ($0, events[$0]?.revision) }
         for row in changes.events { events[row.number] = row }
@@ -256,7 +258,7 @@ package struct ShardAudit {
         }
     }
 
-    /// A hold costs what its seats do, and lasts as long as the event allows.
+    /// Checks that a hold costs what its seats do, and lasts as long as the event allows.
     private mutating func checkTerms(of row: HoldRow) {
         guard let event = events[row.eventNumber]?.content else { return }
         violations += prices.flaws(of: row, at: events[row.eventNumber], terms, orders)
@@ -280,17 +282,17 @@ package struct ShardAudit {
             "\(row) ends at \(row.expiresAt) after \(row.extensions) extensions")
     }
 
-    /// If the entry has a provider's report, a late payment may give a user more seats than the
-    /// event allows.
-    private mutating func checkSale(_ new: HoldRow, at clock: WallTime, _ words: EntryFacts) {
-        let (isPaidFor, isAtTill) = (words.hasPaymentReports, words.atTills.contains(new.id))
+    /// Checks that a new hold was made while the event was on sale, and within the user's limit. If
+    /// the entry has a payment report, a late payment may exceed that limit.
+    private mutating func checkSale(_ new: HoldRow, at clock: WallTime, _ facts: EntryFacts) {
+        let (isPaidFor, isAtTill) = (facts.hasPaymentReports, facts.atTills.contains(new.id))
         guard let event = events[new.eventNumber]?.content else { return }
         let change = changedEvents[new.eventNumber]
         // One entry may contain both the hold and a later change by the organizer.
         let isClosed =
             events[new.eventNumber]?.isClosed(at: new.createdAt, toSellers: isAtTill) ?? false
         let mayHaveBeenOpen =
-            change?.wasClosed == false || isAtTill || words.reopened.contains(event.event)
+            change?.wasClosed == false || isAtTill || facts.reopened.contains(event.event)
         expect(
             !isClosed || change?.at == clock && mayHaveBeenOpen || isPaidFor,
             .termsOfSale, "\(new) of an event that isn't sold")
@@ -319,7 +321,7 @@ package struct ShardAudit {
 
     // MARK: past events
 
-    /// An event may be archived only when no purchase or refund is pending.
+    /// Checks that an event is archived only when no purchase or refund is pending.
     /// - Parameter wereMade: refunds that may have bounced later in the same entry.
     private mutating func archive(_ event: EventRow, despite wereMade: [UInt64]) {
         guard let archivedAt = event.archivedAt,
@@ -377,7 +379,7 @@ package struct ShardAudit {
 
     // MARK: consistency between rows
 
-    private mutating func checkWhatFitsTogether(_ changes: RowChanges) {
+    private mutating func checkConsistency(_ changes: RowChanges) {
         for change in changes.seats { checkClaim(change) }
         for row in changes.holds {
             check(row)
@@ -426,6 +428,7 @@ package struct ShardAudit {
         }
     }
 
+    /// Checks that an order matches its hold, and keeps exactly its price plus any fees.
     private mutating func checkOrder(_ number: UInt64) {
         guard let order = orders[number] else {
             return expect(false, .moneyBalances, "no order \(number)")

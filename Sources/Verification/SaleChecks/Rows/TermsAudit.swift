@@ -1,11 +1,14 @@
 import Inventory
 import Primitives
 
-/// Checks the sale's rules for picked and exchanged seats.
+/// Checks a shard's holds that have special terms: seats that Holdfast picked, seats from an
+/// allotment, and exchanges. It also tracks the money that exchanges move between orders, which
+/// `ShardAudit` needs to balance each order.
 struct TermsAudit {
     private(set) var allotments = AllotmentAudit()
     /// By hold number.
     private(set) var holds: [UInt64: HoldTermsRow] = [:]
+    /// The money that each order has taken over from other orders' payments, by order number.
     private var credits: [UInt64: [OrderCredit]] = [:]
     /// The money that has left each order for another event.
     private var moved: [UInt64: [OrderCredit]] = [:]
@@ -34,8 +37,9 @@ struct TermsAudit {
         }
     }
 
-    /// Whether the seats can be taken without a turn. That applies to as many seats as are given
-    /// back in exchange, and to an allotment with a code or its own opening time.
+    /// Whether the seats can be taken without a turn in the waiting room. That applies to as many
+    /// seats as are given back in exchange, and to an allotment with a code or its own opening
+    /// time.
     func needsNoTurn(_ hold: HoldRow, _ seats: [SeatIndex]) -> Bool {
         guard let terms = holds[hold.number] else { return false }
         if !terms.exchangedSeats.isEmpty, hold.seats.count <= terms.exchangedSeats.count {
@@ -72,14 +76,14 @@ struct TermsAudit {
     func lent(by payments: [UInt64]) -> Int64 { payments.reduce(0) { $0 + (lent[$1] ?? 0) } }
 
     /// Checks a new hold against its request.
-    func check(_ hold: HoldRow, _ words: EntryFacts) -> [Violation] {
+    func check(_ hold: HoldRow, _ facts: EntryFacts) -> [Violation] {
         var violations: [Violation] = []
-        let options = words.options[hold.id]
+        let options = facts.options[hold.id]
         func expect(_ holds: Bool, _ what: String) {
             if !holds { violations.append(Violation(.termsOfSale, "\(hold): \(what)")) }
         }
         allotments.check(hold, holds[hold.number], options?.allotment, expect)
-        if words.keepsHolders, options?.exchange?.changesHands == false {
+        if facts.keepsHolders, options?.exchange?.changesHands == false {
             let order = holds[hold.number]?.exchangedOrder ?? 0
             expect(
                 [holders[order], formerHolders[order]].contains(hold.user),

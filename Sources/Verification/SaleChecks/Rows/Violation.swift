@@ -1,6 +1,7 @@
 package import Primitives
 
-/// A broken promise.
+/// A promise that a check has found broken: the rule, and what happened instead. The simulator and
+/// the audits of the sale report all their findings in this form.
 package struct Violation: Hashable, Sendable, CustomStringConvertible {
     /// The simulator prints the raw values. Raft's promises are those of the paper's figure 3.
     package enum Rule: String, Sendable {
@@ -11,7 +12,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case stateMachineSafety = "state machine safety"
         /// Covers votes and acknowledgements.
         case promiseBeforeDisk = "nothing is promised before it is on disk"
-        /// The newest of them is from the committing leader's term.
+        /// Also, the newest committed entry must be from the committing leader's term.
         case commitment = "only entries on a majority of disks are committed"
         /// Synced data is there when the disk is read again.
         case durability = "durability"

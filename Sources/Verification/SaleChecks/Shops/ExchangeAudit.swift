@@ -3,64 +3,70 @@ import Primitives
 
 /// Checks ticket types and exchanges. It sees all shards, because an exchange may be between two
 /// events.
+///
+/// In an exchange between events (a move), the old seats are locked (pledged) while the buyer pays.
+/// The money stays in the old order's payments, and the new order gets a stand-in payment for it.
+/// For example, a seat at 20 EUR is exchanged for one at the same price, so the stand-in has 20
+/// EUR. If the new order later refunds 5 EUR, the old order must end up showing 15 EUR as moved.
 struct ExchangeAudit {
-    /// A row's number is only unique in its shard.
-    private struct Place: Hashable {
+    /// Identifies a row across shards, because its number is only unique within its shard.
+    private struct RowKey: Hashable {
         var shard: ShardID
         var number: UInt64
     }
 
-    private var events: [Place: EventRow] = [:]
-    private var terms: [Place: HoldTermsRow] = [:]
+    private var events: [RowKey: EventRow] = [:]
+    private var terms: [RowKey: HoldTermsRow] = [:]
     private var orders: [OrderID: OrderRow] = [:]
-    private var orderIDs: [Place: OrderID] = [:]
+    private var orderIDs: [RowKey: OrderID] = [:]
     /// The payment that stands for an order's money from another event, and that payment's refunds.
-    private var credits: [Place: PaymentRow] = [:]
-    private var refunds: [Place: [UInt64: RefundRow]] = [:]
+    private var credits: [RowKey: PaymentRow] = [:]
+    private var refunds: [RowKey: [UInt64: RefundRow]] = [:]
 
-    mutating func take(_ deltas: [ShardDelta], _ words: EntryFacts) -> [Violation] {
+    mutating func take(_ deltas: [ShardDelta], _ facts: EntryFacts) -> [Violation] {
         let before = events
         let booked = deltas.flatMap(\.changes.orders).filter {
             $0.confirmedAt != nil && orders[$0.id]?.confirmedAt == nil
         }
         let new = deltas.flatMap(\.changes.holds).filter {
-            words.asked.contains($0.id) && !words.amended.contains($0.id)
-                && terms[Place(shard: $0.id.shard, number: $0.number)] == nil
+            facts.asked.contains($0.id) && !facts.amended.contains($0.id)
+                && terms[RowKey(shard: $0.id.shard, number: $0.number)] == nil
         }
         var violations: [Violation] = []
-        if words.keepsRefundOrder { violations = deltas.flatMap { reorderedFunds(in: $0) } }
-        for delta in deltas { note(delta) }
+        if facts.keepsRefundOrder { violations = deltas.flatMap { reorderedFunds(in: $0) } }
+        for delta in deltas { record(delta) }
         violations += booked.compactMap(missingPledge)
         for hold in new {
-            let place = Place(shard: hold.id.shard, number: UInt64(hold.eventNumber))
+            let rowKey = RowKey(shard: hold.id.shard, number: UInt64(hold.eventNumber))
             // One entry may contain both the hold and a later change by the organizer.
-            guard let event = events[place], event.content == before[place]?.content,
-                event.terms?.revision == before[place]?.terms?.revision
+            guard let event = events[rowKey], event.content == before[rowKey]?.content,
+                event.terms?.revision == before[rowKey]?.terms?.revision
             else { continue }
-            violations += fareFlaws(of: hold, event.content, words).map {
+            violations += fareFlaws(of: hold, event.content, facts).map {
                 Violation(.termsOfSale, "\(hold): \($0)")
             }
         }
         return violations
     }
 
-    private mutating func note(_ delta: ShardDelta) {
-        func place(_ number: UInt64) -> Place { Place(shard: delta.shard, number: number) }
+    private mutating func record(_ delta: ShardDelta) {
+        func rowKey(_ number: UInt64) -> RowKey { RowKey(shard: delta.shard, number: number) }
         let changes = delta.changes
-        for row in changes.events { events[place(UInt64(row.number))] = row }
-        for row in changes.terms.holds { terms[place(row.holdNumber)] = row }
-        for row in changes.orders { (orders[row.id], orderIDs[place(row.number)]) = (row, row.id) }
-        for row in changes.payments where row.isMoved { credits[place(row.orderNumber)] = row }
+        for row in changes.events { events[rowKey(UInt64(row.number))] = row }
+        for row in changes.terms.holds { terms[rowKey(row.holdNumber)] = row }
+        for row in changes.orders { (orders[row.id], orderIDs[rowKey(row.number)]) = (row, row.id) }
+        for row in changes.payments where row.isMoved { credits[rowKey(row.orderNumber)] = row }
         for row in changes.refunds {
-            refunds[place(row.paymentNumber), default: [:]][row.number] = row
+            refunds[rowKey(row.paymentNumber), default: [:]][row.number] = row
         }
         for number in changes.forgottenOrders {
-            if let id = orderIDs.removeValue(forKey: place(number)) { orders[id] = nil }
+            if let id = orderIDs.removeValue(forKey: rowKey(number)) { orders[id] = nil }
         }
     }
 
-    /// An order refunds its own payment first, and then its credits from the end. The money that it
-    /// passes on must keep that sequence. This compares with the rows from before the entry.
+    /// Checks that an exchange keeps the sequence in which payments are refunded. An order refunds
+    /// its own payment first, and then the money from earlier orders, last one first. This compares
+    /// the money that it passes on with the rows from before the entry.
     private func reorderedFunds(in delta: ShardDelta) -> [Violation] {
         var passed: [(funds: [OrderCredit], source: OrderID)] = []
         for row in delta.changes.orders {
@@ -72,8 +78,8 @@ struct ExchangeAudit {
             }
             guard new.credits.count > 1, orders[row.id]?.confirmedAt == nil else { continue }
             let changed = delta.changes.terms.holds.first { $0.holdNumber == row.holdNumber }
-            let hold = changed ?? terms[Place(shard: delta.shard, number: row.holdNumber)]
-            if let id = orderIDs[Place(shard: delta.shard, number: hold?.exchangedOrder ?? 0)] {
+            let hold = changed ?? terms[RowKey(shard: delta.shard, number: row.holdNumber)]
+            if let id = orderIDs[RowKey(shard: delta.shard, number: hold?.exchangedOrder ?? 0)] {
                 passed.append((new.credits, id))
             }
         }
@@ -85,20 +91,21 @@ struct ExchangeAudit {
         }
     }
 
-    /// New seats are only booked while the old ones are kept for them.
+    /// Checks that the seats of another event are booked only while the old seats are pledged.
     private func missingPledge(for order: OrderRow) -> Violation? {
-        let source = terms[Place(shard: order.id.shard, number: order.holdNumber)]?.moveSource
+        let source = terms[RowKey(shard: order.id.shard, number: order.holdNumber)]?.moveSource
         guard let source, let former = orders[source.order.id] else { return nil }
         let move = former.terms?.moves.first { $0.hold.id == order.hold }
         return move?.seats == source.seats
             ? nil : Violation(.bookedOnce, "\(order) is paid for with seats of \(former)")
     }
 
-    private func fareFlaws(of hold: HoldRow, _ event: CreateEvent, _ words: EntryFacts) -> [String]
+    /// Checks the ticket type and the price of each seat in a new hold.
+    private func fareFlaws(of hold: HoldRow, _ event: CreateEvent, _ facts: EntryFacts) -> [String]
     {
-        guard let own = terms[Place(shard: hold.id.shard, number: hold.number)], !own.isReissue
+        guard let own = terms[RowKey(shard: hold.id.shard, number: hold.number)], !own.isReissue
         else { return [] }
-        let choices = words.options[hold.id]?.fares ?? []
+        let choices = facts.options[hold.id]?.fares ?? []
         var flaws: [String] = []
         for fare in own.fares {
             let asked = choices.first { $0.seat == fare.seat }?.type
@@ -112,7 +119,7 @@ struct ExchangeAudit {
             }
         }
         let old = formerTypes(of: own, in: hold.id.shard)
-        if words.inheritsTypes, choices.isEmpty, old.count == hold.firstSeats.count,
+        if facts.inheritsTypes, choices.isEmpty, old.count == hold.firstSeats.count,
             old.allSatisfy(event.ticketTypes.map(\.id).contains),
             old.sorted() != own.fares.compactMap(\.type).sorted()
         {
@@ -124,15 +131,16 @@ struct ExchangeAudit {
     /// The types of the seats that a hold replaces.
     private func formerTypes(of own: HoldTermsRow, in shard: ShardID) -> [String] {
         let id =
-            own.moveSource?.order.id ?? orderIDs[Place(shard: shard, number: own.exchangedOrder)]
+            own.moveSource?.order.id ?? orderIDs[RowKey(shard: shard, number: own.exchangedOrder)]
         guard let order = id.flatMap({ orders[$0] }) else { return [] }
-        let fares = terms[Place(shard: order.id.shard, number: order.holdNumber)]?.fares ?? []
+        let fares = terms[RowKey(shard: order.id.shard, number: order.holdNumber)]?.fares ?? []
         return (own.moveSource?.seats ?? own.exchangedSeats).map { seat in
             fares.first { $0.seat == seat }?.type ?? ""
         }
     }
 
-    /// Once all steps are done, no seats are pledged, and both events agree on the money.
+    /// Reports the moves that aren't complete. Once all steps are done, no seats may be pledged,
+    /// and both events must agree on the money.
     var unfinished: [Violation] {
         orders.values.filter { $0.terms?.moves.isEmpty == false }.sorted { $0.id < $1.id }
             .flatMap { order in
@@ -148,10 +156,10 @@ struct ExchangeAudit {
         guard let id = move.successor?.id else { return "is still pledged" }
         // The other event was forgotten.
         guard let successor = orders[id] else { return nil }
-        let credit = credits[Place(shard: id.shard, number: successor.number)]
-        let refunds = refunds[Place(shard: id.shard, number: credit?.number ?? 0), default: [:]]
+        let credit = credits[RowKey(shard: id.shard, number: successor.number)]
+        let refunds = refunds[RowKey(shard: id.shard, number: credit?.number ?? 0), default: [:]]
         // Once the old event is forgotten, a person returns the money.
-        let event = events[Place(shard: order.id.shard, number: UInt64(order.eventNumber))]
+        let event = events[RowKey(shard: order.id.shard, number: UInt64(order.eventNumber))]
         let left = refunds.values.filter { $0.failedAt == nil || event?.archivedAt == nil }
             .reduce(credit?.amount ?? 0) { $0 - $1.amount }
         return successor.confirmedAt != nil && move.funds.reduce(0) { $0 + $1.amount } == left

@@ -1,16 +1,18 @@
 import Inventory
 import Primitives
 
-/// Checks a shard's pay-later orders. These are the only pending orders whose seats may change.
+/// Checks a shard's pay-later orders, whose seats are kept until the guest pays a seller. These are
+/// the only pending orders whose seats may change. Their amount must follow their seats, and the
+/// feed must report each change and each release.
 struct PayLaterAudit {
     /// The payments of open pay-later orders, by the number of their order.
     private var open: [UInt64: PaymentRow] = [:]
     /// The holds of pay-later orders that a seller has changed in the current entry, or that were
-    /// overdue in it. Their seats change without a report.
+    /// overdue in it. Their seats may change without a report on the payment.
     private(set) var unlocked: Set<UInt64> = []
 
     /// - Parameter orders: the orders before the entry.
-    mutating func take(_ delta: ShardDelta, _ orders: [UInt64: OrderRow], _ words: EntryFacts)
+    mutating func take(_ delta: ShardDelta, _ orders: [UInt64: OrderRow], _ facts: EntryFacts)
         -> [Violation]
     {
         let changes = delta.changes
@@ -25,17 +27,17 @@ struct PayLaterAudit {
             guard let order = hold.orderNumber else { continue }
             let own = payments.filter { $0.orderNumber == order }
             let isChanged =
-                words.changedAtTills.contains(hold.id) && (before[order] != nil || !own.isEmpty)
+                facts.changedAtTills.contains(hold.id) && (before[order] != nil || !own.isEmpty)
             if isChanged || own.contains(where: { $0.deadline <= delta.clock }) {
                 unlocked.insert(hold.number)
             }
         }
         return changes.orders.flatMap { row in
             let own = payments.filter { $0.orderNumber == row.number }
-            let told = changes.feed.filter { $0.orderNumber == row.number }
+            let feedRows = changes.feed.filter { $0.orderNumber == row.number }
             let hold = changes.holds.last { $0.number == row.holdNumber }
             return priceFlaws(of: row, hold)
-                + (words.hasTillRules ? feedFlaws(row, orders[row.number], own, told) : [])
+                + (facts.hasTillRules ? feedFlaws(row, orders[row.number], own, feedRows) : [])
         }
     }
 
@@ -48,24 +50,25 @@ struct PayLaterAudit {
     }
 
     private func feedFlaws(
-        _ order: OrderRow, _ before: OrderRow?, _ payments: [PaymentRow], _ told: [FeedRow]
+        _ order: OrderRow, _ before: OrderRow?, _ payments: [PaymentRow], _ feedRows: [FeedRow]
     ) -> [Violation] {
         var flaws: [String] = []
-        let isNews =
+        let hasChanged =
             before?.status != .pending || before?.seats != order.seats
             || before?.amount != order.amount
-        let last = told.last { $0.kind == .orderReserved }
-        if open[order.number] != nil, isNews,
+        let last = feedRows.last { $0.kind == .orderReserved }
+        if open[order.number] != nil, hasChanged,
             last?.seats != order.seats || last?.amount != order.amount
         {
             flaws.append("is reserved, and the feed says \(last as Any)")
         }
-        // A late payment may book the seats in the entry that releases them.
-        // A payment that records a refusal has ended before.
+        // Counts the payments that ended without money in this entry. One that records a refused
+        // report had ended before. The feed may lack a release if a late payment has booked the
+        // seats in the same entry.
         let ended = payments.count {
             ($0.status == .declined || $0.status == .cancelled) && $0.refusedReports.isEmpty
         }
-        let releases = told.count { $0.kind == .orderReleased }
+        let releases = feedRows.count { $0.kind == .orderReleased }
         if releases > payments.count || releases < ended && order.confirmedAt == nil {
             flaws.append("has lost \(ended) reservations, and the feed tells of \(releases)")
         }

@@ -1,7 +1,9 @@
 import Inventory
 import Primitives
 
-/// Determines which seats suit a pick. It looks at every seat, where the inventory keeps an index.
+/// The audit's own view of a venue, which decides whether seats suit a pick: a request such as "two
+/// seats together, for at most 30 EUR each". It looks at every seat, where the inventory keeps an
+/// index.
 struct AuditedHall {
     private struct Seat {
         var section: UInt32
@@ -45,7 +47,7 @@ struct AuditedHall {
             && (!pick.isTogether || areTogether(numbers[...]))
     }
 
-    /// Whether the pick is entitled to some of the free seats.
+    /// Whether the free seats include a set that satisfies the pick.
     func fits(_ pick: SeatPick, _ free: Set<SeatIndex>) -> Bool {
         let count = Int(pick.quantity)
         guard count <= free.count else { return false }

@@ -1,7 +1,15 @@
 import Inventory
 import Primitives
 
-/// The rules for the wishes of one event. They are independent of searches, summaries and budgets.
+/// Checks the waiting list or ballot of one event, entry by entry. It shares none of the
+/// inventory's shortcuts, and simply tries every wish against the free seats.
+///
+/// A wish is a buyer's standing request for seats, and an offer is the hold that it gets. Wishes
+/// are served in order of arrival, except that a draw orders those made before the sale opens (the
+/// lobby). The first round of offers after that draw is the ballot.
+///
+/// For example, wish 0 wants three seats, wish 1 wants two, and two seats become free. They must be
+/// offered to wish 1. It is a violation if they go to a later wish or to the public.
 struct AuditedLine {
     /// An entry, and the rows after it.
     struct Entry {
@@ -10,16 +18,19 @@ struct AuditedLine {
         var seats: [SeatImage]
         var holds: [UInt64: HoldRow]
         var changedHolds: [HoldChange]
-        var words: EntryFacts
+        var facts: EntryFacts
 
         var clock: WallTime { delta.clock }
         var rows: WishRows { delta.changes.features.wishes }
-        var isSteady: Bool { !words.wishing.unsteady.contains(event.content.event) }
+        /// Whether the event's terms were the same throughout the entry. If not, some checks are
+        /// skipped, because no row shows the terms in between.
+        var isSteady: Bool { !facts.wishing.unsteady.contains(event.content.event) }
     }
 
     private struct Ballot {
-        /// Has the prices from the start of the ballot.
+        /// The venue, with the prices from the start of the ballot.
         var hall: AuditedHall
+        /// The seats that the ballot can still give away.
         var left: Set<SeatIndex>
         /// Whether the organizer or a late payment has given the ballot a reason to stop early.
         var isDisturbed: Bool
@@ -30,11 +41,12 @@ struct AuditedLine {
     private var hall: AuditedHall
     /// The prices before the entry. A lobby that is due closes before the organizer's change.
     private var formerPrices: [[SectionPrice]] = []
-    /// By place. While an entry is judged, a wish counts as waiting until its seats are taken.
+    /// The wishes in order of arrival. While an entry is checked, a wish counts as waiting until
+    /// its seats are taken.
     private var wishes: [WishRow] = []
-    /// The places in drawn order. Empty until the draw.
+    /// The indexes of the lobby's wishes, in drawn order. Empty until the draw.
     private var drawn: [Int] = []
-    /// The numbers of the offers' holds, by place.
+    /// The hold number of each offer, by the index of its wish.
     private var offered: [Int: UInt64] = [:]
     private var ballot: Ballot?
     private var violations: [Violation] = []
@@ -45,7 +57,7 @@ struct AuditedLine {
         self.hall = hall
     }
 
-    /// The places in the order in which they are served.
+    /// The indexes of all wishes, in the order in which they are served.
     private var line: [Int] { drawn + wishes.indices.dropFirst(drawn.count) }
 
     private func hasOpened(at clock: WallTime) -> Bool { event.content.onSaleAt ?? clock <= clock }
@@ -66,7 +78,8 @@ struct AuditedLine {
             && (row.search != nil || row.lot.map { $0.endedAt == nil } == true)
     }
 
-    /// Wishes stay over if their sale has ended and begun again.
+    /// Whether the wish still waits. One that ended with its sale doesn't, even if the sale has
+    /// begun again.
     private func waits(_ wish: WishRow, at clock: WallTime) -> Bool {
         wish.waits(at: clock) && wish.place >= event.endedWishCount ?? 0
     }
@@ -88,23 +101,23 @@ struct AuditedLine {
         hall.prices = [event.content.ticketTypes.first?.prices ?? [], event.content.prices]
         var served: [Int: WishRow] = [:]
         for wish in entry.rows.wishes where wish.eventNumber == event.number {
-            let place = Int(wish.place)
-            if place == wishes.count { add(wish, entry) }
-            guard check(wish, after: served[place] ?? wishes.dropFirst(place).first, entry) else {
+            let index = Int(wish.place)
+            if index == wishes.count { add(wish, entry) }
+            guard check(wish, after: served[index] ?? wishes.dropFirst(index).first, entry) else {
                 return violations
             }
-            if wish.status == .offered, wishes[place].status == .waiting {
-                served[place] = wish
+            if wish.status == .offered, wishes[index].status == .waiting {
+                served[index] = wish
             } else {
-                wishes[place] = wish
+                wishes[index] = wish
             }
         }
-        checkLot(after: former, formerCount, formerEvent, entry)
+        checkDraw(after: former, formerCount, formerEvent, entry)
         let free = followSeats(offers, &served, formerCount, entry)
         expect(served.isEmpty, .offerAsWished, "no seats were held for \(served.keys.sorted())")
         if hasOtherLimit { ballot?.isDisturbed = true }
         if row.lot?.endedAt != nil { endBallot(after: former, at: entry.clock) }
-        for place in formerCount..<wishes.count { checkIsOnlyWish(place, entry) }
+        for index in formerCount..<wishes.count { checkIsOnlyWish(index, entry) }
         checkFeed(offers, entry)
         if row.search == nil, row.lot.map({ $0.endedAt != nil }) ?? true, !isOver(at: entry.clock) {
             expectNoneFits(line, free, in: hall, at: entry.clock, "no search is under way")
@@ -113,11 +126,11 @@ struct AuditedLine {
     }
 
     private mutating func expectNoneFits(
-        _ places: some Sequence<Int>, _ free: Set<SeatIndex>, in hall: AuditedHall,
+        _ indexes: some Sequence<Int>, _ free: Set<SeatIndex>, in hall: AuditedHall,
         at clock: WallTime, _ what: @autoclosure () -> String
     ) {
         guard !free.isEmpty else { return }
-        let fitting = places.first {
+        let fitting = indexes.first {
             waits(wishes[$0], at: clock) && hall.fits(wishes[$0].pick, free)
         }
         guard let wish = fitting.map({ wishes[$0] }) else { return }
@@ -128,7 +141,7 @@ struct AuditedLine {
     // MARK: wishes
 
     private mutating func add(_ wish: WishRow, _ entry: Entry) {
-        let isAsked = entry.words.wishing.made.contains {
+        let isAsked = entry.facts.wishing.made.contains {
             ($0.user, $0.pick, $0.validUntil) == (wish.user, wish.pick, wish.validUntil)
         }
         expect(isAsked && wish.waits(at: entry.clock), .asAsked, "nobody made \(wish)")
@@ -138,7 +151,7 @@ struct AuditedLine {
         wishes.append(wish)
     }
 
-    /// A wish ends once, and only for a reason.
+    /// Checks that a wish ends once, and only for a reason.
     /// - Returns: false if the row can't follow the previous one.
     private mutating func check(_ wish: WishRow, after former: WishRow?, _ entry: Entry) -> Bool {
         guard let former, former.status == .waiting || former.status == wish.status,
@@ -154,7 +167,7 @@ struct AuditedLine {
             case .waiting, .offered: waits(former, at: entry.clock)
             case .expired: !former.waits(at: entry.clock)
             case .withdrawn:
-                entry.words.wishing.withdrawn.contains(wish.id)
+                entry.facts.wishing.withdrawn.contains(wish.id)
                     || entry.holds.values.contains {
                         ($0.user, $0.key) == (wish.user, wish.id.text)
                     }
@@ -179,12 +192,12 @@ struct AuditedLine {
         }
     }
 
-    private mutating func checkIsOnlyWish(_ place: Int, _ entry: Entry) {
-        guard let other = wishes[..<place].lastIndex(where: { $0.user == wishes[place].user })
+    private mutating func checkIsOnlyWish(_ index: Int, _ entry: Entry) {
+        guard let other = wishes[..<index].lastIndex(where: { $0.user == wishes[index].user })
         else { return }
         // A late payment may bring an offer back.
-        let hold = entry.words.hasPaymentReports ? nil : offered[other].flatMap { entry.holds[$0] }
-        let (wish, former) = (wishes[place], wishes[other])
+        let hold = entry.facts.hasPaymentReports ? nil : offered[other].flatMap { entry.holds[$0] }
+        let (wish, former) = (wishes[index], wishes[other])
         expect(
             !waits(former, at: entry.clock) && hold?.isLive(at: entry.clock) != true, .oneWishAUser,
             "\(wish) after \(former)")
@@ -194,10 +207,11 @@ struct AuditedLine {
 
     private func keepsLobbyOpen(_ event: EventRow, _ entry: Entry) -> Bool {
         event.content.onSaleAt.map { entry.clock < $0 }
-            ?? (entry.words.boundsWishes && event.terms?.status == .paused)
+            ?? (entry.facts.boundsWishes && event.terms?.status == .paused)
     }
 
-    private mutating func checkLot(
+    /// Checks that nobody could predict the draw, and repeats it once it has happened.
+    private mutating func checkDraw(
         after former: WishListRow, _ formerCount: Int, _ formerEvent: EventRow, _ entry: Entry
     ) {
         let (before, now) = (former.lot, row.lot)
@@ -209,7 +223,7 @@ struct AuditedLine {
         if entry.isSteady, isFixed {
             // A lobby that is due closes before the organizer's change postpones the sale.
             let wasDue =
-                entry.words.boundsWishes && formerCount > 0 && former.state != .off
+                entry.facts.boundsWishes && formerCount > 0 && former.state != .off
                 && !keepsLobbyOpen(formerEvent, entry)
             let isEarly = isOpen && !wasDue && keepsLobbyOpen(event, entry)
             expect(
@@ -296,7 +310,8 @@ struct AuditedLine {
         return free
     }
 
-    /// The public is served after the ballot, and after every wish that fits.
+    /// Checks a hold of the public, which is served only after the ballot and after every wish that
+    /// fits.
     private mutating func checkTaking(
         _ change: SeatChange, _ free: Set<SeatIndex>, _ formerCount: Int, _ entry: Entry
     ) {
@@ -311,16 +326,16 @@ struct AuditedLine {
     private mutating func check(
         offer: HoldRow, _ served: inout [Int: WishRow], _ free: Set<SeatIndex>, _ entry: Entry
     ) {
-        guard let (place, wish) = served.first(where: { $1.hold == offer.id }) else {
+        guard let (index, wish) = served.first(where: { $1.hold == offer.id }) else {
             return expect(false, .offerAsWished, "nobody asked or waited for \(offer)")
         }
-        (served[place], wishes[place], offered[place]) = (nil, wish, offer.number)
+        (served[index], wishes[index], offered[index]) = (nil, wish, offer.number)
         expect(offer.user == wish.user, .offerAsWished, "\(offer) is for \(wish)")
         if entry.isSteady {
             let show = event.content
             let last = entry.clock < show.startsAt ? show.startsAt : show.endsAt ?? show.startsAt
             var end = entry.clock + .seconds(Int64(row.offerSeconds))
-            if entry.words.boundsWishes { end = min(end, last) }
+            if entry.facts.boundsWishes { end = min(end, last) }
             let hall = wish.won.isEmpty ? hall : ballot?.hall ?? hall
             expect(
                 hall.suits(offer.firstSeats, wish.pick)
@@ -328,7 +343,7 @@ struct AuditedLine {
                 "\(offer) is for \(wish) until \(end)")
             expect(isServing(at: entry.clock), .wishesKeepTimes, "\(offer) while nothing is sold")
         }
-        let earlier = line.prefix { $0 != place }
+        let earlier = line.prefix { $0 != index }
         if wish.won.isEmpty {
             expect(
                 row.lot.map { $0.endedAt != nil } ?? true, .firstWishServed,
@@ -348,16 +363,18 @@ struct AuditedLine {
     }
 
     private mutating func checkFeed(_ offers: [HoldRow], _ entry: Entry) {
-        let told = entry.delta.changes.feed.filter {
+        let feedRows = entry.delta.changes.feed.filter {
             $0.kind == .wishOffered && $0.subjectNumber == event.number
         }
-        let areTold = offers.allSatisfy { offer in
-            told.contains {
+        let areAllInFeed = offers.allSatisfy { offer in
+            feedRows.contains {
                 offered[Int($0.amount)] == offer.number && $0.seats == offer.firstSeats
                     && ($0.refunded == offer.expiresAt.rawValue || offer.extensions > 0)
             }
         }
-        expect(areTold && told.count == offers.count, .feedTells, "\(told) tell of \(offers)")
+        expect(
+            areAllInFeed && feedRows.count == offers.count, .feedTells,
+            "\(feedRows) tell of \(offers)")
     }
 }
 

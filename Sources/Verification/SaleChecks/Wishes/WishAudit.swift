@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-/// The facts about wishes in an entry's commands.
+/// What a log entry's commands say about wishes, which are buyers' standing requests for seats.
 struct WishFacts {
     var made: [MakeWish] = []
     var withdrawn: Set<WishID> = []
@@ -32,20 +32,21 @@ struct WishFacts {
     }
 }
 
-/// Checks the rules of a shard's waiting lists and ballots using only their rows.
+/// Checks the rules of a shard's waiting lists and ballots using only their rows. It keeps an
+/// `AuditedLine` for each event that takes wishes.
 struct WishAudit {
     /// By event number.
     private var lines: [UInt32: AuditedLine] = [:]
 
     /// Checks the changes of one entry.
     mutating func take(
-        _ delta: ShardDelta, _ rows: RowsAfterEntry, _ holds: [HoldChange], _ words: EntryFacts
+        _ delta: ShardDelta, _ rows: RowsAfterEntry, _ holds: [HoldChange], _ facts: EntryFacts
     ) -> [Violation] {
         let changes = delta.changes
-        let offers = holds.filter { words.isOffer($0) }.map(\.row)
+        let offers = holds.filter { facts.isOffer($0) }.map(\.row)
         for row in changes.features.wishes.lists where lines[row.eventNumber] == nil {
             guard let event = rows.events[row.eventNumber],
-                let layout = words.wishing.layouts[event.content.event]
+                let layout = facts.wishing.layouts[event.content.event]
             else { continue }
             lines[row.eventNumber] = AuditedLine(row, event, AuditedHall(layout))
         }
@@ -62,7 +63,7 @@ struct WishAudit {
             else { continue }
             let entry = AuditedLine.Entry(
                 delta: delta, event: event, seats: seats, holds: rows.holds, changedHolds: holds,
-                words: words)
+                facts: facts)
             violations += line.take(entry, offers.filter { $0.eventNumber == number })
             lines[number] = line
         }

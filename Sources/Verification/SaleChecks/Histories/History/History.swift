@@ -1,6 +1,7 @@
 package import Primitives
 
-/// The clients' requests to a cluster and its answers, with their times.
+/// The input of the linearizability checker: the clients' requests to a cluster and its answers,
+/// with their times.
 ///
 /// A history must be complete. It has every write by every client to the events that it names, from
 /// the first write on, including unanswered ones. No seats are taken off sale during it. It lasts
@@ -216,6 +217,55 @@ extension History {
             case idempotencyKeyReused = "idempotency_key_reused"
             case limitExceeded = "limit_exceeded"
             case notFound = "not_found"
+        }
+    }
+}
+
+/// How an operation ended, without the payload of a success.
+enum Ending: Hashable {
+    case ok
+    case refused(History.Refusal)
+    case unknown
+}
+
+extension History.Outcome {
+    var ending: Ending {
+        switch self {
+        case .ok: .ok
+        case .refused(let refusal, _): .refused(refusal)
+        case .unknown: .unknown
+        }
+    }
+
+    var returned: History.Instant? {
+        switch self {
+        case .ok(_, let instant), .refused(_, let instant): instant
+        case .unknown: nil
+        }
+    }
+}
+
+extension History.Action {
+    var ending: Ending {
+        switch self {
+        case .hold(_, let outcome): outcome.ending
+        case .purchase(_, let outcome): outcome.ending
+        case .release(_, let outcome), .cancel(_, let outcome): outcome.ending
+        case .amend(_, let outcome): outcome.ending
+        case .readHold(_, _, let outcome): outcome.ending
+        case .readSeats(_, _, let outcome): outcome.ending
+        }
+    }
+
+    /// Nil when the outcome is unknown.
+    var returned: History.Instant? {
+        switch self {
+        case .hold(_, let outcome): outcome.returned
+        case .purchase(_, let outcome): outcome.returned
+        case .release(_, let outcome), .cancel(_, let outcome): outcome.returned
+        case .amend(_, let outcome): outcome.returned
+        case .readHold(_, _, let outcome): outcome.returned
+        case .readSeats(_, _, let outcome): outcome.returned
         }
     }
 }

@@ -1,16 +1,17 @@
 import HTTPProtocol
 import Primitives
 
-/// The two kinds of lines.
+/// Parses the two kinds of lines in a history file: the header, and an operation. `HistoryReader`
+/// describes the format.
 extension HistoryLine {
     /// Parses the header line.
-    func clockTolerance() throws(Fault) -> Milliseconds {
+    func clockTolerance() throws(ParseError) -> Milliseconds {
         guard object["history"]?.text == "holdfast" else {
-            throw Fault(message: "the first line must say \"history\": \"holdfast\"")
+            throw ParseError(message: "the first line must say \"history\": \"holdfast\"")
         }
         let version = try required("version", \.integer)
         guard version == 1 else {
-            throw Fault(message: "version is \(version); this program reads 1")
+            throw ParseError(message: "version is \(version); this program reads 1")
         }
         // At most a day, because a larger tolerance makes deadlines meaningless.
         return try required("clock_tolerance_ms") { value in
@@ -19,14 +20,14 @@ extension HistoryLine {
     }
 
     /// Parses any line after the header.
-    func operation() throws(Fault) -> History.Operation {
+    func operation() throws(ParseError) -> History.Operation {
         History.Operation(
             process: try required("process", \.integer), call: try required("call", \.instant),
             action: try action())
     }
 
-    private func action() throws(Fault) -> History.Action {
-        let kind: Kind = try required("op") { $0.word() }
+    private func action() throws(ParseError) -> History.Action {
+        let kind: Kind = try required("op") { $0.enumCase() }
         switch kind {
         case .hold:
             let request = History.HoldRequest(
@@ -37,7 +38,7 @@ extension HistoryLine {
             let isReplayed = try optional("replayed", \.flag)
             return .hold(
                 request,
-                try outcome { answer throws(Fault) in
+                try outcome { answer throws(ParseError) in
                     History.HoldAnswer(view: try answer.holdView(), isReplayed: isReplayed)
                 })
         case .purchase:
@@ -45,10 +46,10 @@ extension HistoryLine {
                 History.PurchaseRequest(
                     hold: try required("hold_id", \.text),
                     key: try required("idempotency_key", \.text)),
-                try outcome { answer throws(Fault) in
+                try outcome { answer throws(ParseError) in
                     History.OrderAnswer(
                         order: try answer.required("order_id", \.text),
-                        status: try answer.required("status") { $0.word() },
+                        status: try answer.required("status") { $0.enumCase() },
                         hold: try answer.optional("hold_id", \.text),
                         seats: try answer.optional("seat_ids", \.strings))
                 })
@@ -59,35 +60,36 @@ extension HistoryLine {
                 extend: try optional("extend_seconds", \.seconds),
                 releases: try optional("release_seat_ids", \.strings),
                 key: try optional("idempotency_key", \.text))
-            return .amend(request, try outcome { answer throws(Fault) in try answer.holdView() })
+            return .amend(
+                request, try outcome { answer throws(ParseError) in try answer.holdView() })
         case .cancel: return .cancel(order: try required("order_id", \.text), try done())
         case .readHold:
             return .readHold(
                 hold: try required("hold_id", \.text), try consistency(),
-                try outcome { answer throws(Fault) in try answer.holdView() })
+                try outcome { answer throws(ParseError) in try answer.holdView() })
         case .readSeats:
             return .readSeats(
                 event: try required("event_id", \.text), try consistency(),
-                try outcome { answer throws(Fault) in try answer.seatViews("seats") })
+                try outcome { answer throws(ParseError) in try answer.seatViews("seats") })
         }
     }
 
-    private func consistency() throws(Fault) -> History.Consistency {
-        try optional("consistency") { $0.word() } ?? .linearizable
+    private func consistency() throws(ParseError) -> History.Consistency {
+        try optional("consistency") { $0.enumCase() } ?? .linearizable
     }
 
-    private func done() throws(Fault) -> History.Outcome<History.Done> {
+    private func done() throws(ParseError) -> History.Outcome<History.Done> {
         try outcome { _ in History.Done() }
     }
 
     private func outcome<Success>(
-        _ success: (HistoryLine) throws(Fault) -> Success
-    ) throws(Fault) -> History.Outcome<Success> {
-        let kind: Ending = try required("outcome") { $0.word() }
+        _ success: (HistoryLine) throws(ParseError) -> Success
+    ) throws(ParseError) -> History.Outcome<Success> {
+        let kind: Ending = try required("outcome") { $0.enumCase() }
         guard kind != .unknown else { return .unknown }
         let returned = try required("return", \.instant)
         guard returned >= (try required("call", \.instant)) else {
-            throw Fault(message: "return is before call")
+            throw ParseError(message: "return is before call")
         }
         // A missing body is treated as a body without fields.
         let answer = HistoryLine(object["answer"] ?? .null)
@@ -95,20 +97,20 @@ extension HistoryLine {
         return .refused(try answer.refusal(), at: returned)
     }
 
-    private func refusal() throws(Fault) -> History.Refusal {
+    private func refusal() throws(ParseError) -> History.Refusal {
         let code = try required("code", \.text)
         switch code {
         case "seats_unavailable": return .seatsUnavailable(try seatViews("conflicts"))
         case "outcome_unknown":
-            throw Fault(message: "outcome_unknown is no refusal: the outcome is unknown")
+            throw ParseError(message: "outcome_unknown is no refusal: the outcome is unknown")
         default:
             return History.Refusal.Code(rawValue: code).map { .said($0) } ?? .other(code: code)
         }
     }
 
-    private func holdView() throws(Fault) -> History.HoldView {
+    private func holdView() throws(ParseError) -> History.HoldView {
         let hold = try required("hold_id", \.text)
-        let status: History.Status = try required("status") { $0.word() }
+        let status: History.Status = try required("status") { $0.enumCase() }
         return History.HoldView(
             hold: hold, status: status,
             seats: try optional("seat_ids", \.strings),
@@ -117,14 +119,14 @@ extension HistoryLine {
             order: try optional("order_id", \.text))
     }
 
-    private func seatViews(_ name: String) throws(Fault) -> [History.SeatView] {
-        try required(name) { value throws(Fault) in
+    private func seatViews(_ name: String) throws(ParseError) -> [History.SeatView] {
+        try required(name) { value throws(ParseError) in
             guard case .array(let elements) = value else { return nil }
-            return try elements.map { element throws(Fault) in
+            return try elements.map { element throws(ParseError) in
                 let seat = HistoryLine(element)
                 return History.SeatView(
                     seat: try seat.required("seat_id", \.text),
-                    state: try seat.required("state") { $0.word() })
+                    state: try seat.required("state") { $0.enumCase() })
             }
         }
     }

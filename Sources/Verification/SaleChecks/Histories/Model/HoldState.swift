@@ -1,7 +1,9 @@
-/// The sale's state for one key: absent, or the hold that the key created.
+/// The linearizability checker's model of one hold. There is one for each idempotency key in the
+/// history, and it is `absent` until a request with that key succeeds. A commit is the API's
+/// request to pay for a hold.
 struct HoldState: Hashable {
     var status = Status.absent
-    /// Which of the key's bodies was accepted.
+    /// Which request was accepted, as an index into the distinct request bodies that used the key.
     var body: UInt8 = 0
     /// Whether its one extension has been used.
     var isExtended = false
@@ -11,7 +13,7 @@ struct HoldState: Hashable {
     var kept: UInt64 = 0
     /// A bit for each of the key's amendments that has been made.
     var amended: UInt64 = 0
-    /// By commit key.
+    /// The state of each payment.
     var payments = Payments()
     /// The earliest time at which the hold can have been created, in nanoseconds.
     var since: Int64 = 0
@@ -31,33 +33,34 @@ struct HoldState: Hashable {
 
     /// A hold's payments, one for each commit key.
     struct Payments: Hashable {
-        /// Sixteen to a word, four bits for each.
+        /// The payments' states, packed as four bits each, sixteen in each 64-bit word.
         private var words = SIMD4<UInt64>.zero
         static let countMax = 64
 
         subscript(index: UInt8) -> Payment {
             get {
-                let (word, shift) = Self.place(of: index)
+                let (word, shift) = Self.position(of: index)
                 return Payment(rawValue: UInt8(words[word] >> shift & 15)) ?? .none
             }
             set {
-                let (word, shift) = Self.place(of: index)
+                let (word, shift) = Self.position(of: index)
                 words[word] &= ~(15 << shift)
                 words[word] |= UInt64(newValue.rawValue) << shift
             }
         }
 
-        private static func place(of index: UInt8) -> (word: Int, shift: UInt64) {
+        private static func position(of index: UInt8) -> (word: Int, shift: UInt64) {
             (Int(index / 16), UInt64(index % 16) * 4)
         }
 
         var isEmpty: Bool { words == .zero }
 
-        /// - Parameter some: a bit for each payment to check.
-        func haveBegun(_ some: UInt64) -> Bool {
-            some == 0
+        /// Whether all of the given payments have begun.
+        /// - Parameter mask: a bit for each payment to check.
+        func haveBegun(_ mask: UInt64) -> Bool {
+            mask == 0
                 || (0..<UInt8(Self.countMax)).allSatisfy {
-                    some >> $0 & 1 == 0 || self[$0] != .none
+                    mask >> $0 & 1 == 0 || self[$0] != .none
                 }
         }
     }
@@ -86,6 +89,7 @@ extension HoldState.Status {
     var isShown: Bool { isLive || self == .lapsed }
 }
 
+/// The statuses that a hold may have, according to an answer.
 struct StatusSet: OptionSet, Hashable {
     var rawValue: UInt8
     init(rawValue: UInt8) { self.rawValue = rawValue }

@@ -1,25 +1,32 @@
-/// The interval in which each hold may have had its seats, according to the answers.
+/// For each hold in a history, the interval in which it may have had its seats.
+///
+/// When the checker drops holds to shrink a contradiction, it must also drop the answers that show
+/// their seats as taken. These intervals tell it which answers those can be.
 struct Lifetimes {
     private let lookahead: Lookahead
-    private var made: [Int64]
+    /// For each hold, the earliest call that may have created it.
+    private var earliestCreation: [Int64]
     /// An answer proves that the hold existed by this time.
     private var createdBy: [Int64]
     /// An answer proves that the hold had ended for good by this time.
     private var endedBy: [Int64]
+    /// For each seat, the holds that ask for it.
     private var onSeat: [[Int32]]
 
     init(_ input: SearchInput) {
         lookahead = Lookahead(input)
-        made = Array(repeating: Step.never, count: input.holds.count)
-        createdBy = made
-        endedBy = made
+        earliestCreation = Array(repeating: Step.never, count: input.holds.count)
+        createdBy = earliestCreation
+        endedBy = earliestCreation
         onSeat = Array(repeating: [], count: input.seats.count)
         for (hold, facts) in input.holds.enumerated() {
             for seat in facts.allSeats { onSeat[Int(seat)].append(Int32(hold)) }
         }
         for step in input.steps {
             guard let hold = step.hold.map(Int.init) else { continue }
-            if case .accept = step.effect { made[hold] = min(made[hold], step.call) }
+            if case .accept = step.effect {
+                earliestCreation[hold] = min(earliestCreation[hold], step.call)
+            }
             guard let claim = step.claim, claim != .absent else { continue }
             createdBy[hold] = min(createdBy[hold], step.returned)
             // A late payment may bring back a hold that has ended.
@@ -34,7 +41,7 @@ struct Lifetimes {
 
     /// Whether the hold may explain the seat's state in the step's answer.
     func mayExplain(_ observed: ObservedSeat, of step: Step, _ hold: Int32) -> Bool {
-        guard made[Int(hold)] <= step.returned else { return false }
+        guard earliestCreation[Int(hold)] <= step.returned else { return false }
         // A lapsed hold stays on seat maps for an unknown time.
         guard !observed.kinds.contains(.lapsed), lookahead.firstPayment[Int(hold)] == .max else {
             return true

@@ -1,7 +1,11 @@
 import Primitives
 
-/// Maps a history's names to numbers, and collects what all answers say about each hold: its key,
-/// its request, its deadline and its order.
+/// The linearizability checker's first pass over a history. It numbers the seats and the holds'
+/// idempotency keys, and collects what all answers say about each hold: its request, its deadline
+/// and its order.
+///
+/// Some contradictions need no search, and are found here. For example, two answers may show
+/// different hold ids for one key.
 struct Registry {
     /// Keys are scoped to event and user, seats to their event.
     struct KeyName: Hashable {
@@ -21,12 +25,13 @@ struct Registry {
         var operation: Int?
     }
 
+    /// Everything that is known about one idempotency key and its hold.
     struct Key {
         var name: KeyName
         var requests: [History.HoldRequest] = []
         var bodies: [Body] = []
         var holdID: (id: String, operation: Int)?
-        /// Taken from the first answer that shows a hold.
+        /// The index of the request that was accepted, from the first answer that shows a hold.
         var acceptedBody: UInt8 = 0
         /// The operation whose answer says that it created the hold.
         var maker: Int?
@@ -34,6 +39,7 @@ struct Registry {
         var isMakerTimed = false
         /// The distinct deadlines in answers, each with an operation that saw it.
         var deadlines: [(time: WallTime, operation: Int)] = []
+        /// Whether any request asks to extend the hold.
         var isAmendedInTime = false
         var order: (id: String, operation: Int)?
         var purchaseKeys: [String] = []
@@ -222,7 +228,7 @@ struct Registry {
         }
     }
 
-    /// A hold has one deadline, and another one once it is extended.
+    /// Checks that answers show one deadline for the hold, or two if it may have been extended.
     private mutating func checkDeadlines(of key: Key) {
         let allowed = key.isAmendedInTime ? 2 : 1
         guard key.deadlines.count > allowed else { return }

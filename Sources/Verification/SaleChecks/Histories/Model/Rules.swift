@@ -1,4 +1,6 @@
-/// The sale's rules for one hold. `SaleState` decides whether seats are free.
+/// The linearizability checker's rules for one hold: how requests and the payment provider's
+/// reports change it, and which answers are true of it. They follow the API's contract, and share
+/// no code with the inventory. `SaleState` decides whether seats are free.
 extension HoldState {
     /// The hold's state after a request sent at `call`, or nil if the request has no effect.
     func after(_ effect: Effect, of facts: HoldFacts, askedAt call: Int64) -> HoldState? {
@@ -95,7 +97,8 @@ extension HoldState {
         }
     }
 
-    /// A commit's answer depends on its own payment, if any, and on the hold's state.
+    /// Whether the answer to a commit (a request to pay) is true. That depends on the commit's own
+    /// payment, if any, and on the hold's state.
     private func fulfils(_ claim: PaymentClaim, _ payment: Payment) -> Bool {
         let isSettled = payment == .cancelled || payment == .paid
         switch claim {
@@ -104,8 +107,8 @@ extension HoldState {
         case .declined:
             // The payment bought nothing, and the hold is still live (or its expiry isn't
             // recorded).
-            let stands = status == .held || status == .paying || status == .lapsed
-            return payment == .declined || isSettled && stands
+            let isUnended = status == .held || status == .paying || status == .lapsed
+            return payment == .declined || isSettled && isUnended
         case .otherUnderWay: return status == .paying && payment == .none
         // Another payment may have paid, and the order been cancelled, while this one is open.
         case .released: return status == .released && payment != .declined

@@ -1,6 +1,9 @@
-// Parts and weaker forms of an input. If the whole has a linearization, so does each part: take
-// the whole's, and omit what the part omits. A part without a linearization therefore refutes the
-// whole.
+// Cuts the linearizability checker's input into smaller ones: by seats, by holds, by answers or by
+// time.
+//
+// A linearization is an order of events that explains all answers. If the whole input has one, so
+// does each part: take the whole's, and omit what the part omits. A part without a linearization
+// therefore proves that the whole has none.
 
 extension SearchInput {
     /// The parts that share no seat and no hold. Each can be checked alone, because events of
@@ -15,26 +18,26 @@ extension SearchInput {
             for observed in step.observedSeats { groups.unite(Int(first.seat), Int(observed.seat)) }
             if let hold = step.hold { groups.unite(seats.count + Int(hold), Int(first.seat)) }
         }
-        var places: [Int: Int] = [:]
+        var indexByRoot: [Int: Int] = [:]
         var components: [SearchInput] = []
         func component(of member: Int) -> Int {
             let root = groups.root(of: member)
-            if let place = places[root] { return place }
-            places[root] = components.count
+            if let componentIndex = indexByRoot[root] { return componentIndex }
+            indexByRoot[root] = components.count
             components.append(SearchInput())
             return components.count - 1
         }
         var seatNumbers: [Int32] = []
         for seat in seats.indices {
-            let place = component(of: seat)
-            seatNumbers.append(Int32(components[place].seats.count))
-            components[place].seats.append(seats[seat])
+            let componentIndex = component(of: seat)
+            seatNumbers.append(Int32(components[componentIndex].seats.count))
+            components[componentIndex].seats.append(seats[seat])
         }
         var holdNumbers: [Int32] = []
         for (hold, facts) in holds.enumerated() {
-            let place = component(of: seats.count + hold)
-            holdNumbers.append(Int32(components[place].holds.count))
-            components[place].holds.append(facts.renumbered { seatNumbers[Int($0)] })
+            let componentIndex = component(of: seats.count + hold)
+            holdNumbers.append(Int32(components[componentIndex].holds.count))
+            components[componentIndex].holds.append(facts.renumbered { seatNumbers[Int($0)] })
         }
         for step in steps {
             let member = step.hold.map { seats.count + Int($0) } ?? Int(step.observedSeats[0].seat)

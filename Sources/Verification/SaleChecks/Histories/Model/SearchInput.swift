@@ -1,4 +1,5 @@
-/// A history, or part of one, in the numeric form that the search works on.
+/// A history of requests and answers, or part of one, in the numeric form that the linearizability
+/// checker searches. Seats and holds are indexes, and times are nanoseconds.
 struct SearchInput {
     /// Indexes into the table of seat names.
     var seats: [Int32] = []
@@ -7,18 +8,18 @@ struct SearchInput {
     var steps: [Step] = []
 }
 
-/// The facts about a key that are true throughout the history.
+/// The facts about one idempotency key and its hold that are true throughout the history.
 struct HoldFacts: Hashable {
     /// Its index in the table of keys.
     var key: Int32
     /// One for each distinct request that used the key.
     var bodies: [Body]
-    /// The deadlines before and after the extension, in nanoseconds, minus the clock tolerance. Nil
-    /// if unknown.
+    /// The earliest times at which the hold can lapse, before and after its extension: the
+    /// deadlines minus the clock tolerance. Nil if unknown.
     var lapsesFrom: Int64?
     var extendedLapsesFrom: Int64?
-    /// Later requests can't change the hold. The times before and after the extension, in
-    /// nanoseconds, plus the clock tolerance.
+    /// The latest times at which a request can change the hold, before and after its extension: the
+    /// deadlines plus the clock tolerance.
     var usableUntil = Step.never
     var extendedUsableUntil = Step.never
     var paymentCount: UInt8 = 0
@@ -32,7 +33,8 @@ struct HoldFacts: Hashable {
 struct Body: Hashable {
     /// Seats outside this input are `Body.elsewhere`.
     var seats: [Int32]
-    /// In nanoseconds, minus twice the clock tolerance. Zero if unknown.
+    /// The hold's shortest possible lifetime, which is its TTL minus twice the clock tolerance.
+    /// Zero if unknown.
     var ttl: Int64
 
     static let elsewhere: Int32 = -1
@@ -82,5 +84,34 @@ extension HoldFacts {
             }
         }
         return seats
+    }
+}
+
+extension SearchInput {
+    /// Collects the facts that `HoldFacts.mayEnd` needs. Call it again after dropping answers, or a
+    /// verdict would blame the end of a hold instead of the answer that is wrong.
+    mutating func noteWhatAnswersShow() {
+        for hold in holds.indices { (holds[hold].begunPayments, holds[hold].droppedSeats) = (0, 0) }
+        for step in steps {
+            guard let hold = step.hold.map(Int.init), let claim = step.claim else { continue }
+            if let payment = claim.begunPayment { holds[hold].begunPayments |= 1 << payment }
+            if let kept = claim.keptSeats { holds[hold].droppedSeats |= ~kept }
+        }
+    }
+}
+
+extension Claim {
+    /// The payment that must have begun if this claim is true.
+    var begunPayment: UInt8? {
+        guard case .payment(let claim, let payment, _) = self else { return nil }
+        return claim == .declined || claim == .underWay ? payment : nil
+    }
+
+    fileprivate var keptSeats: UInt64? {
+        switch self {
+        case .seen(let observed): observed.kept
+        case .payment(_, _, let kept): kept
+        case .absent, .otherBody, .extended, .unordered, .cancelled: nil
+        }
     }
 }

@@ -1,4 +1,8 @@
-/// An operation as the search sees it: what it may do to its hold, and what its answer claims.
+/// One request and its answer, as the linearizability checker's search sees them: what the request
+/// may do to its hold (the effect), and what the answer says about it (the claim).
+///
+/// For example, a successful release has the effect `release`, and the claim that the hold is
+/// released. If its answer was lost, it has the same effect but no claim.
 struct Step: Hashable {
     /// Its index in the history.
     var operation: Int32
@@ -18,7 +22,8 @@ struct Step: Hashable {
     /// Whether the answer must be explained.
     var isAnswered: Bool { returned != Step.never }
 
-    /// Whether the effect coincides with the answer. A commit's payment begins earlier.
+    /// Whether the effect and the answer happen at the same moment. That is false for a commit (a
+    /// request to pay), whose payment begins before its answer.
     var takesEffectAtAnswer: Bool {
         guard isAnswered, let effect else { return false }
         if case .pay = effect { return false }

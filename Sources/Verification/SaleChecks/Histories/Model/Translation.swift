@@ -1,7 +1,11 @@
 import Primitives
 
-/// Translates a history into the search's input. Each answer becomes a claim, each write a possible
+/// Translates a history of requests and answers into the input of the linearizability checker's
+/// search. Each answer becomes a claim about a hold or about seats, and each write a possible
 /// effect.
+///
+/// For example, a request for seats is refused because A-2 is held. It has no effect,
+/// and claims that at one moment its key had no hold, A-1 was for sale and A-2 was held.
 struct Translation {
     private(set) var registry: Registry
     private(set) var input = SearchInput()
@@ -30,6 +34,7 @@ struct Translation {
         checkPurchaseKeys()
     }
 
+    /// Checks that no idempotency key has begun payments for two holds.
     private mutating func checkPurchaseKeys() {
         var payers: [Registry.KeyName: (hold: Int, operation: Int)] = [:]
         for step in input.steps {
@@ -61,12 +66,13 @@ struct Translation {
             paymentCount: UInt8(min(key.purchaseKeys.count, HoldState.Payments.countMax)))
     }
 
-    /// The log's clock may be ahead of the recorder's by the tolerance.
+    /// The earliest time at which a hold can lapse, because the log's clock may be ahead of the
+    /// recorder's by the tolerance.
     private func lapseTime(_ deadline: WallTime) -> Int64 {
         nanoseconds(deadline.rawValue - clockTolerance.rawValue)
     }
 
-    /// The log's clock may also be behind by the tolerance.
+    /// The latest time at which a hold can be used, because the log's clock may also be behind.
     private func lastUse(_ deadline: WallTime) -> Int64 {
         nanoseconds(deadline.rawValue + clockTolerance.rawValue)
     }
@@ -118,7 +124,7 @@ struct Translation {
         expectKnown(hold, ending, step)
     }
 
-    /// No client can act on a hold or an order whose id was never returned.
+    /// Records a contradiction if a request found a hold or an order whose id no answer has shown.
     private mutating func expectKnown(_ id: String, _ ending: Ending, _ step: Step) {
         guard step.hold == nil else { return }
         switch ending {
@@ -210,11 +216,13 @@ struct Translation {
         }
         step.claim = claim(outcome.ending, ok: seen)
         if case .seen(var observed) = step.claim, outcome.success == nil {
-            // Otherwise, the key's answer would have been replayed before the hold was checked.
+            // A refusal shows that no amendment with this key was made, because the node would have
+            // replayed that amendment's answer before it checked the hold.
             observed.notAmended = amendment.ofKey
             step.claim = .seen(observed)
         }
-        // Otherwise, the refusal may be about the list of seats, or too many amendments.
+        // Only for a plain extension does this refusal prove an earlier one. For other requests, it
+        // may be about the list of seats, or about too many amendments.
         if case .refused(.said(.limitExceeded), _) = outcome, request.extend != nil,
             request.key == nil, request.releases == nil
         {
@@ -295,7 +303,7 @@ struct Translation {
         return seats.first { !requested.contains($0) }
     }
 
-    /// A bit for each of the strings that is a seat of the hold.
+    /// Returns a bit for each of the hold's seats that is in `seats`.
     private func mask(_ seats: [String], _ hold: Int) -> UInt64 {
         let key = registry.keys[hold]
         let requested = key.requests[Int(key.acceptedBody)].seats
@@ -304,7 +312,8 @@ struct Translation {
         }
     }
 
-    /// The seats that a refusal names were taken, and the others were for sale.
+    /// Returns what a refusal says about seats: those that it names were taken, and the others were
+    /// for sale.
     private mutating func observedSeats(
         _ conflicts: [History.SeatView], _ request: History.HoldRequest, _ operation: Int
     ) -> [ObservedSeat] {

@@ -1,4 +1,6 @@
-/// An alternative's changes to the base state of the sale, in a fixed order.
+/// One alternative in the linearizability checker's search: a possible way to explain the answers
+/// so far. It is stored as its changes to the state that is certain. The entries are sorted, so
+/// that equal alternatives compare equal.
 struct Difference: Hashable {
     struct HoldEntry: Hashable {
         var hold: Int32
@@ -8,8 +10,12 @@ struct Difference: Hashable {
         var seat: Int32
         var time: Int64
     }
+    /// The holds whose state differs.
     var holds: [HoldEntry] = []
+    /// The seats that have become free, each with the earliest time at which that can have
+    /// happened.
     var freeSince: [SeatEntry] = []
+    /// The steps whose answers this alternative explains.
     var done: [Int32] = []
 
     mutating func sort() {
@@ -37,8 +43,8 @@ struct Difference: Hashable {
 }
 
 extension Difference {
-    /// Drops differences that match another one except for later times. Times matter only because
-    /// the earlier a seat was free, the earlier the next hold on it can lapse.
+    /// Drops each difference that equals another one except for later times. The earlier times
+    /// allow more, because the earlier a seat was free, the earlier the next hold on it can lapse.
     static func undominated(_ differences: [Difference]) -> [Difference] {
         var groups: [Difference: [Difference]] = [:]
         var order: [Difference] = []

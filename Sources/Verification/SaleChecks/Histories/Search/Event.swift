@@ -1,8 +1,10 @@
-/// A possible next event in a linearization.
+/// Something that can happen next in the order of events that the linearizability checker builds.
+/// The payloads are the indexes of steps (for `answer` and `effect`) or of holds.
 enum Event: Hashable {
     /// An answered operation takes effect as its answer says.
     case answer(Int32)
-    /// An operation takes effect apart from its answer, which is lost or is a commit's.
+    /// An operation takes effect separately from its answer. Either the answer was lost, or the
+    /// operation begins a payment, which is answered later.
     case effect(Int32)
     /// The log's clock passes a hold's deadline.
     case lapse(Int32)
@@ -16,14 +18,14 @@ enum Event: Hashable {
 enum Possibility {
     case changes(HoldState)
     /// Not until the state of the hold or seat changes.
-    case blocked(Place)
+    case blocked(Resource)
     case impossible
-    /// The alternatives of a subproblem that has not been joined disagree.
+    /// Undecided until the search tries each alternative of this subproblem (`Subproblems`).
     case depends(on: Int32)
 }
 
 /// A hold or seat that must change before an event can happen.
-enum Place: Hashable {
+enum Resource: Hashable {
     case hold(Int32)
     case seat(Int32)
 }
@@ -35,12 +37,13 @@ enum Truth: Equatable {
     case depends(on: Int32)
 }
 
-/// Collects the events to try at a return, working backwards from an answer to its possible causes.
+/// Collects the events to try when an operation returns, working backwards from its answer to the
+/// possible causes.
 struct CandidateEvents {
     private(set) var events: [Event] = []
     private var steps: [Int32]
     private var nextStep = 0
-    private var places: [Place] = []
+    private var resources: [Resource] = []
 
     init(goal: Int32) { steps = [goal] }
 
@@ -62,10 +65,10 @@ struct CandidateEvents {
         return true
     }
 
-    /// Returns false if the place was already added.
-    mutating func add(place: Place) -> Bool {
-        guard !places.contains(place) else { return false }
-        places.append(place)
+    /// Returns false if the resource was already added.
+    mutating func add(resource: Resource) -> Bool {
+        guard !resources.contains(resource) else { return false }
+        resources.append(resource)
         return true
     }
 }

@@ -1,4 +1,6 @@
-/// Facts from later answers that the search can use at an earlier one.
+/// Facts about a whole history, computed once, so that the linearizability checker's search can
+/// rule out dead ends early. For example, it needn't try to give a seat to a hold if a later answer
+/// finds that seat free before the hold can have ended.
 struct Lookahead {
     /// Holds that appear in no answer, only in unanswered requests.
     let isUnanswered: [Bool]
@@ -7,22 +9,22 @@ struct Lookahead {
     /// lapse first.
     let duplicates: [Int32: [Int32]]
     let firstDuplicate: [Int32]
-    /// Seats that a seat map shows.
+    /// For each seat, whether any seat map shows it.
     let isMapped: [Bool]
     /// Holds that somebody began to pay for, by seat.
     let payers: [[Int32]]
-    /// The earliest call of a commit, by hold.
+    /// For each hold, the earliest call that pays for it.
     let firstPayment: [Int64]
     /// The earliest call of anything that can end the hold or drop seats, by hold.
     private let earliestEndingCall: [Int64]
-    /// No answer mentions the hold after this time.
+    /// For each hold, the return of the last answer that mentions it.
     let lastReturn: [Int64]
     /// For each seat, the operations that found it free at some moment, in call order.
-    private let findings: [[Finding]]
+    private let freeObservations: [[FreeObservation]]
 
-    private struct Finding {
+    private struct FreeObservation {
         var call: Int64
-        /// The earliest return of this finding and all later ones.
+        /// The earliest return of this observation and all later ones.
         var returnedFirst: Int64
     }
 
@@ -58,7 +60,7 @@ struct Lookahead {
         self.lastReturn = lastReturn
         self.isMapped = isMapped
         (duplicates, firstDuplicate) = Lookahead.duplicates(input, isUnanswered)
-        findings = Lookahead.findings(input)
+        freeObservations = Lookahead.freeObservations(input)
         var payers: [[Int32]] = Array(repeating: [], count: input.seats.count)
         for (hold, facts) in input.holds.enumerated() where firstPayment[hold] != .max {
             for seat in facts.allSeats { payers[Int(seat)].append(Int32(hold)) }
@@ -87,44 +89,45 @@ struct Lookahead {
         return (duplicates, firstDuplicate)
     }
 
-    private static func findings(_ input: SearchInput) -> [[Finding]] {
-        var makers = Array(repeating: 0, count: input.holds.count)
+    private static func freeObservations(_ input: SearchInput) -> [[FreeObservation]] {
+        var creatorCounts = Array(repeating: 0, count: input.holds.count)
         for step in input.steps {
-            if let hold = step.hold, case .accept = step.effect { makers[Int(hold)] += 1 }
+            if let hold = step.hold, case .accept = step.effect { creatorCounts[Int(hold)] += 1 }
         }
-        var findings: [[Finding]] = Array(repeating: [], count: input.seats.count)
+        var freeObservations: [[FreeObservation]] = Array(repeating: [], count: input.seats.count)
         for step in input.steps where step.isAnswered {
             var seats = step.observedSeats.filter { $0.kinds.isSubset(of: .forSale) }.map(\.seat)
             // Only this operation can have created the hold, so the seats were free.
-            if let hold = step.hold, case .accept = step.effect, makers[Int(hold)] == 1 {
+            if let hold = step.hold, case .accept = step.effect, creatorCounts[Int(hold)] == 1 {
                 seats += input.seats(of: step)
             }
             for seat in seats {
-                findings[Int(seat)].append(
-                    Finding(call: step.call, returnedFirst: step.returned))
+                freeObservations[Int(seat)].append(
+                    FreeObservation(call: step.call, returnedFirst: step.returned))
             }
         }
-        for seat in findings.indices {
-            for index in findings[seat].indices.dropLast().reversed() {
-                findings[seat][index].returnedFirst = min(
-                    findings[seat][index].returnedFirst, findings[seat][index + 1].returnedFirst)
+        for seat in freeObservations.indices {
+            for index in freeObservations[seat].indices.dropLast().reversed() {
+                freeObservations[seat][index].returnedFirst = min(
+                    freeObservations[seat][index].returnedFirst,
+                    freeObservations[seat][index + 1].returnedFirst)
             }
         }
-        return findings
+        return freeObservations
     }
 
     /// The earliest return of an operation that was called after `time` and found the seat free.
     func nextFreeReturn(of seat: Int32, calledAfter time: Int64) -> Int64 {
-        let findings = findings[Int(seat)]
-        var (low, high) = (0, findings.count)
+        let freeObservations = freeObservations[Int(seat)]
+        var (low, high) = (0, freeObservations.count)
         while low < high {
             let middle = (low + high) / 2
-            if findings[middle].call > time { high = middle } else { low = middle + 1 }
+            if freeObservations[middle].call > time { high = middle } else { low = middle + 1 }
         }
-        return low < findings.count ? findings[low].returnedFirst : Step.never
+        return low < freeObservations.count ? freeObservations[low].returnedFirst : Step.never
     }
 
-    /// Before this time the hold keeps all of its seats.
+    /// Returns the time before which the hold certainly keeps all of its seats.
     func earliestEnd(of hold: Int32, _ state: HoldState, _ facts: HoldFacts) -> Int64 {
         min(earliestEndingCall[Int(hold)], facts.lapseTime(of: state))
     }

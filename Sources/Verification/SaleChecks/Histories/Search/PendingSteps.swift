@@ -1,10 +1,11 @@
-/// Steps that have been called, indexed by what they wait for.
+/// The requests (steps) that are in flight at the current moment of the linearizability checker's
+/// search, indexed by the hold and the seats that they concern.
 struct PendingSteps {
     /// Answered steps whose answer has not been explained for certain, by hold and by seat.
     private(set) var ofHold: [[Int32]]
     private(set) var ofSeat: [[Int32]]
     private(set) var all: [Int32] = []
-    /// Steps that may still take effect silently, by hold, in call order.
+    /// Steps that may take effect separately from an answer, by hold, in call order.
     private(set) var effects: [[Int32]]
     /// The subset of `effects` that would create a hold, by seat.
     private(set) var takers: [[Int32]]
@@ -49,7 +50,7 @@ struct PendingSteps {
 
 extension [Int32] {
     fileprivate mutating func remove(_ number: Int32) {
-        if let place = lastIndex(of: number) { remove(at: place) }
+        if let index = lastIndex(of: number) { remove(at: index) }
     }
 }
 

@@ -1,6 +1,7 @@
 import Primitives
 
-/// The sale at one moment of a linearization under construction. Every change can be undone.
+/// The state of all holds and seats at one moment of the linearizability checker's search. Every
+/// change can be undone, so that the search can backtrack.
 struct SaleState {
     private let facts: [HoldFacts]
     private(set) var holds: [HoldState]
@@ -8,7 +9,7 @@ struct SaleState {
     private(set) var owners: [Int32]
     /// The earliest time at which the seat can have become free, in nanoseconds.
     private(set) var freeSince: [Int64]
-    /// Answers that have a linearization point.
+    /// For each step, whether its answer is explained.
     private(set) var isDone: [Bool]
     private var undoLog: [Change] = []
 
@@ -36,6 +37,7 @@ struct SaleState {
 
     // MARK: changes
 
+    /// Marks the step's answer as explained.
     mutating func finish(_ step: Int) {
         guard !isDone[step] else { return }
         undoLog.append(.done(Int32(step)))

@@ -1,4 +1,6 @@
-// Chooses the events to try next.
+// Lists the events that the linearizability checker's search can try next. If a hold's state isn't
+// decided yet, these functions set `missing`, so that the search starts again with each alternative
+// for that hold.
 
 extension Search {
     /// Everything that can happen.
@@ -10,7 +12,8 @@ extension Search {
         return events
     }
 
-    /// The hold's events that no answer waits for.
+    /// Returns what can happen to the hold without an answer at the same moment: a lost request
+    /// takes effect, the hold lapses, or the payment provider reports.
     func silentEvents(of hold: Int32) -> [Event] {
         guard isResolved(hold: hold) else {
             missing = subproblems.ofHold[Int(hold)]
@@ -21,11 +24,11 @@ extension Search {
         case .absent:
             return firstAccepts(of: hold)
         case .held:
-            return effects(of: hold) + [.lapse(hold)] + words(on: hold, state)
+            return effects(of: hold) + [.lapse(hold)] + providerReports(on: hold, state)
         case .lapsed:
-            return effects(of: hold) + [.write(hold)] + words(on: hold, state)
+            return effects(of: hold) + [.write(hold)] + providerReports(on: hold, state)
         case .paying, .booked, .released, .expired:
-            return effects(of: hold) + words(on: hold, state)
+            return effects(of: hold) + providerReports(on: hold, state)
         }
     }
 
@@ -33,7 +36,7 @@ extension Search {
         pending.effects[Int(hold)].map { .effect($0) }
     }
 
-    private func words(on hold: Int32, _ state: HoldState) -> [Event] {
+    private func providerReports(on hold: Int32, _ state: HoldState) -> [Event] {
         guard !state.payments.isEmpty else { return [] }
         return (0..<input.holds[Int(hold)].paymentCount).flatMap { payment in
             ProviderReport.allCases.map { .provider($0, payment: payment, hold) }

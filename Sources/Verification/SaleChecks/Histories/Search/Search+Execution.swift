@@ -1,4 +1,5 @@
-// Executes events.
+// Applies events to the state of the linearizability checker's search, and detects the dead ends
+// that they lead to.
 
 extension Search {
     /// Executes the event. Returns false if it is impossible or leads to a dead end.
@@ -10,7 +11,8 @@ extension Search {
         return spoiledAnswers(by: hold).isEmpty && !conflictsWithLaterRead(hold)
     }
 
-    /// Applies the event if possible, and linearizes the answers that are true before or after it.
+    /// Applies the event if possible. Answers that are true just before or after it are marked as
+    /// explained.
     func carryOut(_ event: Event) -> Bool {
         guard case .changes(let next) = possibility(of: event), let hold = hold(of: event) else {
             return false
@@ -29,13 +31,14 @@ extension Search {
                 sale.setFreeSince(time, of: seat)
             }
         }
-        sale.put(hold, forgotten(next, hold))
+        sale.put(hold, normalized(next, hold))
         if case .answer(let step) = event { sale.finish(Int(step)) }
         finishAllTrue(hold, seats)
         return missing == Subproblems.none
     }
 
-    /// The hold's seats, and those of lapsed holds whose expiry the change records.
+    /// Returns the seats that the change affects: the hold's own, and all seats of the lapsed holds
+    /// that it displaces.
     func seatsTouched(_ hold: Int32, _ next: HoldState) -> [Int32] {
         var seats = input.holds[Int(hold)].seats(of: sale.holds[Int(hold)])
         for seat in input.holds[Int(hold)].seats(of: next) where !seats.contains(seat) {
@@ -68,7 +71,7 @@ extension Search {
 
     /// Normalizes an ended hold that no later answer mentions. How it ended doesn't matter, so
     /// alternatives that differ only in that are merged.
-    private func forgotten(_ state: HoldState, _ hold: Int32) -> HoldState {
+    private func normalized(_ state: HoldState, _ hold: Int32) -> HoldState {
         guard state.status == .released || state.status == .expired, state.payments.isEmpty,
             lookahead.lastReturn[Int(hold)] < now
         else { return state }

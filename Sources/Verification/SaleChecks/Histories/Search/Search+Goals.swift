@@ -1,4 +1,8 @@
-// The directed search, which works backwards from an untrue answer to events that may make it true.
+// The fast (directed) mode of the linearizability checker's search. It works backwards from an
+// answer that isn't true yet, the goal, to the events that may make it true.
+//
+// For example, the goal says that a hold got seat A-1, but another hold has that seat. So only
+// events that can change the other hold are tried, such as its release or its expiry.
 
 extension Search {
     /// The events that may be needed to make the goal's answer true, including the answer itself.
@@ -8,7 +12,7 @@ extension Search {
         while missing == Subproblems.none, let step = candidates.popStep() {
             switch possibility(of: .answer(step)) {
             case .changes(let next): consider(.answer(step), next, &candidates)
-            case .blocked(let place): unblock(place, &candidates)
+            case .blocked(let resource): unblock(resource, &candidates)
             case .impossible: break
             case .depends(let subproblem): missing = subproblem
             }
@@ -16,10 +20,10 @@ extension Search {
         return candidates.events
     }
 
-    /// Adds everything that can change the place.
-    private func unblock(_ place: Place, _ candidates: inout CandidateEvents) {
-        guard candidates.add(place: place) else { return }
-        switch place {
+    /// Adds everything that can change the hold or seat.
+    private func unblock(_ resource: Resource, _ candidates: inout CandidateEvents) {
+        guard candidates.add(resource: resource) else { return }
+        switch resource {
         case .hold(let hold):
             for step in pending.ofHold[Int(hold)] where !sale.isDone[Int(step)] {
                 candidates.add(step: step)
@@ -60,13 +64,13 @@ extension Search {
     private func propose(_ event: Event, _ candidates: inout CandidateEvents) {
         switch possibility(of: event) {
         case .changes(let next): consider(event, next, &candidates)
-        case .blocked(let place): if effort == .most { unblock(place, &candidates) }
+        case .blocked(let resource): if effort == .most { unblock(resource, &candidates) }
         case .impossible: break
         case .depends(let subproblem): if isWorthJoining(subproblem) { missing = subproblem }
         }
     }
 
-    /// Whether to multiply the alternatives for an event that may not even be needed.
+    /// Whether to try each alternative of this subproblem for an event that may not be needed.
     private func isWorthJoining(_ subproblem: Int32) -> Bool {
         mode == .exhaustive || effort == .most
             || subproblems.combinationCount(with: subproblem) <= alternativesMax
@@ -76,7 +80,8 @@ extension Search {
         if isWorthJoining(subproblem) { missing = subproblem }
     }
 
-    /// Adds an event that can happen now. Answers that it spoils are to be explained before it.
+    /// Adds an event that can happen now. Also adds the answers that the event would make untrue,
+    /// because these must be explained before it.
     private func consider(_ event: Event, _ next: HoldState, _ candidates: inout CandidateEvents) {
         guard candidates.add(event: event), let hold = hold(of: event) else { return }
         let seats = seatsTouched(hold, next)
@@ -98,21 +103,22 @@ extension Search {
 
     private struct Need: Equatable {
         var step: Int32
-        var place: Place
+        var resource: Resource
     }
 
-    /// Unexplained answers, each with the places that are already in the state it needs.
+    /// Returns the unexplained answers, each with the holds and seats that are already in the state
+    /// that it needs.
     private func satisfiedNeeds(_ hold: Int32, _ seats: [Int32], but event: Event) -> [Need] {
         var needs: [Need] = []
         for step in pending.ofHold[Int(hold)] where !sale.isDone[Int(step)] {
             if event != .answer(step), satisfies(hold: hold, step) {
-                needs.append(Need(step: step, place: .hold(hold)))
+                needs.append(Need(step: step, resource: .hold(hold)))
             }
         }
         for seat in seats {
             for step in pending.ofSeat[Int(seat)] where !sale.isDone[Int(step)] {
                 if event != .answer(step), satisfies(seat: seat, step) {
-                    needs.append(Need(step: step, place: .seat(seat)))
+                    needs.append(Need(step: step, resource: .seat(seat)))
                 }
             }
         }

@@ -1,4 +1,6 @@
-// Decides whether answers are true and events are possible in the sale's current state.
+// The part of the linearizability checker's search that decides whether an answer is true, and
+// whether an event is possible, in the current state. Either may depend on a subproblem: a part of
+// the state for which several alternatives are still open.
 
 extension Search {
     /// The seat's possible states.
@@ -7,6 +9,7 @@ extension Search {
             ? sale.kind(of: seat) : subproblems.kinds[Int(seat)]
     }
 
+    /// Whether the current state shows the hold's actual state, rather than an undecided one.
     func isResolved(hold: Int32) -> Bool { subproblems.isResolved(subproblems.ofHold[Int(hold)]) }
 
     func truth(of number: Int) -> Truth {
@@ -24,7 +27,7 @@ extension Search {
         return sale.holds[Int(hold)].fulfils(claim) ? truth : .no
     }
 
-    /// Linearizes the answer at this point, if it is true here.
+    /// Marks the step's answer as explained, if it is true in the current state.
     func finishIfTrue(_ step: Int32) {
         guard !sale.isDone[Int(step)] else { return }
         guard subproblems.isResolved(subproblems.ofStep[Int(step)]) else {
@@ -80,7 +83,8 @@ extension Search {
         }
     }
 
-    /// The obstacle to an answer that its own effect can't remove.
+    /// Returns the hold or seat that keeps an answer from being true, if the operation's own effect
+    /// can't make it true.
     private func obstacle(to event: Event) -> Possibility {
         guard case .answer(let number) = event else { return .impossible }
         let step = input.steps[Int(number)]

@@ -1,4 +1,5 @@
-/// Searches for a linearization in chronological order.
+/// Searches for a linearization of a history: an order of events that explains every answer, in
+/// which each operation takes effect between its call and its return.
 ///
 /// A linearization exists if and only if there is one in which every event comes just before the
 /// return of an answered operation. An event can be delayed as long as the order is kept and no
@@ -41,7 +42,7 @@ final class Search {
     /// The time of the return that is being explained.
     private(set) var now = Int64.min
     var effort = Effort.least
-    /// A subproblem that has to be joined before the search can go on.
+    /// A subproblem whose alternatives must be tried (joined) before the search can go on.
     var missing = Subproblems.none
     private(set) var stepsTaken = 0
     private let stepsMax: Int
@@ -49,9 +50,9 @@ final class Search {
     private var outcomes: [Difference] = []
     private var stepsAtReturn = 0
     private var visited: Set<Difference> = []
-    /// A subproblem's limit, beyond which the directed search drops the less likely alternatives.
+    /// How many alternatives a subproblem may have before the directed search drops unlikely ones.
     let alternativesMax: Int
-    /// Enough for nearly every history.
+    /// The usual `alternativesMax`, which is enough for nearly every history.
     static let alternativesUsual = 64
     private var outcomesMax: Int { 4 * alternativesMax }
     private var combinationsMax: Int { mode == .directed ? 4 * alternativesMax : 65_536 }

@@ -1,9 +1,14 @@
-/// The parts of the sale in which the search hasn't yet decided between alternatives.
+/// The parts of the state in which the linearizability checker's search hasn't yet decided between
+/// alternatives.
 ///
 /// A subproblem is a set of holds, seats and answers with the alternatives that explain everything
 /// so far. Subproblems share nothing, so any choice of one alternative from each is a whole
 /// explanation, and they need not be multiplied until something touches two of them. Anything
 /// outside a subproblem is certain.
+///
+/// For example, two lost requests may or may not have taken seats A-1 and B-1. These are two
+/// subproblems with two alternatives each. Only a seat map that shows both seats joins them, which
+/// makes four combinations.
 struct Subproblems {
     struct Subproblem {
         var alternatives: [Difference]
@@ -66,9 +71,9 @@ struct Subproblems {
         }
         let rest = subproblems.dropFirst()
         let least = max(0, unlikeliness - rest.reduce(0) { $0 + $1.count - 1 })
-        for place in least..<max(least, min(subproblem.count, unlikeliness + 1))
+        for index in least..<max(least, min(subproblem.count, unlikeliness + 1))
         where choices.count <= countMax {
-            append(rest, unlikeliness - place, choice + [subproblem[place]], to: &choices, countMax)
+            append(rest, unlikeliness - index, choice + [subproblem[index]], to: &choices, countMax)
         }
     }
 

@@ -1,4 +1,8 @@
-/// Judges one component.
+/// Checks one component of a history for linearizability. A component is a set of requests that
+/// shares no seat and no hold with the rest.
+///
+/// The fast (directed) search runs first. If it gets stuck, the component is reduced to a small
+/// part on which the exhaustive search can prove a contradiction.
 struct ComponentCheck {
     enum Outcome {
         case linearizable
@@ -7,7 +11,7 @@ struct ComponentCheck {
     }
 
     private let input: SearchInput
-    /// The step budget for the whole judgement.
+    /// The step budget for all searches together.
     private let stepsMax: Int
     private(set) var stepsTaken = 0
 
@@ -16,9 +20,9 @@ struct ComponentCheck {
         self.stepsMax = stepsMax
     }
 
-    /// Any explanation that is found is valid. If none is found, looks for the smallest part
-    /// without one. That part refutes the whole only if an exhaustive search can't explain it
-    /// either.
+    /// Runs the searches. Any explanation that is found is valid. If none is found, this looks for
+    /// the smallest part without one. That part refutes the whole only if an exhaustive search
+    /// can't explain it either.
     mutating func outcome() -> Outcome {
         switch run(input, .directed) {
         case .consistent: return .linearizable
@@ -29,8 +33,8 @@ struct ComponentCheck {
                     return .contradictory(contradiction)
                 }
             }
-            return judgeByTryingEverything()
-        case .outOfSteps: return .undecided(doubt)
+            return searchExhaustively()
+        case .outOfSteps: return .undecided(undecidedReason)
         }
     }
 
@@ -65,15 +69,15 @@ struct ComponentCheck {
         if case .stuck = run(input, .directed) { true } else { false }
     }
 
-    private var doubt: String {
+    private var undecidedReason: String {
         "\(input.steps.count) operations on \(input.seats.count) seats took more than "
             + "\(stepsMax) steps"
     }
 
-    private mutating func judgeByTryingEverything() -> Outcome {
+    private mutating func searchExhaustively() -> Outcome {
         switch run(input, .exhaustive) {
         case .consistent: .linearizable
-        case .outOfSteps: .undecided(doubt)
+        case .outOfSteps: .undecided(undecidedReason)
         case .stuck(let step):
             .contradictory(
                 Contradiction(input.steps.map(\.operation), unexplained: input.steps[step]))

@@ -1,17 +1,20 @@
 import Inventory
 import Primitives
 
-/// Checks the sale's rules for seats that are reserved for a group of buyers.
+/// Checks the sale's rules for allotments, which are seats that are set aside under a name, for
+/// example for a presale. A buyer may take such a seat only by naming its allotment, with the right
+/// code if it has one.
 struct AllotmentAudit {
     private struct Seat: Hashable {
         var eventNumber: UInt32
         var seat: SeatIndex
     }
 
-    /// By event number.
+    /// Each event's allotments, by event number.
     private var rows: [UInt32: [AllotmentRow]] = [:]
     /// Allotments that the current entry changed, possibly after a hold on their seats.
     private var changed: [AllotmentRow] = []
+    /// The number of the allotment that each allotted seat belongs to.
     private var seats: [Seat: UInt8] = [:]
     /// Seats that the current entry moved into or out of an allotment.
     private var moved: Set<Seat> = []
@@ -30,7 +33,8 @@ struct AllotmentAudit {
         }
     }
 
-    /// The seats that are about to leave an allotment that isn't due to release them.
+    /// Returns the seats that these changes move although their allotment isn't due to go on
+    /// general sale.
     func unreleased(_ changes: RowChanges, at clock: WallTime) -> [AllottedSeatRow] {
         changes.features.allotments.seats.filter { row in
             let number = seats[Seat(eventNumber: row.eventNumber, seat: row.seat)]
@@ -47,24 +51,25 @@ struct AllotmentAudit {
         return seats[seat] != nil || moved.contains(seat)
     }
 
-    /// When the hold's allotment opens. Nil if it opens with the event, or has none of the seats.
+    /// Returns when the hold's allotment opens. Nil if the event's own opening applies, because the
+    /// allotment has no time of its own or none of the hold's seats.
     func opening(of hold: HoldRow, _ number: UInt8?) -> WallTime? {
         guard let row = row(number ?? 0, of: hold) else { return nil }
-        let places = hold.firstSeats.map { Seat(eventNumber: hold.eventNumber, seat: $0) }
-        if changed.contains(row) || places.contains(where: moved.contains) { return .zero }
-        return places.contains { seats[$0] == row.number } ? row.opensAt : nil
+        let heldSeats = hold.firstSeats.map { Seat(eventNumber: hold.eventNumber, seat: $0) }
+        if changed.contains(row) || heldSeats.contains(where: moved.contains) { return .zero }
+        return heldSeats.contains { seats[$0] == row.number } ? row.opensAt : nil
     }
 
     /// Whether the seats belong to an allotment that has a code or its own opening time.
     func arePromised(_ seats: [SeatIndex], to hold: HoldRow, _ number: UInt8) -> Bool {
         guard let row = row(number, of: hold) else { return false }
-        let isApart =
+        let hasOwnAccess =
             row.code != nil || row.opensAt != nil
             || changed.contains { $0.eventNumber == hold.eventNumber }
-        return isApart
+        return hasOwnAccess
             && seats.allSatisfy { seat in
-                let place = Seat(eventNumber: hold.eventNumber, seat: seat)
-                return self.seats[place] == number || moved.contains(place)
+                let seatKey = Seat(eventNumber: hold.eventNumber, seat: seat)
+                return self.seats[seatKey] == number || moved.contains(seatKey)
             }
     }
 
@@ -75,9 +80,9 @@ struct AllotmentAudit {
     ) {
         let number = terms?.pool ?? 0
         for seat in hold.requestedSeats where terms?.exchangedSeats.contains(seat) != true {
-            let place = Seat(eventNumber: hold.eventNumber, seat: seat)
+            let seatKey = Seat(eventNumber: hold.eventNumber, seat: seat)
             expect(
-                seats[place].map { $0 == number } ?? true || moved.contains(place),
+                seats[seatKey].map { $0 == number } ?? true || moved.contains(seatKey),
                 "\(seat) is kept for others")
         }
         guard let key else { return }

@@ -1,8 +1,8 @@
 package import Inventory
 
-/// A promise that the sale is known to break. The audit doesn't report it, so it can't hide other
-/// violations. The lifecycle tests check that the fault still exists. When you fix it, remove its
-/// entry or record the level of the fix.
+/// A known bug: a promise that the sale breaks, at least below some feature level. The audit
+/// doesn't report it, so it can't hide other violations. The lifecycle tests check that the bug
+/// still exists. When you fix it, remove its entry or record the level of the fix.
 package struct KnownFault: Sendable {
     package var rule: Violation.Rule
     /// A description of the fault.
@@ -15,12 +15,12 @@ package struct KnownFault: Sendable {
     package var fixedAt: FeatureLevel?
 
     init(
-        _ rule: Violation.Rule, _ what: String, at places: [String] = [], ending: String = "",
+        _ rule: Violation.Rule, _ what: String, at prefixes: [String] = [], ending: String = "",
         fixedAt level: FeatureLevel? = nil
     ) {
         self.rule = rule
         self.what = what
-        self.places = places
+        self.places = prefixes
         self.ending = ending
         fixedAt = level
     }

@@ -1,22 +1,27 @@
 import Inventory
 import Primitives
 
-/// Checks the sale's rules for the feed.
+/// Checks the feed, which is the list of changes that shops read from `/changes`.
+///
+/// The feed must report each confirmation and each cancellation of an order exactly once. An order
+/// must not be purged while the feed still has a change that mentions it.
 struct FeedAudit {
     /// The last entry with a change that mentions each order, by order number.
-    private var told: [UInt64: LogIndex] = [:]
+    private var lastMention: [UInt64: LogIndex] = [:]
+    /// The log index up to which the feed has been trimmed.
     private var forgotten = LogIndex.zero
 
-    /// Checks the changes of one entry.
+    /// Checks the changes of one entry, and returns the rules that they break.
+    ///
     /// - Parameter orders: the orders before the entry.
     mutating func take(
-        _ changes: RowChanges, _ orders: [UInt64: OrderRow], _ words: EntryFacts
+        _ changes: RowChanges, _ orders: [UInt64: OrderRow], _ facts: EntryFacts
     ) -> [Violation] {
-        for row in changes.feed { told[row.orderNumber] = row.index }
+        for row in changes.feed { lastMention[row.orderNumber] = row.index }
         forgotten = changes.forgottenFeed ?? forgotten
-        var violations = words.hasFeed ? check(changes, orders) : []
+        var violations = facts.hasFeed ? check(changes, orders) : []
         for number in changes.forgottenOrders {
-            guard let last = told.removeValue(forKey: number), words.retainsFeedReferences,
+            guard let last = lastMention.removeValue(forKey: number), facts.retainsFeedReferences,
                 last > forgotten
             else { continue }
             violations.append(
@@ -25,7 +30,7 @@ struct FeedAudit {
         return violations
     }
 
-    /// The feed must report each confirmation and each cancellation of an order exactly once.
+    /// Checks that the entry reports exactly the confirmations and cancellations that it made.
     private func check(_ changes: RowChanges, _ orders: [UInt64: OrderRow]) -> [Violation] {
         guard changes.forgottenOrders.isEmpty else { return [] }
         return changes.orders.compactMap { row in
@@ -35,9 +40,9 @@ struct FeedAudit {
             case .cancelled: kind = .orderCancelled
             case .pending, .failed: return nil
             }
-            let isNews = orders[row.number]?.status != row.status
+            let hasChanged = orders[row.number]?.status != row.status
             let count = changes.feed.count { $0.orderNumber == row.number && $0.kind == kind }
-            guard count != (isNews ? 1 : 0) else { return nil }
+            guard count != (hasChanged ? 1 : 0) else { return nil }
             return Violation(
                 .feedTells, "\(row) became what it is, and the feed says so \(count) times")
         }

@@ -3,6 +3,10 @@ import Primitives
 
 /// Checks the rules of a shard's waiting rooms using only their rows. It sorts where the inventory
 /// counts, and scans every row where the inventory keeps sums.
+///
+/// A buyer who joins gets a place, and each place gets a number. The places taken before the sale
+/// opens (the lobby) get their numbers by a draw. An admission lets a range of numbers in, such as
+/// 11 to 15, for a limited time: their turn. The next admission must then begin with 16.
 struct QueueAudit {
     fileprivate struct Admission {
         var row: AdmissionRow
@@ -58,7 +62,8 @@ struct QueueAudit {
             return max(.zero, min(end, event.terms?.offSaleAt ?? end) - first)
         }
 
-        /// The time on the clock that ends admissions. It runs for at most 10 s unless advanced.
+        /// Returns the time by which turns end. This clock stands still while nothing is sold, and
+        /// runs at most 10 s beyond the last entry that advanced it.
         private func turnTime(at clock: WallTime) -> WallTime {
             guard let turns = row.terms?.turns else { return clock }
             return turns.time + min(.seconds(10), openSpan(from: turns.at, to: clock))
@@ -68,6 +73,7 @@ struct QueueAudit {
             openSpan(from: clock, to: clock + Milliseconds(1)) > .zero
         }
 
+        /// Advances the room's clock, and adds up the time in which it was open.
         mutating func pass(to clock: WallTime) {
             openTime = openTime + openSpan(from: self.clock, to: clock)
             self.clock = clock
@@ -81,20 +87,20 @@ struct QueueAudit {
 
     /// Whether the hold is new or has gained seats, and needed a turn for that.
     private static func needsTurn(
-        _ row: HoldRow, after former: HoldRow?, _ words: EntryFacts, _ terms: TermsAudit
+        _ row: HoldRow, after former: HoldRow?, _ facts: EntryFacts, _ terms: TermsAudit
     ) -> Bool {
         let added = row.seats.filter { former?.seats.contains($0) != true }
-        let isGrown = words.keepsTurns && row.status == .held && !added.isEmpty
-        return (former == nil ? words.asked.contains(row.id) : isGrown)
-            && !words.bySellers.contains(row.id)
-            && !(words.keepsTurns && terms.needsNoTurn(row, added))
+        let isGrown = facts.keepsTurns && row.status == .held && !added.isEmpty
+        return (former == nil ? facts.asked.contains(row.id) : isGrown)
+            && !facts.bySellers.contains(row.id)
+            && !(facts.keepsTurns && terms.needsNoTurn(row, added))
     }
 
     /// Checks the changes of one entry.
     /// - Parameter events: the events after the entry.
     mutating func take(
         _ delta: ShardDelta, _ events: [UInt32: EventRow], _ changed: [UInt32: TermsChange],
-        _ holds: [HoldChange], _ words: EntryFacts, _ terms: TermsAudit
+        _ holds: [HoldChange], _ facts: EntryFacts, _ terms: TermsAudit
     ) -> [Violation] {
         let (changes, clock) = (delta.changes, delta.clock)
         defer { for row in changes.orders { orders[row.number] = row } }
@@ -129,8 +135,8 @@ struct QueueAudit {
             end(upTo: ended.last, ofEvent: ended.eventNumber, &violations)
         }
         for hold in holds
-        where Self.needsTurn(hold.row, after: hold.former, words, terms)
-            && lacksAdmission(hold.row, former, words, at: clock)
+        where Self.needsTurn(hold.row, after: hold.former, facts, terms)
+            && lacksAdmission(hold.row, former, facts, at: clock)
         {
             violations.append(Violation(.holdNeedsAdmission, "\(hold.row) at \(clock.rawValue)"))
         }
@@ -146,7 +152,7 @@ struct QueueAudit {
         }
     }
 
-    /// A user may take another place only after a turn that ended without an order.
+    /// Checks that a user takes another place only after a turn that ended without an order.
     private func checkRejoin(
         _ place: QueuePlaceRow, _ before: Room?, _ delta: ShardDelta,
         _ violations: inout [Violation]
@@ -180,15 +186,16 @@ struct QueueAudit {
         rooms[place.eventNumber] = room
     }
 
-    /// The row is either new or changed by an order. A new row must begin with the next number.
+    /// Checks an admission that is new, or that an order has changed. A new admission must begin
+    /// with the next number.
     private mutating func take(
         _ row: AdmissionRow, _ former: [UInt32: Room], at clock: WallTime,
         _ violations: inout [Violation]
     ) {
         guard var room = rooms.removeValue(forKey: row.eventNumber) else { return }
         defer { rooms[row.eventNumber] = room }
-        if let place = room.admissions.firstIndex(where: { $0.row.first == row.first }) {
-            room.admissions[place].row = row
+        if let index = room.admissions.firstIndex(where: { $0.row.first == row.first }) {
+            room.admissions[index].row = row
             return
         }
         if row.first != room.served + 1 {
@@ -234,13 +241,14 @@ struct QueueAudit {
         rooms[number]?.admissions.removeAll { $0.row.last <= last }
     }
 
+    /// Whether the hold's user took seats outside their turn.
     private func lacksAdmission(
-        _ hold: HoldRow, _ former: [UInt32: Room], _ words: EntryFacts, at clock: WallTime
+        _ hold: HoldRow, _ former: [UInt32: Room], _ facts: EntryFacts, at clock: WallTime
     ) -> Bool {
         // A room may have been opened or closed in the same entry, either before or after the hold.
         guard let room = rooms[hold.eventNumber], let before = former[hold.eventNumber],
             before.row.state != .off, room.row.state != .off,
-            !words.roomsSwitchedOff.contains(room.event.content.event)
+            !facts.roomsSwitchedOff.contains(room.event.content.event)
         else { return false }
         let user = QueuePlaceRow.digest(ofUser: hold.user)
         return !room.admits(user, at: clock) && !before.admits(user, at: clock)
@@ -250,6 +258,7 @@ struct QueueAudit {
 // MARK: the draw
 
 extension QueueAudit.Room {
+    /// Repeats the lobby's draw once the row says that it has happened, and keeps its numbers.
     fileprivate mutating func draw(_ shard: ShardID, _ violations: inout [Violation]) {
         guard drawnNumbers.isEmpty, let drawnAt = row.drawnAt, let secret = row.secret else {
             return
@@ -271,5 +280,41 @@ extension QueueAudit.Room {
     private mutating func number(_ order: [Int]) {
         drawnNumbers = Array(repeating: 0, count: order.count)
         for (rank, place) in order.enumerated() { drawnNumbers[place] = UInt32(rank + 1) }
+    }
+}
+
+// A slow reference implementation of the draw that orders the lobby: the buyers who joined a
+// waiting room, or made a wish, before the sale opened. A draw may include a beacon value, which is
+// a public random number that appears only after the lobby has closed.
+extension EntryDraw {
+    /// Whether a draw at this time failed to wait for the lobby to close, or for the beacon value.
+    /// It may go ahead without that value after 60 s.
+    func isTooEarly(at drawnAt: WallTime, entries: Int) -> Bool {
+        guard let closedAt else { return true }
+        return beacon != nil && beacon?.value == nil && entries > 0
+            && drawnAt < closedAt + .seconds(60)
+    }
+
+    /// Returns the indexes of the published entries (`lines`), in the order that was drawn. In each
+    /// of 64 rounds, the indexes are paired up, and a pseudo-random bit decides whether a pair
+    /// swaps.
+    func order(of lines: [[UInt8]], secret: Digest256) -> [Int] {
+        let parts = [secret, SHA256.digest(Array(lines.joined())), beacon?.value].compactMap { $0 }
+        let (key, count) = (SHA256.digest(parts.flatMap(\.bytes)).bytes, lines.count)
+        var order = Array(0..<count)
+        guard count > 0 else { return order }
+        for round in 0..<64 as Range<UInt8> {
+            let bytes = SHA256.digest(key + [round]).bytes
+            let numbers = [0, 8, 16].map { start in
+                bytes[start..<start + 8].reduce(0) { $0 << 8 | UInt64($1) }
+            }
+            let pivot = Int(numbers[0] % UInt64(count))
+            for index in order.indices {
+                let other = (pivot + count - index) % count
+                let coin = (numbers[1] &* UInt64(index) &+ numbers[2]) >> 63
+                if other < index, coin == 1 { order.swapAt(index, other) }
+            }
+        }
+        return order
     }
 }
