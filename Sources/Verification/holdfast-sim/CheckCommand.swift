@@ -1,6 +1,8 @@
 import SaleChecks
 import SystemIO
 
+/// `holdfast-sim check`: reads a recorded history of requests and answers, and prints whether it is
+/// linearizable.
 enum CheckCommand {
     private enum ExitCode {
         static let linearizable: Int32 = 0
@@ -33,16 +35,18 @@ enum CheckCommand {
     static func run(_ arguments: [String]) -> Int32 {
         var limits = LinearizabilityCheck.Limits()
         do throws(UsageError) {
-            let words = try ParsedArguments(
+            let parsed = try ParsedArguments(
                 arguments, CommandSyntax(words: ["FILE"], repeatable: ["--steps"]))
-            if let steps = try words.integer("--steps", in: 1...Int.max) { limits.stepsMax = steps }
-            return judge(words.words[0], limits)
+            if let steps = try parsed.integer("--steps", in: 1...Int.max) {
+                limits.stepsMax = steps
+            }
+            return checkFile(parsed.words[0], limits)
         } catch {
             return refuse("\(error)")
         }
     }
 
-    private static func judge(_ path: String, _ limits: LinearizabilityCheck.Limits) -> Int32 {
+    private static func checkFile(_ path: String, _ limits: LinearizabilityCheck.Limits) -> Int32 {
         let file: [UInt8]
         do {
             file = try readFile(path == "-" ? "/dev/stdin" : path)
@@ -58,8 +62,8 @@ enum CheckCommand {
         return report(LinearizabilityCheck.judge(history, limits: limits), file)
     }
 
-    private static func refuse(_ words: String) -> Int32 {
-        SimulationProgram.complain("holdfast-sim: \(words)\n")
+    private static func refuse(_ message: String) -> Int32 {
+        SimulationProgram.complain("holdfast-sim: \(message)\n")
         return ExitCode.unreadable
     }
 
@@ -79,7 +83,7 @@ enum CheckCommand {
             let lines = file.split(separator: UInt8(ascii: "\n"))
             writeToStandardOutput("NOT linearizable: " + size)
             for contradiction in contradictions.prefix(contradictionsMax) {
-                writeToStandardOutput(words(contradiction, lines))
+                writeToStandardOutput(describe(contradiction, lines))
             }
             if contradictions.count > contradictionsMax {
                 writeToStandardOutput(
@@ -95,7 +99,7 @@ enum CheckCommand {
 
     private static let contradictionsMax = 10
 
-    private static func words(
+    private static func describe(
         _ contradiction: Contradiction, _ lines: [ArraySlice<UInt8>]
     ) -> String {
         let numbers = contradiction.operations.map { History.line(of: $0) }

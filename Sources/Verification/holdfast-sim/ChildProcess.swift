@@ -11,6 +11,7 @@ final class ChildProcess {
 
     private let pid: pid_t
     let output: Int32
+    /// Output that doesn't make a whole line yet.
     private var rest: [UInt8] = []
 
     init(_ arguments: [String]) throws(SystemError) {
@@ -61,7 +62,7 @@ final class ChildProcess {
         return lines
     }
 
-    /// Call this after the last line.
+    /// Waits for the process to end, and removes its files. Call it after the last line.
     func wait() -> Ending {
         var status: Int32 = 0
         while waitpid(pid, &status, 0) < 0 && errno == EINTR {}
@@ -78,5 +79,28 @@ final class ChildProcess {
         }
         guard poll(&descriptors, nfds_t(descriptors.count), milliseconds) > 0 else { return [] }
         return descriptors.indices.filter { descriptors[$0].revents != 0 }
+    }
+}
+
+/// Lets Linux end a worker whose seed never finishes.
+///
+/// The limit counts processor time, because a busy machine can keep a sound worker waiting for
+/// minutes. A seed has one thread and never sleeps, so it can only hang in a loop.
+enum SeedTimeLimit {
+    /// The limit for one seed, which usually takes a second or two.
+    static let seconds: rlim_t = 180
+    /// How a worker ends when it exceeds the limit.
+    static let ending = ChildProcess.Ending.signalled(SIGXCPU)
+
+    /// Sets the limit anew. A worker calls this before each seed.
+    static func restart() {
+        // A process inherits the signals that its parent ignores.
+        signal(SIGXCPU, SIG_DFL)
+        let resource = __rlimit_resource_t(RLIMIT_CPU.rawValue)
+        var limit = rlimit()
+        getrlimit(resource, &limit)
+        let usedSeconds = rlim_t(ProcessUsage.processCPUNanoseconds() / 1_000_000_000)
+        limit.rlim_cur = min(usedSeconds + seconds, limit.rlim_max)
+        setrlimit(resource, &limit)
     }
 }

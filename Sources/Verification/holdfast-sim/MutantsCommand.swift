@@ -3,7 +3,8 @@ import SaleChecks
 import Simulation
 import SystemIO
 
-/// `holdfast-sim mutants`: proves that the checkers catch the planted bugs.
+/// `holdfast-sim mutants`: proves that the checkers catch the planted bugs. A planted bug, or
+/// mutant, is a deliberate mistake in the nodes' code that test builds can switch on.
 struct MutantsCommand {
     static let help = """
         holdfast-sim mutants [NAME…] [SEED] [--seeds N] [--span MS] [--jobs N]

@@ -3,7 +3,10 @@ import Primitives
 import Simulation
 import SystemIO
 
-/// `holdfast-sim run`.
+/// `holdfast-sim run`: simulates a cluster for each seed, and reports the broken promises.
+///
+/// The command starts copies of itself with `--worker`, which run the seeds. Only a traced seed
+/// runs in this process.
 struct RunCommand {
     static let help = """
         holdfast-sim run [SEED] [OPTIONS]
@@ -55,19 +58,19 @@ struct RunCommand {
     private func work() -> Int32 {
         for seed in options.firstSeed..<options.firstSeed + options.seedCount {
             SeedTimeLimit.restart()
-            say(.begins(seed: seed))
+            tellParent(.begins(seed: seed))
             var run = options.run(seed)
             let report = run.run()
             let violations =
                 report.violations.isEmpty
                 ? SimulatedHistory.violations(of: run) : report.violations
-            for violation in violations { say(.violates(violation)) }
-            say(.ends(seed: seed, Tally(report)))
+            for violation in violations { tellParent(.violates(violation)) }
+            tellParent(.ends(seed: seed, Tally(report)))
         }
         return ExitCode.success
     }
 
-    private func say(_ line: WorkerLine) { writeToStandardOutput(line.text + "\n") }
+    private func tellParent(_ line: WorkerLine) { writeToStandardOutput(line.text + "\n") }
 
     /// Prints each transition of one seed.
     private func trace() -> Int32 {
@@ -78,22 +81,22 @@ struct RunCommand {
         let report = run.run()
         guard !report.violations.isEmpty else { return ExitCode.success }
         let failure = SeedQueue.Failure(seed: report.seed, violations: report.violations)
-        SimulationProgram.complain(words(of: failure))
+        SimulationProgram.complain(describe(failure))
         return ExitCode.failure
     }
 
     private func runAll() -> Int32 {
         let begin = SystemClock.monotonicNow()
-        var toldAt = begin
+        var reportedAt = begin
         var queue = SeedQueue(options)
         do {
             try queue.run { result in
                 let now = SystemClock.monotonicNow()
-                guard now.milliseconds(since: toldAt) >= .seconds(5) else { return }
-                toldAt = now
+                guard now.milliseconds(since: reportedAt) >= .seconds(5) else { return }
+                reportedAt = now
                 SimulationProgram.complain(
                     "\(result.done) of \(options.seedCount) seeds, "
-                        + Pace(result.tally, now.milliseconds(since: begin)).words + "\n")
+                        + Pace(result.tally, now.milliseconds(since: begin)).description + "\n")
             }
         } catch {
             SimulationProgram.complain("holdfast-sim: \(error)\n")
@@ -101,20 +104,20 @@ struct RunCommand {
         }
         let result = queue.result
         for failure in result.failures.sorted(by: { $0.seed < $1.seed }) {
-            writeToStandardOutput(words(of: failure))
+            writeToStandardOutput(describe(failure))
         }
         let elapsed = SystemClock.monotonicNow().milliseconds(since: begin)
         writeToStandardOutput(
             "\(result.done) seeds, \(result.failures.count) failed, "
                 + "\(result.tally.served) answers, \(result.tally.steps) steps, "
-                + Pace(result.tally, elapsed).words
+                + Pace(result.tally, elapsed).description
                 + ", trace \(String(result.tally.hash, radix: 16))\n")
         return result.failures.isEmpty
             ? ExitCode.success : ExitCode.failure
     }
 
     /// Describes the violation, and the commands that reproduce it.
-    private func words(of failure: SeedQueue.Failure) -> String {
+    private func describe(_ failure: SeedQueue.Failure) -> String {
         let commit = options.commit.map { " of commit \($0)" } ?? ""
         let replay = ([program, "run", "\(failure.seed)"] + options.replacements).map(\.quoted)
         let shrink = ([program, "shrink", "\(failure.seed)"] + options.replacements).map(\.quoted)
@@ -135,7 +138,7 @@ struct Pace {
         self.real = real
     }
 
-    var words: String {
+    var description: String {
         let seconds = virtual.rawValue / 1_000
         let ratio = virtual.rawValue / max(1, real.rawValue)
         return "\(seconds / 3_600) h \(seconds / 60 % 60) min \(seconds % 60) s virtual in "
@@ -148,5 +151,47 @@ extension String {
     var quoted: String {
         let isPlain = allSatisfy { $0.isLetter || $0.isNumber || "/.-_=,".contains($0) }
         return isPlain && !isEmpty ? self : "'\(self)'"
+    }
+}
+
+/// `holdfast-sim speed`: runs clusters without faults, to measure the simulator itself.
+enum SpeedCommand {
+    static let help = """
+        holdfast-sim speed [SEED] [--span MS] [--jobs N]
+
+        Measures how much virtual time passes in a second of real time. Uses `run --calm` with one
+        seed for each of the N processes (1 by default).
+
+        """
+
+    static func run(_ program: String, _ arguments: [String]) throws(UsageError) -> Int32 {
+        var options = try RunOptions(arguments)
+        options.isCalm = true
+        options.seedCount = UInt64(options.jobs)
+        return RunCommand(program, options).run()
+    }
+}
+
+/// `holdfast-sim plan`: prints the settings and the faults that a seed draws.
+enum PlanCommand {
+    static let help = """
+        holdfast-sim plan SEED
+
+        Prints the settings that a seed draws as a comment, then its faults, one per line.
+
+        """
+
+    static func run(_ arguments: [String]) throws(UsageError) -> Int32 {
+        let options = try RunOptions(arguments)
+        let scenario = options.scenario(options.firstSeed)
+        writeToStandardOutput(
+            """
+            # seed \(scenario.seed): \(scenario.nodes) nodes, \(scenario.shardCount) shards, \
+            \(scenario.span.rawValue) ms, \(scenario.clientLoad.clients) clients, \
+            \(scenario.clientLoad.operationsPerSecond) operations a second
+            # \(scenario.limits)
+
+            """ + scenario.plan.faults.map { "\($0)\n" }.joined())
+        return ExitCode.success
     }
 }

@@ -69,7 +69,7 @@ struct RunOptions {
         return scenario
     }
 
-    /// The arguments that reproduce these overrides.
+    /// The arguments that reproduce these overrides of the scenario.
     var replacements: [String] {
         (isCalm ? ["--calm"] : []) + (hasFiles ? ["--files"] : [])
             + (span.map { ["--span", "\($0.rawValue)"] } ?? [])

@@ -5,8 +5,9 @@ import Storage
 import Simulation
 import SystemIO
 
-/// A real shard file in a scratch folder. It has value semantics: a copy gets its own file when it
-/// is written to.
+/// A simulated node's shard in a real SQLite file, for `holdfast-sim run --files`. It has value
+/// semantics, because the simulator copies files for snapshots: a copy gets its own file when it is
+/// written to.
 struct SQLiteRows: ShardRows {
     // Proof: only the thread that runs a seed creates and uses its files.
     private final class File: @unchecked Sendable {

@@ -3,7 +3,9 @@ import SaleChecks
 import Simulation
 import SystemIO
 
-/// Runs seeds in worker processes, so that a crash on an invariant is an ordinary seed failure.
+/// Runs seeds in worker processes, each of which gets a batch of consecutive seeds. If a broken
+/// invariant crashes a worker, that is an ordinary failure of its current seed, and a new worker
+/// gets the rest of the batch.
 struct SeedQueue {
     /// A seed whose run broke a promise.
     struct Failure {
@@ -20,7 +22,7 @@ struct SeedQueue {
 
         /// The seeds per worker batch. It is small, so that all workers finish at about the same
         /// time.
-        fileprivate var share: UInt64 {
+        fileprivate var batchSize: UInt64 {
             switch self {
             case .all: 16
             case .untilFailure: 1
@@ -48,7 +50,8 @@ struct SeedQueue {
         var next: UInt64
         var left: UInt64
         var violations: [Violation] = []
-        var words: [String] = []
+        /// The lines that aren't part of its report, such as the message of a crash.
+        var otherOutput: [String] = []
     }
 
     private let extent: Extent
@@ -70,7 +73,7 @@ struct SeedQueue {
     /// - Parameter progress: called periodically.
     mutating func run(_ progress: (Result) -> Void) throws(SystemError) {
         let begin = SystemClock.monotonicNow()
-        let share = min(extent.share, max(1, options.seedCount / UInt64(options.jobs)))
+        let batchSize = min(extent.batchSize, max(1, options.seedCount / UInt64(options.jobs)))
         while true {
             if let timeMax = options.timeMax,
                 SystemClock.monotonicNow().milliseconds(since: begin) >= timeMax
@@ -80,7 +83,7 @@ struct SeedQueue {
             while workers.count < options.jobs, seedsLeft > 0,
                 result.failures.count < extent.failuresMax
             {
-                let count = min(seedsLeft, share)
+                let count = min(seedsLeft, batchSize)
                 try start(nextSeed, count)
                 nextSeed += count
                 seedsLeft -= count
@@ -88,7 +91,7 @@ struct SeedQueue {
             guard !workers.isEmpty else { return }
             let ready = ChildProcess.ready(
                 workers.map(\.process), within: Self.progressMilliseconds)
-            for place in ready.reversed() { try listen(place) }
+            for index in ready.reversed() { try readOutput(index) }
             progress(result)
         }
     }
@@ -99,20 +102,20 @@ struct SeedQueue {
         workers.append(Worker(process: process, next: first, left: count))
     }
 
-    private mutating func listen(_ place: Int) throws(SystemError) {
-        if let lines = workers[place].process.nextLines() {
-            for line in lines { take(line, place) }
+    private mutating func readOutput(_ index: Int) throws(SystemError) {
+        if let lines = workers[index].process.nextLines() {
+            for line in lines { take(line, index) }
             return
         }
-        let worker = workers.remove(at: place)
+        let worker = workers.remove(at: index)
         let ending = worker.process.wait()
         guard worker.left > 0 else { return }
         // The worker died during a seed. The rest of its batch goes to another worker.
-        let words = worker.words.first { $0.contains("rror") } ?? "without a word"
+        let message = worker.otherOutput.first { $0.contains("rror") } ?? "without a word"
         let violation =
             ending == SeedTimeLimit.ending
             ? Violation(.ending, "the seed used \(SeedTimeLimit.seconds) s of processor time")
-            : Violation(.invariant, "\(words) (\(ending))")
+            : Violation(.invariant, "\(message) (\(ending))")
         result.failures.append(Failure(seed: worker.next, violations: [violation]))
         result.done += 1
         if worker.left > 1, result.failures.count < extent.failuresMax {
@@ -120,21 +123,21 @@ struct SeedQueue {
         }
     }
 
-    private mutating func take(_ line: String, _ place: Int) {
+    private mutating func take(_ line: String, _ index: Int) {
         switch WorkerLine(line) {
-        case .begins: workers[place].words = []
-        case .violates(let violation): workers[place].violations.append(violation)
+        case .begins: workers[index].otherOutput = []
+        case .violates(let violation): workers[index].violations.append(violation)
         case .ends(let seed, let tally):
             result.tally += tally
             result.done += 1
-            if !workers[place].violations.isEmpty {
+            if !workers[index].violations.isEmpty {
                 result.failures.append(
-                    Failure(seed: seed, violations: workers[place].violations))
+                    Failure(seed: seed, violations: workers[index].violations))
             }
-            workers[place].violations = []
-            workers[place].next = seed + 1
-            workers[place].left -= 1
-        case nil: workers[place].words.append(line)
+            workers[index].violations = []
+            workers[index].next = seed + 1
+            workers[index].left -= 1
+        case nil: workers[index].otherOutput.append(line)
         }
     }
 }

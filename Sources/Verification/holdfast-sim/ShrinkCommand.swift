@@ -3,7 +3,8 @@ import SaleChecks
 import Simulation
 import SystemIO
 
-/// `holdfast-sim shrink`.
+/// `holdfast-sim shrink`: reduces a failing seed to fewer faults and a shorter run, so that its
+/// trace is short enough to read.
 struct ShrinkCommand {
     static let help = """
         holdfast-sim shrink SEED [--span MS] [--plan PLAN] [--commit HASH]
@@ -36,20 +37,21 @@ struct ShrinkCommand {
         options.plan = smallest.plan
         options.span = smallest.span
         let replay = [program, "run", "\(smallest.seed)"] + options.replacements
-        let words = failure(of: smallest).map { "\($0)" } ?? "nothing"
+        let finding = failure(of: smallest).map { "\($0)" } ?? "nothing"
         writeToStandardOutput(
             """
             \(shrinker.tries) runs: \(smallest.plan.faults.count) of \
             \(scenario.plan.faults.count) faults and \(smallest.span.rawValue) of \
             \(scenario.span.rawValue) ms are left
-              \(words)
+              \(finding)
               replay: \(replay.map(\.quoted).joined(separator: " ")) --column
 
             """)
         return ExitCode.failure
     }
 
-    /// Runs in a separate process, because an invariant may crash it.
+    /// Returns the scenario's first violation. It runs in a separate process, because a broken
+    /// invariant may crash it.
     private func failure(of scenario: Scenario) -> Violation? {
         var options = options
         options.plan = scenario.plan

@@ -4,8 +4,9 @@ import Primitives
 import SaleChecks
 import Simulation
 
-/// Checks a run's requests and answers against the contract alone. Unlike the simulator's own
-/// checks, it never asks the inventory what it would have answered.
+/// Passes a simulated run's requests and answers to the linearizability checker, which knows only
+/// the API's contract. Unlike the simulator's own checks, it never asks the inventory what it would
+/// have answered.
 enum SimulatedHistory {
     private static let stepsMax = 200_000
 
@@ -36,8 +37,8 @@ enum SimulatedHistory {
         }
     }
 
-    /// The offers in the feed. Each took effect between the last call that began before its entry
-    /// was committed, and the next call.
+    /// Returns the holds that were offered to waiting buyers, from the feed. Each took effect
+    /// between the last call that began before its entry was committed, and the next call.
     private static func offers(of run: SimulationRun) -> [History.Operation] {
         guard run.scenario.clientLoad.hasWishes else { return [] }
         let calls = run.cluster.history.calls

@@ -1,6 +1,7 @@
 import SystemIO
 
-/// `holdfast-sim COMMAND …`.
+/// The simulator's command line, `holdfast-sim COMMAND …`. It chooses the command, and prints help
+/// and usage errors.
 enum SimulationProgram {
     private static let help = """
         holdfast-sim: simulate whole clusters in one thread and in virtual time
@@ -63,4 +64,11 @@ enum SimulationProgram {
     }
 
     static func complain(_ text: String) { writeToStandardError(text) }
+}
+
+@main
+struct HoldfastSim {
+    static func main() {
+        exitAtOnce(SimulationProgram.run(CommandLine.arguments))
+    }
 }

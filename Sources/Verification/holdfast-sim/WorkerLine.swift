@@ -2,8 +2,8 @@ import Primitives
 import SaleChecks
 import Simulation
 
-/// One line of a worker's report to its parent. Any other output, such as the message of a failed
-/// invariant, belongs to the current seed.
+/// One line of the report that a worker process, which runs seeds, writes to its parent. Any other
+/// output, such as the message of a failed invariant, belongs to the current seed.
 enum WorkerLine: Hashable {
     case begins(seed: UInt64)
     case violates(Violation)
@@ -21,10 +21,10 @@ enum WorkerLine: Hashable {
     }
 
     init?(_ text: String) {
-        let words = text.split(separator: " ")
-        switch words.first {
+        let fields = text.split(separator: " ")
+        switch fields.first {
         case "begin":
-            guard words.count == 2, let seed = UInt64(words[1]) else { return nil }
+            guard fields.count == 2, let seed = UInt64(fields[1]) else { return nil }
             self = .begins(seed: seed)
         case "broken":
             let parts = text.dropFirst(7).split(separator: "|", maxSplits: 2)
@@ -34,9 +34,9 @@ enum WorkerLine: Hashable {
             self = .violates(
                 Violation(rule, String(parts[2]), at: at < 0 ? nil : Milliseconds(at)))
         case "end":
-            guard words.count == 6, let seed = UInt64(words[1]), let span = Int64(words[2]),
-                let steps = UInt64(words[3]), let served = Int(words[4]),
-                let hash = UInt64(words[5])
+            guard fields.count == 6, let seed = UInt64(fields[1]), let span = Int64(fields[2]),
+                let steps = UInt64(fields[3]), let served = Int(fields[4]),
+                let hash = UInt64(fields[5])
             else { return nil }
             self = .ends(
                 seed: seed,

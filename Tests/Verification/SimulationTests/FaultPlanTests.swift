@@ -16,14 +16,14 @@ import Testing
     }
 
     @Test func drawnPlansHoldEveryKindOfFault() {
-        var words: Set<Substring> = []
+        var names: Set<Substring> = []
         for seed in 0..<100 as Range<UInt64> {
             var random = PRNG(seed: seed)
             let plan = FaultPlan(nodes: 3, within: .seconds(100), &random)
-            for planned in plan.faults { words.insert("\(planned.fault)".prefix { $0 != " " }) }
+            for planned in plan.faults { names.insert("\(planned.fault)".prefix { $0 != " " }) }
         }
         #expect(
-            words == [
+            names == [
                 "kill", "power", "pause", "split", "flap", "oneway", "loss", "repeat", "delay",
                 "slowdisk", "stalldisk", "fulldisk", "faildisk", "failsync", "rot", "misdirect",
                 "stallstore",
@@ -68,7 +68,7 @@ import Testing
         "at 5 rot leader", "at 5 split", "at 5 split 1,|2", "at 5 flap 1|2 every 0",
         "at 5 oneway 1", "at 5 power 1 operation x", "at 5 kill 1 for", "at 5 transfer now",
     ])
-    func anInvalidPlanIsRefused(_ words: String) {
-        #expect(throws: FaultPlanError.self) { try FaultPlan(parsing: words) }
+    func anInvalidPlanIsRefused(_ text: String) {
+        #expect(throws: FaultPlanError.self) { try FaultPlan(parsing: text) }
     }
 }

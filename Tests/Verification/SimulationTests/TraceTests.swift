@@ -24,8 +24,8 @@ import Testing
             let columns = Array(line.utf8.prefix(55))
             #expect(columns.count > 50)
             // Between the columns, and right before the event.
-            for place in [11, 14, 16, 21, 24, 31, 38, 48] {
-                #expect(columns[place] == UInt8(ascii: " "), "\(line)")
+            for offset in [11, 14, 16, 21, 24, 31, 38, 48] {
+                #expect(columns[offset] == UInt8(ascii: " "), "\(line)")
             }
         }
         #expect(lines.contains { $0.contains("! kill leader (node ") })

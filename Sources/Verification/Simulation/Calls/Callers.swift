@@ -1,4 +1,5 @@
-// The way from a shop to the nodes: our clients and edges, and the nodes' request handlers.
+// Simulates the path from a shop to the nodes: Holdfast's clients, the edges (nginx or HAProxy),
+// and the nodes' request handlers.
 //
 // A shop makes a call, and gets one answer. In between, its client or edge makes attempts, and
 // gives one up if the answer is late. An attempt that was given up may still be unread in a frozen
@@ -14,7 +15,7 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// The calls under way.
+/// The state of all calls that are in flight.
 struct Callers {
     struct Call {
         let operation: WriteOperation
@@ -43,7 +44,7 @@ struct CallAttempt: Sendable {
     let number: Int
     let operation: WriteOperation
     let sentAt: UInt64
-    /// The process that has the caller's connection.
+    /// The machine that has the caller's connection, and the number of its process's start.
     let slot: Int
     let boot: Int
     var isForwarded = false
@@ -116,7 +117,7 @@ extension NodeCluster {
                 return makeAttempt(of: attempt.call)
             }
             if call.hasLostAttempt { answer = .outcomeUnknown }
-            if Mutant.lostAttemptForgotten.isPlanted, !isLost { answer = .unavailable(.noLeader) }
+            plant(.lostAttemptForgotten) { if !isLost { answer = .unavailable(.noLeader) } }
         }
         callers.open[attempt.call] = nil
         let reply = Reply(id: attempt.call, answer: answer, freshAsOf: nil)
@@ -156,10 +157,11 @@ extension NodeCluster {
         }
     }
 
-    /// Nil if the caller has closed the connection.
+    /// Returns the attempt with the node's current leadership stamp. Returns nil if the handler
+    /// drops the attempt because the caller has closed the connection. Holds are never dropped.
     private func stamped(_ attempt: CallAttempt) -> CallAttempt? {
         var isWithdrawn = !attempt.operation.isHold && !isAwaited(attempt)
-        if Mutant.closedAttemptServed.isPlanted { isWithdrawn = false }
+        plant(.closedAttemptServed) { isWithdrawn = false }
         var attempt = attempt
         attempt.stamp = machines[attempt.slot].core?.leadershipStamp ?? .none
         return isWithdrawn ? nil : attempt
@@ -175,12 +177,14 @@ extension NodeCluster {
         feed(.request(request), slot)
     }
 
-    /// Passes a core's answer on, if it is to an attempt.
+    /// Passes a core's reply to the request handler, if the reply belongs to an attempt.
     mutating func returnToHandler(_ reply: Reply) {
         guard let attempt = callers.submitted.removeValue(forKey: reply.id) else { return }
         schedule(.returns(reply.answer), of: attempt, after: attempt.isForwarded ? linkDelay() : 0)
     }
 
+    /// Does what a request handler does with its core's answer: forwards the attempt to the leader,
+    /// waits for an election, or responds to the caller.
     private mutating func route(_ answer: Answer, to attempt: CallAttempt) {
         switch answer {
         case .notLeader(let hint) where !attempt.isForwarded:
@@ -198,6 +202,7 @@ extension NodeCluster {
         }
     }
 
+    /// The usual network delay, in nanoseconds.
     private mutating func hop() -> UInt64 { UInt64(callers.random.next(in: 100...400)) * 1_000 }
 
     /// One message in eight is seconds late, as it is behind a frozen thread or a lost packet.

@@ -5,6 +5,10 @@ import SaleChecks
 
 /// Checks that a call changes nothing once its caller has an answer.
 ///
+/// A call is a shop's request with all its retries. Suppose a call to release a hold begins when
+/// entry 10 is committed, and is answered when entry 14 is. Its command may then change something
+/// only in entries 11 to 14.
+///
 /// Two calls may ask for the same command. So a command that changes something is accepted if any
 /// call for it was open when its entry was committed.
 struct FinalityCheck {
@@ -21,19 +25,21 @@ struct FinalityCheck {
         }
     }
 
-    /// The first entry that the call may no longer be in.
+    /// Returns the first log index at which the call may no longer take effect.
     private static func end(of call: NodeHistory.Call) -> LogIndex {
         guard let answer = call.answer, let through = call.through else { return LogIndex(.max) }
         if case .outcomeUnknown = answer { return LogIndex(.max) }
         if answer.promisesNothingWasDone { return call.from.next }
-        // The contract's one exception. The caller is told that an attempt was lost.
+        // The API's one exception: a hold may take effect later if its caller was told that an
+        // earlier attempt was lost.
         if case .write(let write) = call.operation, write.isHold, call.isAfterLostAnswer {
             return LogIndex(.max)
         }
         return through.next
     }
 
-    /// Nil if a call explains the command, or if no caller has ever asked for it.
+    /// Returns a violation if the command took effect outside all calls that asked for it. Returns
+    /// nil if no caller has ever asked for it.
     /// - Parameter asked: a command in the log, as its caller asked for it.
     func violation(by asked: Command, at index: LogIndex) -> Violation? {
         guard let windows = windows[asked.comparable],
@@ -47,7 +53,7 @@ struct FinalityCheck {
 }
 
 extension Command {
-    /// Without the parts that depend on the cluster's level, or that the leader chooses.
+    /// The command without the parts that depend on the feature level, or that the leader chooses.
     fileprivate var comparable: Command {
         if case .shard(let shard, .cancelOrder(var cancellation)) = self {
             cancellation.refund = RefundID(beside: cancellation.order, bits: 0)

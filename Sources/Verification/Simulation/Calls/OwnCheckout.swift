@@ -3,8 +3,9 @@ import NodeCore
 import Primitives
 import SaleChecks
 
-/// A shop that takes the money itself, and whose buyers compete for a few seats. Its reports come
-/// late and several times, with and without a reference.
+/// A simulated shop that takes the money itself, and then reports to Holdfast whether the buyer has
+/// paid. Its buyers compete for a few seats. Its reports come late and several times, with and
+/// without a reference.
 struct OwnCheckout: Participant {
     static let key = Requester(name: "checkout", maySell: true, mayOrganize: true)
 
@@ -58,11 +59,12 @@ struct OwnCheckout: Participant {
         }
     }
 
-    /// Far from the bits that other clients use.
+    /// The random part of this step's ids. Its range is far from those of other participants.
     private var bits: UInt128 { NodeSale.bits(1 << 45 + step) }
 }
 
-/// Checks the answers to sellers who report that they have the money.
+/// Checks the answers to sellers who report that they have the money. A repeated report must get
+/// the same verdict, because the seller keeps or returns the money on the first one.
 struct ReportCheck {
     private struct Report: Hashable {
         let payment: PaymentID

@@ -2,10 +2,15 @@ package import Inventory
 package import NodeCore
 package import Primitives
 
-// Finds the command behind a client's request.
+// Helps `AnswerCheck` to match a client's request with its command in the log.
+//
+// The two differ, because a leader adds what it knows, such as the provider's name or the ticket
+// types of exchanged seats. `WriteOperation.command` builds a command from the request, and
+// `Command.asAsked` strips the leader's additions from a logged command. The results are equal if
+// they belong together.
 
 extension Operation {
-    /// Random bits that only this call's command carries.
+    /// The random part of the id that this call creates. No other call's command has it.
     var ownBits: UInt128? {
         guard case .write(let write) = self else { return nil }
         return write.command(paymentDeadline: .zero)?.ownBits
@@ -73,7 +78,8 @@ extension WriteOperation {
         }
     }
 
-    /// Whether the leader may have refused it for a reason that no command has.
+    /// Whether the answer is a refusal that a leader gives before it builds a command. No state of
+    /// the inventory can explain such a refusal.
     func isRefusedByLeader(_ answer: Answer) -> Bool {
         guard case .outcome(.refused(let refusal)) = answer else { return false }
         switch (self, refusal) {
@@ -92,8 +98,9 @@ extension WriteOperation {
 }
 
 extension Command {
-    /// Matches `WriteOperation.command`, which lacks what a leader adds from its state. The log has
-    /// annotations only if all members could read them at that moment.
+    /// This logged command without what the leader has added from its state, so that it equals
+    /// `WriteOperation.command`. Annotations are removed too, because the log has them only if all
+    /// members could read them at that moment.
     var asAsked: Command {
         switch unsigned {
         case .shard(let shard, .beginPayment(var payment)):
@@ -114,7 +121,8 @@ extension Command {
         }
     }
 
-    /// Below level 12, a change of a hold only says that a seller asks for it if it adds seats.
+    /// Returns the command as a leader at this feature level would log it. Below level 12, an
+    /// amendment is marked as a seller's only if it adds seats.
     func planned(at level: FeatureLevel) -> Command {
         guard level < .twelfth, case .shard(let shard, .amendHold(var change)) = self,
             change.addSeats.isEmpty
@@ -123,8 +131,9 @@ extension Command {
         return .shard(shard, .amendHold(change))
     }
 
-    /// The forms that a leader may have tried. Two tills' reports differ by their keys, and two
-    /// holds by their annotations, if all members can read those.
+    /// Returns each form in which a leader may have tried this command. The key that asked
+    /// distinguishes two cashiers' reports. Annotations distinguish two holds, but only if all
+    /// members can read them.
     func variants(for operation: Operation) -> [Command] {
         switch (self, operation) {
         case (.shard(let shard, .settlePayment(let report)), .write(.by(let key, _))):
@@ -139,7 +148,8 @@ extension Command {
         }
     }
 
-    /// A leader with `own` names no provider, and drops the token.
+    /// The command with a fixed provider and no token. That hides the leader's setting, because a
+    /// leader whose provider is `own` (the shop takes the money) logs neither.
     var atAnyProvider: Command {
         guard case .shard(let shard, .beginPayment(var payment)) = self,
             payment.provider != PaymentRow.external
@@ -166,7 +176,8 @@ extension HoldSeats {
 }
 
 extension Inventory {
-    /// The answer of a leader with this state, if it would append nothing.
+    /// Returns the answer that a leader with this state gives without appending an entry. Returns
+    /// nil if the command would change something.
     mutating func answer(to command: Command, at now: WallTime, by level: FeatureLevel) -> Outcome?
     {
         switch command {
@@ -196,6 +207,8 @@ extension Inventory {
         return judge(command, at: now, by: level)
     }
 
+    /// For an exchange between events, returns the outcome if the old seats need no new lock
+    /// (pledge) or can't be locked.
     private mutating func refusal(toPledgeFor hold: HoldID, _ level: FeatureLevel) -> Outcome? {
         pledge(for: hold).flatMap { judge($0.command, at: .zero, by: level) }
     }
@@ -236,7 +249,7 @@ extension HoldAmendment {
 }
 
 extension NewHoldOptions {
-    /// Assumes a venue with one section.
+    /// The options as a command has them. Assumes a venue with one section.
     fileprivate var command: HoldOptions {
         var options = HoldOptions(
             pick: pick, allotment: allotment,

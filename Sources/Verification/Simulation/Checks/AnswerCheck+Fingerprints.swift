@@ -2,10 +2,12 @@ import Inventory
 import NodeCore
 import Primitives
 
-// Fingerprints the parts of an answer that must be true. A replay matches the first answer.
+// Reduces answers to fingerprints, which `AnswerCheck` compares with the answers that the log's
+// states would give. A fingerprint is a hash of the parts that must be true. It leaves out whether
+// the answer is a replay, so a repeated request matches the first one.
 
 extension Answer {
-    /// Nil for an answer that says nothing about the state.
+    /// The fingerprint of the answer to a write. Nil if the answer says nothing about the state.
     var writeFingerprint: UInt64? {
         // `ShopCheck` knows the rules for keys.
         if case .outcome(.refused(.feature(let refusal))) = self,
@@ -13,7 +15,7 @@ extension Answer {
         {
             return nil
         }
-        // It depends on the leader's settings, and `CheckoutCheck` knows that rule.
+        // This refusal depends on the leader's settings, so `CheckoutCheck` checks it instead.
         if case .outcome(.refused(.noProvider)) = self { return nil }
         if case .outcome(let outcome) = self { return outcome.fingerprint }
         if case .paymentUnderWay = self { return AnswerKind.payment.fingerprint }

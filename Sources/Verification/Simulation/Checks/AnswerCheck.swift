@@ -8,8 +8,12 @@ import Wire
 /// Checks clients' answers against the log. It replays every committed entry, and looks for a state
 /// between each call and its return that would give the answer. The states come from the inventory
 /// itself. `SaleChecks` checks whether the inventory's rules are right.
+///
+/// For example, a read of a hold begins when entry 10 is committed, and returns `expired` when
+/// entry 12 is. The check passes if the hold is expired in any state from entry 10 to entry 12.
 package struct AnswerCheck {
-    private struct Open {
+    /// An answered call for which the replay is still looking for a state.
+    private struct OpenCall {
         var call: NodeHistory.Call
         var question: Question
         /// A correct answer reflects at least this index.
@@ -22,8 +26,9 @@ package struct AnswerCheck {
         case command(Command, fingerprint: UInt64, Explanation)
         case hold(HoldID, fingerprint: UInt64)
         case wish(WishID, EventID, fingerprint: UInt64)
-        /// A wish beyond its sender's quota is refused if there are seats for it. Otherwise it is
-        /// taken, and may then get seats that have become free in the meantime.
+        /// A wish (a standing request for seats) from a user who has used up their quota of unpaid
+        /// seats. It is refused if there are seats for it. Otherwise it is accepted, and may then
+        /// get seats that have become free in the meantime.
         case quota(MakeWish, isRefused: Bool)
         case seatMap(EventID, SeatSummary)
         case orders(OrderQuery, fingerprint: [UInt64])
@@ -49,24 +54,25 @@ package struct AnswerCheck {
     package private(set) var violations: [Violation] = []
     /// The result of applying the log so far.
     package private(set) var inventory: Inventory
-    /// The level of the last entry that had commands.
+    /// The feature level of the last entry that had commands.
     private var level = FeatureLevel.first
     /// Answers that were compared with the log's states.
-    package private(set) var judged = 0
+    package private(set) var checkedCount = 0
     private var holdsByKey: [String: HoldID] = [:]
     /// The request behind each hold that was granted.
     private var bodies: [HoldID: NewHold] = [:]
     /// Amendments that had a key, and the entries that applied them.
     private var amended: [AmendHold: LogIndex] = [:]
-    /// By event and user, in order of creation.
+    /// The holds by event and user, in order of creation.
     private var holdsByUser: [String: [HoldID]] = [:]
-    /// Notices that are kept because they match nothing.
+    /// The hashes of the provider's webhooks that the log keeps because they match no payment.
     private var keptNotices: Set<UInt128> = []
     /// The entry that has recorded each payment's won dispute.
     private var wonDisputes: [PaymentID: LogIndex] = [:]
     private let finality: FinalityCheck
-    private var open: [Open] = []
-    private var waiting: ArraySlice<Open> = []
+    /// The calls that the current state may explain, and the calls that begin later in the log.
+    private var open: [OpenCall] = []
+    private var waiting: ArraySlice<OpenCall> = []
     /// Commands whose callers were told that nothing was appended.
     private var neverAppended: Set<UInt128> = []
     /// Payments that the log began, and each one's last state before its event was purged.
@@ -82,10 +88,10 @@ package struct AnswerCheck {
     ) {
         inventory = Inventory(shardCount: shardCount)
         finality = FinalityCheck(history, paymentDeadline: paymentDeadline)
-        var questions: [Open] = []
+        var questions: [OpenCall] = []
         for call in history.calls {
             guard let answer = call.answer else { continue }
-            noteKey(of: call.operation, answer)
+            recordKey(of: call.operation, answer)
             if answer.promisesNothingWasDone, let bits = call.operation.ownBits {
                 neverAppended.insert(bits)
             }
@@ -97,9 +103,9 @@ package struct AnswerCheck {
                 from = call.freshThrough
                 checkStaleness(of: call, max: stalenessMax)
             }
-            questions.append(Open(call: call, question: question, from: from))
+            questions.append(OpenCall(call: call, question: question, from: from))
         }
-        judged = questions.count
+        checkedCount = questions.count
         waiting = questions.sorted { $0.from < $1.from }[...]
         replay(log)
         for call in history.calls { checkRecords(of: call, paymentDeadline) }
@@ -107,8 +113,8 @@ package struct AnswerCheck {
         for open in open where !open.isExplained { violate(open) }
     }
 
-    /// A repeated request with the same key must get the same hold.
-    private mutating func noteKey(of operation: Operation, _ answer: Answer) {
+    /// Records a granted hold, and checks that a repeated request with its key gets the same hold.
+    private mutating func recordKey(of operation: Operation, _ answer: Answer) {
         guard case .write(.hold(let hold)) = operation,
             case .outcome(.hold(let view, _)) = answer
         else { return }
@@ -136,7 +142,8 @@ package struct AnswerCheck {
         violate("\(call.operation) was answered from a state \(call.staleness as Any) old")
     }
 
-    /// Checks that records for repeated requests, and notices acknowledged to a provider, are kept.
+    /// Checks that the log has kept what a call relies on: a webhook that was acknowledged, or the
+    /// record that lets an amendment be repeated.
     private mutating func checkRecords(
         of call: NodeHistory.Call, _ paymentDeadline: Milliseconds
     ) {
@@ -163,7 +170,7 @@ package struct AnswerCheck {
         return wonDisputes[payment].map { $0 > last ?? $0 } ?? true
     }
 
-    private mutating func violate(_ open: Open) {
+    private mutating func violate(_ open: OpenCall) {
         let call = open.call
         if case .quota = open.question {
             return violations.append(Violation(.quotaBindsWishes, "\(open.question)"))
@@ -245,7 +252,8 @@ package struct AnswerCheck {
         explain(at: .zero, from: first)
     }
 
-    /// Calls that ended before `index` was committed can't have seen it.
+    /// Reports the unexplained calls that ended before `index` was committed, because no later
+    /// state can explain them.
     private mutating func close(before index: LogIndex) {
         for slot in open.indices where !open[slot].isExplained {
             guard let through = open[slot].call.through, through < index else { continue }
@@ -267,7 +275,7 @@ package struct AnswerCheck {
             if let bits = command.ownBits, neverAppended.contains(bits) {
                 violate("\(command) is in the log; its client was told it never was")
             }
-            notePurge(by: command)
+            recordPurge(by: command)
             let asked = command.inheriting(nil).asAsked
             if let late = finality.violation(by: asked, at: entry.index), !mayBeLeaders(signed),
                 inventory.judge(signed, at: batch.stamp, by: level) == nil
@@ -275,10 +283,10 @@ package struct AnswerCheck {
                 violations.append(late)
             }
             let outcome = inventory.apply(signed)
-            note(command, outcome, entry.index)
-            if case .shard(_, .observeRefund(let word)) = command, case .paidOut = outcome,
-                !paidOut.contains(word.refund),
-                let refund = inventory.refund(word.refund), refund.status == .confirmed
+            record(command, outcome, entry.index)
+            if case .shard(_, .observeRefund(let report)) = command, case .paidOut = outcome,
+                !paidOut.contains(report.refund),
+                let refund = inventory.refund(report.refund), refund.status == .confirmed
             {
                 paidOut.insert(refund.id)
                 amountsPaidOut[refund.payment, default: 0] += refund.amount
@@ -301,7 +309,8 @@ package struct AnswerCheck {
         explain(at: batch.stamp)
     }
 
-    /// A leader cancels an order by itself if money arrives for a hold that was released.
+    /// Whether the leader may have issued the command itself. It cancels an order if money arrives
+    /// for a hold that was released.
     private func mayBeLeaders(_ command: Command) -> Bool {
         guard case .shard(_, .cancelOrder(let cancellation)) = command,
             let order = inventory.order(cancellation.order)
@@ -309,7 +318,7 @@ package struct AnswerCheck {
         return inventory.hold(order.hold)?.status == .released
     }
 
-    private mutating func note(_ command: Command, _ outcome: Outcome, _ index: LogIndex) {
+    private mutating func record(_ command: Command, _ outcome: Outcome, _ index: LogIndex) {
         switch (command, outcome) {
         case (.shard(_, .amendHold(let command)), .hold)
         where command.key != nil && amended[command] == nil:
@@ -327,7 +336,8 @@ package struct AnswerCheck {
         }
     }
 
-    /// Whether a user who was refused more seats was really at the limit, counted hold by hold.
+    /// Counts a user's seats hold by hold, to check a refusal because of the limit per user.
+    /// Returns true for all other answers.
     private func isLimitReached(_ call: NodeHistory.Call, at now: WallTime) -> Bool {
         guard case .write(.hold(let hold)) = call.operation,
             case .outcome(.refused(.limitExceeded(.seatsPerUser(let max))))? = call.answer
@@ -353,7 +363,7 @@ package struct AnswerCheck {
         }
     }
 
-    private mutating func notePurge(by command: Command) {
+    private mutating func recordPurge(by command: Command) {
         guard case .shard(let shard, .purgeEvent) = command else { return }
         for id in begun where id.shard == shard { purged[id] = account(of: id) }
     }
@@ -381,8 +391,8 @@ package struct AnswerCheck {
             case .command(_, _, .application): break
             case .command(let command, let fingerprint, .applicationOrState):
                 let variants = command.variants(for: open[slot].call.operation)
-                // A leader answers by a new level before an entry has it, and refuses a second
-                // payout even earlier.
+                // During an upgrade, a leader answers by the new level before an entry has that
+                // level. It refuses a second payout even earlier.
                 let levels = level == .eleventh ? [level, .twelfth, .current] : [level]
                 open[slot].isExplained =
                     variants.contains { variant in

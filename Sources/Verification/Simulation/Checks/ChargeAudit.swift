@@ -6,6 +6,9 @@ package import SaleChecks
 
 /// Compares the provider's charges with the cluster's orders, once nothing is in progress. All
 /// money that was captured and not refunded must be the price of exactly one confirmed order.
+///
+/// For example, the provider has charged 50 EUR for two seats, and has refunded 25 EUR. The order
+/// must then be confirmed, with one seat at 25 EUR.
 package struct ChargeAudit {
     package private(set) var violations: [Violation] = []
 
@@ -17,7 +20,7 @@ package struct ChargeAudit {
             violate("\(id.text) succeeded, and the provider knows no such payment")
         }
         var kept: [OrderID: Int64] = [:]
-        var unjudged: Set<OrderID> = []
+        var unchecked: Set<OrderID> = []
         var orders: [OrderID: OrderView] = [:]
         for id in provider.payments.keys.sorted() {
             guard let charge = provider.payments[id], let payment = log.account(of: id)?.payment
@@ -30,13 +33,14 @@ package struct ChargeAudit {
             // the operator as an unmatched webhook.
             let isForgotten = log.inventory.order(payment.order) == nil
             if isForgotten, isCaptured, payment.status != .succeeded { continue }
-            if isForgotten, charge.isReversed { unjudged.insert(payment.order) }
-            // A payout may have been for a part of its refund. `Books` knows the amounts.
-            // Level 11 keeps a won dispute as an unmatched webhook.
+            if isForgotten, charge.isReversed { unchecked.insert(payment.order) }
+            // After a won dispute, the order's sum can't be checked here in two cases. A payout may
+            // have covered only a part of its refund, and only `Books` knows the amounts. Or the
+            // cluster is at level 11, which keeps a won dispute as an unmatched webhook.
             if charge.hasWonDispute,
                 log.amountPaidOut(of: id) > 0 || log.inventory.appliedLevel < .twelfth
             {
-                unjudged.insert(payment.order)
+                unchecked.insert(payment.order)
             }
             orders[payment.order] = log.account(of: id)?.order
             if isCaptured {
@@ -52,12 +56,13 @@ package struct ChargeAudit {
                 }
                 continue
             }
-            // A payment that is no longer polled may have ended since.
+            // A different amount is skipped, because the nodes stop polling such a payment, and it
+            // may have ended since.
             if charge.amount == payment.amount, isCaptured != (payment.status == .succeeded) {
                 violate("\(id.text) is \(charge.status) there, \(payment.status) here")
             }
         }
-        for order in kept.keys.sorted() where !unjudged.contains(order) {
+        for order in kept.keys.sorted() where !unchecked.contains(order) {
             guard let view = orders[order] else { continue }
             // If a seller took the money directly, the provider has none.
             let isPaidHere = view.payments.contains {
@@ -67,7 +72,7 @@ package struct ChargeAudit {
             let rebate = view.terms?.rebates.price(of: view.seats) ?? 0
             let price = view.status == .confirmed ? view.amount - rebate : 0
             let due = isPaidHere ? 0 : price - view.paidElsewhere
-            // A lost dispute stands in for refunds, up to its amount.
+            // A lost dispute replaces refunds, so up to its amount may remain unrefunded.
             let lost = view.payments.flatMap(\.disputes).filter { $0.status == .lost }
             if !(due...lost.reduce(due) { $0 + $1.amount }).contains(kept[order] ?? 0) {
                 let refunds = view.payments.flatMap { log.inventory.refunds(ofPayment: $0.id) }

@@ -5,15 +5,16 @@ import Raft
 import SaleChecks
 import Wire
 
-/// The committed log, applied once to an inventory that belongs to no node, and the audit of the
-/// rows that it changes.
+/// The reference state of a simulated cluster. It applies each committed entry once, to an
+/// inventory that belongs to no node. The nodes' digests are compared with its digests, and the
+/// audits check the rows that each entry changes.
 package struct CommittedSale {
     /// The result of applying the log so far.
     package private(set) var inventory: Inventory
     private var digests: [UInt64]
     private var audit: SaleAudit
     var archive = ArchiveCheck()
-    /// Only kept in runs with tills.
+    /// The independent bookkeeping. Nil in runs without the variant `tills` or `exchangeChains`.
     var books: Books?
     /// Payments and refunds that were ever in the log, purged ones included.
     private var payments: Set<PaymentID> = []

@@ -15,8 +15,8 @@ package struct NodeSafety {
     /// Checks the sale's rules, using only the committed log.
     package internal(set) var sale: CommittedSale
     private var leaders: [Term: NodeID] = [:]
-    private var votes: [Ballot: NodeID] = [:]
-    /// By index, every entry that any node has written there, with the term before it.
+    private var votes: [VoteKey: NodeID] = [:]
+    /// For each log index, every entry that any node has written there, with the preceding term.
     private var written: [[Written]] = []
     private var lastStamp = WallTime.zero
     private var storedLevel = FeatureLevel.first
@@ -26,11 +26,12 @@ package struct NodeSafety {
     private var clockLeads: [NodeID: Milliseconds] = [:]
     /// The furthest that each wall clock has been behind.
     private var clockLags: [NodeID: Milliseconds] = [:]
-    /// A lead that an earlier membership justified, which stays valid when the members change.
+    /// How far ahead the log's clock is already allowed to be. A lead that an earlier membership
+    /// justified stays valid when the members change.
     private var clockLeadKept = Milliseconds.zero
     private var now: UInt64 = 0
 
-    private struct Ballot: Hashable {
+    private struct VoteKey: Hashable {
         var term: Term
         var voter: NodeID
     }
@@ -43,7 +44,8 @@ package struct NodeSafety {
     private static let violationsMax = 10
     /// The allowed difference between agreeing clocks, doubled for drift and delays.
     private static let clockLeadMax = Milliseconds(1_000)
-    /// A leader whose clock runs slowly falls behind, and catches up at only 1%.
+    /// How far the log's clock may be behind. A leader whose clock runs slowly falls behind, and
+    /// catches up at only 1%.
     private static let clockLagMax = Milliseconds(2_500)
 
     init(_ empty: Inventory) { sale = CommittedSale(empty) }
@@ -65,11 +67,12 @@ package struct NodeSafety {
         }
         checkDigest(machine.id, process.summary.applied, process.digest)
         for entry in log.tail {
-            note(entry, machine.id, before: log.terms.term(at: entry.index.previous) ?? .zero)
+            checkLogMatching(
+                entry, machine.id, before: log.terms.term(at: entry.index.previous) ?? .zero)
         }
     }
 
-    /// Runs after an input and its effects.
+    /// Checks a node after it has handled an input and its effects were carried out.
     mutating func check(
         _ machine: NodeMachine, _ process: NodeProcess, among machines: [NodeMachine],
         at time: UInt64
@@ -135,7 +138,7 @@ package struct NodeSafety {
             }
         }
         guard commitIndex < commit else { return }
-        while commitIndex < commit { learn(commitIndex.next, machine, process) }
+        while commitIndex < commit { recordCommitted(commitIndex.next, machine, process) }
         checkClock(machine, machines)
         guard let last = committed.last else { return }
         // Figure 8: only an entry of the leader's own term is committed by counting.
@@ -153,8 +156,9 @@ package struct NodeSafety {
         if !isDurable { violate(.commitment, "\(last.position) is not on a majority's disks") }
     }
 
-    /// The first node to commit an entry defines it.
-    private mutating func learn(
+    /// Adds a newly committed entry to `committed`, and checks it. The first node to commit an
+    /// index defines its entry.
+    private mutating func recordCommitted(
         _ index: LogIndex, _ machine: NodeMachine, _ process: NodeProcess
     ) {
         guard let entry = process.entry(at: index) ?? machine.log.durable.entry(at: index) else {
@@ -168,7 +172,8 @@ package struct NodeSafety {
             }
             if stamp < lastStamp { violate(.stampsRise, "\(entry.position) after \(lastStamp)") }
             lastStamp = stamp
-            // Earlier levels are not stored, so a restart may forget them.
+            // Only stored levels count, because a restart may forget the early ones that aren't
+            // stored.
             if level < storedLevel {
                 violate(.levelsRise, "\(entry.position) has \(level) after \(storedLevel)")
             }
@@ -197,10 +202,10 @@ package struct NodeSafety {
         }
     }
 
-    /// Call this before clocks are changed or compared.
+    /// Records how far each wall clock is off. Call it before clocks are changed or compared.
     mutating func noteClocks(of machines: [NodeMachine], at time: UInt64) {
         for machine in machines {
-            let lead = machine.clock.instant(at: time).wall - Self.truth(at: time)
+            let lead = machine.clock.instant(at: time).wall - Self.trueTime(at: time)
             clockLeads[machine.id] = max(clockLeads[machine.id] ?? lead, lead)
             let lag = Milliseconds(-lead.rawValue)
             clockLags[machine.id] = max(clockLags[machine.id] ?? lag, lag)
@@ -212,25 +217,25 @@ package struct NodeSafety {
         (Array(clockLeads.values) + clockLags.values).allSatisfy { $0 <= Milliseconds(500) }
     }
 
-    private static func truth(at time: UInt64) -> WallTime {
+    private static func trueTime(at time: UInt64) -> WallTime {
         NodeCluster.epoch + Milliseconds(Int64(time / 1_000_000))
     }
 
     /// A single fast clock must not advance the log's clock, or holds would end early.
     private mutating func checkClock(_ machine: NodeMachine, _ machines: [NodeMachine]) {
-        let lead = lastStamp - Self.truth(at: now)
+        let lead = lastStamp - Self.trueTime(at: now)
         guard lead > clockLeadKept + Self.clockLeadMax else { return }
         noteClocks(of: machines, at: now)
-        let isShown = machine.membership.voterSets.hasQuorum { member in
+        let isBackedByMajority = machine.membership.voterSets.hasQuorum { member in
             clockLeads[member].map { lead <= $0 + Self.clockLeadMax } ?? false
         }
         // If most clocks are wrong, any of them may be followed.
-        let isGuessed =
+        let followsAnyWrongClock =
             clockLeads.values.contains { lead <= $0 + Self.clockLeadMax }
             && machine.membership.voterSets.hasQuorum { member in
                 max(clockLeads[member] ?? .zero, clockLags[member] ?? .zero) > Milliseconds(500)
             }
-        guard isShown || isGuessed else {
+        guard isBackedByMajority || followsAnyWrongClock else {
             return violate(.clockOfMajority, "the log is \(lead) ahead of the true time")
         }
         clockLeadKept = lead
@@ -241,12 +246,14 @@ package struct NodeSafety {
         guard process.isLeading, entry.kind == .commands, entry.term == process.term,
             let stamp = CommandBatch.head(of: entry.data)?.stamp
         else { return }
-        let lag = Self.truth(at: now) - stamp
+        let lag = Self.trueTime(at: now) - stamp
         guard lag > Self.clockLagMax else { return }
-        let isShown = process.voterSets.hasQuorum { member in
+        let isBackedByMajority = process.voterSets.hasQuorum { member in
             clockLags[member].map { lag <= $0 + Self.clockLagMax } ?? false
         }
-        if !isShown { violate(.clockOfMajority, "the log is \(lag) behind the true time") }
+        if !isBackedByMajority {
+            violate(.clockOfMajority, "the log is \(lag) behind the true time")
+        }
     }
 
     private mutating func checkDigest(_ id: NodeID, _ applied: LogIndex, _ digest: UInt64) {
@@ -256,12 +263,12 @@ package struct NodeSafety {
         }
     }
 
-    /// A reinitialised node isn't bound by its earlier votes.
+    /// Forgets the votes of a node that has lost its disk, because they no longer bind it.
     mutating func wiped(_ id: NodeID) { votes = votes.filter { $0.key.voter != id } }
 
     // MARK: effects
 
-    /// Runs before a write goes to the log.
+    /// Checks a write before it goes to the log.
     mutating func checkWrite(_ write: LogWrite, _ id: NodeID, _ process: NodeProcess) {
         if let from = write.truncateFrom {
             if process.isLeading {
@@ -274,14 +281,14 @@ package struct NodeSafety {
         guard let first = write.entries.first else { return }
         var before = process.term(at: first.index.previous) ?? .zero
         for entry in write.entries {
-            note(entry, id, before: before)
+            checkLogMatching(entry, id, before: before)
             checkLag(of: entry, process)
             before = entry.term
         }
     }
 
     /// Log matching: logs with an entry at the same position agree on it and the one before.
-    private mutating func note(_ entry: Entry, _ id: NodeID, before: Term) {
+    private mutating func checkLogMatching(_ entry: Entry, _ id: NodeID, before: Term) {
         let slot = Int(entry.index.rawValue) - 1
         while written.count <= slot { written.append([]) }
         guard let other = written[slot].first(where: { $0.entry.term == entry.term }) else {
@@ -297,10 +304,10 @@ package struct NodeSafety {
     mutating func checkSending(_ outbound: Outbound, _ machine: NodeMachine) {
         switch outbound.message {
         case .voteRequest(let request) where request.kind != .preVote:
-            cast(request.term, machine, for: machine.id)
+            checkVote(request.term, machine, for: machine.id)
         case .voteResponse(let response)
         where response.kind != .preVote && response.verdict == .granted:
-            cast(response.term, machine, for: outbound.to)
+            checkVote(response.term, machine, for: outbound.to)
         case .appendResponse(let response):
             guard case .accepted(let match) = response.result,
                 machine.log.durable.hardState.term < response.term
@@ -329,8 +336,9 @@ package struct NodeSafety {
         return machine.log.durable.holds(LogPosition(term: termThere, index: match))
     }
 
-    private mutating func cast(_ term: Term, _ machine: NodeMachine, for candidate: NodeID) {
-        let ballot = Ballot(term: term, voter: machine.id)
+    /// Checks that a vote is on the voter's disk, and is its only vote in the term.
+    private mutating func checkVote(_ term: Term, _ machine: NodeMachine, for candidate: NodeID) {
+        let ballot = VoteKey(term: term, voter: machine.id)
         if machine.log.durable.hardState != HardState(term: term, vote: candidate) {
             violate(
                 .promiseBeforeDisk,
@@ -342,7 +350,7 @@ package struct NodeSafety {
         }
     }
 
-    /// A row must not be ahead of its node's own log.
+    /// Checks rows on their way to a shard's file. Their entry must already be in the node's log.
     mutating func checkHandOver(_ delta: ShardDelta, _ machine: NodeMachine) {
         let slot = Int(delta.appliedIndex.rawValue) - 1
         guard slot >= 0, committed.indices.contains(slot),
@@ -353,7 +361,7 @@ package struct NodeSafety {
             "rows at \(delta.appliedIndex) leave before node \(machine.id)'s log has them")
     }
 
-    /// Every call to the provider must be backed by the log, regardless of which node leads.
+    /// Checks that a payment or refund is in the committed log before the provider hears of it.
     mutating func checkCall(_ call: ProviderCall) {
         if !sale.hasSeen(call.request) { violate(.commandBeforeCall, "\(call.request)") }
     }

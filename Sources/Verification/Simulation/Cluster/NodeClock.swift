@@ -1,7 +1,11 @@
 import NodeCore
 package import Primitives
 
-/// A machine's two clocks, with their offsets and rates relative to true time.
+/// A simulated machine's wall clock and monotonic clock.
+///
+/// The simulation has one true time, in nanoseconds since its start. A fault can set the wall clock
+/// wrong (skew), or make both clocks run at the wrong rate (drift). With a drift of 20,000 ppm, for
+/// example, both show 1.02 s after one true second.
 package struct NodeClock: Sendable {
     /// How far the wall clock was set ahead of true time, excluding drift.
     package var skew = Milliseconds.zero
@@ -15,8 +19,8 @@ package struct NodeClock: Sendable {
 
     /// The clocks' readings at `time`, which is in nanoseconds of true time since the start.
     func instant(at time: UInt64) -> Instant {
-        let drift = drifted + extra(at: time)
-        let reading = Int64(monotonic) + Int64(time - since) + extra(at: time)
+        let drift = drifted + gain(at: time)
+        let reading = Int64(monotonic) + Int64(time - since) + gain(at: time)
         return Instant(
             monotonic: MonotonicTime(nanoseconds: UInt64(reading)),
             wall: NodeCluster.epoch + skew + Milliseconds((Int64(time) + drift) / 1_000_000))
@@ -24,8 +28,8 @@ package struct NodeClock: Sendable {
 
     /// From `time` on both clocks run this much too fast, in parts per million.
     mutating func drift(ppm: Int64, from time: UInt64) {
-        let (reading, extra) = (instant(at: time).monotonic, extra(at: time))
-        drifted += extra
+        let (reading, gained) = (instant(at: time).monotonic, gain(at: time))
+        drifted += gained
         monotonic = reading.nanoseconds
         since = time
         driftPPM = ppm
@@ -41,7 +45,8 @@ package struct NodeClock: Sendable {
         drifted = 0
     }
 
-    private func extra(at time: UInt64) -> Int64 {
+    /// The nanoseconds that the clocks have gained by drift since the rate was last set.
+    private func gain(at time: UInt64) -> Int64 {
         driftPPM == 0 ? 0 : Int64(time - since) / 1_000 * driftPPM / 1_000
     }
 }

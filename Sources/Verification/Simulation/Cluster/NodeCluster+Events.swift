@@ -4,7 +4,11 @@ package import Primitives
 import Raft
 import Storage
 
-// The host's job: feeding inputs to a core, and carrying out its effects.
+// The simulated host of each node. Like the real server, it feeds inputs to the node's core and
+// carries out the effects: writes, messages, replies and calls to the payment provider.
+//
+// `slot` is a node's index in `machines`, and `boot` counts the starts of its process. An event
+// with an old `boot` was meant for a process that has ended, and is dropped.
 extension NodeCluster {
     mutating func happen(_ event: ScheduledEvent) {
         switch event {
@@ -25,10 +29,11 @@ extension NodeCluster {
             handle(.iteration, slot)
         case .delivery(let envelope):
             let slot = slot(envelope.to)
-            let isMeant = UInt64(envelope.toIncarnation) == machines[slot].incarnation.rawValue
-            guard isMeant, isUp(slot, machines[slot].boot, event) else {
+            let isForThisIncarnation =
+                UInt64(envelope.toIncarnation) == machines[slot].incarnation.rawValue
+            guard isForThisIncarnation, isUp(slot, machines[slot].boot, event) else {
                 // A paused node receives the frame later.
-                if !isMeant || !machines[slot].isUp { frames.discard(envelope.frame) }
+                if !isForThisIncarnation || !machines[slot].isUp { frames.discard(envelope.frame) }
                 return
             }
             let sender = NodeInstance(envelope.from, Incarnation(UInt64(envelope.fromIncarnation)))
@@ -57,7 +62,7 @@ extension NodeCluster {
         }
     }
 
-    /// The work of a node's other threads.
+    /// Completes work that a real node does on other threads, such as a sync of its log.
     private mutating func finish(_ event: ScheduledEvent, _ slot: Int) {
         switch event {
         case .synced: endSync(slot)
@@ -101,7 +106,8 @@ extension NodeCluster {
             after: UInt64(interval.rawValue) * 1_000_000)
     }
 
-    /// A paused node misses the event, and gets it when it resumes.
+    /// Whether the process for which the event is meant can handle it now. If the process is
+    /// paused, this keeps the event until it resumes.
     mutating func isUp(_ slot: Int, _ boot: Int, _ event: ScheduledEvent) -> Bool {
         guard machines[slot].isUp, machines[slot].boot == boot else { return false }
         guard machines[slot].isPaused else { return true }
@@ -134,14 +140,14 @@ extension NodeCluster {
         trace.note(input, effects, machine.id, process, at: time)
         carryOut(machine, process)
         safety.check(machine, process, among: machines, at: time)
-        if !effects.replies.isEmpty { noteReplies(of: machine) }
+        if !effects.replies.isEmpty { recordReplies(of: machine) }
         let halt = effects.halt
         effects.removeAll()
         if let halt { end(slot, halt) }
         if process.hasWorkLeft { scheduleIteration(slot, after: 10_000) }
     }
 
-    private mutating func noteReplies(of machine: NodeMachine) {
+    private mutating func recordReplies(of machine: NodeMachine) {
         let now = machine.clock.instant(at: time).monotonic
         for reply in effects.replies {
             history.ends(
@@ -198,6 +204,7 @@ extension NodeCluster {
         if !effects.events.isEmpty { machine.events += effects.events }
     }
 
+    /// Queues the changed rows for the shards' files, and schedules their write.
     private mutating func handOver(_ machine: NodeMachine) {
         for delta in effects.deltas {
             safety.checkHandOver(delta, machine)
@@ -228,6 +235,7 @@ extension NodeCluster {
         }
     }
 
+    /// Sometimes drops an append's last entries, as if the leader had a lower size limit.
     private mutating func shortened(_ message: Message) -> Message {
         guard case .appendRequest(var request) = message, !request.entries.isEmpty,
             happens(permille: timings.shortenedPermille)
@@ -254,6 +262,7 @@ extension NodeCluster {
         schedule(.delivery(envelope), after: draw(timings.linkMicroseconds))
     }
 
+    /// Delivers a call to the payment provider, unless the call or its answer is lost.
     private mutating func reachProvider(_ slot: Int, _ boot: Int, _ call: ProviderCall) {
         let timeout = UInt64(timings.providerTimeout.rawValue) * 1_000_000
         let silence = ScheduledEvent.answered(

@@ -5,10 +5,11 @@ import Raft
 import SaleChecks
 import Storage
 
-// Faults that a test can inject into the machines and the network.
+// Starts simulated nodes, and injects faults into them and their network: crashes, pauses and cut
+// links.
 extension NodeCluster {
     /// Starts a node from its disk and files, in the same steps as a real start. If the log can't
-    /// be opened, the node stays down and `logFailure` says why.
+    /// be opened, the node stays down and `logError` says why.
     package mutating func start(_ id: NodeID, tailEntriesMax: Int = .max) {
         let slot = slot(id)
         let machine = machines[slot]
@@ -54,13 +55,15 @@ extension NodeCluster {
         if hasWipedNodes { introduce(slot) }
     }
 
-    /// A host checks the free space only if its node has a minimum.
+    /// Tells the core how much disk space is free. Like a real host, it does so only if the node is
+    /// configured with a minimum.
     mutating func reportSpace(_ slot: Int) {
         guard machines[slot].configuration.freeBytesMin > 0 else { return }
         feed(.freeSpace(bytes: machines[slot].log.disk.medium.disk.freeBytes), slot)
     }
 
-    /// A disk error may not recur at the next start.
+    /// Ends a start whose log can't be opened. After a disk error the driver is told to try again,
+    /// because the error may not recur.
     private mutating func failStart(_ machine: NodeMachine, _ error: WALError) {
         machine.logFailure = error
         loseProcess(machine, machine.log.isPowerLost ? .powerLost : .killed)
@@ -88,8 +91,8 @@ extension NodeCluster {
         return log
     }
 
-    /// Entries up to the highest shard's index are known to be committed, so the other shards apply
-    /// them from the log at once.
+    /// Brings all shards to the same log index. Entries up to the most advanced shard's index are
+    /// known to be committed, so the other shards apply them at once.
     private mutating func catchUp(
         _ inventory: inout Inventory, _ machine: NodeMachine
     ) throws(WALError) {
@@ -167,7 +170,7 @@ extension NodeCluster {
     package mutating func checkpoint(_ id: NodeID) { machines[slot(id)].store.checkpointAll() }
 
     /// Makes only one shard's file durable.
-    package mutating func checkpoint(_ id: NodeID, shardAt place: Int) {
-        machines[slot(id)].store.checkpoint(place)
+    package mutating func checkpoint(_ id: NodeID, shardAt index: Int) {
+        machines[slot(id)].store.checkpoint(index)
     }
 }

@@ -3,7 +3,8 @@ package import Primitives
 import Raft
 import Storage
 
-// The log's thread. It takes all pending writes, writes them with one sync, and reports.
+// Simulates the thread that writes a node's log. It takes all pending writes, writes them with one
+// sync, and reports to the core. `slot` is the node's index in `machines`.
 extension NodeCluster {
     /// How long the log must be idle before it does background work.
     private static let logIdleNanoseconds: UInt64 = 20_000_000
@@ -63,7 +64,7 @@ extension NodeCluster {
         }
     }
 
-    /// A log failure stops the node.
+    /// Ends the node's process after an error of its log.
     mutating func failLog(_ slot: Int, _ error: WALError) {
         machines[slot].logFailure = error
         crash(

@@ -3,7 +3,9 @@ import NodeCore
 package import Primitives
 import Raft
 
-// Wiped nodes and membership changes.
+// Simulates what an operator does to the members: removing and adding nodes, and initialising a
+// node again after it has lost its disk (a wipe). A wiped node keeps its id, but gets a new
+// incarnation number.
 extension NodeCluster {
     /// Sends a membership change to the leader, if there is one.
     mutating func change(_ change: MembershipChange) {
@@ -11,8 +13,8 @@ extension NodeCluster {
         changes[submit(.administer(.changeMembers(change)), to: leader)] = change
     }
 
-    /// Retries at the new leader, as a request handler does, because a leader hands over before it
-    /// is removed.
+    /// Retries a membership change at the new leader, as a request handler does. That is needed
+    /// because a leader hands over before it is removed.
     mutating func pursue(_ reply: Reply) {
         guard let change = changes.removeValue(forKey: reply.id),
             case .notLeader(let hint) = reply.answer
@@ -23,7 +25,7 @@ extension NodeCluster {
         schedule(event, after: draw(timings.linkMicroseconds))
     }
 
-    /// Whether the leader's members don't include the node.
+    /// Whether the leader has removed the node from its members.
     func hasRemoved(_ id: NodeID) -> Bool {
         leader.map { core($0).raft.membership[id] == nil } ?? false
     }
@@ -39,7 +41,8 @@ extension NodeCluster {
         change(.add(Member(id: id, incarnation: self[id].incarnation, prospect: prospect)))
     }
 
-    /// Readmits the first non-voter. A node whose place another has taken stays a learner.
+    /// Asks to make the first non-voter a voter again. A node that another has replaced stays a
+    /// learner.
     mutating func readmitAbsent() {
         guard let leader, let voterSets = self[leader].process?.voterSets,
             let absent = ids.first(where: { !voterSets.voters.contains($0) })
@@ -81,12 +84,12 @@ extension NodeCluster {
             return false
         }
         let membership = self[leader].membership
-        let keepers = membership.voterSets.voters.filter { voter in
+        let votersWithAllEntries = membership.voterSets.voters.filter { voter in
             voter != id && self[voter].logFailure == nil
                 && membership.names(NodeInstance(voter, self[voter].incarnation))
                 && self[voter].log.durable.holds(last)
         }
-        return keepers.count * 2 > membership.voterSets.voters.count
+        return votersWithAllEntries.count * 2 > membership.voterSets.voters.count
     }
 
     /// Connects the node to its peers, which tells each side the other's incarnation.
@@ -97,6 +100,7 @@ extension NodeCluster {
         }
     }
 
+    /// Whether the sender's membership allows this message to the receiver's current incarnation.
     func isMeant(_ outbound: Outbound, _ sender: NodeMachine) -> Bool {
         let boot = NodeInstance(outbound.to, self[outbound.to].incarnation)
         return sender.membership.allows(outbound.message, to: boot)

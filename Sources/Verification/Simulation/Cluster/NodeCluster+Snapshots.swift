@@ -12,10 +12,11 @@ struct NodeSnapshot: Sendable {
 
 // Log compaction, and snapshots for nodes that need the removed entries.
 extension NodeCluster {
-    /// After a checkpoint, more of the files is durable, so the log may be cut.
+    /// Tells the core how far its files are durable after a checkpoint, so that it can compact the
+    /// log.
     mutating func reportCheckpoint(_ slot: Int) {
         guard timings.logBytesMax != nil else { return }
-        // No snapshot is kept for ever.
+        // Sometimes the snapshot is discarded, because a real node doesn't keep it for ever.
         if happens(permille: timings.snapshotsLostPermille) { machines[slot].snapshot = nil }
         let (store, snapshot) = (machines[slot].store, machines[slot].snapshot)
         feed(.checkpointed(store.durableIndex, snapshot: snapshot?.position.index), slot)
@@ -51,15 +52,16 @@ extension NodeCluster {
         }
     }
 
-    /// A snapshot arrives whole or not at all. If the source has none, it creates one.
+    /// Fetches a snapshot from `source`. It arrives whole or not at all. If the source has none, it
+    /// is asked to create one.
     mutating func takeSnapshot(_ slot: Int, from source: NodeID) {
         let machine = machines[slot]
         machine.awaitsSnapshot = false
-        let giver = self[source]
-        guard giver.isUp, !giver.isPaused, network.carries(from: source, to: machine.id),
+        let sender = self[source]
+        guard sender.isUp, !sender.isPaused, network.carries(from: source, to: machine.id),
             network.carries(from: machine.id, to: source)
         else { return }
-        guard let snapshot = giver.snapshot else {
+        guard let snapshot = sender.snapshot else {
             submit(.administer(.snapshot), to: source)
             return
         }

@@ -14,11 +14,12 @@ package struct NodeCluster {
     package let shardCount: Int
     package var provider = NodeProvider()
     package var timings = NodeTimings()
-    /// Whether each restart changes a node from `own` to the provider, or back.
+    /// Whether each restart switches a node between the payment provider and `own`, where the shop
+    /// takes the money itself.
     var changesProvider = false
     /// Whether a node that changes to `own` can no longer reach the provider.
     var losesPaymentProgram = false
-    /// Whether the participants' writes go through a client or an edge.
+    /// Whether the participants' writes go through a simulated client or edge, which retries them.
     var playsCalls = false
     var callers: Callers
     package internal(set) var safety: NodeSafety
@@ -44,7 +45,8 @@ package struct NodeCluster {
     /// One generator draws delays and losses, the other the details of crashes and starts.
     var random: PRNG
     var crashRandom: PRNG
-    /// Events that the driver hasn't seen yet, oldest first. Empty if there is no driver.
+    /// Events that the driver (`SimulationRun`) hasn't seen yet, oldest first. Empty if a test
+    /// controls the cluster directly.
     var driverEvents: [DriverEvent] = []
     private var isDriven = false
 
@@ -115,7 +117,7 @@ package struct NodeCluster {
         return leader?.id
     }
 
-    /// Members are numbered from 1.
+    /// Returns the node's index in `machines`. Node ids begin at 1.
     func slot(_ id: NodeID) -> Int { Int(id.rawValue) - 1 }
 
     /// Milliseconds since the beginning.

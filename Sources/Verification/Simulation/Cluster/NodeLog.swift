@@ -23,11 +23,12 @@ package struct NodeLog {
     private let options: WALOptions
     /// Nil while the process is down.
     private var log: WriteAheadLog<SharedDisk>?
-    /// How many writes of `pending` the log took but found no space for, and its size before them.
+    /// The writes that a full disk has refused: how many of `pending` the log had taken, and its
+    /// size before them.
     private(set) var refused: (count: Int, bytesBefore: Int)?
-    /// The length of the log's prefix that a later batch states to be synced. Damage there is
-    /// detected.
-    private var statedBytes = 0
+    /// The length of the log's prefix that a later batch declares synced. The log detects damage in
+    /// this prefix, whereas it takes damage after it for an unfinished write.
+    private var knownSyncedBytes = 0
     /// Whether the end of the log was damaged, so that a start may find less than was synced.
     private var isTorn = false
     private static let directory = "wal"
@@ -74,7 +75,7 @@ package struct NodeLog {
         refused = nil
         let modelled = durable.sync(taken.count)
         invariant(report == modelled, "synced \(report as Any), expected \(modelled as Any)")
-        statedBytes = before
+        knownSyncedBytes = before
         return report
     }
 
@@ -89,7 +90,7 @@ package struct NodeLog {
         }
         // A refusal doesn't harm the log, unless the whole machine has lost power.
         if case .refused(let error)? = try log?.prepareSpare(), isPowerLost { throw .disk(error) }
-        if let after = log?.bytes, after > before { statedBytes = before }
+        if let after = log?.bytes, after > before { knownSyncedBytes = before }
     }
 
     /// Reads entries from the medium.
@@ -101,13 +102,13 @@ package struct NodeLog {
         try log?.read(from: index, bytesMax: .max) ?? []
     }
 
-    /// Removes unneeded entries from the front.
+    /// Compacts the log, which removes unneeded entries from its front.
     /// - Returns: the log's new base, if it changed.
     mutating func cut(_ cut: LogCut, bytesMax: Int) throws(WALError) -> LogPosition? {
         guard let (base, bytes) = log.map({ ($0.base, $0.bytes) }) else { return nil }
         try log?.cut(shouldGo: cut.shouldGo, mayGo: cut.mayGo, bytesMax: bytesMax)
         guard let log, log.base != base else { return nil }
-        statedBytes = max(0, statedBytes - (bytes - log.bytes))
+        knownSyncedBytes = max(0, knownSyncedBytes - (bytes - log.bytes))
         return log.base
     }
 
@@ -148,7 +149,7 @@ package struct NodeLog {
         }
         log = nil
         refused = nil
-        statedBytes = 0
+        knownSyncedBytes = 0
         let capacityBytes = disk.medium.disk.faults.capacityBytes
         switch ending {
         case .killed: disk.medium.disk.faults = SimulatedFaults()
@@ -179,36 +180,37 @@ package struct NodeLog {
 
     // MARK: corruption
 
-    /// Flips a bit in the part that a later record states to be synced.
+    /// Flips a bit in the prefix that is known to be synced.
     /// - Returns: whether there was any such byte.
     mutating func rot(_ random: inout PRNG) -> Bool {
-        guard let place = statedPlace(&random) else { return false }
-        disk.medium.disk.flip(bit: place.offset * 8 + random.next(in: 0...7), of: place.path)
+        guard let position = randomSyncedByte(&random) else { return false }
+        disk.medium.disk.flip(bit: position.offset * 8 + random.next(in: 0...7), of: position.path)
         return true
     }
 
     /// Overwrites older records with a sector's worth of bytes.
     mutating func misdirect(_ random: inout PRNG) -> Bool {
-        guard let place = statedPlace(&random),
-            let bytes = disk.medium.disk.contents(of: place.path)
+        guard let position = randomSyncedByte(&random),
+            let bytes = disk.medium.disk.contents(of: position.path)
         else { return false }
         let sectorBytes = SimulatedDisk.sectorBytes
-        let target = place.offset / sectorBytes * sectorBytes
+        let target = position.offset / sectorBytes * sectorBytes
         let source = random.next(in: 0...(bytes.count - 1)) / sectorBytes * sectorBytes
         let written = bytes[source..<min(source + sectorBytes, bytes.count)]
-        let end = min(place.statedEnd, target + written.count)
+        let end = min(position.syncedEnd, target + written.count)
         let landed = Array(written.prefix(end - target))
         guard Array(bytes[target..<target + landed.count]) != landed else { return false }
-        disk.medium.disk.misdirect(landed, to: place.path, at: target)
+        disk.medium.disk.misdirect(landed, to: position.path, at: target)
         return true
     }
 
-    /// The bytes of the newest segment that no later record covers. Nil if there are none.
+    /// The last batch's bytes in the newest segment. No later record declares them synced. Nil if
+    /// there is no such batch.
     var lastBatch: (path: String, bytes: Range<Int>)? {
-        guard let log, let (number, end) = log.segmentBytes.last, statedBytes > 0 else {
+        guard let log, let (number, end) = log.segmentBytes.last, knownSyncedBytes > 0 else {
             return nil
         }
-        let start = end - (log.bytes - statedBytes)
+        let start = end - (log.bytes - knownSyncedBytes)
         guard start >= SimulatedDisk.sectorBytes, start < end else { return nil }
         return ("\(Self.directory)/\(number.fileName)", start..<end)
     }
@@ -224,26 +226,26 @@ package struct NodeLog {
         isTorn = true
     }
 
-    private struct Place {
+    private struct FilePosition {
         var path: String
         var offset: Int
-        /// The end of the part of this file that is stated to be synced.
-        var statedEnd: Int
+        /// Where the known synced prefix ends in this file.
+        var syncedEnd: Int
     }
 
-    /// A byte of the log that some later record covers.
-    private func statedPlace(_ random: inout PRNG) -> Place? {
-        guard let log, statedBytes > 0 else { return nil }
-        var offset = random.next(in: 0...(statedBytes - 1))
-        var stated = statedBytes
+    /// Picks a random byte in the prefix that is known to be synced.
+    private func randomSyncedByte(_ random: inout PRNG) -> FilePosition? {
+        guard let log, knownSyncedBytes > 0 else { return nil }
+        var offset = random.next(in: 0...(knownSyncedBytes - 1))
+        var synced = knownSyncedBytes
         for (number, bytes) in log.segmentBytes {
             if offset < bytes {
-                return Place(
+                return FilePosition(
                     path: "\(Self.directory)/\(number.fileName)", offset: offset,
-                    statedEnd: min(stated, bytes))
+                    syncedEnd: min(synced, bytes))
             }
             offset -= bytes
-            stated -= bytes
+            synced -= bytes
         }
         return nil
     }

@@ -8,11 +8,11 @@ package import Storage
 package final class NodeMachine {
     package let id: NodeID
     package internal(set) var configuration: NodeCoreConfiguration
-    /// The members that its host sends to.
+    /// The members to which this node's host sends messages.
     var membership = ClusterMembership.unknown
     /// Its log before it was wiped, which other nodes may still rely on.
     var lostLog: RaftDisk?
-    /// Its snapshot for members that its log can't catch up.
+    /// The snapshot that it offers to members that are too far behind for its log.
     var snapshot: NodeSnapshot?
     /// A snapshot on its disk that its next start installs.
     var arrived: NodeSnapshot?
@@ -36,7 +36,7 @@ package final class NodeMachine {
     package var logSyncing = NodeCluster.LogSyncing.delayed
     /// While true, the shards' files are neither written nor read.
     package var isStoreStalled = false
-    /// While true, every query for shelved orders fails.
+    /// While true, every query for cold orders (those of archived events, on disk only) fails.
     package var hasUnreadableShelf = false
     /// Extra time for each sync, on top of the timings.
     var syncDelayNanoseconds: UInt64 = 0
@@ -58,7 +58,7 @@ package final class NodeMachine {
     package internal(set) var halted: HaltReason?
     /// Why its log ended its last process, or keeps it from starting.
     package internal(set) var logFailure: WALError?
-    /// Whether its log keeps it down until it is initialised again.
+    /// Whether its log is damaged, so that it can't start until it is initialised again.
     var isLogDamaged: Bool {
         if case .damaged? = logFailure { true } else { false }
     }
@@ -104,7 +104,7 @@ package final class NodeMachine {
         set { hot.clock = newValue }
     }
 
-    /// Increases when the node is wiped.
+    /// Identifies the life of the node's data. It increases when the node's disk is wiped.
     var incarnation: Incarnation { configuration.raft.incarnation }
 
     /// The input that peers get when they connect to this node.
@@ -142,7 +142,7 @@ package final class NodeMachine {
         if commits.last?.index != index { commits.append((now, index)) }
     }
 
-    /// The commit index at that time, or slightly earlier.
+    /// Returns the cluster's commit index at that time, or slightly earlier.
     func committed(by time: MonotonicTime) -> LogIndex {
         commits.last { $0.at <= time }?.index ?? .zero
     }

@@ -1,7 +1,7 @@
 import Inventory
-import NodeCore
-import Primitives
-import Raft
+package import NodeCore
+package import Primitives
+package import Raft
 
 /// One process of a node: its core, which is large and never copied, and the state that the checks
 /// read.
@@ -61,7 +61,7 @@ final class NodeProcess {
         get { seen }
         set { seen = newValue }
     }
-    /// The core's current summary.
+    /// The core's summary after the latest input.
     var present: NodeSummary { observed.present }
     var digest: UInt64 { observed.digest }
     var hasWorkLeft: Bool { observed.hasWorkLeft }
@@ -83,5 +83,29 @@ final class NodeProcess {
     private static func entry(at index: LogIndex, _ core: inout NodeCore) -> Entry? {
         guard index >= core.raft.firstCachedIndex else { return nil }
         return core.raft.entries(from: index, through: index).first
+    }
+}
+
+/// The parts of a node's state that checks and traces read, copied from its core in one go.
+package struct NodeSummary: Hashable, Sendable {
+    package var role: RoleName
+    package var term: Term
+    package var vote: NodeID?
+    package var commit: LogIndex
+    package var applied: LogIndex
+    package var last: LogPosition
+    /// The index that Raft considers durable on this node.
+    package var durable: LogIndex
+}
+
+extension NodeCore {
+    var summary: NodeSummary { summary(as: roleName) }
+
+    /// Inlined for speed, because a call would copy the core.
+    @inline(__always) func summary(as role: RoleName) -> NodeSummary {
+        NodeSummary(
+            role: role, term: raft.hardState.term, vote: raft.hardState.vote,
+            commit: raft.commitIndex, applied: appliedIndex, last: raft.lastPosition,
+            durable: raft.durableIndex)
     }
 }

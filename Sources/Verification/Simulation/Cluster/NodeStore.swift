@@ -1,8 +1,11 @@
-import Inventory
-import Primitives
+package import Inventory
+package import Primitives
 
-/// A node's shard files. Transactions are written in order. In a crash, each shard independently
-/// loses any suffix of those since its last checkpoint.
+/// Simulates a node's shard files. Each shard is a part of the state with a file of its own.
+///
+/// A transaction is first queued, then written, and durable only after a checkpoint. A killed
+/// process loses the queue. In a power loss, each shard also loses any number of its newest
+/// transactions since its last checkpoint.
 struct NodeStore: Sendable {
     private struct Shard {
         /// The state at the last checkpoint.
@@ -28,10 +31,10 @@ struct NodeStore: Sendable {
     }
 
     /// Writes everything that was handed over.
-    /// - Returns: the shards in which this has shelved orders.
+    /// - Returns: the shards in which this has written cold orders (those of archived events).
     @discardableResult
     mutating func writePending() -> [ShardID] {
-        let shelving = queue.filter(\.changes.past.shelves).map(\.shard)
+        let withColdOrders = queue.filter(\.changes.past.shelves).map(\.shard)
         for delta in queue {
             guard let slot = shards.firstIndex(where: { $0.durable.shard == delta.shard }) else {
                 invariantFailure("a delta of unknown \(delta.shard)")
@@ -40,10 +43,11 @@ struct NodeStore: Sendable {
         }
         queue = []
         queuedRows = 0
-        return shelving
+        return withColdOrders
     }
 
-    /// Reads what has been written. That makes it durable, because only then is it in the file.
+    /// Answers a query for cold orders. It checkpoints the shard first, because this model puts
+    /// transactions into the file only then.
     mutating func answer(_ query: PastQuery) -> PastAnswer {
         let slot = Int(query.shard.rawValue)
         checkpoint(slot)
@@ -107,4 +111,41 @@ struct NodeStore: Sendable {
     }
 
     var shardCount: Int { shards.count }
+}
+
+/// A shard's file on a simulated node. Transactions write to it, and a start reads the result.
+/// `RowTables` is a model of it, but a simulation may supply another kind of file.
+package protocol ShardRows: Sendable {
+    var shard: ShardID { get }
+    /// The last entry whose rows it has.
+    var appliedIndex: LogIndex { get }
+    /// Changes that were inconsistent with the file when they were written.
+    var faults: [String] { get }
+    /// Writes the deltas in one transaction.
+    mutating func storeDeltas(_ deltas: [ShardDelta])
+    /// Reads the file as a start does. Throws any error that would keep the node from starting.
+    func imageAtStart() throws -> ShardImage
+    func answer(_ query: PastQuery) throws -> PastAnswer
+}
+
+extension RowTables: ShardRows {
+    package var faults: [String] { disagreements.map { "\($0)" } }
+    package mutating func storeDeltas(_ deltas: [ShardDelta]) {
+        for delta in deltas { applyDelta(delta) }
+    }
+}
+
+/// Creates a shard's empty file, given the number of event shards.
+package struct ShardRowsMaker: Sendable {
+    package var make: @Sendable (_ shard: ShardID, _ shardCount: Int) -> any ShardRows
+    package init(_ make: @escaping @Sendable (_ shard: ShardID, _ shardCount: Int) -> any ShardRows)
+    {
+        self.make = make
+    }
+
+    /// Creates in-memory files.
+    package static let model = ShardRowsMaker { shard, shardCount in
+        let empty = Inventory(shardCount: shardCount)
+        return RowTables(shard, emptyDigest: empty.position(of: shard).digest)
+    }
 }

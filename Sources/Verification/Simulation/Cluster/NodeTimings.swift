@@ -2,6 +2,9 @@ package import Primitives
 
 /// How long things take in a simulated cluster, and how often they go wrong. Durations are drawn
 /// uniformly from their ranges, in microseconds.
+///
+/// A host is the code around a node's core, and an iteration is one pass of its event loop. A
+/// permille is a chance in 1,000.
 package struct NodeTimings: Hashable, Sendable {
     /// How long a host waits for input before it runs an iteration anyway. A real host waits less,
     /// but idle iterations are the largest cost of a simulation.
@@ -13,14 +16,14 @@ package struct NodeTimings: Hashable, Sendable {
     package var storeMicroseconds = 1_000...5_000
     /// How often the next shard's file is checkpointed. If nil, the test decides.
     package var checkpointInterval: Milliseconds?
-    /// A larger log loses its oldest entries. Nil means no limit.
+    /// The size above which a log is compacted. Nil means no limit.
     package var logBytesMax: Int?
     /// The delay between a snapshot's offer and its arrival.
     package var snapshotMicroseconds = 50_000...2_000_000
     /// The chance that a checkpoint finds the node's snapshot discarded.
     package var snapshotsLostPermille = 50
     package var providerMicroseconds = 2_000...20_000
-    /// How long the shell waits for the provider before it answers `unknown`.
+    /// How long a host waits for the provider before it reports the result as `unknown`.
     package var providerTimeout = Milliseconds(3_000)
     /// The chances that a message between nodes is lost, or delivered twice.
     package var lostPermille = 0

@@ -4,6 +4,9 @@ import Primitives
 import Raft
 
 /// An event in the simulation's queue. Large payloads are stored elsewhere to keep it small.
+///
+/// `slot` is a node's index in the cluster's machines. `boot` counts the starts of its process, so
+/// that an event for a process that has ended can be dropped.
 enum ScheduledEvent: Sendable {
     /// A tick of the host's loop, which schedules the next tick.
     case tick(slot: Int, boot: Int)
@@ -19,17 +22,17 @@ enum ScheduledEvent: Sendable {
     /// Checkpoints one shard's file, and schedules the next.
     case checkpoint(slot: Int, boot: Int)
     indirect case fetched(slot: Int, boot: Int, LogFetch)
-    /// The shelf's thread reads the files.
+    /// The thread that reads cold orders (those of archived events) runs these queries.
     indirect case asked(slot: Int, boot: Int, [PastQuery])
-    /// Its answers arrive, while the files may have changed again.
+    /// That thread's answers arrive. The files may have changed in the meantime.
     indirect case told(slot: Int, boot: Int, [PastAnswer])
-    /// The log's thread removes unneeded entries.
+    /// The log's thread compacts the log.
     indirect case cut(slot: Int, boot: Int, LogCut)
     /// A snapshot arrives, if its source can still send it.
     case snapshot(slot: Int, boot: Int, from: NodeID)
     /// The call reaches the provider.
     indirect case called(slot: Int, boot: Int, ProviderCall)
-    /// It reaches the provider after its caller has given up.
+    /// The call reaches the provider after the node has given up on it.
     indirect case calledLate(ProviderCall)
     indirect case answered(slot: Int, boot: Int, ProviderCallID, ProviderResult)
     indirect case call(CallAttempt, CallStep)

@@ -1,11 +1,12 @@
 package import Primitives
 package import Raft
 
-/// One node's log as Raft sees it: the durable part, and the pending writes that may be lost.
+/// A model of one node's log as Raft sees it: the durable part, and the pending writes that a crash
+/// may lose. Raft's tests use it as their disk, and the simulator compares the real log with it.
 package struct RaftDisk: Sendable {
     package private(set) var hardState = HardState.initial
-    /// Starts with entry 1. Includes entries that the real log has dropped, or never had because a
-    /// snapshot replaced them.
+    /// The durable entries, from index 1. This includes entries that the real log has compacted, or
+    /// never had because a snapshot replaced them.
     package private(set) var entries: [Entry] = []
     /// Writes that were requested but not yet synced, in order.
     package private(set) var pending: [LogWrite] = []
@@ -52,8 +53,10 @@ package struct RaftDisk: Sendable {
     /// must be fetched. Memberships that aren't known to be committed are always included.
     package func restored(committed: LogIndex, tailEntriesMax: Int) -> RestoredLog {
         let known = Int(committed.rawValue)
-        let doubtful = entries.dropFirst(known).firstIndex { $0.kind == .configuration }
-        let count = max(tailEntriesMax, doubtful.map { entries.count - $0 } ?? 0)
+        let firstUncommittedMembership = entries.dropFirst(known).firstIndex {
+            $0.kind == .configuration
+        }
+        let count = max(tailEntriesMax, firstUncommittedMembership.map { entries.count - $0 } ?? 0)
         var log = RestoredLog(
             hardState: hardState, terms: terms(after: .zero), tail: Array(entries.suffix(count)),
             committed: committed)

@@ -1,6 +1,9 @@
 package import Primitives
 
 /// A simulated disk that outlives the process that uses it, and can be corrupted between processes.
+///
+/// `SimulatedDisk` is a value, so a log that owned one would take it along when its process ends.
+/// This wrapper forwards every operation to one shared instance instead.
 package struct SharedDisk: Disk {
     /// The state that all copies of a `SharedDisk` share.
     package final class Medium {

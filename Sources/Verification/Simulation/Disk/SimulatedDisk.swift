@@ -69,11 +69,11 @@ package struct SimulatedDisk: Disk, Sendable {
         _ file: FileHandle, at offset: Int, count: Int
     ) throws(DiskError) -> [UInt8] {
         let content = opened(file).content
-        if let (path, place) = faults.unreadable, names.files[path] == file.slot,
-            (offset..<offset + count).contains(place)
+        if let (path, badOffset) = faults.unreadable, names.files[path] == file.slot,
+            (offset..<offset + count).contains(badOffset)
         {
             throw DiskError(
-                operation: "read", path: path, errno: Errno.inputOutput, offset: place)
+                operation: "read", path: path, errno: Errno.inputOutput, offset: badOffset)
         }
         guard offset < content.count else { return [] }
         return Array(content[offset..<min(content.count, offset + count)])

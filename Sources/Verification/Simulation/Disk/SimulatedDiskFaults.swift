@@ -1,5 +1,7 @@
 package import Primitives
 
+// The faults of a simulated disk: failing operations, a full disk, power loss and corruption.
+
 /// The Linux `errno(3)` values that a simulated disk returns.
 enum Errno {
     static let noEntry: Int32 = 2
@@ -93,7 +95,8 @@ struct SimulatedCrash {
     private let keptOf8: UInt64
     private let loss: SectorLoss
 
-    /// Draws the share first, so that some crashes lose everything and some nothing.
+    /// Draws the share of changes that survive, in eighths, so that some crashes lose everything
+    /// and some nothing.
     init(random: inout PRNG, loss: SectorLoss) {
         let shares: [UInt64] = [0, 1, 4, 7, 8]
         keptOf8 = shares[random.next(in: 0...shares.count - 1)]

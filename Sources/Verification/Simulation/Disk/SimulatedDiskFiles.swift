@@ -1,5 +1,8 @@
 import Primitives
 
+// The files and directories of a `SimulatedDisk`. Both keep what a reader sees apart from what
+// would survive a power loss.
+
 /// A file's bytes: the visible contents, the durable contents, and the writes in between.
 struct SimulatedFile: Sendable {
     private struct Write: Sendable {
@@ -78,8 +81,8 @@ struct SimulatedFile: Sendable {
             target += [UInt8](repeating: 0, count: end - target.count)
         }
         target.withUnsafeMutableBytes { target in
-            let place = UnsafeMutableRawBufferPointer(rebasing: target[offset..<end])
-            bytes.withUnsafeBytes { place.copyMemory(from: $0) }
+            let destination = UnsafeMutableRawBufferPointer(rebasing: target[offset..<end])
+            bytes.withUnsafeBytes { destination.copyMemory(from: $0) }
         }
     }
 }

@@ -3,26 +3,30 @@ import NodeCore
 import PaymentProtocol
 import Primitives
 
-/// Takes payments back and bounces refunds. It may also change its mind about a dispute. The
-/// provider repeats each notice until a node has acknowledged it.
+/// The buyers' simulated bank. It takes payments back (a chargeback, or lost dispute), returns
+/// refunds that it can't deliver (a bounce), and may later decide a dispute for the shop.
+///
+/// The payment provider reports each of these in a webhook (a notice), which it repeats until a
+/// node has acknowledged it.
 struct Bank {
     private var random: PRNG
     private var notices: [(subject: ProviderNotice.Subject, requests: [RequestID])] = []
 
-    /// Whether it often takes back payments whose refunds wait for a till.
+    /// Whether it often charges back payments whose refunds wait for a cashier to pay them out.
     private let disputesDebts: Bool
 
     init(_ random: PRNG, disputesDebts: Bool) {
         (self.random, self.disputesDebts) = (random, disputesDebts)
     }
 
+    /// Whether the nodes have acknowledged every notice.
     var isHeard: Bool { notices.isEmpty }
 
     mutating func act(_ cluster: inout NodeCluster) {
         let recent = cluster.provider.charges.suffix(20)
         let (inventory, books) = (cluster.safety.sale.inventory, cluster.safety.sale.books)
         if inventory.appliedLevel.keepsLedger, !recent.isEmpty, notices.count < 4 {
-            let news =
+            let subjects =
                 switch random.next(below: 8) {
                 case 0: cluster.provider.chargeBack(recent.pick(&random), opens: books != nil)
                 case 1: cluster.provider.bounce { _ in true }
@@ -31,11 +35,12 @@ struct Bank {
                 case 4 where disputesDebts: disputeDebt(&cluster)
                 default: cluster.provider.bounce { books?.isPartlyForgotten($0, inventory) == true }
                 }
-            notices += news.map { ($0, []) }
+            notices += subjects.map { ($0, []) }
         }
         repeatNotices(&cluster)
     }
 
+    /// Charges back a payment whose refund waits to be paid out by hand.
     private func disputeDebt(_ cluster: inout NodeCluster) -> [ProviderNotice.Subject] {
         let debt = cluster.safety.sale.inventory.dueRefunds().last {
             $0.isByHand && cluster.provider.payments[$0.payment]?.chargedBack == 0
@@ -43,8 +48,10 @@ struct Bank {
         return debt.map { cluster.provider.chargeBack($0.payment, opens: false) } ?? []
     }
 
-    /// That takes weeks, so the nodes know of the loss, and no call for a covered refund is still
-    /// on its way. Disputes that have covered a refund come first.
+    /// Turns a lost dispute into a won one, preferably a dispute that has replaced a refund.
+    ///
+    /// In reality this takes weeks. So it picks only disputes that the nodes know to be lost, and
+    /// makes sure that no late call for a replaced refund can still succeed.
     private func reverseDispute(_ cluster: inout NodeCluster) -> [ProviderNotice.Subject] {
         let inventory = cluster.safety.sale.inventory
         let lost = cluster.provider.charges.filter { id in
@@ -52,14 +59,15 @@ struct Bank {
                 && cluster.safety.sale.books?.chargedBack(of: id) != 0
         }
         let refunds = lost.map { inventory.refunds(ofPayment: $0) }
-        guard let place = refunds.lastIndex(where: { !$0.isEmpty }) ?? lost.indices.dropLast().first
+        guard let index = refunds.lastIndex(where: { !$0.isEmpty }) ?? lost.indices.dropLast().first
         else { return [] }
-        let settled = refunds[place].filter { $0.status == .confirmed || $0.isByHand }
+        let settled = refunds[index].filter { $0.status == .confirmed || $0.isByHand }
         cluster.provider.close(settled.map(\.id))
-        return [cluster.provider.winDispute(of: lost[place])]
+        return [cluster.provider.winDispute(of: lost[index])]
     }
 
-    /// Level 11 keeps the notice of a won dispute as unmatched, so an operator sends it again.
+    /// Whether a won dispute isn't recorded yet. Feature level 11 keeps its notice as unmatched, so
+    /// an operator sends it again after the upgrade.
     private static func awaitsUpgrade(_ subject: ProviderNotice.Subject, _ log: CommittedSale)
         -> Bool
     {
@@ -75,12 +83,12 @@ struct Bank {
                 if case .outcome? = cluster.replies[$0]?.answer { true } else { false }
             } && !Self.awaitsUpgrade(notice.subject, cluster.safety.sale)
         }
-        for place in notices.indices {
+        for index in notices.indices {
             let notice = ProviderNotice(
-                provider: NodeSale.provider, subject: notices[place].subject, body: [2],
-                bodyHash: notices[place].subject.wonPayment.map { ~$0.bits },
+                provider: NodeSale.provider, subject: notices[index].subject, body: [2],
+                bodyHash: notices[index].subject.wonPayment.map { ~$0.bits },
                 refundBits: 0)
-            notices[place].requests.append(cluster.submit(.webhook(notice), by: &random))
+            notices[index].requests.append(cluster.submit(.webhook(notice), by: &random))
         }
     }
 }

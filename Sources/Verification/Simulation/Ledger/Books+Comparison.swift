@@ -3,16 +3,20 @@ import NodeCore
 import Primitives
 import SaleChecks
 
-// Compares the books with what clients can read. Once one of a chain's events is forgotten, only
-// the places of its debts are judged.
+// Compares the checkers' own `Books` with what clients can read: the list of open refunds, each
+// order, the ledger and the feed.
+//
+// A chain is a set of orders that exchanges connect. Once one of a chain's events is forgotten
+// (purged), its amounts can't be checked any more. Then only the order under which each debt is
+// listed is checked.
 extension Books {
-    /// Called after each entry.
+    /// Compares the chains that an entry has changed. Call it after each entry.
     /// - Returns: the rules that the entry breaks.
     mutating func close(_ deltas: [ShardDelta], _ inventory: Inventory) -> [Violation] {
         defer { (violations, changed) = ([], []) }
         for delta in deltas {
             for row in delta.changes.refunds.sorted(by: { $0.number < $1.number }) {
-                note(row, delta, inventory)
+                record(row, delta, inventory)
             }
         }
         guard !changed.isEmpty else { return violations }
@@ -34,18 +38,19 @@ extension Books {
         return violations
     }
 
-    /// Nil if one of them is forgotten.
+    /// Returns the chain's orders, or nil if one of them is forgotten.
     private func orders(of chain: Chain, _ inventory: Inventory) -> [OrderView]? {
         let orders = chain.orders.compactMap { inventory.order($0) }
         return orders.count == chain.orders.count ? orders : nil
     }
 
-    private func judgedChains(_ inventory: Inventory) -> [Chain] {
+    private func checkableChains(_ inventory: Inventory) -> [Chain] {
         chains.keys.sorted().compactMap { chains[$0] }.filter { orders(of: $0, inventory) != nil }
     }
 
-    /// New refunds make the chain's debts in the order in which these arose.
-    private mutating func note(_ row: RefundRow, _ delta: ShardDelta, _ inventory: Inventory) {
+    /// Matches a new refund row with the debt that it pays. New refunds must pay the chain's debts
+    /// in the order in which these arose.
+    private mutating func record(_ row: RefundRow, _ delta: ShardDelta, _ inventory: Inventory) {
         guard let payment = inventory.refund(row.id)?.payment,
             let order = inventory.payment(payment)?.order, let id = accounts[order]?.chain,
             var chain = chains[id]
@@ -56,20 +61,20 @@ extension Books {
         let original = row.original.flatMap { refundIDs[delta.shard]?[$0] }
         var debt = original.flatMap { refunds[$0]?.debt }
         if debt == nil,
-            let place = chain.debts.firstIndex(where: { $0.path[0].shard == delta.shard }),
-            chain.debts[place].amount >= row.amount
+            let index = chain.debts.firstIndex(where: { $0.path[0].shard == delta.shard }),
+            chain.debts[index].amount >= row.amount
         {
-            debt = chain.debts[place]
-            chain.debts[place].amount -= row.amount
+            debt = chain.debts[index]
+            chain.debts[index].amount -= row.amount
             chain.debts.removeAll { $0.amount == 0 }
         }
         guard let debt else {
             return expect(false, .moneyBalances, "\(row) is none of \(chain.debts)")
         }
-        let isTold = delta.changes.feed.contains {
+        let isInFeed = delta.changes.feed.contains {
             $0.kind == .refundDue && $0.subjectNumber == row.number
         }
-        expect(isTold == (payments[payment] != nil), .feedTells, "\(row) is told: \(isTold)")
+        expect(isInFeed == (payments[payment] != nil), .feedTells, "\(row) is told: \(isInFeed)")
         refunds[row.id] = Refund(
             debt: debt, payment: payment, original: original ?? row.id, row: row)
         refundIDs[delta.shard, default: [:]][row.number] = row.id
@@ -77,25 +82,29 @@ extension Books {
         chains[id] = chain
     }
 
-    /// A payment owes what became due, less what a provider, a till or a bank has given back. If
-    /// one debt was paid twice, the nodes may or may not set that against the others.
+    /// Checks the amount that is listed as owed for a payment. That is what became due, less what a
+    /// provider, a cashier or a bank has given back. For example, if 45 EUR became due and a
+    /// chargeback took 15 EUR, the list must show 30 EUR.
+    ///
+    /// If one debt was paid twice, the nodes may or may not deduct the excess from the other debts.
     private mutating func compare(_ id: PaymentID, of chain: Chain, with listed: [OpenRefund]) {
         let own = chain.refunds.compactMap { refunds[$0] }.filter { $0.payment == id }
-        let rests = own.filter { $0.original == $0.row.id }.map { first in
+        let remainders = own.filter { $0.original == $0.row.id }.map { first in
             own.filter { $0.original == first.original }.reduce(first.row.amount) {
                 $0 - $1.received
             }
         }
         let lost = chargedBack(of: id)
-        let least = max(0, rests.reduce(0, +) - lost)
-        let most = max(0, rests.filter { $0 > 0 }.reduce(0, +) - lost)
+        let least = max(0, remainders.reduce(0, +) - lost)
+        let most = max(0, remainders.filter { $0 > 0 }.reduce(0, +) - lost)
         let owed = listed.filter { refunds[$0.id]?.payment == id }.reduce(0) { $0 + $1.amount }
         expect(
             least...most ~= owed, .debtsListed,
             "\(id.text) owes \(owed), not \(least), after a chargeback of \(lost): \(own)")
     }
 
-    /// The order shows exactly its own debts, and the list names their creditors.
+    /// Checks that the order shows exactly its own debts, and that the list names the right person
+    /// for each.
     private mutating func compare(_ order: OrderView, of chain: Chain, with listed: [OpenRefund]) {
         guard let account = accounts[order.id] else { return }
         let holders =
@@ -123,7 +132,8 @@ extension Books {
             "\(order.id.text) owes \(forSeats) in \(open.count) refunds, and shows \(shown)")
     }
 
-    /// A debt is listed and counted for the last order on its path that clients can still read.
+    /// Checks a chain of which some events are forgotten. Each debt must be listed and counted for
+    /// the last order on its path that clients can still read.
     private mutating func compare(
         remainsOf chain: Chain, with listed: [OpenRefund], _ inventory: Inventory
     ) {
@@ -146,9 +156,9 @@ extension Books {
         return Set(path.map { inventory.order($0) == nil }).count > 1
     }
 
-    /// Refunds that are due although the event that has asked for them counts its own as done.
-    /// The leader has to tell that event. Staff don't pay them out, because that would hide it if
-    /// the leader never did.
+    /// Returns the refunds that are due again after a bounce, while the other event that asked for
+    /// them still counts them as done. The leader has to tell that event. Simulated staff don't pay
+    /// them out, because that would hide a leader that never does.
     func bouncedRefunds(_ inventory: Inventory) -> [RefundID] {
         refunds.values.filter { refund in
             hasTillRules && refund.row.status == .due
@@ -160,14 +170,14 @@ extension Books {
     func flaws(ofLedger entries: [LedgerEntry], _ inventory: Inventory) -> [Violation] {
         let byPayment = Dictionary(grouping: entries, by: \.payment)
         var flaws: [String] = []
-        for chain in judgedChains(inventory) {
+        for chain in checkableChains(inventory) {
             for id in chain.payments {
                 guard let payment = payments[id] else { continue }
                 let own = byPayment[id, default: []].filter { $0.refund == nil }
-                let isTills = own.allSatisfy {
+                let matchesPayment = own.allSatisfy {
                     $0.names(payment.till) && $0.currency == payment.currency
                 }
-                if own.total == payment.amount - chargedBack(of: id), isTills { continue }
+                if own.total == payment.amount - chargedBack(of: id), matchesPayment { continue }
                 flaws.append("\(payment) is booked as \(own)")
             }
             for refund in chain.refunds.compactMap({ refunds[$0] })
@@ -189,12 +199,12 @@ extension Books {
     /// Compares the answers that no entry explains: the feed's creditors, refused changes, and
     /// repeated payouts.
     func flaws(in history: NodeHistory, _ inventory: Inventory) -> [Violation] {
-        let judged = Set(judgedChains(inventory).flatMap(\.refunds))
+        let checkable = Set(checkableChains(inventory).flatMap(\.refunds))
         var flaws: [Violation] = []
         for call in history.calls {
             if case .changes(let page)? = call.answer {
                 for change in page.changes {
-                    guard let id = change.refund?.id, judged.contains(id),
+                    guard let id = change.refund?.id, checkable.contains(id),
                         let debt = refunds[id]?.debt,
                         change.creditor?.order != debt.order
                             || change.creditor?.user != debt.user

@@ -7,6 +7,12 @@ import SaleChecks
 ///
 /// Their main rule is that an order keeps only the money that its seats are worth. The rest,
 /// without a fee that the seller has named, is owed to the person who has the order at that moment.
+///
+/// For example, Ann pays 50 EUR for two seats and hands the order to Bob. Then one seat is
+/// cancelled. The order is now worth 25 EUR, so the books record a debt of 25 EUR to Bob.
+/// `Books+Comparison.swift` checks that the inventory has made a matching refund.
+///
+/// A till is a seller's API key at a counter, which takes cash and pays refunds out.
 struct Books {
     /// A user, under the name and address that they have given.
     struct Person: Equatable {
@@ -14,16 +20,18 @@ struct Books {
         var holder: TicketHolder?
     }
 
+    /// What the books know about one order.
     struct Account {
         /// The first order of its `Chain`.
         let chain: OrderID
         var user: String
-        /// Oldest first.
+        /// The people who had the order before, oldest first.
         var formerHolders: [Person] = []
         var wasErased = false
         var isBooked = false
-        /// Below level 12, a handover loses the creditor's name.
+        /// False after a handover below feature level 12, which loses the former holder's name.
         var knowsCreditors = true
+        /// What the order's seats are worth now.
         var worth: Int64 = 0
     }
 
@@ -32,20 +40,21 @@ struct Books {
         var orders: [OrderID] = []
         var payments: [PaymentID] = []
         var refunds: [RefundID] = []
-        /// The current entry's debts, oldest first.
+        /// The debts that arose in the current entry and have no refund yet, oldest first.
         var debts: [Debt] = []
     }
 
+    /// Money that must go back to a person, the creditor.
     struct Debt {
         let order: OrderID
         let user: String
-        /// The creditor's place among the order's holders.
+        /// The creditor's index among the people who have had the order.
         let tenure: Int
         var amount: Int64
         /// Whether the money never paid for seats.
         var isSurplus = false
-        /// The order whose payments have to make it, and those that have passed it on, up to
-        /// `order`.
+        /// The orders that connect the debt with its money. The first is the order whose payments
+        /// must be refunded. Exchanges lead from there to the last, which is `order`.
         var path: [OrderID]
         /// Another event's refund that this debt stands for.
         var request: RefundID?
@@ -61,9 +70,12 @@ struct Books {
     struct Refund {
         let debt: Debt
         let payment: PaymentID
-        /// The refund that a lost dispute had covered. Otherwise its own id.
+        /// If this refund renews one that a lost dispute had replaced, that refund's id. Otherwise
+        /// its own id.
         let original: RefundID
         var row: RefundRow
+        /// Whether the order's former event was asked to return this money, because it has the
+        /// payment.
         var isPassedOn = false
         /// What the provider has reported.
         var isMade = false
@@ -73,13 +85,15 @@ struct Books {
         var received: Int64 { (isMade && !hasFailed ? row.amount : 0) + (payout?.amount ?? 0) }
     }
 
+    /// A refund that a cashier has paid by hand.
     struct Payout {
         let report: ObserveRefund
         let till: String?
         let amount: Int64
         let entry: LogIndex
 
-        /// Whether a key's report is about other money than this.
+        /// Whether a further report, by this key and with this reference, means a second payout
+        /// rather than a repeat of this one.
         func differs(from reference: String, by key: String) -> Bool {
             guard let till else { return false }
             return till != key || Set([reference, report.reference]).subtracting([""]).count > 1
@@ -95,19 +109,22 @@ struct Books {
     /// The chains that the current entry has changed.
     var changed: Set<OrderID> = []
     var violations: [Violation] = []
-    /// Closed disputes by their reference. The bank may be heard before a payment's success is.
+    /// Closed disputes by payment and reference. They are kept apart from `payments`, because a
+    /// dispute may be reported before the payment's success.
     private var disputes: [PaymentID: [String: Dispute]] = [:]
     private var ordersByEvent: [EventID: [OrderID]] = [:]
     /// Money that stays in an old order's payments for this hold of another event.
     private var credits: [HoldID: Int64] = [:]
-    /// Holds without an order, by their user's erasure, and those that have lost a name that way.
+    /// The holds without an order, keyed by the command that would erase their user's data.
+    /// `erasedHolds` has those that have lost a name that way.
     private var holds: [ErasePersonalData: Set<HoldID>] = [:]
     private var erasedHolds: Set<HoldID> = []
-    /// Exchanges that must get their old order's address, with the erasure that would end that.
-    private var heirs: [HoldID: ErasePersonalData] = [:]
+    /// The holds of exchanges that must inherit their old order's email address, each with the
+    /// erasure that would lift this duty.
+    private var inheritingHolds: [HoldID: ErasePersonalData] = [:]
     /// Whether the current entry has the rules that level 12 has added for tills.
     var hasTillRules = false
-    /// The first entry of level 13.
+    /// The first entry at feature level 13.
     var upgradedAt: LogIndex?
 
     mutating func expect(_ holds: Bool, _ rule: Violation.Rule, _ what: @autoclosure () -> String) {
@@ -124,8 +141,8 @@ struct Books {
         var order: OrderView?
         var owed: Int64?
         if case .giveOrder(let change) = command { order = inventory.order(change.order) }
-        if case .observeRefund(let word) = command {
-            owed = inventory.openRefund(word.refund)?.amount
+        if case .observeRefund(let report) = command {
+            owed = inventory.openRefund(report.refund)?.amount
         }
         if case .erasePersonalData(let erasure) = command { erase(erasure, in: shard, inventory) }
         let outcome = inventory.apply(signed)
@@ -136,17 +153,17 @@ struct Books {
         case (.hold, .hold(let hold, .first)):
             holds[ErasePersonalData(user: hold.user), default: []].insert(hold.id)
             if hasTillRules, hold.terms?.formerOrder != nil {
-                heirs[hold.id] = ErasePersonalData(user: hold.user)
+                inheritingHolds[hold.id] = ErasePersonalData(user: hold.user)
             }
         case (.giveOrder(let change), .order):
             guard let order else { break }
             // An exchange whose payment has failed may get an address of its own.
-            if change.annotations?.holder != nil { heirs[order.hold] = nil }
+            if change.annotations?.holder != nil { inheritingHolds[order.hold] = nil }
             handOver(order, change)
-        case (.cancelOrder(let word), .order(_, .first)):
-            settle(word.order, inventory, refunding: word.amount)
-        case (.cancelSeats(let word), .order(_, .first)):
-            settle(word.order, inventory, refunding: word.amount)
+        case (.cancelOrder(let cancellation), .order(_, .first)):
+            settle(cancellation.order, inventory, refunding: cancellation.amount)
+        case (.cancelSeats(let cancellation), .order(_, .first)):
+            settle(cancellation.order, inventory, refunding: cancellation.amount)
         case (.correctOrder(let correction), .order(let new, .first)):
             let amount: Int64? = if case .refund(let sum) = correction.action { sum } else { nil }
             settle(new.id, inventory, refunding: amount)
@@ -160,7 +177,7 @@ struct Books {
         case (.observeRefund(let report), .done), (.observeRefund(let report), .paidOut):
             take(report, by: key, owed, in: entry)
         case (.observeDispute(let report), .done): take(report, inventory)
-        // Every creditor must still be the same.
+        // These commands must not change any creditor, so all open debts are compared again.
         case (.archiveEvent, _), (.purgeEvent, _), (.erasePersonalData, _):
             for refund in refunds.values where refund.row.status == .due {
                 touch(refund.debt.order)
@@ -169,13 +186,15 @@ struct Books {
         }
     }
 
+    /// Marks the order's chain for comparison at the end of the entry.
     mutating func touch(_ order: OrderID) {
         if let chain = accounts[order]?.chain { changed.insert(chain) }
     }
 
     // MARK: people
 
-    /// Another user or another name is another person. So is any name after an erasure.
+    /// Records a change of the order's user or holder. A different user or name counts as a new
+    /// person, and so does any name after an erasure.
     private mutating func handOver(_ order: OrderView, _ change: GiveOrder) {
         guard var account = accounts[order.id] else { return }
         let (old, new) = (order.terms?.annotations.holder, change.annotations?.holder?.name)
@@ -195,15 +214,15 @@ struct Books {
     private mutating func erase(
         _ erasure: ErasePersonalData, in shard: ShardID, _ inventory: Inventory
     ) {
-        heirs = heirs.filter { $0.value != erasure }
+        inheritingHolds = inheritingHolds.filter { $0.value != erasure }
         for id in holds[erasure, default: []]
         where id.shard == shard && inventory.hold(id)?.terms?.annotations.holder != nil {
             erasedHolds.insert(id)
         }
         for (id, var account) in accounts where id.shard == shard {
-            for place in account.formerHolders.indices
-            where ErasePersonalData(user: account.formerHolders[place].user) == erasure {
-                account.formerHolders[place].holder = nil
+            for index in account.formerHolders.indices
+            where ErasePersonalData(user: account.formerHolders[index].user) == erasure {
+                account.formerHolders[index].holder = nil
             }
             if ErasePersonalData(user: account.user) == erasure,
                 inventory.order(id)?.terms?.annotations.holder != nil
@@ -238,19 +257,19 @@ struct Books {
         open(order)
         let paid = receivePayments(of: order, till: till)
         let isBooking = order.confirmedAt != nil && accounts[id]?.isBooked == false
-        let spare = paid + revalue(order) - credit
+        let excess = paid + revalue(order) - credit
         guard isBooking, let former = order.terms?.formerOrder.flatMap({ inventory.order($0) })
         else {
             let isSurplus = paid > 0 && order.status != .cancelled
             // The old seats' event may be forgotten by now.
             if isBooking, order.terms?.move != nil { return }
-            return owe(refund ?? spare, for: id, isSurplus: isSurplus)
+            return owe(refund ?? excess, for: id, isSurplus: isSurplus)
         }
         check(order, replacing: former)
         if order.terms?.move == nil {
-            owe(spare + revalue(former), for: former.id)
+            owe(excess + revalue(former), for: former.id)
         } else {
-            credits[order.hold] = -spare
+            credits[order.hold] = -excess
         }
     }
 
@@ -259,7 +278,7 @@ struct Books {
             order.id.text, [order, former].map(\.terms?.annotations.holder?.email)
         )
         expect(
-            heirs[order.hold] == nil || addresses[0] == addresses[1], .correctionsStay,
+            inheritingHolds[order.hold] == nil || addresses[0] == addresses[1], .correctionsStay,
             "\(id) goes to \(addresses[0] as Any), not \(addresses[1] as Any)")
         expect(
             order.event.organization == former.event.organization, .keysBind,
@@ -296,7 +315,8 @@ struct Books {
         return new.reduce(0) { $0 + $1.amount }
     }
 
-    /// - Returns: how much less the order is worth than before.
+    /// Updates what the order is worth.
+    /// - Returns: by how much its worth has fallen.
     private mutating func revalue(_ order: OrderView) -> Int64 {
         let rebate = order.terms?.rebates.price(of: order.seats) ?? 0
         let worth = order.status == .confirmed ? order.amount - rebate : 0
@@ -324,6 +344,7 @@ struct Books {
         for order in orders.sorted(by: { $0.number < $1.number }) { settle(order.id, inventory) }
     }
 
+    /// Books a step of an exchange between two events (a move).
     private mutating func take(_ step: MoveStep, _ inventory: Inventory) {
         switch step.action {
         case .finish:

@@ -4,8 +4,9 @@ import PaymentProtocol
 import Primitives
 import SaleChecks
 
-/// Compares the final ledger with the provider's, with the books, and with every page that was read
-/// before.
+/// Checks the ledger (Holdfast's list of all money that has moved) at the end of a run. It must
+/// match the payment provider's records and the checkers' own `Books`. Every page that a client
+/// read earlier must still be in it, unchanged.
 struct LedgerAudit {
     private(set) var violations: [Violation] = []
 
@@ -23,7 +24,8 @@ struct LedgerAudit {
         }
         for id in provider.created where isKnown(id) {
             guard let charge = provider.payments[id] else { continue }
-            // A dead member keeps the cluster at level 11, where a win stays an unmatched webhook.
+            // A dead member keeps the cluster at feature level 11, which keeps a won dispute as an
+            // unmatched webhook.
             if charge.hasWonDispute, inventory.appliedLevel < .twelfth { continue }
             let kept =
                 charge.status == .succeeded
@@ -43,5 +45,39 @@ struct LedgerAudit {
             let change = zip(read, now).first(where: !=)
             violations.append(Violation(.ledgerOnlyGrows, "a page differs: \(change as Any)"))
         }
+    }
+}
+
+/// A simulated accountant who reads the ledger again and again, in small pages from any node. In
+/// runs with cashiers (`hasTills`), it also follows the feed of changes.
+struct Accountant: Participant {
+    let interval = Milliseconds(150)
+    private var random: PRNG
+    private var request: RequestID?
+    private var feed: (start: FeedQuery.Start, request: RequestID?)?
+
+    init(_ random: PRNG, hasTills: Bool) {
+        self.random = random
+        if hasTills { feed = (.oldest, nil) }
+    }
+
+    mutating func act(_ cluster: inout NodeCluster, _: ArraySlice<NodeSale>) {
+        guard cluster.safety.sale.inventory.appliedLevel.keepsLedger else { return }
+        let first = LedgerPage(from: LedgerPosition(at: .zero), limit: random.next(in: 1...60))
+        let read: ReadOperation =
+            switch request.flatMap({ cluster.replies[$0]?.answer }) {
+            case .unfinished(let rest)?: rest
+            case .feature(.ledger(let page))?: .feature(.ledger(page.following ?? first))
+            default: .feature(.ledger(first))
+            }
+        request = cluster.submit(.read(read, .linearizable), to: cluster.ids.pick(&random))
+        guard let (former, request) = feed else { return }
+        var start = former
+        if case .changes(let page)? = request.flatMap({ cluster.replies[$0]?.answer }) {
+            // It sometimes starts again, because old changes may be about archived orders.
+            start = random.next(below: 40) == 0 ? .oldest : .after(page.next)
+        }
+        let query = FeedQuery(start: start, limit: 30)
+        feed = (start, cluster.submit(.read(.changes(query), .linearizable), by: &random))
     }
 }

@@ -1,5 +1,7 @@
 package import Primitives
 
+// The faults that the simulator can inject, and the plans that say when each one happens.
+
 /// The node that a fault hits.
 package enum FaultTarget: Hashable, Sendable {
     case node(NodeID)

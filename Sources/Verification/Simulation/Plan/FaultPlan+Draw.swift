@@ -1,18 +1,21 @@
 package import Primitives
 
+// Draws random fault plans. The order of the draws decides what each seed does, so any change here
+// changes the runs of existing seeds.
+
 extension FaultPlan {
     /// Draws a plan for `count` nodes, whose faults all begin within `span`. It damages at most a
     /// minority of the disks, so the rest can carry on.
     package init(nodes count: Int, within span: Milliseconds, _ random: inout PRNG) {
         let nodes = (1...count).map { NodeID(UInt16($0)) }
-        // Calm seeds allow long leaderships. Wild ones hardly let any node lead.
-        let pause = [400, 1_500, 4_000, 15_000].pick(&random)
+        // The mean time between faults, in ms. With the shortest, hardly any node gets to lead.
+        let meanGap = [400, 1_500, 4_000, 15_000].pick(&random)
         var draw = FaultDraw(nodes: nodes, random: random)
         var faults: [PlannedFault] = []
-        var at = Int64(random.next(in: 0...pause))
+        var at = Int64(random.next(in: 0...meanGap))
         while at < span.rawValue {
             faults += draw.faults(at: Milliseconds(at))
-            at += Int64(1 + draw.random.next(in: 0...(2 * pause)))
+            at += Int64(1 + draw.random.next(in: 0...(2 * meanGap)))
         }
         random = draw.random
         self.init(faults)
@@ -80,6 +83,7 @@ extension FaultPlan {
     }
 }
 
+/// Draws single faults, and combinations that rarely occur by chance.
 private struct FaultDraw {
     let nodes: [NodeID]
     var random: PRNG
@@ -221,8 +225,8 @@ private struct FaultDraw {
 
     private mutating func shuffled() -> [NodeID] {
         var order = nodes
-        for place in order.indices.dropLast() {
-            order.swapAt(place, random.next(in: place...(order.count - 1)))
+        for index in order.indices.dropLast() {
+            order.swapAt(index, random.next(in: index...(order.count - 1)))
         }
         return order
     }

@@ -1,6 +1,7 @@
 import Primitives
 
-// A plan's text form, with faults separated by newlines or semicolons. It round-trips.
+// Prints and parses a fault plan, so that a failing run can be replayed and edited. Faults are
+// separated by newlines or semicolons, and times are in milliseconds:
 //
 //     at 1200 kill leader for 600; at 1500 split 1|2,3 for 900; at 2000 rot 3
 
@@ -32,16 +33,16 @@ extension PlannedFault: CustomStringConvertible {
     }
 
     fileprivate init(parsing text: Substring) throws(FaultPlanError) {
-        var words = text.split(separator: " ")
+        var tokens = text.split(separator: " ")
         var span = Milliseconds.zero
-        if words.count > 4, words[words.count - 2] == "for",
-            let number = Int64(words[words.count - 1])
+        if tokens.count > 4, tokens[tokens.count - 2] == "for",
+            let number = Int64(tokens[tokens.count - 1])
         {
             span = Milliseconds(number)
-            words.removeLast(2)
+            tokens.removeLast(2)
         }
-        guard words.count > 2, words[0] == "at", let at = Int64(words[1]), at >= 0,
-            span >= .zero, let fault = Fault(parsing: Array(words[2...]))
+        guard tokens.count > 2, tokens[0] == "at", let at = Int64(tokens[1]), at >= 0,
+            span >= .zero, let fault = Fault(parsing: Array(tokens[2...]))
         else { throw FaultPlanError(text: String(text)) }
         self.init(at: Milliseconds(at), fault: fault, span: span)
     }
@@ -54,9 +55,9 @@ extension Fault: CustomStringConvertible {
         case .powerLoss(let target): "power \(target)"
         case .powerLossDuring(let target, let operation): "power \(target) operation \(operation)"
         case .pause(let target): "pause \(target)"
-        case .split(let groups): "split \(groups.words)"
-        case .flap(let groups, let every): "flap \(groups.words) every \(every.rawValue)"
-        case .oneWay(let from, let to): "oneway \(from.words)>\(to.words)"
+        case .split(let groups): "split \(groups.text)"
+        case .flap(let groups, let every): "flap \(groups.text) every \(every.rawValue)"
+        case .oneWay(let from, let to): "oneway \(from.text)>\(to.text)"
         case .loss(let permille): "loss \(permille)"
         case .repetition(let permille): "repeat \(permille)"
         case .delay(let span): "delay \(span.rawValue)"
@@ -80,80 +81,81 @@ extension Fault: CustomStringConvertible {
         }
     }
 
-    fileprivate init?(parsing words: [Substring]) {
+    fileprivate init?(parsing tokens: [Substring]) {
         let fault =
-            Self.ofProcess(words) ?? Self.ofNetwork(words) ?? Self.ofDisk(words)
-            ?? Self.ofTheRest(words)
+            Self.parseProcessFault(tokens) ?? Self.parseNetworkFault(tokens) ?? Self.parseDiskFault(
+                tokens)
+            ?? Self.parseOtherFault(tokens)
         guard let fault else { return nil }
         self = fault
     }
 
-    private static func ofProcess(_ words: [Substring]) -> Fault? {
-        guard words.count > 1, let target = FaultTarget(parsing: words[1]) else { return nil }
-        return switch (words[0], words.count) {
+    private static func parseProcessFault(_ tokens: [Substring]) -> Fault? {
+        guard tokens.count > 1, let target = FaultTarget(parsing: tokens[1]) else { return nil }
+        return switch (tokens[0], tokens.count) {
         case ("kill", 2): .kill(target)
         case ("power", 2): .powerLoss(target)
-        case ("power", 4) where words[2] == "operation":
-            Int(words[3]).map { .powerLossDuring(target, operation: $0) }
+        case ("power", 4) where tokens[2] == "operation":
+            Int(tokens[3]).map { .powerLossDuring(target, operation: $0) }
         case ("pause", 2): .pause(target)
-        case ("jump", 3): Int64(words[2]).map { .clockJump(target, Milliseconds($0)) }
+        case ("jump", 3): Int64(tokens[2]).map { .clockJump(target, Milliseconds($0)) }
         case ("leap", 3):
-            UInt32(words[2]).map { .monotonicJump(target, Milliseconds(Int64($0))) }
-        case ("drift", 3): Int(words[2]).map { .clockDrift(target, ppm: $0) }
-        case ("remove", 2), ("remove", 4): absence(of: target, words[2...])
+            UInt32(tokens[2]).map { .monotonicJump(target, Milliseconds(Int64($0))) }
+        case ("drift", 3): Int(tokens[2]).map { .clockDrift(target, ppm: $0) }
+        case ("remove", 2), ("remove", 4): absence(of: target, tokens[2...])
         case (_, _): nil
         }
     }
 
-    private static func absence(of target: FaultTarget, _ words: ArraySlice<Substring>) -> Fault? {
+    private static func absence(of target: FaultTarget, _ tokens: ArraySlice<Substring>) -> Fault? {
         guard case .node(let node) = target else { return nil }
-        guard let last = words.last else { return .absence(node, successorOf: nil) }
-        guard words.first == "replacing", let other = NodeID(parsing: last) else { return nil }
+        guard let last = tokens.last else { return .absence(node, successorOf: nil) }
+        guard tokens.first == "replacing", let other = NodeID(parsing: last) else { return nil }
         return .absence(node, successorOf: other)
     }
 
-    private static func ofNetwork(_ words: [Substring]) -> Fault? {
-        guard words.count > 1 else { return nil }
-        switch (words[0], words.count) {
-        case ("split", 2): return [[NodeID]](parsing: words[1]).map { .split($0) }
-        case ("flap", 4) where words[2] == "every":
-            guard let groups = [[NodeID]](parsing: words[1]), let every = Int64(words[3]),
+    private static func parseNetworkFault(_ tokens: [Substring]) -> Fault? {
+        guard tokens.count > 1 else { return nil }
+        switch (tokens[0], tokens.count) {
+        case ("split", 2): return [[NodeID]](parsing: tokens[1]).map { .split($0) }
+        case ("flap", 4) where tokens[2] == "every":
+            guard let groups = [[NodeID]](parsing: tokens[1]), let every = Int64(tokens[3]),
                 every > 0
             else { return nil }
             return .flap(groups, every: Milliseconds(every))
         case ("oneway", 2):
-            let sides = words[1].split(separator: ">").map { [NodeID](parsing: $0) }
+            let sides = tokens[1].split(separator: ">").map { [NodeID](parsing: $0) }
             guard sides.count == 2, let from = sides[0], let to = sides[1] else { return nil }
             return .oneWay(from: from, to: to)
-        case ("loss", 2): return Int(words[1]).map { .loss(permille: $0) }
-        case ("repeat", 2): return Int(words[1]).map { .repetition(permille: $0) }
-        case ("delay", 2): return Int64(words[1]).map { .delay(Milliseconds($0)) }
+        case ("loss", 2): return Int(tokens[1]).map { .loss(permille: $0) }
+        case ("repeat", 2): return Int(tokens[1]).map { .repetition(permille: $0) }
+        case ("delay", 2): return Int64(tokens[1]).map { .delay(Milliseconds($0)) }
         case (_, _): return nil
         }
     }
 
-    private static func ofDisk(_ words: [Substring]) -> Fault? {
-        guard words.count > 1, let target = FaultTarget(parsing: words[1]) else { return nil }
-        switch (words[0], words.count) {
-        case ("slowdisk", 3): return Int64(words[2]).map { .slowDisk(target, Milliseconds($0)) }
+    private static func parseDiskFault(_ tokens: [Substring]) -> Fault? {
+        guard tokens.count > 1, let target = FaultTarget(parsing: tokens[1]) else { return nil }
+        switch (tokens[0], tokens.count) {
+        case ("slowdisk", 3): return Int64(tokens[2]).map { .slowDisk(target, Milliseconds($0)) }
         case ("stalldisk", 2): return .stalledDisk(target)
-        case ("fulldisk", 3): return Int(words[2]).map { .fullDisk(target, bytesFree: $0) }
+        case ("fulldisk", 3): return Int(tokens[2]).map { .fullDisk(target, bytesFree: $0) }
         case ("faildisk", 2): return .failedOperation(target)
         case ("failsync", 2): return .failedSync(target)
         case ("stallstore", 2): return .stalledStore(target)
         case ("rot", 2), ("misdirect", 2), ("wipe", 2):
             guard case .node(let node) = target else { return nil }
-            if words[0] == "wipe" { return .wipe(node) }
-            return words[0] == "rot" ? .rot(node) : .misdirectedWrite(node)
+            if tokens[0] == "wipe" { return .wipe(node) }
+            return tokens[0] == "rot" ? .rot(node) : .misdirectedWrite(node)
         case (_, _): return nil
         }
     }
 
-    private static func ofTheRest(_ words: [Substring]) -> Fault? {
-        switch (words[0], words.count) {
+    private static func parseOtherFault(_ tokens: [Substring]) -> Fault? {
+        switch (tokens[0], tokens.count) {
         case ("transfer", 1): .transfer
         case ("providerdown", 1): .providerDown
-        case ("providerloss", 2): Int(words[1]).map { .providerLoss(permille: $0) }
+        case ("providerloss", 2): Int(tokens[1]).map { .providerLoss(permille: $0) }
         case (_, _): nil
         }
     }
@@ -167,10 +169,10 @@ extension FaultTarget: CustomStringConvertible {
         }
     }
 
-    fileprivate init?(parsing word: Substring) {
-        if word == "leader" {
+    fileprivate init?(parsing token: Substring) {
+        if token == "leader" {
             self = .leader
-        } else if let node = NodeID(parsing: word) {
+        } else if let node = NodeID(parsing: token) {
             self = .node(node)
         } else {
             return nil
@@ -179,17 +181,17 @@ extension FaultTarget: CustomStringConvertible {
 }
 
 extension NodeID {
-    fileprivate init?(parsing word: Substring) {
-        guard let number = UInt16(word), number > 0 else { return nil }
+    fileprivate init?(parsing token: Substring) {
+        guard let number = UInt16(token), number > 0 else { return nil }
         self.init(number)
     }
 }
 
 extension [NodeID] {
-    fileprivate var words: String { map { "\($0)" }.joined(separator: ",") }
+    fileprivate var text: String { map { "\($0)" }.joined(separator: ",") }
 
-    fileprivate init?(parsing word: Substring) {
-        let nodes = word.split(separator: ",", omittingEmptySubsequences: false)
+    fileprivate init?(parsing token: Substring) {
+        let nodes = token.split(separator: ",", omittingEmptySubsequences: false)
             .map { NodeID(parsing: $0) }
         guard !nodes.isEmpty, !nodes.contains(nil) else { return nil }
         self = nodes.compactMap { $0 }
@@ -197,10 +199,10 @@ extension [NodeID] {
 }
 
 extension [[NodeID]] {
-    fileprivate var words: String { map(\.words).joined(separator: "|") }
+    fileprivate var text: String { map(\.text).joined(separator: "|") }
 
-    fileprivate init?(parsing word: Substring) {
-        let groups = word.split(separator: "|", omittingEmptySubsequences: false)
+    fileprivate init?(parsing token: Substring) {
+        let groups = token.split(separator: "|", omittingEmptySubsequences: false)
             .map { [NodeID](parsing: $0) }
         guard !groups.isEmpty, !groups.contains(nil) else { return nil }
         self = groups.compactMap { $0 }

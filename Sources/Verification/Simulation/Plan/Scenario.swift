@@ -4,8 +4,8 @@ package import Primitives
 import Raft
 package import Storage
 
-/// All parameters of a run, drawn from one seed. Each part can be replaced. If a run needs another
-/// parameter (a planted bug, say), add it here.
+/// All parameters of a simulated run, drawn from one seed: the cluster's size and limits, the
+/// workload and the faults. A test can replace each part. `Variant.swift` has the optional parts.
 package struct Scenario: Sendable {
     /// Also seeds the generators that are used during the run.
     package var seed: UInt64
@@ -134,15 +134,17 @@ package struct NodeLimits: Hashable, Sendable {
     package var logRetention = Milliseconds(600_000)
     package var freeBytesMin = 0
     package var expiryStepMax: UInt32 = 1_024
-    /// The first node's value. Each further node has one second more.
+    /// How long node 1 remembers ended holds. Each further node has one second more.
     package var replayWindowSeconds = ExpireDue.replayWindowSecondsDefault
     package var freshnessInterval = Milliseconds(500)
     package var stalenessMax = Milliseconds.seconds(5)
-    /// If nil, no event is retired. Node 2 has half these ages, as if its operator had slipped.
+    /// The ages at which events are archived and purged, or nil for never. Node 2 has half these
+    /// ages, as if its operator had made a mistake.
     package var retirement: Retirement?
     /// The nodes' feature level until they restart, after which they have the current version.
     package var featureLevelAtFirst = FeatureLevel.current
-    /// Whether the nodes begin with `own`. Each restart then changes a node to or from a provider.
+    /// Whether the nodes begin with the provider `own`, where the shop takes the money itself. Each
+    /// restart then switches a node to or from the simulated provider.
     package var isOwnAtFirst = false
     /// Whether nodes with `own` can't reach the provider. Every second node then begins with it.
     var losesPaymentProgram = false
@@ -207,7 +209,8 @@ package struct NodeLimits: Hashable, Sendable {
                 node.retirement.purgeAge = Milliseconds(retirement.purgeAge.rawValue / 2)
             }
         }
-        // Each node evicts in its own way, with random numbers that leave the others unaffected.
+        // Each node gets its own cache settings for cold orders (those of archived events). They
+        // come from a separate generator, so that the other draws are unaffected.
         var random = PRNG(seed: seed &* 8 &+ UInt64(node.raft.id.rawValue))
         node.past.stepMax = [1, 3, 512].pick(&random)
         node.past.cachedBytesMax = [0, 0, 5, 1_000].pick(&random) * PastOrder.bytesMin
@@ -231,7 +234,7 @@ extension NodeCoreConfiguration {
     }
 }
 
-/// The buyers' workload.
+/// The workload: how the plain buyers behave, and which other participants there are.
 package struct ClientLoad: Hashable, Sendable {
     package var clients = 10
     /// The total for all clients, as long as every request is answered.
@@ -290,7 +293,7 @@ package struct ClientLoad: Hashable, Sendable {
 }
 
 extension Retirement {
-    /// Events live for seconds, and are then remembered for as long again, or for ever.
+    /// Draws ages of a few seconds. An event is purged up to 10 s after it is archived, or never.
     init(drawnFrom random: inout PRNG) {
         let archiveAge = Milliseconds([1_000, 3_000, 8_000].pick(&random))
         self.init(

@@ -4,37 +4,39 @@ import Raft
 import SaleChecks
 import Storage
 
-/// Carries out a plan. The conditions at any moment are derived from the active faults, so faults
-/// may overlap and end in any order.
+/// Carries out a fault plan on a simulated cluster. The conditions at any moment are derived from
+/// the active faults, so faults may overlap and end in any order.
 struct FaultRun {
     private struct Active {
         var fault: Fault
         /// The node that the fault hits, or nil if it has no single target.
         var node: NodeID?
-        /// The state of a flapping partition.
+        /// For a partition that switches on and off (flaps), whether messages pass at the moment.
         var isOpen = false
     }
 
     private var plan: FaultPlan
-    private let calm: NodeTimings
+    /// The timings without any fault.
+    private let baseTimings: NodeTimings
     /// By index in the plan. Nil before a fault begins and after it ends.
     private var active: [Active?]
     private var random: PRNG
     /// Nodes that halted, and wait for their supervisor.
     private var awaitingRestart: Set<NodeID> = []
 
-    init(_ plan: FaultPlan, _ calm: NodeTimings, _ random: PRNG) {
+    init(_ plan: FaultPlan, _ baseTimings: NodeTimings, _ random: PRNG) {
         self.plan = plan
-        self.calm = calm
+        self.baseTimings = baseTimings
         self.random = random
         active = Array(repeating: nil, count: plan.faults.count)
     }
 
     // MARK: beginnings and ends
 
+    /// Begins the plan's fault at this index.
     /// - Returns: the delay until the next flap, if the fault flaps.
-    mutating func begin(_ place: Int, _ cluster: inout NodeCluster) -> Milliseconds? {
-        let planned = plan.faults[place]
+    mutating func begin(_ index: Int, _ cluster: inout NodeCluster) -> Milliseconds? {
+        let planned = plan.faults[index]
         let node = Self.target(of: planned.fault, cluster)
         if let node, !cluster.ids.contains(node) { return nil }
         let name = node.map { " (node \($0))" } ?? ""
@@ -42,7 +44,7 @@ struct FaultRun {
         let fault = Active(fault: planned.fault, node: node)
         apply(fault, &cluster)
         guard planned.span > .zero else { return nil }
-        active[place] = fault
+        active[index] = fault
         reconcile(&cluster)
         if case .flap(_, let every) = planned.fault { return every }
         return nil
@@ -57,15 +59,15 @@ struct FaultRun {
         return active.count - 1
     }
 
-    mutating func flap(_ place: Int, _ cluster: inout NodeCluster) -> Milliseconds? {
-        guard let fault = active[place], case .flap(_, let every) = fault.fault else { return nil }
-        active[place]?.isOpen = !fault.isOpen
+    mutating func flap(_ index: Int, _ cluster: inout NodeCluster) -> Milliseconds? {
+        guard let fault = active[index], case .flap(_, let every) = fault.fault else { return nil }
+        active[index]?.isOpen = !fault.isOpen
         reconcile(&cluster)
         return every
     }
 
-    mutating func end(_ place: Int, _ cluster: inout NodeCluster) {
-        guard let fault = active[place].take() else { return }
+    mutating func end(_ index: Int, _ cluster: inout NodeCluster) {
+        guard let fault = active[index].take() else { return }
         cluster.trace.noteFault("end of \(fault.fault)", at: cluster.time)
         undo(fault, &cluster)
         reconcile(&cluster)
@@ -73,7 +75,7 @@ struct FaultRun {
 
     /// Ends all active faults.
     mutating func endAll(_ cluster: inout NodeCluster) {
-        for place in active.indices { end(place, &cluster) }
+        for index in active.indices { end(index, &cluster) }
         awaitingRestart = []
         reconcile(&cluster)
     }
@@ -175,14 +177,14 @@ struct FaultRun {
 
     private func reconcileNetwork(_ cluster: inout NodeCluster) {
         cluster.healNetwork()
-        var timings = calm
+        var timings = baseTimings
         cluster.provider.isDown = false
         for case let fault? in active {
             switch fault.fault {
             case .split(let groups): cluster.split(groups)
             case .flap(let groups, _): if !fault.isOpen { cluster.split(groups) }
             case .oneWay(let from, let to):
-                for from in from { for to in to { cluster.cutIfThere(from: from, to: to) } }
+                for from in from { for to in to { cluster.cutIfBothExist(from: from, to: to) } }
             case .loss(let permille): timings.lostPermille += permille
             case .repetition(let permille): timings.repeatedPermille += permille
             case .delay(let span):
@@ -233,7 +235,7 @@ struct FaultRun {
         if isPaused { cluster.pause(id) } else { cluster.resume(id) }
     }
 
-    /// A log may be unreadable only if the plan has damaged it.
+    /// Restarts a node, and checks that its log is readable unless the plan has damaged it.
     private func start(_ id: NodeID, _ cluster: inout NodeCluster) {
         cluster.start(id)
         guard !cluster[id].isUp, let failure = cluster[id].logFailure,
@@ -252,20 +254,20 @@ struct FaultRun {
 extension NodeCluster {
     /// Partitions the groups from each other.
     fileprivate mutating func split(_ groups: [[NodeID]]) {
-        for (place, group) in groups.enumerated() {
-            for other in groups[(place + 1)...] {
+        for (index, group) in groups.enumerated() {
+            for other in groups[(index + 1)...] {
                 for a in group {
                     for b in other where a != b {
-                        cutIfThere(from: a, to: b)
-                        cutIfThere(from: b, to: a)
+                        cutIfBothExist(from: a, to: b)
+                        cutIfBothExist(from: b, to: a)
                     }
                 }
             }
         }
     }
 
-    /// A plan may have been written for a larger cluster.
-    fileprivate mutating func cutIfThere(from: NodeID, to: NodeID) {
+    /// Cuts a link if both nodes exist, because a plan may have been written for a larger cluster.
+    fileprivate mutating func cutIfBothExist(from: NodeID, to: NodeID) {
         guard ids.contains(from), ids.contains(to) else { return }
         cut(from: from, to: to)
     }

@@ -3,8 +3,10 @@ import NodeCore
 import Primitives
 import Raft
 
-// Convergence: all nodes agree, and no request is waiting.
+// The questions that the end of a simulation asks about its cluster: whether it can elect a leader,
+// and whether it has converged, so that all nodes agree and no request is waiting.
 extension NodeCluster {
+    /// Checks the entire state of every node.
     /// - Parameter isOver: whether all begun work must have ended.
     mutating func sweep(isOver: Bool = false) { safety.sweep(machines, isOver: isOver) }
 
@@ -58,7 +60,7 @@ extension NodeCluster {
         }
     }
 
-    /// Each node's progress, for a report.
+    /// Describes each node's progress, for the report that the nodes didn't converge.
     var disagreement: String {
         let nodes = machines.map { machine in
             guard let node = machine.process?.core else {

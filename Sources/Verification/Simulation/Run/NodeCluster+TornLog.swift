@@ -4,11 +4,13 @@ import Primitives
 import Raft
 import SaleChecks
 
-// The last act of some runs: one of the two disks that have a committed entry loses it.
+// The last fault of runs with the variant `tornLog`: one of the two disks that have a committed
+// entry loses it. The cluster must then wait for the node with the only copy. If that node returns
+// too late, it must halt and keep the entry, rather than drop it silently.
 extension NodeCluster {
-    /// While one of three nodes is down, the others commit an entry and end at once. The follower's
-    /// copy is damaged, and it returns with the node that was down. The leader returns either in
-    /// time, or after they have stopped waiting for it.
+    /// Stops one of three nodes, lets the other two commit an entry, and kills both. Then damages
+    /// the follower's copy, and restarts the follower and the first node. The old leader returns
+    /// either in time, or after the others have stopped waiting for it.
     mutating func tearLog(_ random: inout PRNG) {
         guard machines.count == 3, machines.allSatisfy(\.isUp), let leader,
             core(leader).raft.voterSets.voters.count == 3
@@ -41,7 +43,7 @@ extension NodeCluster {
         }
     }
 
-    /// Starts a node again if it ends to install a snapshot.
+    /// Runs until there is a leader. Meanwhile it restarts nodes that halt to install a snapshot.
     private mutating func findsLeader(withinSeconds seconds: Int) -> Bool {
         for _ in 0..<seconds {
             if elect(within: .seconds(1)) != nil { return true }
@@ -52,6 +54,7 @@ extension NodeCluster {
         return false
     }
 
+    /// Why the others don't hear from the node with the only copy.
     private enum Lateness: CaseIterable {
         case down
         /// The others restart before the node returns.
@@ -60,7 +63,8 @@ extension NodeCluster {
         case mute
     }
 
-    /// The others rightly lose the entry, so what the usual checks find here doesn't count.
+    /// Brings the node back after the others have given up on it. They rightly lose the entry, so
+    /// the violations that the usual checks find meanwhile are discarded.
     private mutating func returnTooLate(_ id: NodeID, with entry: LogPosition, _ how: Lateness) {
         let (before, others) = (safety, ids.filter { $0 != id })
         if how == .mute {

@@ -29,24 +29,25 @@ package struct Shrinker {
         repeat {
             before = smallest
             shorten()
-            leaveOut()
+            removeFaults()
         } while smallest.plan != before.plan || smallest.span != before.span
     }
 
-    /// Shortening a run also drops the faults after its end.
+    /// Shortens the run in halving steps, and drops the faults after its new end.
     private mutating func shorten() {
         var step = Milliseconds(smallest.span.rawValue / 2)
         while step >= Self.spanMin {
             var candidate = smallest
             candidate.span = candidate.span - step
             candidate.plan.faults.removeAll { $0.at >= candidate.span }
-            if candidate.span < Self.spanMin || !take(candidate) {
+            if candidate.span < Self.spanMin || !keepIfFailing(candidate) {
                 step = Milliseconds(step.rawValue / 2)
             }
         }
     }
 
-    private mutating func leaveOut() {
+    /// Removes ever smaller groups of faults.
+    private mutating func removeFaults() {
         var parts = 2
         while !smallest.plan.faults.isEmpty {
             let faults = smallest.plan.faults
@@ -55,7 +56,7 @@ package struct Shrinker {
             let found = starts.contains { start in
                 var candidate = smallest
                 candidate.plan.faults.removeSubrange(start..<min(start + size, faults.count))
-                return take(candidate)
+                return keepIfFailing(candidate)
             }
             if found {
                 parts = max(2, parts - 1)
@@ -67,7 +68,8 @@ package struct Shrinker {
         }
     }
 
-    private mutating func take(_ candidate: Scenario) -> Bool {
+    /// Runs the candidate, and keeps it if it breaks the same rule.
+    private mutating func keepIfFailing(_ candidate: Scenario) -> Bool {
         tries += 1
         guard failure(candidate)?.rule == rule else { return false }
         smallest = candidate

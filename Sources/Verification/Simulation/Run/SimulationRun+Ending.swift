@@ -4,11 +4,14 @@ import Primitives
 import Raft
 import SaleChecks
 
-// What follows the planned faults: the last losses, the nodes' convergence, and the verdict.
+// The end of a simulated run, after the planned faults. Machines are lost and the leader is
+// removed. Then all nodes must converge and finish their background work, and the final checks
+// compare the clients' answers and the money with the log.
 extension SimulationRun {
     /// How long the cluster may take to converge after the last fault.
     private static let convergenceMax = Milliseconds.seconds(60)
-    /// How much longer it may take if a node waits for a member that is down (`LogDoubt.swift`).
+    /// How much longer it may take if a node suspects that its log has lost entries, and waits for
+    /// a member that is down.
     private static let doubtMax = Milliseconds.seconds(65)
     private static let serviceMax = Milliseconds.seconds(5)
     /// How long the last client waits for an answer before it retries.
@@ -18,8 +21,8 @@ extension SimulationRun {
         if cluster.safety.violations.isEmpty { loseMachines() }
         if cluster.safety.violations.isEmpty { replaceLeader() }
         if cluster.safety.violations.isEmpty { heal() }
-        if cluster.safety.violations.isEmpty { awaitEnds() }
-        if cluster.safety.violations.isEmpty { judge() }
+        if cluster.safety.violations.isEmpty { awaitBackgroundWork() }
+        if cluster.safety.violations.isEmpty { runFinalChecks() }
         if cluster.safety.violations.isEmpty, scenario.tearsLog { cluster.tearLog(&random) }
     }
 
@@ -58,7 +61,8 @@ extension SimulationRun {
         }
     }
 
-    /// Makes one clock run fast. Or sets it wrong and restarts nodes, so that they forget the time.
+    /// Makes the leader's clock run fast. Or sets one clock wrong and restarts nodes, so that they
+    /// forget the agreed time.
     /// - Returns: the fault. Nil if the scenario has none.
     private mutating func beginWrongClock(without gone: [NodeID]) -> Int? {
         let left = cluster.ids.filter { cluster[$0].isUp }
@@ -67,7 +71,7 @@ extension SimulationRun {
         else { return nil }
         let error = Milliseconds([700, 3_600_000, -700, -3_600_000].pick(&random))
         if random.next(below: 3) == 0 {
-            // Until then, the clocks of the lost nodes still count.
+            // Waits until the clocks of the lost nodes no longer count.
             runWithoutClients(for: .seconds(11))
             return faults.beginUnplanned(.clockDrift(.leader, ppm: 1_000_000), &cluster)
         }
@@ -78,7 +82,8 @@ extension SimulationRun {
         return fault
     }
 
-    /// Messages in flight may still leave the remaining nodes unable to elect a leader.
+    /// Requires a leader for as long as the remaining nodes can elect one. That is tested again and
+    /// again, because messages in flight may still change the members.
     private mutating func awaitLeader(without gone: [NodeID]) {
         let end = convergenceDeadline
         while cluster.canElect, cluster.safety.violations.isEmpty {
@@ -103,33 +108,35 @@ extension SimulationRun {
     private mutating func replaceLeader() {
         guard scenario.losses > 0, scenario.nodes > 2, !scenario.plan.losesDisks else { return }
         let end = cluster.time + UInt64(Self.convergenceMax.rawValue) * 1_000_000
-        var leaver: NodeID?
+        var nodeToRemove: NodeID?
         while cluster.safety.violations.isEmpty {
             runWithoutClients(for: Milliseconds(200))
             guard let leader = cluster.leader, let membership = cluster[leader].process?.voterSets
             else { continue }
-            if let leaver, !membership.contains(leaver) { return }
+            if let nodeToRemove, !membership.contains(nodeToRemove) { return }
             // A node may be removed only after all are voters again.
-            let isWhole = cluster.isLed && membership.voters.count == scenario.nodes
-            if isWhole { leaver = leaver ?? leader }
+            let areAllVoters = cluster.isLed && membership.voters.count == scenario.nodes
+            if areAllVoters { nodeToRemove = nodeToRemove ?? leader }
             guard cluster.time < end else {
                 return cluster.safety.violate(
-                    .service, "\(leaver as Any) leads and can't be removed: \(membership)")
+                    .service, "\(nodeToRemove as Any) leads and can't be removed: \(membership)")
             }
-            if isWhole, let leaver {
-                cluster.change(.remove(leaver))
+            if areAllVoters, let nodeToRemove {
+                cluster.change(.remove(nodeToRemove))
             } else {
                 cluster.readmitAbsent()
             }
         }
     }
 
-    /// Holds, ballots and searches must end, and past events must be retired, without any requests.
-    private mutating func awaitEnds() {
-        let patience = scenario.clientLoad.hasWishes ? EntryDraw.beaconTimeout : .zero
-        let end = cluster.time + UInt64((Self.convergenceMax + patience).rawValue) * 1_000_000
-        // A node that is down may return on a version without archiving. An event that was created
-        // while the clock was an hour ahead becomes old an hour later.
+    /// Waits until holds, ballots and searches for seats have ended, and past events are archived.
+    /// All that must happen without any requests.
+    private mutating func awaitBackgroundWork() {
+        let drawWait = scenario.clientLoad.hasWishes ? EntryDraw.beaconTimeout : .zero
+        let end = cluster.time + UInt64((Self.convergenceMax + drawWait).rawValue) * 1_000_000
+        // Archiving is required only if all nodes are up and the clocks were about right. A node
+        // that is down may return on a version without archiving. An event that was created while
+        // the clock was an hour ahead becomes old an hour later.
         let isRetiring =
             scenario.limits.retirement != nil && cluster.machines.allSatisfy(\.isUp)
             && scenario.clockTolerance < Self.convergenceMax
@@ -166,7 +173,7 @@ extension SimulationRun {
         }
     }
 
-    /// With no faults and no requests, all nodes must converge, and then serve a request.
+    /// Checks that all nodes converge without faults and requests, and then serve a request.
     private mutating func heal() {
         let end = convergenceDeadline
         var readmitsAt = cluster.time
@@ -217,7 +224,7 @@ extension SimulationRun {
         return answer
     }
 
-    /// Clients are idle, but halted processes are still restarted.
+    /// Lets time pass while clients are idle. Halted processes are still restarted.
     private mutating func runWithoutClients(for span: Milliseconds) {
         let end = cluster.time + UInt64(span.rawValue) * 1_000_000
         while let event = cluster.nextDriverEvent(before: end) {
@@ -231,7 +238,7 @@ extension SimulationRun {
     }
 
     /// Checks the clients' answers and the money.
-    private mutating func judge() {
+    private mutating func runFinalChecks() {
         for id in cluster.ids { cluster.checkpoint(id) }
         cluster.sweep(isOver: true)
         let answers = AnswerCheck(

@@ -1,9 +1,9 @@
 import Inventory
 import NodeCore
 import PaymentProtocol
-import Primitives
+package import Primitives
 import Raft
-import SaleChecks
+package import SaleChecks
 
 /// One run of a scenario. A sale opens, faults occur while clients buy, and then all faults end and
 /// the nodes must converge. The run stops at the first violation.
@@ -12,18 +12,20 @@ package struct SimulationRun {
     package internal(set) var cluster: NodeCluster
     var faults: FaultRun
     private var clients: [NodeClient]
-    /// The participants other than the clients.
-    private var people: [any Participant]
+    /// The simulated users other than the plain buyers in `clients`.
+    private var participants: [any Participant]
     var bank: Bank?
     var sales: [NodeSale] = []
     var random: PRNG
-    /// Indexed by number, because the cluster knows timers only by number.
+    /// All timers so far. The cluster knows a timer only by its index here.
     var timers: [Timer] = []
-    /// By client. An answer supersedes the timers with a lower serial number.
+    /// The serial number of each client's current timer. A timer with an older number is ignored,
+    /// because an answer has woken the client since.
     private var serials: [Int]
+    /// The request that is creating the next event.
     private var openingSale: RequestID?
-    /// Reversed payments that no node has acknowledged yet, and the notice in flight for one of
-    /// them.
+    /// Payments that succeeded after they were reported as failed, until a node acknowledges that.
+    /// `notice` is the webhook in flight for one of them.
     var reversals: [PaymentID] = []
     private var notice: (request: RequestID, payment: PaymentID)?
     private var served = 0
@@ -68,14 +70,15 @@ package struct SimulationRun {
         clients = (0..<scenario.clientLoad.clients).map {
             NodeClient($0, scenario, PRNG(seed: random.next()))
         }
-        people = scenario.clientLoad.participants(seed: scenario.seed)
+        participants = scenario.clientLoad.participants(seed: scenario.seed)
         let hasTills = scenario.clientLoad.hasTills
         if hasTills { cluster.safety.sale.books = Books() }
         if hasTills || Variant.bank.isChosen(by: scenario.seed) {
             bank = Bank(
                 PRNG(seed: mix64(scenario.seed ^ 0xBA2C)),
                 disputesDebts: scenario.clientLoad.hasVariedTills)
-            people.append(Accountant(PRNG(seed: mix64(scenario.seed ^ 0xACC7)), hasTills: hasTills))
+            participants.append(
+                Accountant(PRNG(seed: mix64(scenario.seed ^ 0xACC7)), hasTills: hasTills))
         }
         serials = Array(repeating: 0, count: clients.count)
         self.random = random
@@ -105,13 +108,13 @@ package struct SimulationRun {
         for client in clients.indices {
             set(.client(client, serial: 0), after: Milliseconds(Int64(client)))
         }
-        for (place, planned) in scenario.plan.faults.enumerated() {
-            set(.faultBegins(place), after: planned.at)
+        for (index, planned) in scenario.plan.faults.enumerated() {
+            set(.faultBegins(index), after: planned.at)
         }
         set(.newSale, after: scenario.clientLoad.saleInterval)
         set(.webhook, after: scenario.clientLoad.webhookInterval)
-        for (place, person) in people.enumerated() {
-            set(.participant(place), after: person.interval)
+        for (index, participant) in participants.enumerated() {
+            set(.participant(index), after: participant.interval)
         }
     }
 
@@ -171,19 +174,19 @@ package struct SimulationRun {
             guard serials[slot] == serial else { return }
             let rest = clients[slot].act(&cluster, sales[...])
             rearm(slot, rest)
-        case .faultBegins(let place):
-            let span = scenario.plan.faults[place].span
-            if let every = faults.begin(place, &cluster) { set(.faultFlaps(place), after: every) }
-            if span > .zero { set(.faultEnds(place), after: span) }
-        case .faultFlaps(let place):
-            if let every = faults.flap(place, &cluster) { set(.faultFlaps(place), after: every) }
-        case .faultEnds(let place): faults.end(place, &cluster)
+        case .faultBegins(let index):
+            let span = scenario.plan.faults[index].span
+            if let every = faults.begin(index, &cluster) { set(.faultFlaps(index), after: every) }
+            if span > .zero { set(.faultEnds(index), after: span) }
+        case .faultFlaps(let index):
+            if let every = faults.flap(index, &cluster) { set(.faultFlaps(index), after: every) }
+        case .faultEnds(let index): faults.end(index, &cluster)
         case .restart(let node): faults.restart(node, &cluster)
         case .newSale: openSale()
         case .webhook: deliverWebhook()
-        case .participant(let place):
-            people[place].act(&cluster, sales[...])
-            set(timer, after: people[place].interval)
+        case .participant(let index):
+            participants[index].act(&cluster, sales[...])
+            set(timer, after: participants[index].interval)
         }
     }
 
@@ -192,7 +195,7 @@ package struct SimulationRun {
         set(.client(slot, serial: serials[slot]), afterNanoseconds: rest)
     }
 
-    /// An answer wakes the client that waits for it.
+    /// Passes an answer to the client that waits for it.
     private mutating func deliverAnswer(to request: RequestID) {
         guard let answer = cluster.replies[request]?.answer else { return }
         if request == openingSale {
@@ -234,7 +237,7 @@ package struct SimulationRun {
             reversals.append(payment)
         }
         let node = NodeID(UInt16(random.next(in: 1...scenario.nodes)))
-        tell(of: payment, to: node)
+        sendWebhook(about: payment, to: node)
         sendOtherNotices(to: node)
         bank?.act(&cluster)
         cluster.payOutWithoutProgram()
@@ -242,7 +245,7 @@ package struct SimulationRun {
     }
 
     @discardableResult
-    private mutating func tell(of id: PaymentID, to node: NodeID) -> RequestID? {
+    private mutating func sendWebhook(about id: PaymentID, to node: NodeID) -> RequestID? {
         guard let payment = cluster.provider.payment(id, at: cluster.time) else {
             return nil
         }
@@ -252,8 +255,8 @@ package struct SimulationRun {
         return cluster.submit(.webhook(notice), to: node)
     }
 
-    /// Sends the provider's other notices: about a refund that it made, about part of a refund that
-    /// it didn't make, and about something that isn't ours.
+    /// Sends one further webhook: about a refund that the provider has made, about half of a refund
+    /// that it hasn't made, about a dispute, or about something that isn't ours.
     private mutating func sendOtherNotices(to node: NodeID) {
         notices += 1
         var subject = ProviderNotice.Subject.unmatched
@@ -272,7 +275,8 @@ package struct SimulationRun {
             to: node)
     }
 
-    /// The dispute is closed before it is opened, and then opened twice.
+    /// Returns the next report on a dispute. The reports arrive out of order on purpose: a dispute
+    /// may be reported as open both before and after it is lost.
     private func dispute(about payment: PaymentID) -> ProviderDispute {
         ProviderDispute(
             reference: "d\(notices / 8)", payment: payment.text, paymentReference: "p",
@@ -286,9 +290,49 @@ package struct SimulationRun {
             self.notice = nil
         }
         // A request to a node that has stopped is never answered.
-        guard let payment = reversals.first, let request = tell(of: payment, to: node) else {
+        guard let payment = reversals.first, let request = sendWebhook(about: payment, to: node)
+        else {
             return
         }
         notice = (request, payment)
+    }
+}
+
+/// The result of a run.
+package struct SimulationReport: Sendable {
+    package let seed: UInt64
+    /// The broken rules. Empty if the run passed.
+    package let violations: [Violation]
+    /// A hash of the run's trace, which is equal for equal runs.
+    package let hash: UInt64
+    /// How much virtual time has passed.
+    package let span: Milliseconds
+    /// The number of inputs to all nodes.
+    package let steps: UInt64
+    /// Answers that clients waited for.
+    package let served: Int
+    package let committed: Int
+    package let leaderships: Int
+    package let restarts: Int
+    package let charges: Int
+    package let refunds: Int
+
+    init(_ scenario: Scenario, _ cluster: NodeCluster, served: Int) {
+        seed = scenario.seed
+        violations = cluster.safety.violations
+        hash = cluster.trace.hash
+        span = Milliseconds(cluster.milliseconds)
+        steps = cluster.trace.steps
+        self.served = served
+        committed = cluster.safety.committed.count
+        var (leaderships, restarts) = (0, 0)
+        for machine in cluster.machines {
+            restarts += machine.starts - 1
+            for case .becameLeader(_) in machine.events { leaderships += 1 }
+        }
+        self.leaderships = leaderships
+        self.restarts = restarts
+        charges = cluster.provider.charges.count
+        refunds = cluster.provider.refunds.count
     }
 }

@@ -2,8 +2,9 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// A seller that requests picked seats, reserves seats for a presale, adds seats to holds,
-/// exchanges paid seats and transfers orders. It asks any node, and doesn't wait for answers.
+/// A simulated seller who lets Holdfast pick seats, sets seats aside for a presale, adds seats to
+/// holds, exchanges paid seats and transfers orders. It asks any node, and doesn't wait for
+/// answers.
 struct BoxOffice: Participant {
     let interval = Milliseconds(50)
     private static let salesMax = 3
@@ -66,8 +67,8 @@ struct BoxOffice: Participant {
         return options
     }
 
-    /// Exchanges some of an order's seats for dearer, cheaper or more seats. Occasionally the new
-    /// seats are for another user, which this seller isn't allowed to request.
+    /// Exchanges some of an order's seats for other seats at any price. Occasionally the new seats
+    /// are for another user, which this seller isn't allowed to request.
     private mutating func exchange(_ order: OrderView, _ cluster: inout NodeCluster) {
         var options = options()
         let seats = order.seats.prefix(random.next(in: 1...3))
@@ -102,10 +103,60 @@ struct BoxOffice: Participant {
             &cluster)
     }
 
-    /// Far from the bits that other clients use.
+    /// The random part of this step's ids. Its range is far from those of other participants.
     private var bits: UInt128 { NodeSale.bits(1 << 41 + lastBits) }
 
     private mutating func submit(_ operation: WriteOperation, _ cluster: inout NodeCluster) {
         inbox.expect(cluster.submit(operation, by: &random))
+    }
+}
+
+extension BoxOffice {
+    /// Returns a request that changes the access code or the opening hours of an allotment (seats
+    /// that are set aside under a name).
+    static func changeOfAllotment(at sale: NodeSale, _ random: inout PRNG) -> WriteOperation {
+        var terms = SetAllotment(event: sale.event, name: allotments.pick(&random))
+        terms.code = random.next(below: 2) == 0 ? .some(code) : nil
+        if random.next(below: 4) == 0 { terms.opensAt = .some(.zero) }
+        if terms.name == allotments.last, terms.opensAt == nil, sale.event.bits % 8 == 0 {
+            (terms.closesAt, terms.then) = (WallTime(1), .public)
+        }
+        return .setAllotment(terms)
+    }
+}
+
+/// A simulated usher at the door, who scans the box office's tickets, including cancelled ones.
+/// Some scans are repeated, and some are reported late.
+struct Usher {
+    private var random: PRNG
+
+    init(_ random: PRNG) { self.random = random }
+
+    mutating func scan(oneOf orders: [OrderView], at time: WallTime) -> WriteOperation? {
+        let sold = orders.filter { !$0.tickets.isEmpty }
+        guard !sold.isEmpty else { return nil }
+        let order = sold.pick(&random)
+        let (event, code) = (order.event.content.event.event, order.tickets.pick(&random).code.text)
+        guard random.next(below: 5) > 0 else {
+            return .feature(.door(.letOut(LetOut(event: event, code: code))))
+        }
+        let scan = Scan(
+            code: code, gate: "gate", id: "\(random.next(below: 12))",
+            at: random.next(below: 3) == 0 ? time : nil)
+        return .feature(.door(.admit(AdmitGuests(event: event, scans: [scan]))))
+    }
+}
+
+extension DoorOutcome {
+    var fingerprint: UInt64 {
+        guard case .verdict(let verdict) = self else { return AnswerKind.done.fingerprint }
+        var hash = AnswerKind.ticket.hash
+        switch verdict {
+        case .admitted(_, let checkIn, _, _): hash.combine("admitted \(checkIn.at.rawValue)")
+        case .alreadyAdmitted(_, let checkIn): hash.combine("refused \(checkIn.at.rawValue)")
+        case .cancelled: hash.combine("cancelled")
+        case .unknown: break
+        }
+        return hash.value
     }
 }

@@ -3,10 +3,10 @@ import NodeCore
 import PaymentProtocol
 import Primitives
 
-/// A buyer that sends one request at a time to any node. If the outcome is unknown, it retries with
-/// the same key.
+/// A simulated buyer that sends one request at a time to any node. If the outcome is unknown, it
+/// retries with the same idempotency key.
 struct NodeClient {
-    /// A request that the client wants to make. Each attempt has its own random bits.
+    /// A request that the client wants to make. Each attempt proposes new ids for what it creates.
     private enum Intent {
         case hold(NodeSale, seats: [Int], key: String, ttlSeconds: UInt32)
         case purchase(HoldID, key: String, PurchaseForm, PaymentProof? = nil)
@@ -34,6 +34,7 @@ struct NodeClient {
     private struct PendingRequest {
         var intent: Intent
         var request: RequestID
+        /// The number of attempts so far.
         var count: Int
     }
 
@@ -96,6 +97,7 @@ struct NodeClient {
     }
 
     /// Handles the answer that it was waiting for.
+    /// - Returns: the nanoseconds until it acts again.
     mutating func learn(_ answer: Answer, _ cluster: inout NodeCluster) -> UInt64 {
         guard let answered = pending.take() else { return think() }
         switch answer {
@@ -188,6 +190,8 @@ struct NodeClient {
         }
     }
 
+    /// Chooses the next request at random. A choice that needs a hold or an order that the client
+    /// doesn't have becomes a request for a new hold.
     private mutating func intent(_ sales: ArraySlice<NodeSale>) -> Intent {
         if let hold = readBack.take() { return .read(hold, .linearizable) }
         let hold = holds.isEmpty ? nil : holds.suffix(4).pick(&random)
@@ -240,7 +244,7 @@ struct NodeClient {
 
     private mutating func anySeat() -> Int { random.next(in: 0...(NodeSale.seatCount - 1)) }
 
-    /// Occasionally reuses the last key by mistake.
+    /// Returns a new idempotency key, or occasionally the last one again, as a faulty shop would.
     private mutating func nextKey() -> String {
         if lastKey == 0 || random.next(below: 12) > 0 { lastKey += 1 }
         return "\(number).\(lastKey)"

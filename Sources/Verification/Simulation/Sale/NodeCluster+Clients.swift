@@ -3,7 +3,8 @@ package import NodeCore
 package import Primitives
 import Raft
 
-// Client requests.
+// How tests and simulated users send requests to a simulated cluster. Every request is recorded in
+// `history`, so that its answer can be checked later.
 extension NodeCluster {
     /// Sends a request to a node. The answer appears in `replies`, unless the node stops first.
     @discardableResult

@@ -1,7 +1,8 @@
 package import NodeCore
 package import Primitives
 
-/// The clients' requests and answers, with the commit index at each. `AnswerCheck` reads it.
+/// Records the simulated clients' requests and answers, each with the cluster's commit index at
+/// that moment. `AnswerCheck` later looks for a state between the two that explains the answer.
 package struct NodeHistory {
     /// One request and its answer.
     package struct Call {
@@ -16,7 +17,8 @@ package struct NodeHistory {
         /// The cluster's commit index when the call ended. A correct answer is no more recent.
         package fileprivate(set) var through: LogIndex?
         package fileprivate(set) var answer: Answer?
-        /// The commit index at the time when the answer says that its node was last up to date.
+        /// For a local read, the commit index at the time when the node says it was last up to
+        /// date.
         package fileprivate(set) var freshThrough = LogIndex.zero
         /// How long ago that was, by the node's clock. Nil means never.
         package fileprivate(set) var staleness: Milliseconds?

@@ -3,8 +3,8 @@ package import NodeCore
 package import PaymentProtocol
 import Primitives
 
-/// A payment provider outside the cluster, with its own book. Its charges and refunds are the
-/// truth that the cluster's orders are compared with.
+/// A simulated payment provider outside the cluster, with its own records. Its charges and refunds
+/// are the truth that the cluster's orders are compared with.
 ///
 /// Tokens work as with the simulated provider. `tok_declined` is declined for insufficient funds,
 /// `tok_slow_MS` succeeds after that time, `tok_never` is never decided, and `tok_invalid` creates
@@ -33,7 +33,7 @@ package struct NodeProvider: Sendable {
     package private(set) var payments: [PaymentID: Payment] = [:]
     /// In the order of creation.
     package private(set) var created: [PaymentID] = []
-    /// By refund, in the order of creation.
+    /// The amount of each refund that was made.
     package private(set) var refunds: [RefundID: Int64] = [:]
     private var madeRefunds: [RefundView] = []
     private var bounced: Set<RefundID> = []
@@ -43,7 +43,7 @@ package struct NodeProvider: Sendable {
     package private(set) var charges: [PaymentID] = []
     /// While true, every call is lost.
     package var isDown = false
-    /// False for a program that waits for a separate confirmation.
+    /// Whether one call can both create and confirm a payment.
     package var confirmsAtOnce: Bool
     /// Whether some ids already have somebody else's payment, and the shop's balance is too low for
     /// each refund at first.
@@ -91,6 +91,7 @@ package struct NodeProvider: Sendable {
         }
     }
 
+    /// Simulates the problems of `isTroubled`. Returns nil if the call proceeds as usual.
     private mutating func trouble(with request: ProviderCall.Request) -> ProviderResult? {
         switch request {
         case .create(let payment), .confirm(let payment), .fetch(let payment), .cancel(let payment):
@@ -115,7 +116,7 @@ package struct NodeProvider: Sendable {
             status: status)
     }
 
-    /// Payments are looked up by their reference, as in the shell's paths.
+    /// Whether the provider finds the payment. A real node's requests name it by its reference.
     private func knows(_ payment: PaymentDetails) -> Bool {
         payments[payment.id].map { $0.reference == payment.reference } ?? false
     }
@@ -183,8 +184,9 @@ package struct NodeProvider: Sendable {
             reference: hasForgottenRefunds ? complete(refund, settled) : "r\(refunds.count)")
     }
 
-    /// Refunds what is missing, by the rule of the real payment program. The lost history has made
-    /// all or half of each payment's first refund, under the same id or another one.
+    /// Refunds what is still missing after a restore, by the rule of the real payment program. It
+    /// pretends that all or half of each payment's first refund was made before the restore, under
+    /// the same id or another one.
     /// - Returns: the refund's reference.
     private mutating func complete(_ refund: RefundView, _ settled: [SettledRefund]?) -> String {
         var made = refundsByPayment[refund.payment, default: []]
@@ -208,7 +210,7 @@ package struct NodeProvider: Sendable {
     /// Refuses these refunds for good, unless they are made already.
     mutating func close(_ ids: [RefundID]) { bounced.formUnion(ids.filter { refunds[$0] == nil }) }
 
-    /// The buyer's bank takes back what is left of the payment, or a part of that.
+    /// Lets the buyer's bank take back what is left of the payment, or a part of that.
     /// - Parameter opens: whether a notice also says that the dispute is open.
     /// - Returns: the notices about it, and about the payment's refunds.
     mutating func chargeBack(_ id: PaymentID, opens: Bool) -> [ProviderNotice.Subject] {
@@ -225,7 +227,7 @@ package struct NodeProvider: Sendable {
             }
     }
 
-    /// The money of a chargeback comes back.
+    /// Decides a dispute for the shop, so that the money of its chargeback comes back.
     mutating func winDispute(of id: PaymentID) -> ProviderNotice.Subject {
         let notice = dispute(of: id, .won)
         payments[id]?.chargedBack = 0
@@ -244,10 +246,10 @@ package struct NodeProvider: Sendable {
                 status: status, amount: payment.chargedBack, currency: payment.currency))
     }
 
-    /// The buyer's bank sends the latest of the chosen refunds back.
+    /// Lets the buyer's bank send back the latest refund for which `isChosen` is true.
     mutating func bounce(_ isChosen: (RefundID) -> Bool) -> [ProviderNotice.Subject] {
-        guard let place = madeRefunds.lastIndex(where: { isChosen($0.id) }) else { return [] }
-        let refund = madeRefunds.remove(at: place)
+        guard let index = madeRefunds.lastIndex(where: { isChosen($0.id) }) else { return [] }
+        let refund = madeRefunds.remove(at: index)
         bounced.insert(refund.id)
         payments[refund.payment]?.refunded -= refund.amount
         payments[refund.payment]?.isReversed = true

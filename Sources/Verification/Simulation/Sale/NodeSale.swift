@@ -2,7 +2,8 @@ package import Inventory
 package import NodeCore
 package import Primitives
 
-/// A venue and an event to sell, and the buyers' requests.
+/// The sample sale of simulations and tests: a venue with 30 seats, an event in it, and builders
+/// for the buyers' requests. Seats are given by number, so seat 0 is `A-1` and seat 12 is `B-3`.
 package struct NodeSale: Sendable {
     package let event: EventID
     package static let venue = VenueID.derived(owner: "organizer", key: "venue", in: .first)
@@ -31,7 +32,7 @@ package struct NodeSale: Sendable {
     private static let numbers = Dictionary(
         uniqueKeysWithValues: (0..<seatCount).map { (seat($0), $0) })
 
-    /// The default in a node's configuration.
+    /// The payment provider's name, which is the default in a node's configuration.
     static let provider = "simulated"
 
     /// The venue of every sale.
@@ -77,7 +78,7 @@ package struct NodeSale: Sendable {
                 ttlSeconds: ttlSeconds, ticket: ticket, holdBits: Self.bits(number)))
     }
 
-    /// The id that a hold with these bits gets.
+    /// The id of the hold that was requested with this number.
     package func holdID(_ number: Int) -> HoldID {
         HoldID(beside: event, bits: Self.bits(number))
     }
@@ -92,17 +93,17 @@ package struct NodeSale: Sendable {
                 orderBits: Self.bits(number)))
     }
 
-    /// The id that a payment with these bits gets.
+    /// The id of the payment that was requested with this number.
     package func paymentID(_ number: Int) -> PaymentID {
         PaymentID(beside: event, bits: Self.bits(number))
     }
 
-    /// The id that an order with these bits gets.
+    /// The id of the order that was requested with this number.
     package func orderID(_ number: Int) -> OrderID {
         OrderID(beside: event, bits: Self.bits(number))
     }
 
-    /// Bits that differ for each number.
+    /// Returns the random part of an id, which differs for each number.
     package static func bits(_ number: Int) -> UInt128 {
         UInt128(mix64(UInt64(number) + 1)) << 64 | UInt128(number)
     }

@@ -2,14 +2,14 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// A participant in a sale, other than a client. It acts at regular intervals, and never waits for
-/// an answer.
+/// A simulated user other than a plain buyer (`NodeClient`), such as an organizer or a cashier. It
+/// acts at regular intervals, and never waits for an answer.
 protocol Participant {
     var interval: Milliseconds { get }
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>)
 }
 
-/// The latest holds, orders and debts that a participant was told of.
+/// Collects the answers to a participant's requests: the latest holds, orders and open refunds.
 struct Inbox {
     private var awaited: [RequestID] = []
     private(set) var holds: [HoldView] = []
@@ -67,7 +67,8 @@ extension NodeCluster {
 }
 
 extension ClientLoad {
-    /// Each has its own generator, so that they don't affect each other.
+    /// Creates the participants of this workload. Each has its own random generator, so that they
+    /// don't affect each other.
     func participants(seed: UInt64) -> [any Participant] {
         let usher = hasDoor ? Usher(PRNG(seed: mix64(seed ^ 0xD002))) : nil
         let all: [(isThere: Bool, person: any Participant)] = [

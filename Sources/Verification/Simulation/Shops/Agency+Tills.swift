@@ -2,8 +2,9 @@ import Inventory
 import NodeCore
 import Primitives
 
-// The agency's work at a theatre's tills, and in its own checkout. Cashiers act on the last answers
-// that they have seen, so they often race each other.
+// The simulated agency's cashiers, who work at a theatre's tills and in its own checkout. They
+// reserve seats to be paid later, set prices, hand orders over and pay refunds out. They act on the
+// last answers that they have seen, so they often race each other.
 extension Agency {
     static let organization = "theatre"
     /// A free type for sellers only.
@@ -11,11 +12,12 @@ extension Agency {
     static let addresses = ["ann@example.org", "anne@example.org", "an@example.org"]
     static let shop = Requester(
         name: "shop", organization: organization, maySell: true, mayOrganize: false)
+    /// The key of another organization, which must not reach the theatre's shows.
     static let rival = Requester(
         name: "director", organization: "circus", maySell: true, mayOrganize: true)
 
-    /// Every fifth show is the rival's, every seventh is sold in francs, and every third begins
-    /// without ticket types.
+    /// Varies the show with this number. Every fifth is the rival's, every seventh is sold in
+    /// francs, and every third begins without ticket types.
     static func prepare(_ event: inout CreateEvent, number: Int) {
         event.owner = number % 5 == 4 ? rival.owner : shop.owner
         if number % 7 == 6 { event.currency = "CHF" }
@@ -28,6 +30,7 @@ extension Agency {
         TicketType(id: guestType, name: guestType, prices: [SectionPrice(section: "*", amount: 0)])
     }
 
+    /// Returns the requests of one random action of a cashier.
     mutating func workAtTills(_ sales: ArraySlice<NodeSale>, _ log: CommittedSale) -> [Operation] {
         let sale = sales.suffix(Self.salesMax).pick(&random)
         let sold = any(of: inbox.orders.filter { $0.status == .confirmed }.suffix(3))
@@ -87,7 +90,7 @@ extension Agency {
         things.isEmpty ? nil : things.pick(&random)
     }
 
-    /// With the cashier's own prices, or a type that buyers can't have.
+    /// Returns a hold with the cashier's own prices, or with a ticket type that buyers can't have.
     private mutating func pricedHold(at sale: NodeSale) -> NewHold {
         let seats = seats(count: random.next(in: 1...3))
         var hold = hold(seats, at: sale, for: anyUser(), nil, guest())
@@ -118,7 +121,8 @@ extension Agency {
         return .hold(hold)
     }
 
-    /// The card terminal only takes euros.
+    /// Returns a purchase as a pay-later order, through the shop's own checkout, or by card. The
+    /// card terminal only takes euros, even for a show in francs.
     mutating func checkout(of hold: HoldView) -> WriteOperation {
         let forms: [PurchaseForm] = [
             .paying(seconds: 1, isPayLater: true), .paying(seconds: 9_000, isPayLater: true),
@@ -166,7 +170,7 @@ extension Agency {
         .giveOrder(GiveOrder(order: order, user: nil, annotations: Annotations(holder: holder)))
     }
 
-    /// To another name, and often to another user. Some get new tickets.
+    /// Hands the order to another name, and often to another user. One in three gets new tickets.
     private mutating func handover(of order: OrderID) -> WriteOperation {
         let user = random.next(below: 3) == 0 ? nil : anyUser()
         guard random.next(below: 3) == 0 else {
@@ -185,7 +189,7 @@ extension Agency {
             expectedAmount: hasVariedTills && random.next(below: 3) > 0 ? refund.amount : nil)
     }
 
-    /// The list of debts, or an order in it.
+    /// Reads the list of open refunds, or an order in that list.
     private mutating func read() -> Operation {
         let key = anyKey()
         if random.next(below: 3) == 0, let order = any(of: inbox.owed[...])?.creditor?.order {

@@ -2,16 +2,16 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// Two sellers with issued keys, and their organizer. They sell named tickets of several types,
-/// exchange them within and between events, cancel for a fee, correct orders, and erase their
-/// buyers. Keys are replaced, and the old ones are still tried.
+/// A simulated ticket agency: two sellers with issued API keys, and their organizer. They sell
+/// named tickets of several types, exchange them within and between events, cancel for a fee,
+/// correct orders, and erase their buyers. Keys are replaced, and the old ones are still tried.
 struct Agency: Participant {
     var interval: Milliseconds { Milliseconds(hasTills ? 20 : 40) }
     static let salesMax = 3
     static let types = ["adult", "child"]
     private static let organizer = Requester(name: "office", maySell: true, mayOrganize: true)
 
-    /// Whether every second step is one of `Agency+Tills.swift`.
+    /// Whether every second step is a cashier's action from `Agency+Tills.swift`.
     private let hasTills: Bool
     /// Whether the tills also sell presales, leave out optional fields, and keep older lists.
     let hasVariedTills: Bool
@@ -86,6 +86,7 @@ struct Agency: Participant {
         return .keys(.issue(key))
     }
 
+    /// Returns the operation as a request by one of the agency's keys.
     mutating func signed(_ operation: WriteOperation) -> WriteOperation {
         .by(anyKey(), hasVariedTills ? varied(operation) : operation)
     }
@@ -93,13 +94,13 @@ struct Agency: Participant {
     /// Names the presale, and leaves out each optional field in one call of three.
     private mutating func varied(_ operation: WriteOperation) -> WriteOperation {
         func omits() -> Bool { random.next(below: 3) == 0 }
-        func thin(_ annotations: inout Annotations?) {
+        func omitFields(_ annotations: inout Annotations?) {
             if omits() { annotations?.holder?.email = nil }
             if omits() { annotations = nil }
         }
         if case .hold(var hold) = operation {
             namePresale(in: &hold)
-            thin(&hold.annotations)
+            omitFields(&hold.annotations)
             if omits() { hold.ttlSeconds = nil }
             return .hold(hold)
         }
@@ -109,7 +110,7 @@ struct Agency: Participant {
             return .settlePayment(report)
         }
         if case .giveOrder(var change) = operation, change.user != nil {
-            thin(&change.annotations)
+            omitFields(&change.annotations)
             return .giveOrder(change)
         }
         return operation
@@ -134,7 +135,8 @@ struct Agency: Participant {
         return .amendEvent(change)
     }
 
-    /// The new seats may be the old ones, with another type.
+    /// Returns a hold that exchanges some of the order's seats. The new seats may be the old ones,
+    /// with another ticket type.
     private mutating func exchange(_ order: OrderView, for sale: NodeSale) -> NewHold {
         let old = order.seats.prefix(random.next(in: 1...2)).map(NodeSale.name)
         var options = NewHoldOptions()
@@ -204,6 +206,6 @@ struct Agency: Participant {
 
     mutating func anyUser() -> String { "a\(random.next(below: 3))" }
 
-    /// Far from the bits that other clients use.
+    /// The random part of this step's ids. Its range is far from those of other participants.
     var bits: UInt128 { NodeSale.bits(1 << 42 + step) }
 }

@@ -2,9 +2,12 @@ import Inventory
 import NodeCore
 import Primitives
 
+// What a shop's staff do by hand in a simulation, so that every payment and refund can end. The
+// payment program is the process through which nodes reach the payment provider.
+
 extension NodeCluster {
-    /// Without the payment program, staff look each due refund up at the provider, and pay those
-    /// that it hasn't made.
+    /// If the leader has no payment program, looks each due refund up at the provider, and pays out
+    /// those that the provider hasn't made.
     mutating func payOutWithoutProgram() {
         guard let leader, !self[leader].configuration.hasPaymentProgram else { return }
         for refund in safety.sale.inventory.dueRefunds() where provider.refunds[refund.id] == nil {
@@ -13,8 +16,9 @@ extension NodeCluster {
         }
     }
 
-    /// Only the payment program can end the provider's open payments, and the books only balance
-    /// once an upgraded cluster has recorded the won disputes.
+    /// Restarts the nodes that lack the payment program or an upgrade. Only that program can end
+    /// the provider's open payments, and the books only balance once an upgraded cluster has
+    /// recorded the won disputes.
     mutating func restartOutdatedNodes() {
         losesPaymentProgram = false
         for id in ids where self[id].isUp {

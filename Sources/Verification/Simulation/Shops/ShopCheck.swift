@@ -3,8 +3,8 @@ import NodeCore
 import Primitives
 import SaleChecks
 
-/// Checks the promises about keys, sellers' prices and erasures, from what clients asked and were
-/// told.
+/// Checks three promises against the clients' requests and answers at the end of a run: an API key
+/// does only what it may, a seller's prices apply, and an erased name is gone.
 struct ShopCheck {
     private(set) var violations: [Violation] = []
     /// When each new key and each revocation was acknowledged.
@@ -23,7 +23,7 @@ struct ShopCheck {
     /// A payment that a key has asked for.
     private struct Purchase {
         let hold: HoldID
-        /// The keys that may have its money.
+        /// The API keys that may have taken its money.
         var tills: Set<String>
         var isPayLater = false
         var mayBeCash = false
@@ -32,7 +32,7 @@ struct ShopCheck {
     /// - Parameter inventory: the state at the log's end.
     init(_ history: NodeHistory, _ inventory: Inventory) {
         for call in history.calls {
-            if case .write(let write) = call.operation { note(write, of: call) }
+            if case .write(let write) = call.operation { record(write, of: call) }
         }
         for call in history.calls where call.isAccepted {
             switch call.operation {
@@ -52,10 +52,10 @@ struct ShopCheck {
         }
     }
 
-    private mutating func note(_ write: WriteOperation, of call: NodeHistory.Call) {
+    private mutating func record(_ write: WriteOperation, of call: NodeHistory.Call) {
         switch (write, call.success) {
         case (.by(let requester, .purchase(let payment)), let outcome):
-            note(payment, by: requester.owner)
+            record(payment, by: requester.owner)
             if case .order(let order, _)? = outcome { orders.append(order.id) }
         case (.by(let requester, .settlePayment(let report)), _) where report.isPaid:
             if report.method == "cash" { purchases[report.payment]?.mayBeCash = true }
@@ -79,7 +79,7 @@ struct ShopCheck {
         }
     }
 
-    private mutating func note(_ payment: NewPayment, by seller: String) {
+    private mutating func record(_ payment: NewPayment, by seller: String) {
         var purchase = Purchase(hold: payment.hold, tills: [seller])
         switch payment.form {
         case .paid(let method, _, _, _): purchase.mayBeCash = method == "cash"
@@ -91,7 +91,7 @@ struct ShopCheck {
         sellers[payment.hold, default: []].insert(seller)
     }
 
-    /// The key was valid, and has only reached its own organization's shows.
+    /// Checks that the key wasn't revoked, and has only reached its own organization's shows.
     private mutating func checkKey(
         _ key: Requester, of call: NodeHistory.Call, _ inventory: Inventory
     ) {
@@ -134,7 +134,7 @@ struct ShopCheck {
         }
     }
 
-    /// A seller's prices apply, and buyers don't get the sellers' types.
+    /// Checks that a seller's prices apply, and that buyers don't get the sellers' ticket types.
     private mutating func checkPrices(of write: WriteOperation, _ outcome: Outcome?) {
         guard case .hold(let hold, .first)? = outcome else { return }
         var isAsAsked = write.prices.allSatisfy { seat, amount in
@@ -151,7 +151,8 @@ struct ShopCheck {
         }
     }
 
-    /// Exchanges copy names, and the copies must go, too.
+    /// Checks that a hold or an order has no name that was erased. Exchanges copy names, and the
+    /// copies must go, too.
     private mutating func check(_ terms: HoldTermsView?, of user: String) {
         guard let name = terms?.annotations.holder?.name, let given = named[name],
             let erasure = erased[ErasePersonalData(user: user).user], given < erasure
@@ -199,5 +200,33 @@ extension NodeHistory.Call {
     var isAccepted: Bool {
         if case .feature? = answer { return true }
         return success != nil
+    }
+}
+
+/// Checks each payment that the log began against the request that asked for it. The amount must be
+/// the one that the buyer saw, and a cluster without a provider must charge nobody.
+struct CheckoutCheck {
+    private(set) var violations: [Violation] = []
+
+    init(_ history: NodeHistory, _ provider: NodeProvider, _ log: AnswerCheck) {
+        for call in history.calls {
+            guard case .write(.purchase(let asked)) = call.operation else { continue }
+            let id = PaymentID(beside: asked.hold, bits: asked.paymentBits)
+            guard let payment = log.account(of: id)?.payment else { continue }
+            if case .outcome(.refused(.noProvider))? = call.answer {
+                violations.append(
+                    Violation(.ownChargesNothing, "\(id.text) was refused, and began"))
+            }
+            if let shown = asked.expectedAmount, payment.amount != shown {
+                violations.append(
+                    Violation(.chargedAsShown, "\(id.text) is of \(payment.amount), not \(shown)"))
+            }
+            if payment.provider == PaymentRow.own,
+                provider.payments[id] != nil || payment.status != .declined
+            {
+                violations.append(
+                    Violation(.ownChargesNothing, "\(id.text) is \(payment.status)"))
+            }
+        }
     }
 }

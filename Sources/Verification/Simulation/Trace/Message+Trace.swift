@@ -1,15 +1,17 @@
 import Primitives
 import Raft
 
-// Formats a message for a trace, as text or as JSON.
+// Formats a Raft message for the simulator's trace: as text for `--column`, or as JSON for
+// `--trace-json`.
 
 extension Message {
     var column: String {
         switch self {
         case .voteRequest(let request):
-            "\(request.kind.word)? term \(request.term.rawValue) last \(request.last.text)"
+            "\(request.kind.traceName)? term \(request.term.rawValue) last \(request.last.text)"
         case .voteResponse(let response):
-            "\(response.kind.word) \(response.verdict.word) term \(response.term.rawValue)"
+            "\(response.kind.traceName) \(response.verdict.traceName) "
+                + "term \(response.term.rawValue)"
         case .appendRequest(let request):
             "append \(request.previous.text) +\(request.entries.count) "
                 + "commit \(request.commit.rawValue) term \(request.term.rawValue)"
@@ -56,9 +58,9 @@ extension Message {
     private var jsonFields: String {
         switch self {
         case .voteRequest(let request):
-            ",\"kind\":\"\(request.kind.word)\",\"last\":\(request.last.json)"
+            ",\"kind\":\"\(request.kind.traceName)\",\"last\":\(request.last.json)"
         case .voteResponse(let response):
-            ",\"kind\":\"\(response.kind.word)\",\"verdict\":\"\(response.verdict.word)\""
+            ",\"kind\":\"\(response.kind.traceName)\",\"verdict\":\"\(response.verdict.traceName)\""
         case .appendRequest(let request):
             ",\"previous\":\(request.previous.json),\"commit\":\(request.commit.rawValue),"
                 + "\"entries\":[\(request.entries.map(\.position).json)]"
@@ -80,7 +82,7 @@ extension Message {
 }
 
 extension VoteKind {
-    fileprivate var word: String {
+    fileprivate var traceName: String {
         switch self {
         case .preVote: "pre_vote"
         case .vote: "vote"
@@ -90,7 +92,7 @@ extension VoteKind {
 }
 
 extension VoteResponse.Verdict {
-    fileprivate var word: String {
+    fileprivate var traceName: String {
         switch self {
         case .granted: "granted"
         case .rejected: "refused"

@@ -2,8 +2,8 @@ import NodeCore
 import Primitives
 import Raft
 
-/// A run's trace. It has a hash of every step, for comparing runs, and optionally a line for each
-/// of Raft's transitions.
+/// The trace of a simulated run. It keeps a hash of every step, which shows whether two runs are
+/// the same. On request, it also prints a line for each of Raft's transitions.
 package struct NodeTrace {
     /// The format of the lines.
     package enum Form: Hashable, Sendable {
@@ -31,8 +31,8 @@ package struct NodeTrace {
     /// Equal for equal runs.
     package var hash: UInt64 { fingerprint.value }
 
-    /// Call this after a core has handled an input, but before its effects are carried out. The
-    /// process's summary is still the previous one.
+    /// Records one input to a node. Call it after the core has handled the input, but before its
+    /// effects are carried out, while the process's summary is still the previous one.
     mutating func note(
         _ input: Input, _ effects: Effects, _ node: NodeID, _ process: NodeProcess,
         at time: UInt64
@@ -68,13 +68,13 @@ package struct NodeTrace {
     }
 
     /// Records the description of a fault.
-    package mutating func noteFault(_ words: String, at time: UInt64) {
+    package mutating func noteFault(_ description: String, at time: UInt64) {
         fingerprint.combine(time)
-        fingerprint.combine(words)
+        fingerprint.combine(description)
         switch form {
         case .none: break
-        case .column: print(NodeTraceLine.column(time: time) + "     ! " + words)
-        case .json: print(NodeTraceLine.json(fault: words, at: time))
+        case .column: print(NodeTraceLine.column(time: time) + "     ! " + description)
+        case .json: print(NodeTraceLine.json(fault: description, at: time))
         }
     }
 
@@ -134,6 +134,7 @@ enum NodeTraceEvent {
 }
 
 extension Input {
+    /// Stands for the kind of input in the trace's hash. Changing a number changes every hash.
     fileprivate var number: UInt8 {
         switch self {
         case .message: 1

@@ -2,7 +2,8 @@ import NodeCore
 import Primitives
 import Raft
 
-/// One transition and the node's state after the step that it belongs to.
+/// Formats one line of the simulator's trace: a transition of a node's Raft, and the node's state
+/// after that step.
 struct NodeTraceLine {
     var time: UInt64
     var node: NodeID
@@ -12,39 +13,39 @@ struct NodeTraceLine {
 
     // MARK: columns
 
-    /// Milliseconds and microseconds, right-aligned.
+    /// Formats a time as milliseconds with three decimals, right-aligned.
     static func column(time: UInt64) -> String {
         let (milliseconds, microseconds) = (time / 1_000_000, time / 1_000 % 1_000)
         let fraction = String(1_000 + microseconds).dropFirst()
-        return right("\(milliseconds).\(fraction)", 11)
+        return rightAligned("\(milliseconds).\(fraction)", 11)
     }
 
-    /// A fixed width up to the event, which comes last.
+    /// The line for people. All columns have a fixed width, except for the event at the end.
     var column: String {
         [
-            Self.column(time: time), Self.right("\(node)", 2), summary.role.letter,
-            Self.right("\(summary.term.rawValue)", 4),
-            Self.right(summary.vote.map { "\($0)" } ?? "-", 2),
-            Self.right("\(summary.commit.rawValue)", 6),
-            Self.right("\(summary.applied.rawValue)", 6),
-            Self.right("\(summary.last.text)", 9), " \(event.column)",
+            Self.column(time: time), Self.rightAligned("\(node)", 2), summary.role.letter,
+            Self.rightAligned("\(summary.term.rawValue)", 4),
+            Self.rightAligned(summary.vote.map { "\($0)" } ?? "-", 2),
+            Self.rightAligned("\(summary.commit.rawValue)", 6),
+            Self.rightAligned("\(summary.applied.rawValue)", 6),
+            Self.rightAligned("\(summary.last.text)", 9), " \(event.column)",
         ].joined(separator: " ")
     }
 
-    private static func right(_ text: String, _ width: Int) -> String {
+    private static func rightAligned(_ text: String, _ width: Int) -> String {
         String(repeating: " ", count: max(0, width - text.utf8.count)) + text
     }
 
     // MARK: JSON
 
-    static func json(fault words: String, at time: UInt64) -> String {
-        "{\"time_us\":\(time / 1_000),\"event\":\"fault\",\"fault\":\"\(words)\"}"
+    static func json(fault description: String, at time: UInt64) -> String {
+        "{\"time_us\":\(time / 1_000),\"event\":\"fault\",\"fault\":\"\(description)\"}"
     }
 
     var json: String {
         var fields = [
             "\"time_us\":\(time / 1_000)", "\"event\":\"\(event.name)\"", "\"node\":\(node)",
-            "\"role\":\"\(summary.role.word)\"", "\"term\":\(summary.term.rawValue)",
+            "\"role\":\"\(summary.role.traceName)\"", "\"term\":\(summary.term.rawValue)",
             "\"vote\":\(summary.vote.map { "\($0)" } ?? "null")",
             "\"commit\":\(summary.commit.rawValue)", "\"applied\":\(summary.applied.rawValue)",
             "\"last\":\(summary.last.json)",
@@ -119,7 +120,7 @@ extension RoleName {
         }
     }
 
-    var word: String {
+    var traceName: String {
         switch self {
         case .leader: "leader"
         case .follower: "follower"

@@ -2,8 +2,10 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// Gives every event a waiting list or a ballot, and changes their settings and the event's terms
-/// during the sale. It also kills nodes in the middle of ballots, which planned faults rarely hit.
+/// A simulated organizer for wishes, which are buyers' standing requests for seats. It gives every
+/// event a waiting list, or a ballot in which a draw orders the wishes. It changes their settings
+/// and the event's terms during the sale. It also kills nodes in the middle of ballots, which
+/// planned faults rarely hit.
 struct WishOrganizer: Participant {
     let interval = Milliseconds(25)
     private static let salesMax = 3
@@ -55,7 +57,8 @@ struct WishOrganizer: Participant {
         case 10...13: settings.state = .open
         case 14: settings.offerSeconds = UInt32(random.next(in: 1...2))
         case 15: settings.order = [.arrival, .lot].pick(&random)
-        // The value of round 0 never arrives.
+        // A draw may wait for a beacon value, a public random number. Round 1 gets its value here.
+        // Round 0 never does, which tests the timeout.
         case 16...25 where list.draw?.beacon?.round == 1: settings.beaconValue = value()
         default: return
         }
@@ -64,8 +67,8 @@ struct WishOrganizer: Participant {
             isChange ? .amendEvent(change) : .feature(.wishes(.set(settings))), by: &random)
     }
 
-    /// A ballot needs a sale that is still to come, so the sale is postponed. Some seats are sold
-    /// or held by then.
+    /// Opens the event for wishes. A ballot needs a sale that is still to come, so the sale is
+    /// postponed. Some seats are sold or held by then.
     private mutating func open(_ event: EventID, at now: WallTime, _ cluster: inout NodeCluster) {
         let order = [WishOrder.arrival, .lot, .lot].pick(&random)
         let round: UInt64? = order == .lot ? [nil, nil, nil, 1, 1, 1, 1, 0].pick(&random) : nil

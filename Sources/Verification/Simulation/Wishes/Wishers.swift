@@ -2,8 +2,9 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// People who make wishes and manage them. They pay for offers, extend or decline them, or let them
-/// lapse. Some of them are also ordinary buyers.
+/// Simulates people who make wishes, which are standing requests for seats. When a wish gets an
+/// offer (a hold), they pay for it, extend it, decline it, or let it lapse. Some of them are also
+/// ordinary buyers.
 struct Wishers: Participant {
     let interval = Milliseconds(30)
     private static let salesMax = 3
@@ -15,8 +16,9 @@ struct Wishers: Participant {
     private var wishes: [WishView] = []
     private var lastBits = 0
 
-    /// False in seeds that are made for the linearizability checker. Histories have no answers
-    /// about wishes, so it would not know how a wisher has learned of their order.
+    /// Whether they cancel the orders that they got. This is off in seeds for the linearizability
+    /// checker. Its histories have no answers about wishes, so it couldn't explain how a wisher has
+    /// learned the order's id.
     private let cancelsOrders: Bool
     /// Whether some wishes come from people who have used up their `unpaid_seats`.
     private let hasQuotas: Bool
@@ -28,7 +30,7 @@ struct Wishers: Participant {
     }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
-        learn(&cluster)
+        handleAnswers(&cluster)
         let sale = sales.suffix(random.next(in: 1...Self.salesMax)).pick(&random)
         awaited.append(
             cluster.submit(.feature(.wishes(.make(newWish(at: sale, cluster)))), by: &random))
@@ -82,7 +84,7 @@ struct Wishers: Participant {
         }
     }
 
-    private mutating func learn(_ cluster: inout NodeCluster) {
+    private mutating func handleAnswers(_ cluster: inout NodeCluster) {
         let answers = awaited.compactMap { cluster.replies[$0]?.answer }
         // A request to a node that has stopped is never answered, so drop the oldest requests.
         awaited = awaited.filter { cluster.replies[$0] == nil }.suffix(64)
@@ -100,7 +102,7 @@ struct Wishers: Participant {
         }
     }
 
-    /// Far from the bits that other clients use.
+    /// Returns the random part of a new id. Its range is far from those of the plain buyers.
     private mutating func bits() -> UInt128 {
         lastBits += 1
         return NodeSale.bits(1 << 42 + lastBits)

@@ -2,8 +2,8 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// Two people who have one hold open on two devices. One of them changes its ticket between a free
-/// type and one with a price, while the other pays what their screen shows.
+/// Simulates two people who have one hold open on two devices. One of them switches its ticket
+/// between a free type and one with a price, while the other pays what their screen shows.
 struct Couple: Participant {
     let interval = Milliseconds(60)
     private var random: PRNG
@@ -55,7 +55,7 @@ struct Couple: Participant {
         return .amendHold(change)
     }
 
-    /// A refused key is used again.
+    /// Pays for the hold. Several steps share an idempotency key, so a refused key is used again.
     private mutating func payment(for hold: HoldView) -> WriteOperation {
         let forms: [PurchaseForm] = [
             .token("tok_visa"), .token("tok_visa"), .paying(seconds: 1),
@@ -68,6 +68,6 @@ struct Couple: Participant {
         return .purchase(payment)
     }
 
-    /// Far from the bits that other clients use.
+    /// The random part of this step's ids. Its range is far from those of other participants.
     private var bits: UInt128 { NodeSale.bits(1 << 43 + step) }
 }

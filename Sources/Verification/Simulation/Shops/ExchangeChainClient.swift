@@ -2,11 +2,16 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// Buys a seat by card, exchanges it for other shows, and then cancels it. So the refund passes
-/// several events, which are forgotten at different times.
+/// A simulated buyer who buys a seat by card, exchanges it for other shows, and then cancels it.
+///
+/// For example, they buy a seat for show A, exchange it for B and then for C, and cancel. The money
+/// is still in A's payment, so the refund passes from C through B to A. These events are purged at
+/// different times, which is what this client tests.
 struct Waverer: Participant {
     let interval = Milliseconds(50)
     private var random: PRNG
+    /// The request in flight, and the step in which it was sent. The client gives up on it after 20
+    /// steps.
     private var request: (id: RequestID, step: Int)?
     private var step = 0
 
@@ -20,8 +25,10 @@ struct Waverer: Participant {
         request = (cluster.submit(operation, to: cluster.leader ?? NodeID(1)), step)
     }
 
+    /// Returns the next request: a payment after a hold, an exchange or a cancellation after a
+    /// purchase, and otherwise a new hold.
     private mutating func operation(after answer: Answer?, at sale: NodeSale) -> WriteOperation {
-        // Far from the numbers that other clients use.
+        // The source of this step's ids. Its range is far from those of other participants.
         let (number, key) = (1 << 44 + step, "w\(step)")
         if case .outcome(.hold(let hold, _))? = answer {
             return sale.purchase(hold.id, key: key, number: number)

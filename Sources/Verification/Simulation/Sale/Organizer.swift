@@ -2,9 +2,9 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// Changes events during their sale: names, prices, limits and times. It also pauses events, and
-/// occasionally ends or cancels one, at once or after a moment in which it may take that back. It
-/// never touches the first event, which the run needs until the end.
+/// A simulated organizer who changes events during their sale: names, prices, limits and times. It
+/// also pauses events, and occasionally ends or cancels one, at once or after a moment in which it
+/// may take that back. It never touches the first event, which the run needs until the end.
 struct Organizer: Participant {
     let interval = Milliseconds(130)
     private static let salesMax = 4
@@ -39,7 +39,7 @@ struct Organizer: Participant {
         case 12:
             let number = random.next(below: 9)
             change.name = "Show \(number)"
-            // In a mixed cluster, such changes are refused.
+            // While nodes have different feature levels, such changes are refused.
             if number < 3 {
                 change.ticketTypes = (0..<number).map { TicketType(id: "t\($0)", name: "Type") }
             } else if number < 7 {
@@ -50,5 +50,35 @@ struct Organizer: Participant {
         default: change.status = .cancelled
         }
         return change
+    }
+}
+
+/// A simulated organizer who postpones a sold show without a new date, and ends that pause some
+/// seconds later, often when the show is old enough to be archived. It never touches the first
+/// event, which the run needs.
+struct Postponer: Participant {
+    let interval = Milliseconds(900)
+
+    private var random: PRNG
+    private var postponed: EventID?
+
+    init(_ random: PRNG) { self.random = random }
+
+    mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
+        let inventory = cluster.safety.sale.inventory
+        if let event = postponed {
+            guard random.next(below: 5) == 0 else { return }
+            var change = AmendEvent(event: event)
+            change.status = [.onSale, .ended, .cancelled].pick(&random)
+            cluster.submit(.amendEvent(change), by: &random)
+            postponed = nil
+        } else if let sale = sales.dropFirst().last(where: {
+            inventory.counts(of: $0.event)?.booked ?? 0 > 0
+        }) {
+            var change = AmendEvent(event: sale.event)
+            (change.startsAt, change.status) = (inventory.clock + .seconds(1), .paused)
+            cluster.submit(.amendEvent(change), by: &random)
+            postponed = sale.event
+        }
     }
 }

@@ -2,25 +2,27 @@ import Inventory
 import NodeCore
 import Primitives
 
-// In some seeds, each of the theatre's shows has a presale, whose hours change while the tills sell
-// its seats.
+// The presales of the simulated ticket agency. With the variant `variedTills`, each show has an
+// allotment (seats that are set aside under a name) called "club". Its opening hours change while
+// the cashiers sell its seats.
 extension Agency {
     private static let presale = "club"
-    /// No other seat is ever in an allotment.
+    /// The presale's seats, A-1 to A-10. No other seat is ever in an allotment.
     static let presaleSeats = (0..<10).map(NodeSale.seat)
 
     static func beginPresale(at sale: NodeSale) -> WriteOperation {
         .setBlocked(event: sale.event, seats: presaleSeats, target: .blocked, allotment: presale)
     }
 
-    /// Opens the presale, closes it, or puts it off.
+    /// Returns a request that opens the presale, closes it, or postpones its opening.
     mutating func changeOfPresale(at sale: NodeSale, level: FeatureLevel) -> WriteOperation {
         var terms = SetAllotment(event: sale.event, name: Self.presale)
         (terms.opensAt, terms.closesAt) = (.some(nil), .some(nil))
         switch random.next(below: 16) {
         case 0: (terms.closesAt, terms.then) = (WallTime(1), .public)
         case 1...5: terms.closesAt = WallTime(1)
-        // Below level 13, one public seat in a hold gets around the opening time.
+        // Only from feature level 13, because before that a hold with one public seat could get
+        // around the opening time.
         case 6...8 where level >= .thirteenth: terms.opensAt = NodeCluster.epoch + .seconds(86_400)
         default: break
         }
@@ -43,7 +45,7 @@ extension Agency {
         return .amendHold(change)
     }
 
-    /// Most holds with one of the presale's seats name the presale.
+    /// Adds the presale's name to seven of eight holds that ask for one of its seats.
     mutating func namePresale(in hold: inout NewHold) {
         guard hold.seats.contains(where: Self.presaleSeats.contains), random.next(below: 8) > 0
         else { return }

@@ -4,17 +4,25 @@ import Primitives
 import Raft
 import SaleChecks
 
-/// Checks that no event is archived or purged on the word of one node, or of one step.
+/// Checks that no past event is removed too early. Archiving removes an event's seats and holds,
+/// and purging removes the rest.
+///
+/// Each node has its own minimum ages for these steps, and simulated node 2 has half the usual
+/// ones. The cluster must go by the longest. If the usual archive age is 8 s, for example, a
+/// command that archives an event after 4 s is a violation.
+///
+/// A sold show that is paused, or whose cancellation is scheduled, is kept beyond its age. After
+/// that ends, it must stay for another 30 days.
 struct ArchiveCheck {
-    /// The longest ages of any node. Nil if the run doesn't know them.
+    /// The longest ages that any node is configured with. Nil turns the check off.
     var ages: Retirement?
     private var rows: [EventID: EventRow] = [:]
     /// The shows that a pause or a scheduled cancellation keeps, and that have buyers.
     private var waiting: Set<EventID> = []
-    /// When a pause ended that had kept its show.
+    /// For each overdue show, when the pause that had kept it ended.
     private var pauseEnds: [EventID: WallTime] = [:]
-    /// The node with shorter ages may be the only member. One step that it has chosen then can
-    /// follow the entry that adds another member.
+    /// Whether one early step is excusable. If the node with the shorter ages was the only member,
+    /// it may have proposed a step that follows the entry which adds another member.
     private var mayBeLoneStep = false
     private var isAlone = false
 
@@ -30,13 +38,13 @@ struct ArchiveCheck {
         if isAlone { mayBeLoneStep = true }
     }
 
-    /// Judges an entry that has just been applied.
+    /// Checks an entry that has just been applied, and returns the rules that it breaks.
     mutating func take(
         _ commands: [Command], _ deltas: [ShardDelta], _ inventory: Inventory,
         by level: FeatureLevel
     ) -> [Violation] {
         guard let ages else { return [] }
-        var flaws = haste(of: commands, ages)
+        var flaws = earlySteps(of: commands, ages)
         if !flaws.isEmpty, mayBeLoneStep { (flaws, mayBeLoneStep) = ([], isAlone) }
         for row in deltas.flatMap(\.changes.events) {
             let (id, now) = (row.content.event, inventory.clock)
@@ -60,7 +68,8 @@ struct ArchiveCheck {
         return flaws.map { Violation(.eventsStay, $0) }
     }
 
-    private func haste(of commands: [Command], _ ages: Retirement) -> [String] {
+    /// Describes each command that archives or purges an event at less than the required age.
+    private func earlySteps(of commands: [Command], _ ages: Retirement) -> [String] {
         commands.compactMap { command in
             var found: (step: RetireEvent, age: Milliseconds)?
             if case .shard(_, .archiveEvent(let step)) = command { found = (step, ages.archiveAge) }

@@ -2,10 +2,12 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// Simulates everybody who uses the waiting rooms of a few events. An operator opens, pauses and
-/// closes waiting rooms and whole sales, and submits the public values for draws. Buyers join, try
-/// to hold seats before and after their turn, buy, and join again. They send requests to any
-/// node, and never wait for one another.
+/// Simulates everybody who uses the waiting rooms of a few events. Buyers join, get a place, and
+/// may hold seats during their turn. Here they also try before and after their turn, buy, and join
+/// again. They send requests to any node, and never wait for one another.
+///
+/// An operator opens, pauses and closes waiting rooms and whole sales. The operator also submits
+/// the beacon value, a public random number that a draw of the first places waits for.
 struct Crowd: Participant {
     let interval = Milliseconds(40)
     private static let salesMax = 3
@@ -31,7 +33,7 @@ struct Crowd: Participant {
     init(_ random: PRNG) { self.random = random }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
-        learn(&cluster)
+        handleAnswers(&cluster)
         let sale = sales.suffix(Self.salesMax).pick(&random)
         lastBits += 1
         switch random.next(below: 20) {
@@ -61,10 +63,12 @@ struct Crowd: Participant {
             hasDraw: random.next(below: 2) == 0 ? nil : true,
             secret: value,
             beacon: random.next(below: 4) == 0 ? DrawBeacon(chain: "dice", round: 1) : nil,
-            // Always the same for an event, because the audit sees only an entry's last setting.
+            // The value never changes for an event, because the audit sees only the last setting in
+            // each entry.
             allowsRejoin: lastBits % 4 == 0 ? sale.event.bits % 4 != 0 : nil)
     }
 
+    /// A pseudo-random value for a draw's secret or beacon.
     private var value: Digest256 { Digest256(high: bits, low: ~bits) }
 
     /// Tries to add a seat to a hold, whether or not the buyer's turn is over.
@@ -83,7 +87,7 @@ struct Crowd: Participant {
         submit(.joinQueue(join), .ticket(sale, user: user), &cluster)
     }
 
-    /// Some buyers use another user's ticket, or no ticket.
+    /// Asks for a seat. Some buyers use another user's ticket, or no ticket.
     private mutating func hold(_ place: Place, _ cluster: inout NodeCluster) {
         let user = random.next(below: 8) == 0 ? place.user + 1 : place.user
         let seat = random.next(in: 0...(NodeSale.seatCount - 1))
@@ -93,7 +97,7 @@ struct Crowd: Participant {
         submit(hold, .hold, &cluster)
     }
 
-    /// Far from the numbers that other clients use.
+    /// The source of this step's ids. Its range is far from those of other participants.
     private var number: Int { 1 << 40 + lastBits }
     private var bits: UInt128 { NodeSale.bits(number) }
 
@@ -105,7 +109,7 @@ struct Crowd: Participant {
     }
 
     /// Handles the answers that have arrived. Most buyers who get seats pay immediately.
-    private mutating func learn(_ cluster: inout NodeCluster) {
+    private mutating func handleAnswers(_ cluster: inout NodeCluster) {
         let requests = awaited
         awaited = []
         for (request, what) in requests {
