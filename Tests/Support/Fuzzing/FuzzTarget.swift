@@ -1,3 +1,6 @@
+// The list of fuzz targets. Each target is a piece of code that reads bytes from outside. It has
+// properties that must hold for any input, and seeds: valid inputs that fuzzing starts from.
+
 /// Whether an input was meaningful to the code that read it. Tests use this to check that a
 /// target's properties are reached at all.
 package enum Verdict: Hashable, Sendable {
@@ -39,6 +42,58 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         case .seats: try SeatingPlanProperties.check(input)
         case .node: try NodeProperties.check(input)
         case .api: try APIProperties.check(input)
+        }
+    }
+}
+
+/// A property that must hold for every input, but fails for this one.
+package struct BrokenProperty: Error, Hashable, Sendable, CustomStringConvertible {
+    package let description: String
+    package init(_ description: String) { self.description = description }
+}
+
+/// Throws unless the condition holds.
+func require(
+    _ condition: Bool, _ property: @autoclosure () -> String
+) throws(BrokenProperty) {
+    if !condition { throw BrokenProperty(property()) }
+}
+
+/// Unwraps the value, or throws.
+func require<Value>(
+    _ value: Value?, _ property: @autoclosure () -> String
+) throws(BrokenProperty) -> Value {
+    guard let value else { throw BrokenProperty(property()) }
+    return value
+}
+
+extension FuzzTarget {
+    /// The inputs that fuzzing starts from, which reach deep into the target.
+    package var seeds: [[UInt8]] {
+        switch self {
+        case .request: HTTPSeeds.requests
+        case .response: HTTPSeeds.responses
+        case .json: HTTPSeeds.strings
+        case .text: HTTPSeeds.grammars
+        case .signature: HTTPSeeds.signatures
+        case .handshake: PeerSeeds.meetings
+        case .frames: PeerSeeds.frames
+        case .commands: PeerSeeds.batches
+        case .log: FileSeeds.logs
+        case .configuration: FileSeeds.configurations
+        case .seats: FileSeeds.seatingPlans
+        case .node: NodeSeeds.inputs
+        case .api: APIProperties.seeds
+        }
+    }
+
+    /// The longest input worth trying.
+    package var inputBytesMax: Int {
+        switch self {
+        case .signature, .text: 256
+        case .handshake, .log, .api: 512
+        case .json, .response, .seats: 1_024
+        case .request, .frames, .commands, .configuration, .node: 2_048
         }
     }
 }

@@ -32,20 +32,20 @@ package struct Mutator: Sendable {
     }
 
     private mutating func change(_ input: inout [UInt8]) {
-        let place = random.next(in: 0...input.count)
-        let length = random.next(in: 0...min(8, input.count - place))
+        let offset = random.next(in: 0...input.count)
+        let length = random.next(in: 0...min(8, input.count - offset))
         switch random.next(below: 7) {
-        case 0 where place < input.count: input[place] = anyByte()
-        case 1 where place < input.count: input[place] ^= 1 << UInt8(random.next(below: 8))
-        case 2: input.insert(anyByte(), at: place)
-        case 3: input.removeSubrange(place..<place + length)
-        case 4: input.insert(contentsOf: input[place..<place + length], at: place)
-        case 5: input.removeSubrange(place...)
+        case 0 where offset < input.count: input[offset] = anyByte()
+        case 1 where offset < input.count: input[offset] ^= 1 << UInt8(random.next(below: 8))
+        case 2: input.insert(anyByte(), at: offset)
+        case 3: input.removeSubrange(offset..<offset + length)
+        case 4: input.insert(contentsOf: input[offset..<offset + length], at: offset)
+        case 5: input.removeSubrange(offset...)
         default:
             let other = anyInput()
             let start = random.next(in: 0...other.count)
             let part = other[start..<start + random.next(in: 0...min(40, other.count - start))]
-            input.insert(contentsOf: part, at: place)
+            input.insert(contentsOf: part, at: offset)
         }
     }
 }

@@ -159,7 +159,7 @@ package struct RandomSale {
     }
 
     /// Records new offers, and hands most of them to any client.
-    private mutating func noteOffers() {
+    private mutating func recordOffers() {
         let (time, first) = (History.Instant(nanoseconds: now), feedPosition)
         history.operations += Self.recorder.offers(in: inventory, after: &feedPosition) { _ in
             time...time
@@ -312,12 +312,12 @@ package struct RandomSale {
     private mutating func decide(_ number: Int) {
         let payment = payments[number]
         let statuses = [ObservePayment.Status.succeeded, .succeeded, .declined, .cancelled]
-        var word = ObservePayment(
+        var report = ObservePayment(
             payment: payment.id, status: statuses[pick(4)],
             amount: payment.amount + (happens(3) ? 1 : 0), currency: payment.currency,
             reference: "r", refund: RefundID(beside: event, bits: nextBits()))
-        if word.status == .declined { word.cause = DeclineCause.allCases[number % 6] }
-        apply(.shard(event.shard, .observePayment(word)))
+        if report.status == .declined { report.cause = DeclineCause.allCases[number % 6] }
+        apply(.shard(event.shard, .observePayment(report)))
         // Now and then a bank reports a dispute, possibly twice or out of order.
         guard number % 16 == 0 else { return }
         let status = Dispute.Status.allCases[Int(truncatingIfNeeded: bits % 3)]
@@ -330,20 +330,20 @@ package struct RandomSale {
 
     @discardableResult
     private mutating func apply(_ command: Command) -> Outcome {
-        let judged = plan.isAudited ? inventory.judge(command, at: wallTime, by: .current) : nil
+        let predicted = plan.isAudited ? inventory.judge(command, at: wallTime, by: .current) : nil
         index = index.next
         inventory.beginEntry(index, stamp: wallTime, level: .current)
         let outcome = inventory.apply(command)
         inventory.endEntry()
         let deltas = inventory.shards.compactMap { inventory.takeDelta(of: $0, idle: .skip) }
         if plan.keepsDeltas { self.deltas += deltas.filter { $0.shard == Self.shard } }
-        if plan.wishOrder != nil { noteOffers() }
+        if plan.wishOrder != nil { recordOffers() }
         guard plan.isAudited else { return outcome }
         // Before a hold is decided, wishes are served, which takes an entry.
         let isAfterWishes = plan.wishOrder != nil && !deltas.isEmpty && command.isHold
-        if let judged, !isAfterWishes, "\(judged)" != "\(outcome)" {
+        if let predicted, !isAfterWishes, "\(predicted)" != "\(outcome)" {
             violations.append(
-                Violation(.linearizability, "\(command) was to be \(judged), and is \(outcome)"))
+                Violation(.linearizability, "\(command) was to be \(predicted), and is \(outcome)"))
         }
         violations += audit.take([command], deltas, inventory)
         for delta in deltas {

@@ -15,46 +15,46 @@ struct SchemaCheck {
     let notation: Notation
 
     /// The value's faults, each with its path.
-    func findings(_ value: JSONValue, _ schema: JSONValue, at place: String) -> [String] {
+    func findings(_ value: JSONValue, _ schema: JSONValue, at path: String) -> [String] {
         if let reference = schema["$ref"]?.text {
             let name = reference.split(separator: "/").last.map(String.init) ?? ""
             guard let target = document["components"]?["schemas"]?[name] else {
-                return ["\(place): the description lacks \(reference)"]
+                return ["\(path): the description lacks \(reference)"]
             }
-            return findings(value, target, at: place)
+            return findings(value, target, at: path)
         }
         if value == .null {
-            return schema["nullable"] == .boolean(true) ? [] : ["\(place) is null"]
+            return schema["nullable"] == .boolean(true) ? [] : ["\(path) is null"]
         }
         if case .array(let choices)? = schema["anyOf"] {
-            let results = choices.map { findings(value, $0, at: place) }
+            let results = choices.map { findings(value, $0, at: path) }
             return results.contains { $0.isEmpty } ? [] : results.first ?? []
         }
         switch schema["type"]?.text {
-        case "object": return objectFindings(value, schema, at: place)
+        case "object": return objectFindings(value, schema, at: path)
         case "array":
             guard let elements = value.formElements ?? (value == .object([]) ? [] : nil) else {
-                return ["\(place) is no array"]
+                return ["\(path) is no array"]
             }
             let items = schema["items"] ?? .object([])
-            return elements.flatMap { findings($0, items, at: "\(place)[]") }
-        case "integer": return isInteger(value) ? [] : ["\(place) is no integer"]
-        case "boolean": return isBoolean(value) ? [] : ["\(place) is neither true nor false"]
-        case "string": return stringFindings(value, schema, at: place)
+            return elements.flatMap { findings($0, items, at: "\(path)[]") }
+        case "integer": return isInteger(value) ? [] : ["\(path) is no integer"]
+        case "boolean": return isBoolean(value) ? [] : ["\(path) is neither true nor false"]
+        case "string": return stringFindings(value, schema, at: path)
         default: return []
         }
     }
 
     private func objectFindings(
-        _ value: JSONValue, _ schema: JSONValue, at place: String
+        _ value: JSONValue, _ schema: JSONValue, at path: String
     ) -> [String] {
-        guard case .object(let members) = value else { return ["\(place) is no object"] }
+        guard case .object(let members) = value else { return ["\(path) is no object"] }
         let properties = schema["properties"]
         let others = schema["additionalProperties"]
         var findings = (schema["required"]?.formElements ?? []).compactMap(\.text)
-            .filter { value[$0] == nil }.map { "\(join(place, $0)) is missing" }
+            .filter { value[$0] == nil }.map { "\(join(path, $0)) is missing" }
         for member in members {
-            let name = join(place, member.key)
+            let name = join(path, member.key)
             if let property = properties?[member.key] {
                 findings += self.findings(member.value, property, at: name)
             } else if case .object? = others, let others {
@@ -67,19 +67,19 @@ struct SchemaCheck {
     }
 
     private func stringFindings(
-        _ value: JSONValue, _ schema: JSONValue, at place: String
+        _ value: JSONValue, _ schema: JSONValue, at path: String
     ) -> [String] {
-        guard let text = value.text else { return ["\(place) is no text"] }
+        guard let text = value.text else { return ["\(path) is no text"] }
         if case .array(let choices)? = schema["enum"], !choices.contains(value) {
-            return ["\(place) is \(text), which is none of the choices"]
+            return ["\(path) is \(text), which is none of the choices"]
         }
         if let most = schema["maxLength"]?.integer, text.count > most {
-            return ["\(place) has more than \(most) characters"]
+            return ["\(path) has more than \(most) characters"]
         }
         if schema["format"] == .string("currency"),
             text.utf8.count != 3 || !text.utf8.allSatisfy({ (0x61...0x7A).contains($0) })
         {
-            return ["\(place) is no currency in lower case"]
+            return ["\(path) is no currency in lower case"]
         }
         return []
     }
@@ -98,7 +98,7 @@ struct SchemaCheck {
         }
     }
 
-    private func join(_ place: String, _ name: String) -> String {
-        place.isEmpty ? name : "\(place)[\(name)]"
+    private func join(_ path: String, _ name: String) -> String {
+        path.isEmpty ? name : "\(path)[\(name)]"
     }
 }

@@ -53,46 +53,46 @@ package final class StubServer: HTTPService {
         .accept(bodyBytesMax: 1 << 20)
     }
 
-    package func respond(to request: IncomingRequest, at place: ResponsePlace) {
+    package func respond(to request: IncomingRequest, at slot: ResponsePlace) {
         guard request.head.fields.text("user-agent") != "holdfast-probe" else {
             probeCount += 1
-            return respond(probeAnswer, at: place)
+            return respond(probeAnswer, at: slot)
         }
         requests.append(request)
-        usedConnections.insert(place.connection)
-        respond(answer(request), at: place)
+        usedConnections.insert(slot.connection)
+        respond(answer(request), at: slot)
     }
 
     /// Answers all unanswered requests.
     package func release(_ answer: Answer) {
-        let places = silent
+        let slots = silent
         silent = []
-        for place in places { respond(answer, at: place) }
+        for slot in slots { respond(answer, at: slot) }
     }
 
-    private func respond(_ answer: Answer, at place: ResponsePlace) {
+    private func respond(_ answer: Answer, at slot: ResponsePlace) {
         switch answer {
         case .json(let status, let text):
-            respond(.response(HTTPResponse(status, body: Array(text.utf8))), at: place)
+            respond(.response(HTTPResponse(status, body: Array(text.utf8))), at: slot)
         case .response(let response):
-            server?.respond(at: place, with: response)
+            server?.respond(at: slot, with: response)
             server?.flush()
-        case .silence: silent.append(place)
+        case .silence: silent.append(slot)
         case .redirect(let address):
             var headers = HeaderBlock()
             if let address = HTTPHeaderValue(address) { headers.add("Location", address) }
-            respond(.response(HTTPResponse(.temporaryRedirect, headers: headers)), at: place)
+            respond(.response(HTTPResponse(.temporaryRedirect, headers: headers)), at: slot)
         case .limited(let seconds):
             var headers = HeaderBlock()
             headers.add("Retry-After", HTTPHeaderValue(seconds))
-            respond(.response(HTTPResponse(.tooManyRequests, headers: headers)), at: place)
+            respond(.response(HTTPResponse(.tooManyRequests, headers: headers)), at: slot)
         case .challenge(let body):
             var headers = HeaderBlock()
             headers.add("WWW-Authenticate") { $0 += #"Basic realm="Stub""#.utf8 }
             respond(
                 .response(HTTPResponse(.unauthorized, headers: headers, body: Array(body.utf8))),
-                at: place)
-        case .hangUp: server?.abandon(place)
+                at: slot)
+        case .hangUp: server?.abandon(slot)
         }
     }
 

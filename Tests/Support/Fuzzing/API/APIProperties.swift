@@ -13,12 +13,12 @@ enum APIProperties {
         let samples = SampleSale.shared.samples
         var verdict = Verdict.refused
         for _ in 0..<requestsMax where !choices.isEmpty {
-            let place = choices.number(below: samples.count + seconds.count)
-            guard place < samples.count else {
-                sale.stage.pass(.seconds(seconds[place - samples.count]))
+            let index = choices.number(below: samples.count + seconds.count)
+            guard index < samples.count else {
+                sale.stage.pass(.seconds(seconds[index - samples.count]))
                 continue
             }
-            var request = GeneratedRequest(samples[place])
+            var request = GeneratedRequest(samples[index])
             for _ in 0..<choices.number(below: 4) { request = changed(request, by: &choices) }
             verdict = try sale.send(request).answer.status < 400 ? .accepted : .refused
         }

@@ -58,8 +58,8 @@ enum Boundaries {
     static func large(for valid: JSONValue) -> [JSONValue] {
         switch valid {
         case .string(let text):
-            let place = text.lastIndex(of: ",").map(text.index(after:)) ?? text.startIndex
-            return [.string(text[..<place] + longText + text[place...])]
+            let position = text.lastIndex(of: ",").map(text.index(after:)) ?? text.startIndex
+            return [.string(text[..<position] + longText + text[position...])]
         case .integer, .number: return [.integer(200_000)]
         case .array(let elements):
             return [
@@ -113,8 +113,10 @@ enum Boundaries {
         var variations: [[UInt8]] = []
         if start > 0, bytes.count > start + 8 {
             // An id begins with its group and its shard, and ends with random bits.
-            for place in Array(start..<start + 5) + [bytes.count - 1] {
-                variations += "01z".utf8.map { bytes[..<place] + [$0] + bytes[(place + 1)...] }
+            for position in Array(start..<start + 5) + [bytes.count - 1] {
+                variations += "01z".utf8.map {
+                    bytes[..<position] + [$0] + bytes[(position + 1)...]
+                }
             }
         } else if bytes.count >= 12, let hidden = Base32.decode(bytes) {
             variations += withExtremes(hidden).map { Array(Base32.encode($0).utf8) }

@@ -35,9 +35,9 @@ package struct BoundarySweep {
         var writes = 0
         var random = PRNG(seed: 1)
         let samples = SampleSale.shared.samples.filter { $0.call.name == call }
-        for (place, sample) in samples.enumerated() {
+        for (index, sample) in samples.enumerated() {
             // Headers are tried once for each caller.
-            let isRepeated = samples[..<place].contains {
+            let isRepeated = samples[..<index].contains {
                 $0.request["header"] == sample.request["header"]
             }
             let slots = sample.slots.filter { !isRepeated || $0.steps[0] != .field("header") }
@@ -65,10 +65,10 @@ package struct BoundarySweep {
         }
         let filled = slots.filter { $0.steps[0] == .field("body") && sample.value[$0.steps] != nil }
         // Later slots are inside earlier ones, so they are changed first.
-        let pairs = filled.indices.flatMap { place in
-            Boundaries.large(for: sample.current(filled[place])).flatMap { value in
-                let request = sample.setting(filled[place], to: value)
-                return filled[..<place].flatMap { other in
+        let pairs = filled.indices.flatMap { index in
+            Boundaries.large(for: sample.current(filled[index])).flatMap { value in
+                let request = sample.setting(filled[index], to: value)
+                return filled[..<index].flatMap { other in
                     let current = request.current(other)
                     return (current.json.count > 5_000 ? [] : Boundaries.large(for: current))
                         .filter { $0.json.count < 200_000 }.map { request.setting(other, to: $0) }

@@ -11,6 +11,8 @@ package import Primitives
 package import SystemIO
 import Telemetry
 
+// A whole node on which tests stage HTTP requests, to see each answer and what it cost.
+
 /// A node's answer to a request, and what it cost.
 package struct StagedAnswer: Sendable {
     package var head: ResponseHead?

@@ -38,12 +38,12 @@ struct SampleSale: Sendable {
         (state, now) = (stage.node.state, stage.now)
         for line in Self.furtherSamples { samples.append(try sample(line)) }
         samples += calls.flatMap(declaredSamples)
-        for place in samples.indices where samples[place].call.method == "GET" {
+        for index in samples.indices where samples[index].call.method == "GET" {
             // Pages of one element, so that their answers have a cursor.
-            if let limit = samples[place].slots.first(where: { $0.name == "query.limit" }) {
-                samples[place].request[limit.steps] = .integer(1)
+            if let limit = samples[index].slots.first(where: { $0.name == "query.limit" }) {
+                samples[index].request[limit.steps] = .integer(1)
             }
-            samples[place].tokens = try tokens(of: samples[place], on: stage)
+            samples[index].tokens = try tokens(of: samples[index], on: stage)
         }
     }
 
@@ -66,25 +66,25 @@ struct SampleSale: Sendable {
     }
 
     private func sample(_ line: String) throws -> Sample {
-        let text = line.split(separator: "$").enumerated().map { place, part in
+        let text = line.split(separator: "$").enumerated().map { index, part in
             let name = part.prefix { $0.isLetter }
-            guard place > 0, let value = known.first(where: { $0.name == name }) else {
+            guard index > 0, let value = known.first(where: { $0.name == name }) else {
                 return String(part)
             }
             return value.text + part.dropFirst(name.count)
         }.joined()
-        var words = text.prefix { $0 != "{" }.split(whereSeparator: \.isWhitespace)
+        var arguments = text.prefix { $0 != "{" }.split(whereSeparator: \.isWhitespace)
             .prefix { $0 != "->" }.map(String.init)[...]
-        let name = words.popFirst()
+        let name = arguments.popFirst()
         let call = try require(calls.first { $0.name == name }, "there is a call for \(line)")
         var request = valid(call.schema)
-        if let key = words.last, key.hasPrefix("as:") {
-            words.removeLast()
+        if let key = arguments.last, key.hasPrefix("as:") {
+            arguments.removeLast()
             request[[.field("header"), .field("Authorization")]] =
                 key == "as:nobody" ? .null : .string("Bearer \(key.dropFirst(3))")
         }
-        for (part, word) in zip(request["path"]?.members ?? [], words) {
-            request[[.field("path"), .field(part.key)]] = .string(word)
+        for (part, argument) in zip(request["path"]?.members ?? [], arguments) {
+            request[[.field("path"), .field(part.key)]] = .string(argument)
         }
         if let start = text.firstIndex(of: "{"), let end = text.lastIndex(of: "}") {
             request[[.field("body")]] = try JSONValue(parsing: Array(text[start...end].utf8))

@@ -78,9 +78,9 @@ extension JSONValue {
             }
             var members = members
             let key = if case .field(let name) = step { name } else { members.first?.key ?? "x" }
-            let place = members.firstIndex { $0.key == key } ?? members.count
+            let index = members.firstIndex { $0.key == key } ?? members.count
             members.replaceSubrange(
-                place..<min(place + 1, members.count), with: child.map { [Member(key, $0)] } ?? [])
+                index..<min(index + 1, members.count), with: child.map { [Member(key, $0)] } ?? [])
             self = .object(members)
         }
     }

@@ -147,3 +147,75 @@ extension Message {
         }
     }
 }
+
+/// Builds frames byte by byte from the format's description, without the codec under test.
+enum FrameBytes {
+    /// The body of a forward's chunk that is not the last one.
+    static let fullChunkBytes = 13 + 64 * 1_024
+
+    /// A frame of any kind around any body. The low bits of `clock` choose the sender's clock as a
+    /// power of two. From 192 on, the flags are not those of this version.
+    static func checked(
+        kind: UInt8, clock: UInt8, _ body: [UInt8], _ seed: FrameSeed
+    ) -> [UInt8] {
+        var writer = ByteWriter(capacity: 24 + body.count)
+        writer.u16(0x6648)
+        writer.u8(4)
+        writer.u8(kind)
+        writer.u32(UInt32(body.count))
+        writer.i64(Int64(bitPattern: 1 << UInt64(clock & 63)))
+        writer.u32(clock >= 192 ? 2 : 0)
+        var crc = CRC32C(seed: seed.checksum)
+        crc.update(writer.bytes)
+        crc.update(body)
+        writer.u32(crc.value)
+        writer.raw(body)
+        return writer.bytes
+    }
+
+    /// The first frame in the bytes, according to its own length field.
+    static func first(in bytes: ArraySlice<UInt8>) -> [UInt8] {
+        var length = ByteReader(Array(bytes.dropFirst(4).prefix(4)))
+        let bodyBytes = (try? length.u32()).map { Int($0) } ?? 0
+        return Array(bytes.prefix(24 + bodyBytes))
+    }
+}
+
+/// How a node handles a request or an answer that another node forwarded.
+enum ForwardProperties {
+    /// No part of a request can be mistaken for another part.
+    static func check(_ request: ForwardRequest) throws(BrokenProperty) {
+        guard let (head, body) = request.parsed() else { return }
+        try require("\(head.method.name)" == request.method, "a forward has the request's method")
+        try require(
+            head.pathAndQuery.elementsEqual(request.target.utf8), "and its target")
+        try require(
+            head.fields.all.count == request.headers.count + 1, "a header is one header")
+        try require(body == request.body, "a forward's body is the request's")
+    }
+
+    /// A client can read the response.
+    static func check(_ response: ForwardResponse) throws(BrokenProperty) {
+        guard let answer = response.response else { return }
+        var bytes: [UInt8] = []
+        ResponseWriter(method: .get, version: .http11, persistence: .keepAlive)
+            .append(answer, date: HTTPDate(.zero), to: &bytes)
+        var parser = ResponseParser(limits: .wide)
+        parser.feed(bytes)
+        guard case .head(let head) = parser.next(answering: .get) else {
+            // The forwarding node is not at fault if there are more headers than a client accepts.
+            try require(response.headers.count > 100, "an answer that is passed on can be read")
+            return
+        }
+        try require(head.statusCode == response.status, "its status is the same")
+        var body: [UInt8] = []
+        var event = parser.next(answering: .get)
+        while case .bodyPart(let part) = event {
+            body += part
+            event = parser.next(answering: .get)
+        }
+        guard event != .refused(.bodyTooLarge) else { return }
+        try require(event == .end && body == response.body, "its body is the same")
+        try require(parser.isIdle, "and nothing is left")
+    }
+}

@@ -95,9 +95,9 @@ enum PeerSeeds {
     private static func longForward(of short: [UInt8]) -> [UInt8] {
         var first = short
         first[0] |= 0x80
-        let place = 4 + 12
-        first[place] = 0
-        var last = Array(short[..<place])
+        let offset = 4 + 12
+        first[offset] = 0
+        var last = Array(short[..<offset])
         (last[2], last[3]) = (0, 20)
         last[4 + 8] = 1
         return first + last + [1] + Array("the end".utf8)
