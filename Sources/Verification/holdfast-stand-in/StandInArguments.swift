@@ -4,6 +4,8 @@ import Primitives
 import ProviderStandIns
 import SystemIO
 
+// The options of `holdfast-stand-in`, which runs a test double of a payment provider.
+
 extension ParsedArguments {
     /// Parses the arguments after `holdfast-stand-in stripe`, `razorpay` or `sign stripe`.
     init(ofStandIn arguments: some Sequence<String>) throws(UsageError) {

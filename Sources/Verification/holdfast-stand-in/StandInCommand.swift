@@ -1,10 +1,10 @@
+import PaymentPrograms
 import Primitives
 import ProviderStandIns
-import PaymentPrograms
 import SystemIO
 import Telemetry
 
-/// `holdfast-stand-in`: runs a stand-in for a payment provider as a separate process.
+/// `holdfast-stand-in`: runs a test double of Stripe or Razorpay as a separate process.
 enum StandInCommand {
     private static let help = """
         holdfast-stand-in: imitates payment providers; no money moves
@@ -45,24 +45,24 @@ enum StandInCommand {
         do throws(UsageError) {
             switch arguments.first {
             case "stripe":
-                let read = try ParsedArguments(ofStandIn: rest)
+                let options = try ParsedArguments(ofStandIn: rest)
                 let provider = StripeStandIn(
-                    key: try read.key(), webhookSecrets: try read.webhookSecrets(),
-                    limits: try read.integer("--calls-per-second", in: 0...1_000_000)
+                    key: try options.key(), webhookSecrets: try options.webhookSecrets(),
+                    limits: try options.integer("--calls-per-second", in: 0...1_000_000)
                         .map { StripeLimits(operation: $0) })
-                return try serve(provider, read)
+                return try serve(provider, options)
             case "razorpay":
-                let read = try ParsedArguments(ofStandIn: rest)
-                let key = try read.key()
-                guard read.value("--calls-per-second") == nil else {
+                let options = try ParsedArguments(ofStandIn: rest)
+                let key = try options.key()
+                guard options.value("--calls-per-second") == nil else {
                     throw UsageError("--calls-per-second: only for stripe")
                 }
                 guard key.contains(":") else {
                     throw UsageError("--key-file: must contain KEY_ID:KEY_SECRET")
                 }
                 let provider = RazorpayStandIn(
-                    key: key, webhookSecrets: try read.webhookSecrets())
-                return try serve(provider, read)
+                    key: key, webhookSecrets: try options.webhookSecrets())
+                return try serve(provider, options)
             case "sign": return try sign(rest)
             default: throw UsageError("missing or unknown command; use stripe, razorpay or sign")
             }
@@ -82,8 +82,9 @@ enum StandInCommand {
         let seed: UInt64? = try arguments.integer("--misbehave")
         let logger = Logger(
             level: .info, node: nil, now: SystemClock.wallNow, sink: LogOutput().writeLine)
-        // Blocking the signals also turns a broken connection into a call's error. There is no need
-        // to wait for a signal, because everything that was answered is on disk.
+        // `block()` also makes a broken connection an error of the call, instead of a signal. The
+        // stop signals are unblocked again, so they end the process at once. That is safe because
+        // everything that was answered is on disk.
         StopSignal.block()
         StopSignal.unblock()
         do {
@@ -109,8 +110,8 @@ enum StandInCommand {
     }
 
     private static func sign(_ arguments: ArraySlice<String>) throws(UsageError) -> Int32 {
-        let read = try ParsedArguments(ofStandIn: arguments.dropFirst())
-        let secrets = try read.webhookSecrets()
+        let options = try ParsedArguments(ofStandIn: arguments.dropFirst())
+        let secrets = try options.webhookSecrets()
         let body: [UInt8]
         do throws(SystemError) {
             body = try readFile("/dev/stdin")
@@ -120,7 +121,7 @@ enum StandInCommand {
         let signature: String
         switch arguments.first {
         case "stripe":
-            let seconds = try read.integer("--time", in: 0...Int64(1 << 40))
+            let seconds = try options.integer("--time", in: 0...Int64(1 << 40))
             let time = seconds.map { WallTime($0 * 1_000) }
             signature = StripeSignature.header(
                 body, secrets: secrets, at: time ?? SystemClock.wallNow())
@@ -129,5 +130,14 @@ enum StandInCommand {
         }
         writeToStandardOutput("\(signature)\n")
         return 0
+    }
+}
+
+/// The entry point. It contains no closures, because they would belong to the main actor.
+@main
+struct HoldfastStandIn {
+    static func main() {
+        FileSystem.restrictNewFiles()
+        exitAtOnce(StandInCommand.run(Array(CommandLine.arguments.dropFirst())))
     }
 }

@@ -6,8 +6,9 @@ import Primitives
 import ProviderStandIns
 import SystemIO
 
-/// Serves a stand-in over HTTP. Each change is written to the book before it is answered, so the
-/// process can be killed at any moment and resumes where it was.
+/// Serves a stand-in (a test double of a payment provider) over HTTP. Each change is written to a
+/// log file, the *book*, before it is answered. So the process can be killed at any moment, and
+/// resumes where it was.
 final class StandInService<Account: ProviderAccount> {
     private let loop: EventLoop
     private let lock: DirectoryLock
@@ -16,14 +17,14 @@ final class StandInService<Account: ProviderAccount> {
     private var server: HTTPServer<StandInService>?
     private let webhookClient: HTTPClient?
     private let webhookURL: ServerURL?
-    private var answers: [(place: ResponsePlace, answer: WebResponse)] = []
-    /// How many inputs the book had at the start.
+    private var answers: [(slot: ResponsePlace, answer: WebResponse)] = []
+    /// How many inputs the book had at startup.
     let replayedCount: Int
 
     private static var bodyBytesMax: Int { 64 * 1_024 }
     /// The timeout for a webhook's response, which matches Razorpay's.
     private static var webhookTimeout: Milliseconds { .seconds(5) }
-    /// How often it checks for due tasks.
+    /// The longest wait before due tasks are checked.
     private static var pause: Milliseconds { Milliseconds(50) }
 
     /// Locks the directory, replays its book, and listens.
@@ -57,7 +58,7 @@ final class StandInService<Account: ProviderAccount> {
             count += 1
         }
         replayedCount = count
-        // Each start gets different faults, or the same one would always come first.
+        // Each startup gets different faults, or the same one would always come first.
         if let seed { provider.misbehaviour = Misbehaviour(seed: seed &+ UInt64(count)) }
         self.provider = provider
         do throws(SystemError) {
@@ -80,11 +81,11 @@ final class StandInService<Account: ProviderAccount> {
         try bookFile.commit()
         let iterationAnswers = answers
         answers.removeAll(keepingCapacity: true)
-        for (place, answer) in iterationAnswers {
+        for (slot, answer) in iterationAnswers {
             if answer.isLost {
-                server?.abandon(place)
+                server?.abandon(slot)
             } else {
-                server?.respond(at: place, with: HTTPResponse(answer))
+                server?.respond(at: slot, with: HTTPResponse(answer))
             }
         }
         server?.flush()
@@ -110,9 +111,9 @@ extension StandInService: HTTPService {
         .accept(bodyBytesMax: Self.bodyBytesMax)
     }
 
-    func respond(to request: IncomingRequest, at place: ResponsePlace) {
+    func respond(to request: IncomingRequest, at slot: ResponsePlace) {
         let answer = provider.respond(to: WebRequest(request), at: loop.instant.wall)
-        answers.append((place, answer))
+        answers.append((slot, answer))
     }
 
     func errorResponse(to error: RequestError, head: RequestHead?) -> HTTPResponse {

@@ -1,5 +1,8 @@
 import HTTPProtocol
 
+// The report with which tests count the money that a stand-in (a test double of a payment provider)
+// has taken.
+
 /// Money that a payment took.
 package struct Charge: Hashable, Sendable {
     /// Holdfast's payment id, or nil if the request didn't include one.
@@ -11,7 +14,7 @@ package struct Charge: Hashable, Sendable {
     package var refunded: Int64
     /// In uppercase.
     package var currency: String
-    /// What lost disputes have taken back.
+    /// The amount that lost disputes have taken back.
     package var lost: Int64 = 0
     /// The amount that the provider has withdrawn for an open dispute.
     package var withheld: Int64 = 0
@@ -37,11 +40,11 @@ struct ChargeReport {
     init(_ charges: [Charge]) {
         self.charges = charges
         for charge in charges {
-            let place = totals.firstIndex { $0.currency == charge.currency } ?? totals.count
-            if place == totals.count { totals.append(Total(currency: charge.currency)) }
-            totals[place].count += 1
-            totals[place].amount += charge.amount
-            totals[place].refunded += charge.refunded
+            let index = totals.firstIndex { $0.currency == charge.currency } ?? totals.count
+            if index == totals.count { totals.append(Total(currency: charge.currency)) }
+            totals[index].count += 1
+            totals[index].amount += charge.amount
+            totals[index].refunded += charge.refunded
         }
     }
 

@@ -1,6 +1,6 @@
 import Primitives
 
-/// A fault that the stand-in can inject into a request.
+/// A fault that a stand-in (a test double of a payment provider) can inject into a request.
 package enum Fault: Hashable, Sendable {
     /// The request never arrives.
     case requestLost
@@ -57,6 +57,7 @@ package struct Misbehaviour: Hashable, Sendable {
     /// The faults of the shop's next requests, in order. Nil means no fault.
     package var nextFaults: [Fault?] = []
     private var seed: UInt64?
+    /// How many random decisions have been made.
     private var drawn: UInt64 = 0
 
     /// One in this many requests has a fault.
@@ -94,7 +95,8 @@ package struct Misbehaviour: Hashable, Sendable {
         }
     }
 
-    /// Each decision gets its own generator, so it doesn't depend on how many numbers others drew.
+    /// A random number generator for the next decision, or nil without a seed. Each decision gets
+    /// its own, so it doesn't depend on how many numbers the others drew.
     private mutating func draw() -> PRNG? {
         guard let seed else { return nil }
         drawn += 1

@@ -1,8 +1,11 @@
 package import PaymentProviders
 package import Primitives
 
-/// A shop's account at a provider: the durable state, and everything derived from it. The state
-/// depends only on the requests that change it and on their times, so they can be replayed.
+/// The provider-specific part of a stand-in, which is a test double of a payment provider. It
+/// models a shop's account: the durable state, and everything derived from it.
+///
+/// The state depends only on the requests that change it and on their times, so it can be rebuilt
+/// by replaying them.
 package protocol ProviderAccount: Sendable {
     /// How long the provider retries a webhook that isn't acknowledged.
     static var webhookPeriod: Milliseconds { get }
@@ -12,7 +15,7 @@ package protocol ProviderAccount: Sendable {
     /// Classifies a request by its sender, and by whether it may change the account.
     func kind(of request: WebRequest) -> RequestKind
     /// Rejects a request that has a bad key or exceeds a rate limit. Doesn't change the account.
-    /// - Parameter underWay: the number of the shop's other requests in progress.
+    /// - Parameter inFlight: the number of the shop's other requests in progress.
     mutating func refusal(
         of request: WebRequest, underWay: Int, at now: WallTime
     ) -> WebResponse?
@@ -71,7 +74,7 @@ package struct ProviderEvent: Hashable, Sendable {
 /// The secrets that sign webhooks.
 package struct WebhookSecrets: Hashable, Sendable {
     package var current: [UInt8]
-    /// The previous secret, kept while receivers may not know the current one.
+    /// The previous secret. It is kept while receivers may not know the current one.
     package var former: [UInt8]?
 
     package init(_ current: [UInt8], former: [UInt8]? = nil) {
@@ -82,5 +85,30 @@ package struct WebhookSecrets: Hashable, Sendable {
     /// One secret or two, the current one first.
     package init(_ current: String, former: String? = nil) {
         self.init(Array(current.utf8), former: former.map { Array($0.utf8) })
+    }
+}
+
+/// The value of `Authorization` for a user and a password (RFC 7617).
+enum BasicCredentials {
+    private static let digits = Array(
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
+
+    /// - Parameter pair: `user:password`.
+    static func header(_ pair: String) -> String { "Basic \(base64(Array(pair.utf8)))" }
+
+    /// Encodes the bytes as in RFC 4648 §4.
+    private static func base64(_ bytes: [UInt8]) -> String {
+        var text: [UInt8] = []
+        for start in stride(from: 0, to: bytes.count, by: 3) {
+            let group = bytes[start..<min(start + 3, bytes.count)]
+            var bits = group.reduce(0) { $0 << 8 | Int($1) }
+            bits <<= 8 * (3 - group.count)
+            for index in 0..<4 {
+                text.append(
+                    index <= group.count
+                        ? digits[bits >> (18 - 6 * index) & 63] : UInt8(ascii: "="))
+            }
+        }
+        return String(decoding: text, as: UTF8.self)
     }
 }

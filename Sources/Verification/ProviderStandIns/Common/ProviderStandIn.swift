@@ -1,6 +1,53 @@
 package import PaymentProviders
 package import Primitives
 
+/// A test double of a payment provider, without I/O. Requests go in, answers and webhooks come out,
+/// and equal inputs make equal states. So it can be driven by a test, or written to disk as its
+/// inputs.
+package protocol StandIn: Sendable {
+    /// Answers a request that arrives at `now`. A response that `isLost` is never sent.
+    mutating func respond(to request: WebRequest, at now: WallTime) -> WebResponse
+    /// Returns the signed webhooks that became due since the last call. Post each to the receiver's
+    /// own target until it gets a 2xx.
+    mutating func takeWebhooks(at now: WallTime) -> [WebRequest]
+    /// Records a webhook's response status, or nil for no response. Without a 2xx, the webhook is
+    /// signed again and reissued later, so the caller needn't retry it.
+    mutating func noteWebhookResponse(_ status: Int?, to webhook: WebRequest, at now: WallTime)
+}
+
+extension WebResponse {
+    /// No response. The connection breaks, so the client can't know the request's outcome.
+    package static let lost = WebResponse(0)
+
+    package var isLost: Bool { status == 0 }
+
+    /// The response of a proxy that timed out. It isn't JSON.
+    static let gatewayTimeout = WebResponse(
+        504, headers: ["content-type": "text/html"], body: Array("<h1>504</h1>".utf8))
+
+    /// A file for browsers.
+    /// - Parameter type: such as `text/html`.
+    static func page(_ type: String, _ content: [UInt8]) -> WebResponse {
+        WebResponse(200, headers: ["content-type": "\(type); charset=utf-8"], body: content)
+    }
+
+    static func json(_ status: Int, _ body: [UInt8]) -> WebResponse {
+        WebResponse(status, headers: ["content-type": "application/json"], body: body)
+    }
+}
+
+extension WebRequest {
+    /// The target up to its question mark.
+    var path: Substring { target.prefix { $0 != "?" } }
+
+    /// The query as sent; nil when there is none.
+    var query: ArraySlice<UInt8>? {
+        target.utf8.firstIndex(of: UInt8(ascii: "?")).map { mark in
+            Array(target.utf8[mark...].dropFirst())[...]
+        }
+    }
+}
+
 /// A stand-in for a provider: the shop's account, a network that can lose requests and responses,
 /// and webhooks that are retried until they are acknowledged.
 package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
@@ -9,9 +56,11 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
     /// The faults to inject from now on.
     package var misbehaviour: Misbehaviour
     private var outbox = WebhookOutbox()
+    /// The changes since the last `takeInputs`.
     private var inputs: [StandInInput] = []
-    /// The shop's calls since `takeInputs`. Their responses are sent together.
-    private var callsUnderWay = 0
+    /// The number of the shop's calls since `takeInputs`. They count as concurrent, because their
+    /// responses are sent together.
+    private var callsInFlight = 0
     /// The latest time seen so far, so that setting the clock back has no effect.
     private var time = WallTime.zero
 
@@ -30,15 +79,15 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
         let kind = account.kind(of: request)
         var fault: Fault?
         if kind != .buyer {
-            let refusal = account.refusal(of: request, underWay: callsUnderWay, at: time)
-            callsUnderWay += 1
+            let refusal = account.refusal(of: request, underWay: callsInFlight, at: time)
+            callsInFlight += 1
             if let refusal { return refusal }
             fault = misbehaviour.nextFault()
         }
         switch fault {
         case .requestLost: return .lost
         case .refused(let reason):
-            // Reads never wait for a lock.
+            // A read never waits for a lock, so it can't get a conflict.
             return account.refusal(for: kind == .read ? .tooManyRequests : reason)
         case nil, .answerLost, .gatewayTimeout, .failed: break
         }
@@ -90,6 +139,7 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
         outbox.noteChangedSecret()
     }
 
+    /// Queues the events' webhooks.
     private mutating func post(_ events: [ProviderEvent]) {
         for event in events { outbox.add(event, delays: misbehaviour.nextDelays()) }
     }
@@ -99,7 +149,7 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
     /// Returns the inputs that changed the account since the last call, for `replay`. Call it
     /// before you send the responses to the requests so far.
     package mutating func takeInputs() -> [StandInInput] {
-        callsUnderWay = 0
+        callsInFlight = 0
         defer { inputs.removeAll(keepingCapacity: true) }
         return inputs
     }

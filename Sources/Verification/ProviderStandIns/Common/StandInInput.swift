@@ -2,7 +2,8 @@ package import HTTPProtocol
 import PaymentProviders
 package import Primitives
 
-/// An input that changes a stand-in's account. Replaying all inputs in order rebuilds the account.
+/// An input that changes the account of a stand-in (a test double of a payment provider). These are
+/// written to disk, because replaying them in order rebuilds the account.
 package enum StandInInput: Hashable, Sendable {
     case request(Request)
     /// The webhook receiver has acknowledged an event.

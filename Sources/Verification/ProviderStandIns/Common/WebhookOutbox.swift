@@ -1,12 +1,14 @@
 import Primitives
 
-/// Unacknowledged events. Some are sent twice, and each copy gets its own response.
+/// The events whose webhooks a stand-in (a test double of a payment provider) still has to deliver.
+/// Some are sent twice, and each copy gets its own response.
 struct WebhookOutbox: Sendable {
     /// The delivery state of an event's copies.
     private struct Delivery {
         var event: ProviderEvent
-        /// Copies that are still to be sent, or still await a response.
+        /// The number of copies that are still to be sent.
         var waiting: Int
+        /// The number of copies that were sent and have no response yet.
         var unanswered = 0
         var failures = 0
     }
@@ -22,6 +24,7 @@ struct WebhookOutbox: Sendable {
         for delay in delays { schedule.add(event.id, at: event.time + delay) }
     }
 
+    /// Returns the events that are due to be sent.
     mutating func take(at now: WallTime) -> [ProviderEvent] {
         var events: [ProviderEvent] = []
         while let (id, _) = schedule.next(by: now) {

@@ -1,7 +1,8 @@
 import HTTPProtocol
 import Primitives
 
-/// Orders, and which amounts they may have.
+/// The calls for orders in our test double of Razorpay. An order is an amount that a buyer may try
+/// to pay.
 extension RazorpayAccount {
     private static let minute = Milliseconds.seconds(60)
     private static let amountMax: Int64 = 999_999_999_999
@@ -40,8 +41,9 @@ extension RazorpayAccount {
         return order.json
     }
 
-    /// In the smallest unit, and at least one rupee. Dinars and rials have three decimals, of which
-    /// the last is unused (razorpay.com/docs/api/orders/create).
+    /// Throws if Razorpay would refuse the amount. It is in the currency's smallest unit, and must
+    /// be at least one rupee. Dinars and rials have three decimals, of which the last is unused
+    /// (razorpay.com/docs/api/orders/create).
     private static func check(_ amount: Int64, _ currency: String) throws(RazorpayProblem) {
         guard currency.utf8.count == 3, currency.utf8.allSatisfy({ (0x41...0x5A).contains($0) })
         else { throw RazorpayProblem(field: "currency", "\(currency) is not supported.") }
@@ -53,6 +55,7 @@ extension RazorpayAccount {
         }
     }
 
+    /// Reads a new order's capture settings.
     private static func capture(
         _ fields: RazorpayFields
     ) throws(RazorpayProblem) -> (isManual: Bool, timeout: Milliseconds) {
@@ -71,7 +74,8 @@ extension RazorpayAccount {
         }
     }
 
-    /// Only an order's notes can be changed (razorpay.com/docs/api/orders/update).
+    /// Replaces an order's notes. Nothing else about an order can be changed
+    /// (razorpay.com/docs/api/orders/update).
     mutating func note(
         _ id: String, _ fields: RazorpayFields
     ) throws(RazorpayProblem) -> JSONFragment {
@@ -80,7 +84,7 @@ extension RazorpayAccount {
         return orders[slot].json
     }
 
-    /// The newest first.
+    /// Lists orders, the newest first.
     func listOrders(_ fields: RazorpayFields) throws(RazorpayProblem) -> JSONFragment {
         let receipt = try fields.text("receipt")
         let from = try fields.integer("from") ?? .min

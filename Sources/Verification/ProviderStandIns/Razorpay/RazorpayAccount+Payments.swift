@@ -2,7 +2,12 @@ import HTTPProtocol
 import PaymentProviders
 package import Primitives
 
-/// A payment's life: checkout, capture, and the steps that follow on a timer.
+/// The life of a payment in our test double of Razorpay: checkout, capture, refunds, and the steps
+/// that follow on a timer.
+///
+/// For example, the buyer pays an order at `POST /checkout`, which authorizes a payment. If the
+/// order has manual capture and the shop doesn't capture the payment in time, the money returns to
+/// the buyer.
 extension RazorpayAccount {
     /// The delay of a late authorization or a refund. At Razorpay, it is days.
     static let slowness = Milliseconds.seconds(5)
@@ -149,9 +154,9 @@ extension RazorpayAccount {
         if let end = payment.disputeEnd {
             schedule.add(.dispute(payment: payment.id, end: end), at: now + Self.slowness)
         }
-        guard let place = orders.slot(of: payment.order) else { return }
-        orders[place].payment = payment.id
-        tell("order.paid", [("payment", payment.json), ("order", orders[place].json)], at: now)
+        guard let orderSlot = orders.slot(of: payment.order) else { return }
+        orders[orderSlot].payment = payment.id
+        tell("order.paid", [("payment", payment.json), ("order", orders[orderSlot].json)], at: now)
     }
 
     func refund(_ id: String) throws(RazorpayProblem) -> RazorpayRefund {
@@ -233,8 +238,8 @@ extension RazorpayAccount {
             guard let slot = refunds.slot(of: id) else { return }
             refunds[slot].state = state
             let refund = refunds[slot]
-            if state == .failed, let place = payments.slot(of: refund.payment) {
-                payments[place].refunded -= refund.amount
+            if state == .failed, let paymentSlot = payments.slot(of: refund.payment) {
+                payments[paymentSlot].refunded -= refund.amount
             }
             tell(refund, at: now)
         }

@@ -2,7 +2,22 @@ import HTTPProtocol
 package import PaymentProviders
 package import Primitives
 
-/// A shop's account at Razorpay.
+/// A test double for the parts of Razorpay that an adapter needs for orders with manual capture.
+/// `POST /checkout` replaces the buyer's payment in Razorpay's window.
+package typealias RazorpayStandIn = ProviderStandIn<RazorpayAccount>
+
+extension ProviderStandIn where Account == RazorpayAccount {
+    /// - Parameter key: the key's id, a colon, and its secret.
+    package init(
+        key: String, webhookSecrets: WebhookSecrets, misbehaviour: Misbehaviour = .none
+    ) {
+        self.init(
+            account: RazorpayAccount(key: key), secrets: webhookSecrets, misbehaviour: misbehaviour)
+    }
+}
+
+/// A shop's account in that test double. This file routes requests and emits events. The extensions
+/// have the rules for orders, payments and disputes.
 package struct RazorpayAccount: ProviderAccount {
     /// Work that runs later, on a timer.
     enum Task: Sendable {
@@ -29,9 +44,9 @@ package struct RazorpayAccount: ProviderAccount {
     /// The balance available for refunds. Nil means unlimited.
     var balance: Int64?
     var schedule = Schedule<Task>()
-    private var untold: [ProviderEvent] = []
+    private var unsentEvents: [ProviderEvent] = []
 
-    /// A day, after which Razorpay switches the endpoint off.
+    /// Razorpay retries a webhook for a day, and then switches the endpoint off.
     package static let webhookPeriod = Milliseconds.seconds(24 * 3_600)
 
     init(key: String) {
@@ -87,12 +102,12 @@ package struct RazorpayAccount: ProviderAccount {
         }
     }
 
-    /// Only refunds have idempotency keys.
+    /// Answers a request with an idempotency key, which only refunds have.
     private mutating func respond(
         to request: WebRequest, _ endpoint: RazorpayEndpoint, _ fields: RazorpayFields,
         key: String, _ failure: Fault.Failure?, at now: WallTime
     ) throws(RazorpayProblem) -> WebResponse {
-        guard key.utf8.count >= 10, key.utf8.allSatisfy(\.isOfRefundKey) else {
+        guard key.utf8.count >= 10, key.utf8.allSatisfy(\.isAllowedInRefundKey) else {
             throw RazorpayProblem(
                 field: "X-Refund-Idempotency",
                 "The key must have at least 10 characters: letters, digits, hyphens, underscores.")
@@ -170,25 +185,25 @@ package struct RazorpayAccount: ProviderAccount {
         at now: WallTime
     ) {
         var body: [UInt8] = []
-        body.appendJSONObject { notice in
-            notice.field("entity", "event")
-            notice.field("event", event.description)
-            notice.array("contains") { kinds in
+        body.appendJSONObject { envelope in
+            envelope.field("entity", "event")
+            envelope.field("event", event.description)
+            envelope.array("contains") { kinds in
                 for entity in entities { kinds.element(entity.kind.description) }
             }
-            notice.object("payload") { payload in
+            envelope.object("payload") { payload in
                 for entity in entities {
                     payload.object(entity.kind) { $0.field("entity", entity.json) }
                 }
             }
-            notice.field("created_at", now.rawValue / 1_000)
+            envelope.field("created_at", now.rawValue / 1_000)
         }
-        untold.append(ProviderEvent(id: ids.next("evt", at: now), body: body, time: now))
+        unsentEvents.append(ProviderEvent(id: ids.next("evt", at: now), body: body, time: now))
     }
 
     package mutating func takeEvents() -> [ProviderEvent] {
-        defer { untold.removeAll(keepingCapacity: true) }
-        return untold
+        defer { unsentEvents.removeAll(keepingCapacity: true) }
+        return unsentEvents
     }
 
     package func noteDelivery(of event: String) {}
@@ -223,12 +238,26 @@ package struct RazorpayAccount: ProviderAccount {
 }
 
 extension UInt8 {
-    fileprivate var isOfRefundKey: Bool {
+    fileprivate var isAllowedInRefundKey: Bool {
         switch self {
         case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "a")...UInt8(ascii: "z"),
             UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "-"), UInt8(ascii: "_"):
             true
         default: false
         }
+    }
+}
+
+/// Razorpay's signatures (razorpay.com/docs/webhooks/validate-test).
+package enum RazorpaySignature {
+    /// The value of `X-Razorpay-Signature`. It contains no timestamp.
+    package static func header(_ body: [UInt8], secret: [UInt8]) -> String {
+        Hex.encode(HMACSHA256.authenticate(body, key: secret))
+    }
+
+    /// The proof, passed from the buyer's window to the shop, that the payment belongs to the
+    /// order.
+    package static func proof(order: String, payment: String, keySecret: String) -> String {
+        header(Array("\(order)|\(payment)".utf8), secret: Array(keySecret.utf8))
     }
 }

@@ -1,7 +1,8 @@
 import HTTPProtocol
 import Primitives
 
-/// A cardholder's dispute of a payment (razorpay.com/docs/api/disputes/entity).
+/// A cardholder's dispute of a payment, in our test double of Razorpay
+/// (razorpay.com/docs/api/disputes/entity).
 struct RazorpayDispute: Identifiable, Hashable, Sendable {
     let id: String
     let payment: String
@@ -9,9 +10,11 @@ struct RazorpayDispute: Identifiable, Hashable, Sendable {
     let currency: String
     let createdAt: WallTime
     var status = "open"
+    /// Whether the money was taken from the shop.
     var isDeducted = false
 
-    /// The statuses that can follow `open`, one after the other.
+    /// The ways in which a dispute can go on after `open`. Each lists statuses in order, so `lost
+    /// won` is lost first and won later.
     static let courses = ["won", "lost", "closed", "lost won", "lost closed"]
 
     /// The entity as it appears in responses and events.
@@ -51,6 +54,7 @@ extension RazorpayAccount {
         schedule.add(.closeDispute(dispute.id, end: end), at: now + Self.slowness)
     }
 
+    /// Moves the dispute to the first status in `end`, and schedules the remaining ones.
     mutating func closeDispute(_ id: String, end: String, at now: WallTime) {
         guard let slot = disputes.slot(of: id), let payment = payments[disputes[slot].payment]
         else { return }

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// The endpoints that the stand-in supports, with the id from their path.
+/// The endpoints that our test double of Razorpay supports, each with the id from its path.
 enum RazorpayEndpoint: Hashable, Sendable {
     case createOrder
     case listOrders

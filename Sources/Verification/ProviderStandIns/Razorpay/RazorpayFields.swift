@@ -1,7 +1,8 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// The members of a request's JSON body, or its query parameters as strings.
+/// The fields of a request to our test double of Razorpay: the members of its JSON body, or its
+/// query parameters as strings.
 struct RazorpayFields: Hashable, Sendable {
     private let value: JSONValue
 

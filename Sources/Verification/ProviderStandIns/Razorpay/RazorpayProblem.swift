@@ -1,8 +1,8 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// A Razorpay error (razorpay.com/docs/errors). Nearly all errors have the same code, so only the
-/// status and reason distinguish them.
+/// An error response of our test double of Razorpay (razorpay.com/docs/errors). Nearly all errors
+/// have the same code, so only the status and reason distinguish them.
 struct RazorpayProblem: Error, Hashable, Sendable {
     enum Code: String, Hashable, Sendable {
         case badRequest = "BAD_REQUEST_ERROR"

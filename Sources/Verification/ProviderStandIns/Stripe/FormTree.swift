@@ -46,7 +46,7 @@ package struct FormTree: Hashable, Sendable {
         return ([String(name[..<bracket])] + parts)[...]
     }
 
-    /// Returns the tree with the leaf added, or nil if its place is taken.
+    /// Returns the tree with the leaf added, or nil if it conflicts with an existing value.
     private static func insert(
         _ leaf: String, at path: ArraySlice<String>, in tree: JSONValue?
     ) -> JSONValue? {
@@ -65,11 +65,11 @@ package struct FormTree: Hashable, Sendable {
             guard case .object(let present) = tree else { return nil }
             members = present
         }
-        let place = members.firstIndex { $0.key == key }
-        let former = place.map { members[$0].value }
+        let index = members.firstIndex { $0.key == key }
+        let former = index.map { members[$0].value }
         guard let value = insert(leaf, at: path.dropFirst(), in: former) else { return nil }
-        if let place {
-            members[place] = JSONValue.Member(key, value)
+        if let index {
+            members[index] = JSONValue.Member(key, value)
         } else {
             members.append(JSONValue.Member(key, value))
         }

@@ -2,7 +2,11 @@ import HTTPProtocol
 import PaymentProviders
 package import Primitives
 
-/// Taking money: confirmation, the buyer's authentication, and their delayed results.
+/// How our test double of Stripe takes money: confirmation, the buyer's authentication, and their
+/// delayed results.
+///
+/// For example, confirming with `pm_card_threeDSecure2Required` moves the PaymentIntent to
+/// `requires_action`. When the buyer opens `GET /act/{intent}`, it succeeds.
 extension StripeAccount {
     /// How long a slow payment or refund takes. At Stripe it is days.
     static let slowness = Milliseconds.seconds(5)
@@ -71,7 +75,8 @@ extension StripeAccount {
         throw problem
     }
 
-    /// Stripe doesn't publish its rule. It is known to refuse `a@com` and `a@.example.com`.
+    /// Whether Stripe would accept this email address. Stripe doesn't publish its rule. It is known
+    /// to refuse `a@com` and `a@.example.com`.
     private static func isAddress(_ text: String) -> Bool {
         let parts = text.split(separator: "@")
         let labels = parts.last?.split(separator: ".", omittingEmptySubsequences: false) ?? []

@@ -1,7 +1,8 @@
 import HTTPProtocol
 import Primitives
 
-/// Creating and ending PaymentIntents.
+/// How our test double of Stripe creates and cancels PaymentIntents, which are Stripe's objects for
+/// payments.
 extension StripeAccount {
     func intent(_ id: String) throws(StripeProblem) -> StripeIntent {
         guard let intent = intents[id] else { throw .missing("PaymentIntent", id) }

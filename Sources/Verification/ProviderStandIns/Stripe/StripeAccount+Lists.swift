@@ -1,7 +1,8 @@
 import HTTPProtocol
 import Primitives
 
-/// Lists, the newest first (docs.stripe.com/api/pagination).
+/// The lists and the search of our test double of Stripe. Lists have the newest object first
+/// (docs.stripe.com/api/pagination).
 extension StripeAccount {
     private static let eventLifetime = Milliseconds.seconds(30 * 24 * 3_600)
     /// The delay before a search finds a new object. At Stripe, it is usually shorter, but

@@ -1,7 +1,10 @@
 import HTTPProtocol
 import Primitives
 
-/// Refunds (docs.stripe.com/refunds).
+/// How our test double of Stripe makes refunds (docs.stripe.com/refunds).
+///
+/// For example, if the shop's balance is 300 and it refunds 500 of a card payment, the refund stays
+/// `pending` until the balance is raised. For other payment methods, it is refused.
 extension StripeAccount {
     func refund(_ id: String) throws(StripeProblem) -> StripeRefund {
         guard let refund = refunds[id] else { throw .missing("refund", id) }
@@ -50,7 +53,7 @@ extension StripeAccount {
             }
         }
         refunds.append(refund)
-        giveBack(amount, of: intent.id)
+        addRefunded(amount, of: intent.id)
         tell(.refundCreated, refund.json, because: call.cause, at: call.time)
         return refund.json
     }
@@ -75,7 +78,7 @@ extension StripeAccount {
         return intent
     }
 
-    /// Makes the refunds that have waited for the balance, as far as it goes.
+    /// Completes the refunds that have waited for the balance, as far as the balance covers them.
     mutating func fundRefunds(at now: WallTime) {
         for refund in refunds.rows where refund.lacksFunds && refund.state == .pending {
             guard refund.amount <= balance ?? .max else { continue }
@@ -92,12 +95,59 @@ extension StripeAccount {
         let refund = refunds[slot]
         tell(.refundUpdated, refund.json, because: nil, at: now)
         if state == .failed {
-            giveBack(-refund.amount, of: refund.intent)
+            addRefunded(-refund.amount, of: refund.intent)
             tell(.refundFailed, refund.json, because: nil, at: now)
         }
     }
 
-    private mutating func giveBack(_ amount: Int64, of intent: String) {
+    private mutating func addRefunded(_ amount: Int64, of intent: String) {
         if let slot = intents.slot(of: intent) { intents[slot].refunded += amount }
+    }
+}
+
+/// A refund (docs.stripe.com/refunds).
+struct StripeRefund: Identifiable, Hashable, Sendable {
+    enum State: String, Hashable, Sendable {
+        /// → succeeded
+        case pending
+        /// → failed
+        case succeeded
+        /// The money is back with the shop.
+        case failed
+    }
+
+    let id: String
+    let intent: String
+    let charge: String?
+    let amount: Int64
+    let currency: String
+    let metadata: [Metadatum]
+    let reason: String?
+    let createdAt: WallTime
+    var state: State
+    /// Whether it waits for the shop's balance.
+    var lacksFunds = false
+    var failureReason = "lost_or_stolen_card"
+
+    /// The object as it appears in responses and events.
+    var json: JSONFragment {
+        var bytes: [UInt8] = []
+        bytes.appendJSONObject { object in
+            object.field("id", id)
+            object.field("object", "refund")
+            object.field("status", state.rawValue)
+            object.field("amount", amount)
+            object.field("currency", currency)
+            object.field("payment_intent", intent)
+            object.field("charge", charge)
+            object.field("created", createdAt.rawValue / 1_000)
+            object.field("reason", reason)
+            if state == .failed { object.field("failure_reason", failureReason) }
+            if state == .pending {
+                object.field("pending_reason", lacksFunds ? "insufficient_funds" : "processing")
+            }
+            metadata.writeMetadata(to: &object)
+        }
+        return JSONFragment(bytes)
     }
 }

@@ -2,7 +2,8 @@ import HTTPProtocol
 package import PaymentProviders
 package import Primitives
 
-/// A shop's account at Stripe.
+/// A shop's account in our test double of Stripe. This file checks keys and rate limits, routes
+/// requests, and emits events. The extensions have the rules for payments, refunds and disputes.
 package struct StripeAccount: ProviderAccount {
     /// Work that runs later, on a timer.
     enum Task: Sendable {
@@ -32,9 +33,9 @@ package struct StripeAccount: ProviderAccount {
     /// The balance available for refunds. Nil means unlimited.
     var balance: Int64?
     var schedule = Schedule<Task>()
-    private var untold: [ProviderEvent] = []
+    private var unsentEvents: [ProviderEvent] = []
 
-    /// 3 days (docs.stripe.com/webhooks).
+    /// Stripe retries a webhook for three days (docs.stripe.com/webhooks).
     package static let webhookPeriod = Milliseconds.seconds(3 * 24 * 3_600)
 
     init(key: String, limits: StripeLimits?) {
@@ -46,7 +47,8 @@ package struct StripeAccount: ProviderAccount {
 
     // MARK: before a request is read
 
-    /// Browsers get a page with a choice. Programs have already chosen when they open the link.
+    /// The static pages and scripts. At `/act/…`, only browsers get a page, on which the buyer
+    /// chooses. Programs have already chosen when they open the link.
     package static func page(for request: WebRequest) -> WebResponse? {
         guard request.method == "GET" else { return nil }
         switch request.path {
@@ -71,7 +73,8 @@ package struct StripeAccount: ProviderAccount {
         return isWrite ? .write : .read
     }
 
-    /// Stripe accepts the key as a bearer token, or as a user name without a password.
+    /// Whether the request has this API key. Stripe accepts it as a bearer token, or as a user name
+    /// without a password.
     private func carries(_ request: WebRequest, _ key: String) -> Bool {
         let authorization = request.headers["authorization"]
         return authorization == "Bearer \(key)"
@@ -82,6 +85,7 @@ package struct StripeAccount: ProviderAccount {
         of request: WebRequest, underWay: Int, at now: WallTime
     ) -> WebResponse? {
         if !carries(request, key) {
+            // The account's restricted key is the same, but begins with `rk_` instead of `sk_`.
             guard carries(request, "r\(key.dropFirst())") else {
                 return StripeProblem.wrongKey.response
             }
@@ -199,6 +203,7 @@ package struct StripeAccount: ProviderAccount {
 
     // MARK: events
 
+    /// Records an event, and queues its webhook if the shop subscribes to it.
     mutating func tell(
         _ kind: StripeEvent.Kind, _ object: JSONFragment, because cause: StripeEvent.Cause?,
         at now: WallTime
@@ -208,13 +213,13 @@ package struct StripeAccount: ProviderAccount {
             object: object, cause: cause, isPending: kind.isWanted)
         events.append(event)
         if kind.isWanted {
-            untold.append(ProviderEvent(id: event.id, body: event.json.bytes, time: now))
+            unsentEvents.append(ProviderEvent(id: event.id, body: event.json.bytes, time: now))
         }
     }
 
     package mutating func takeEvents() -> [ProviderEvent] {
-        defer { untold.removeAll(keepingCapacity: true) }
-        return untold
+        defer { unsentEvents.removeAll(keepingCapacity: true) }
+        return unsentEvents
     }
 
     package mutating func noteDelivery(of event: String) {

@@ -1,7 +1,8 @@
 import HTTPProtocol
 import Primitives
 
-/// A buyer's choice in Stripe's form on the shop's page (docs.stripe.com/api/confirmation_tokens).
+/// What a buyer has entered in Stripe's form on the shop's page, as our test double of Stripe
+/// stores it (docs.stripe.com/api/confirmation_tokens).
 struct StripeConfirmationToken: Identifiable, Hashable, Sendable {
     let id: String
     let method: StripeTestMethod
@@ -19,8 +20,9 @@ struct StripeConfirmationToken: Identifiable, Hashable, Sendable {
 
     private static let lifetime = Milliseconds.seconds(12 * 3_600)
 
-    /// `ctoken_visa` stands for a form with Stripe's defaults, `ctoken_card_visa` for one that
-    /// takes cards alone. Neither is ever used up. Nil when Stripe doesn't know the name's ending.
+    /// A ready-made test token. `ctoken_visa` stands for a form with Stripe's defaults, and
+    /// `ctoken_card_visa` for one that takes only cards. Neither is ever used up. Nil if the name
+    /// doesn't end in a known test card.
     init?(named id: String) {
         guard id.hasPrefix("ctoken_"), let method = StripeTestMethod(id: id) else { return nil }
         self.init(id: id, method: method)
@@ -83,7 +85,8 @@ extension StripeAccount {
         return token
     }
 
-    /// docs.stripe.com/api/confirmation_tokens/test_create
+    /// Creates a token without a form, as Stripe's test helper does
+    /// (docs.stripe.com/api/confirmation_tokens/test_create).
     mutating func createTestToken(_ call: StripeCall) throws(StripeProblem) -> JSONFragment {
         guard !isLive, let method = try givenMethod(call) else {
             throw StripeProblem(400, "Test helpers need a test key.")

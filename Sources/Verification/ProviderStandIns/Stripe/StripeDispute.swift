@@ -1,8 +1,9 @@
 import HTTPProtocol
 import Primitives
 
-/// A cardholder's dispute of a payment (docs.stripe.com/disputes).
+/// A cardholder's dispute of a payment, in our test double of Stripe (docs.stripe.com/disputes).
 struct StripeDispute: Identifiable, Hashable, Sendable {
+    /// An arrow names the states that can follow.
     enum State: String, Hashable, Sendable {
         /// → won, lost, prevented
         case needsResponse = "needs_response"
@@ -23,7 +24,8 @@ struct StripeDispute: Identifiable, Hashable, Sendable {
 
     var hasTakenMoney: Bool { state == .lost || caseType == "resolution" }
 
-    /// Whether the bank holds the money, or has already returned it to the cardholder.
+    /// Whether refunds are refused, because the bank holds the money or has already returned it to
+    /// the cardholder.
     var isRefundBarred: Bool { state == .needsResponse || hasTakenMoney }
 
     /// - Parameter intent: the expanded object, if it was requested instead of its id.

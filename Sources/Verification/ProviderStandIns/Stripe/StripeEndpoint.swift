@@ -1,7 +1,7 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// The endpoints that the stand-in supports, with the id from their path.
+/// The endpoints that our test double of Stripe supports, each with the id from its path.
 enum StripeEndpoint: Hashable, Sendable {
     case createIntent
     case listIntents

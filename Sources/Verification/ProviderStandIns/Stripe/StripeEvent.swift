@@ -1,7 +1,8 @@
 import HTTPProtocol
 import Primitives
 
-/// An event, with a snapshot of its object (docs.stripe.com/api/events).
+/// An event in our test double of Stripe, with a snapshot of its object
+/// (docs.stripe.com/api/events).
 struct StripeEvent: Identifiable, Hashable, Sendable {
     enum Kind: String, Hashable, Sendable {
         case intentCreated = "payment_intent.created"

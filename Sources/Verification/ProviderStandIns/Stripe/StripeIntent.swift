@@ -1,8 +1,10 @@
 import HTTPProtocol
 import Primitives
 
-/// A PaymentIntent (docs.stripe.com/payments/paymentintents/lifecycle).
+/// A PaymentIntent, which is Stripe's object for one payment, as our test double of Stripe stores
+/// it (docs.stripe.com/payments/paymentintents/lifecycle).
 struct StripeIntent: Identifiable, Hashable, Sendable {
+    /// An arrow names the states that can follow.
     enum State: Hashable, Sendable {
         /// New or declined. → requiresConfirmation, any result of a confirm, canceled
         case requiresPaymentMethod(StripeProblem?)

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// A Stripe error (docs.stripe.com/error-low-level).
+/// An error response of our test double of Stripe (docs.stripe.com/error-low-level).
 struct StripeProblem: Error, Hashable, Sendable {
     enum Kind: String, Hashable, Sendable {
         case api = "api_error"

@@ -1,11 +1,12 @@
-/// A test payment method, which determines the payment's outcome. The last word of Stripe's test
-/// names selects it (docs.stripe.com/testing). Here, `pm_card_visa_chargeDeclined`,
-/// `tok_chargeDeclined` and a browser's `ctoken_` with that suffix all behave alike.
+/// A test card or other payment method, which determines a payment's outcome in our test double of
+/// Stripe. The last word of Stripe's test names selects it (docs.stripe.com/testing). Here,
+/// `pm_card_visa_chargeDeclined`, `tok_chargeDeclined` and a browser's `ctoken_` with that suffix
+/// all behave alike.
 struct StripeTestMethod: Hashable, Sendable {
     enum Behaviour: Hashable, Sendable {
         case pays(refunds: Refunds)
         case declines(Decline)
-        /// The buyer must authenticate first.
+        /// The buyer must authenticate first. Then the payment succeeds, unless a decline is given.
         case authenticates(then: Decline?)
         /// Takes some seconds. Stripe's sandbox has no card like that.
         case isSlow
@@ -33,11 +34,12 @@ struct StripeTestMethod: Hashable, Sendable {
 
     /// Returns nil if Stripe doesn't know the name's suffix.
     init?(id: String) {
-        guard let word = id.split(separator: "_").dropFirst().last,
-            let behaviour = Self.behaviours[String(word)]
+        guard let suffix = id.split(separator: "_").dropFirst().last,
+            let behaviour = Self.behaviours[String(suffix)]
         else { return nil }
         self.init(
-            id: id, behaviour, type: Self.otherTypes.contains(String(word)) ? String(word) : "card")
+            id: id, behaviour,
+            type: Self.otherTypes.contains(String(suffix)) ? String(suffix) : "card")
     }
 
     init(id: String, _ behaviour: Behaviour, type: String = "card") {

@@ -1,6 +1,9 @@
 import PaymentProviders
 import Primitives
 
+// What a stand-in (a test double of a payment provider) remembers about recent requests: their
+// idempotency keys, and their rate.
+
 /// Stores each response for a day, by its request's idempotency key.
 struct IdempotencyKeys: Sendable {
     private struct Entry {
@@ -15,7 +18,9 @@ struct IdempotencyKeys: Sendable {
     enum Finding {
         /// The key is new, or was last used more than a day ago.
         case new
+        /// The same request was answered before, with this response.
         case answered(WebResponse)
+        /// The same request is still in progress.
         case underWay
         /// The key belongs to a different request.
         case taken
@@ -45,5 +50,28 @@ struct IdempotencyKeys: Sendable {
         entries[key] = Entry(
             request: request, answer: answer, time: now,
             endsAt: isSlow ? now + Self.slowness : now)
+    }
+}
+
+/// Enforces rate limits. It counts requests by name, in consecutive windows of a fixed length.
+struct RateLimits: Sendable {
+    private struct Window {
+        var number: Int64
+        var count = 0
+    }
+
+    private var windows: [String: Window] = [:]
+
+    /// Counts a request. Returns false if this window already has `max` requests.
+    mutating func admit(
+        _ name: String, max: Int, each span: Milliseconds, at now: WallTime
+    ) -> Bool {
+        let number = now.rawValue / span.rawValue
+        var window = windows[name] ?? Window(number: number)
+        if window.number != number { window = Window(number: number) }
+        guard window.count < max else { return false }
+        window.count += 1
+        windows[name] = window
+        return true
     }
 }
