@@ -1,22 +1,27 @@
 import Foundation
 import HoldfastClient
 
-/// The shop in Swift for `scripts/bench clients`: `holdfast-bench-shop URL KEY_FILE EVENT COUNT`.
+/// A minimal shop with which `scripts/bench clients` measures the Swift client:
+/// `holdfast-bench-shop URL KEY_FILE EVENT COUNT`. It makes `COUNT` purchases. Each holds two
+/// seats, begins a payment in the shop's own checkout, and reports that it has succeeded.
 @main
 struct BenchShop {
     private static let buyersAtOnce = 8
 
     static func main() async throws {
-        let words = CommandLine.arguments
-        guard words.count == 5, let edge = URL(string: words[1]), let count = Int(words[4]),
+        let arguments = CommandLine.arguments
+        guard arguments.count == 5, let edge = URL(string: arguments[1]),
+            let count = Int(arguments[4]),
             count >= 0
         else { exit(2) }
-        let key = try String(contentsOfFile: words[2], encoding: .utf8).filter { !$0.isWhitespace }
+        let key = try String(contentsOfFile: arguments[2], encoding: .utf8).filter {
+            !$0.isWhitespace
+        }
         try await withThrowingTaskGroup(of: Void.self) { group in
             for first in 0..<buyersAtOnce {
                 group.addTask {
                     for _ in stride(from: first, to: count, by: buyersAtOnce) {
-                        try await purchase(words[3], with: HoldfastClient(node: edge, key: key))
+                        try await purchase(arguments[3], with: HoldfastClient(node: edge, key: key))
                     }
                 }
             }

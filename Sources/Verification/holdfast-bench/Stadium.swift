@@ -1,15 +1,15 @@
 import HTTPProtocol
 import Primitives
 
-/// A seat by its place in layout order, from 0.
+/// A seat's index in the venue's layout, from 0.
 struct SeatNumber: Hashable, Comparable, Sendable {
     var rawValue: Int
     init(_ rawValue: Int) { self.rawValue = rawValue }
     static func < (a: SeatNumber, b: SeatNumber) -> Bool { a.rawValue < b.rawValue }
 }
 
-/// The venue of a run: a regular grid of sections, rows and seats. Seat names and numbers are
-/// computed from each other, so no table of names is needed.
+/// The venue of a benchmark run: a regular grid of sections, rows and seats. Seat names and numbers
+/// are computed from each other, so no table of names is needed.
 struct Stadium: Hashable, Sendable {
     let sections: Int
     let rowsPerSection: Int
@@ -44,12 +44,12 @@ struct Stadium: Hashable, Sendable {
     /// Appends the seat's name in the API: section, row and seat, such as `S07-12-33`.
     func appendName(of seat: SeatNumber, to bytes: inout [UInt8]) {
         let section = seat.rawValue / seatsPerSection
-        let place = seat.rawValue % seatsPerSection
+        let offset = seat.rawValue % seatsPerSection
         appendSectionID(section, to: &bytes)
         bytes.append(UInt8(ascii: "-"))
-        bytes.appendDecimal(place / seatsPerRow + 1)
+        bytes.appendDecimal(offset / seatsPerRow + 1)
         bytes.append(UInt8(ascii: "-"))
-        bytes.appendDecimal(place % seatsPerRow + 1)
+        bytes.appendDecimal(offset % seatsPerRow + 1)
     }
 
     func name(of seat: SeatNumber) -> String {

@@ -1,19 +1,23 @@
+import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Reads everything that the nodes and the payment provider know about a sale, and repeats until it
-/// is consistent or time runs out. Refunds take a while, and are retried when they fail.
+/// Checks the results of a benchmark's sale. It reads everything that the nodes and the payment
+/// provider know about the sale, and has `SaleAudit` compare that with what buyers were told. It
+/// repeats this until all is consistent or time runs out, because refunds take a while, and are
+/// retried when they fail.
 struct Auditor {
     let driver: Driver
     let provider: SocketAddress
     let hall: Stadium
     let eventID: String
-    /// Attempts that were charged before this run, and so aren't ours.
+    /// The ids of the payments that were charged before this run, and so aren't ours.
     let earlierCharges: Set<String>
 
     private static var callersMax: Int { 64 }
 
-    /// Any mismatch that remains after `settlingMax`, or at `deadline`, is final.
+    /// Audits the orders that were confirmed to buyers. Any mismatch that remains after
+    /// `settlingMax`, or at `deadline`, is final.
     func audit(
         _ promises: [Promise], of users: [String], settlingMax: Milliseconds,
         until deadline: MonotonicTime
@@ -71,5 +75,35 @@ struct Auditor {
         } reading: {
             SeatMap($0, seatCount: hall.seatCount)
         }
+    }
+}
+
+/// A payment that took money, as the provider lists it.
+struct Charge: Hashable, Sendable {
+    /// Holdfast's id of the payment attempt.
+    var attemptID: String
+    var amount: Int64
+    var amountRefunded: Int64
+
+    /// Asks the provider for all charges that it ever made.
+    static func list(
+        _ loop: EventLoop, _ provider: SocketAddress
+    ) throws(BenchError) -> [Charge] {
+        let client = BlockingClient(loop: loop, nodes: ClusterNodes([provider]))
+        return try client.expect(
+            200, "GET /charges of the provider", .leader, { $0.appendRequest("GET", "/charges") },
+            reading: list)
+    }
+
+    /// Parses the answer to `GET /charges`. Returns nil if it is malformed.
+    static func list(_ body: [UInt8]) -> [Charge]? {
+        guard let data = (try? JSONValue(parsing: body))?["data"]?.elements else { return nil }
+        let charges = data.compactMap { charge -> Charge? in
+            guard let attempt = charge["attempt_id"]?.text, let amount = charge["amount"]?.integer,
+                let refunded = charge["amount_refunded"]?.integer
+            else { return nil }
+            return Charge(attemptID: attempt, amount: amount, amountRefunded: refunded)
+        }
+        return charges.count == data.count ? charges : nil
     }
 }

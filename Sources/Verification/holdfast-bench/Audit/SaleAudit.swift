@@ -1,3 +1,12 @@
+import HTTPProtocol
+
+// Compares the state after a benchmark's sale with what buyers were told during it. Each difference
+// is a *finding*.
+//
+// For example, a buyer was told that an order for two seats is confirmed. The audit then expects
+// that order once in the buyer's list, one charge of its amount at the provider, and both seats
+// booked in every node's seat map.
+
 /// An order that was confirmed to a buyer. The audit checks that the cluster still has it.
 struct Promise: Hashable, Sendable {
     var order: OrderReceipt
@@ -44,7 +53,8 @@ struct SaleAudit: Sendable {
     private(set) var amountKept: Int64 = 0
     /// The order that owns each seat.
     private var owners: [SeatNumber: String] = [:]
-    /// By attempt. Any charge left at the end belongs to no order.
+    /// The charges that no order has claimed yet, by Holdfast's id of the payment. Any charge left
+    /// at the end belongs to no order.
     private var chargeByAttempt: [String: Charge] = [:]
     private let hall: Stadium
 
@@ -77,7 +87,7 @@ struct SaleAudit: Sendable {
         for (node, map) in evidence.maps.enumerated() { compare(map, ofNode: node + 1) }
     }
 
-    /// Seats in exactly one confirmed order.
+    /// The number of seats in confirmed orders.
     var seatsBooked: Int { owners.count }
 
     private mutating func take(_ charge: Charge) {
@@ -142,5 +152,33 @@ struct SaleAudit: Sendable {
                 "a seat map and the orders differ",
                 "node \(node): \(hall.name(of: seat)) is \(state)")
         }
+    }
+}
+
+// An audit's figures in a report. Findings are reported separately.
+
+extension SaleAudit {
+    /// The figures as text, for people.
+    var text: String {
+        """
+        orders           \(grouped(ordersConfirmed)) confirmed, \
+        \(grouped(ordersCancelled)) cancelled; \(grouped(seatsBooked)) seats booked
+        charges          \(grouped(charges)), of which \(grouped(refunds)) refunded; \
+        \(euros(amountKept)) kept, orders cost \(euros(amountOfOrders))
+        """
+    }
+
+    private func euros(_ cents: Int64) -> String {
+        "EUR " + decimal(Int(cents), unit: 100, places: 2)
+    }
+
+    /// Writes the figures as JSON, for programs.
+    func writeFields(to report: inout JSONObjectWriter) {
+        report.field("orders_confirmed", ordersConfirmed)
+        report.field("orders_cancelled", ordersCancelled)
+        report.field("charges", charges)
+        report.field("refunds", refunds)
+        report.field("amount_kept", amountKept)
+        report.field("amount_of_orders", amountOfOrders)
     }
 }

@@ -1,7 +1,8 @@
 import Primitives
 import SystemIO
 
-/// Makes calls one at a time, and runs the loop while it waits. Used before and after the load.
+/// Makes calls to the cluster one at a time, and runs the event loop while it waits. A benchmark
+/// uses it before and after the load.
 final class BlockingClient {
     private let loop: EventLoop
     private let nodes: ClusterNodes
@@ -17,7 +18,7 @@ final class BlockingClient {
         }
     }
 
-    /// Calls and waits for the definite answer.
+    /// Makes the call, with retries, and waits for its final answer.
     /// - Parameter what: names the call in errors.
     func perform(
         _ what: String, _ destination: Destination = .leader,

@@ -1,5 +1,7 @@
 import Primitives
 
+// When the benchmark retries a call to the cluster, and where.
+
 /// The result of one attempt of a call.
 enum TryResult: Hashable, Sendable {
     case status(UInt16)

@@ -9,12 +9,14 @@ enum Destination: Hashable, Sendable {
     case node(NodePlace)
 }
 
-/// One keep-alive connection and its current call. A call is one request, or several pipelined
-/// ones.
+/// The benchmark's HTTP client: one keep-alive connection and its current call. A call is one
+/// request, or several pipelined ones. It is retried, and follows the leader, until it has a
+/// *definite* answer, which is one that `CallOutcome` doesn't retry.
 final class Caller {
     /// Called with the status and the body of a definite answer. It may begin the next call.
     typealias Handler = (_ status: UInt16, _ body: Span<UInt8>) -> Void
 
+    /// The connection's state. An arrow names the states that can follow.
     private enum Link {
         case none
         /// → open, none
@@ -23,6 +25,7 @@ final class Caller {
         case open(NodeConnection)
     }
 
+    /// The call's state.
     private enum Phase {
         /// → attempting
         case idle
@@ -39,13 +42,14 @@ final class Caller {
     private var phase = Phase.idle
     private var destination = Destination.leader
     private var requests: [UInt8] = []
-    /// The offset in `requests` of the first unanswered request, and the end of each.
+    /// The offset in `requests` of the first unanswered request.
     private var unansweredFrom = 0
+    /// The offsets in `requests` at which the unanswered requests end.
     private var ends: ArraySlice<Int> = []
     private var attempt = 0
     private var watch: TimerID?
 
-    /// Often enough for a timeout of seconds.
+    /// How often the timeout is checked. That is enough for a timeout of seconds.
     private static var watchInterval: Milliseconds { Milliseconds(250) }
 
     /// Set before the first call.
@@ -113,7 +117,8 @@ final class Caller {
         connect(to: target)
     }
 
-    /// A busy caller shares one timer between its calls, because a timer costs more than a call.
+    /// Starts the timer that checks the timeout, unless it is running. Consecutive calls share it,
+    /// because a timer costs more than a call.
     private func watchTimeout() {
         guard watch == nil else { return }
         watch = loop.schedule(after: Self.watchInterval) { [weak self] in
@@ -130,7 +135,7 @@ final class Caller {
     private var target: NodePlace {
         switch destination {
         case .leader: nodes.leader
-        case .node(let place): place
+        case .node(let node): node
         }
     }
 
@@ -280,5 +285,49 @@ final class Caller {
             self?.tryOnce()
         }
         phase = .pausing(timer)
+    }
+}
+
+/// A connection to one node, with its input and output buffers.
+final class NodeConnection {
+    let node: NodePlace
+    let socket: StreamSocket
+    var registration: Registration?
+    var output = OutputBuffer(byteLimit: 1 << 20)
+    /// The response buffer. The bytes in `unread` are valid.
+    private(set) var input = [UInt8](repeating: 0, count: inputBytesUsual)
+    private(set) var unread = 0..<0
+
+    /// Larger than the answer to a hold or an order.
+    private static let inputBytesUsual = 4_096
+
+    init(node: NodePlace, socket: consuming StreamSocket) {
+        self.node = node
+        self.socket = socket
+    }
+
+    /// Reads from the socket once, and appends to the buffer.
+    func readSocket() throws(SystemError) -> Received {
+        if unread.upperBound == input.count {
+            input.append(contentsOf: repeatElement(0, count: input.count))
+        }
+        let received = try socket.receiveBytes(into: &input, at: unread.upperBound)
+        if case .bytes(let count) = received {
+            unread = unread.lowerBound..<unread.upperBound + count
+        }
+        return received
+    }
+
+    /// Scans the first unread response.
+    func scan() -> ResponseScan {
+        // A span can outlive an access to a local variable, but not one to a class's property.
+        let bytes = input
+        return ResponseScan(bytes.span.extracting(unread))
+    }
+
+    /// Marks `count` bytes as read.
+    func drop(_ count: Int) {
+        unread = unread.dropFirst(count)
+        if unread.isEmpty { unread = 0..<0 }
     }
 }

@@ -1,6 +1,9 @@
 import Primitives
 import SystemIO
 
+// The benchmark's view of the cluster: the nodes' addresses, which one leads, and how often calls
+// had to be retried.
+
 /// A node's index in the list that the program was given.
 struct NodePlace: Hashable, Sendable {
     var rawValue: Int
@@ -35,9 +38,9 @@ final class ClusterNodes {
         guard location.hasPrefix(scheme) else { return }
         let authority = location.dropFirst(scheme.count).prefix { $0 != "/" }
         guard let address = SocketAddress(String(authority)) else { return }
-        let place = addresses.firstIndex(of: address)
-        unknownLeader = place == nil ? address : nil
-        if let place { leader = NodePlace(place) }
+        let index = addresses.firstIndex(of: address)
+        unknownLeader = index == nil ? address : nil
+        if let index { leader = NodePlace(index) }
     }
 
     /// Moves on from a node that wasn't the leader to the next one, unless another caller has found

@@ -2,8 +2,8 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Hand-written HTTP requests. Nodes ignore the value of `Host`, so a request can be resent to
-/// another node unchanged.
+/// Writes the benchmark's HTTP requests directly as bytes. Nodes ignore the value of `Host`, so a
+/// request can be resent to another node unchanged.
 extension [UInt8] {
     /// Appends a request without a body.
     mutating func appendRequest(_ method: StaticString, _ path: String, key: AdminKey? = nil) {
@@ -77,7 +77,9 @@ struct AdminKey: Hashable, Sendable {
         }
         if let key = AdminKey(file: bytes) { return key }
         let stray = TextPosition(in: bytes, ofFirst: { !(0x21...0x7E ~= $0.value) })
-        let character = stray.flatMap { place in place.character.map { "\(place): \($0.title)" } }
+        let character = stray.flatMap { position in
+            position.character.map { "\(position): \($0.title)" }
+        }
         throw .file(path, reason: "contains no key" + (character.map { " (\($0))" } ?? ""))
     }
 }

@@ -1,5 +1,5 @@
-/// A quick scan of a response. It extracts only what a client of a known server needs, for a tenth
-/// of a full parser's cost. It never copies or decodes the body.
+/// The benchmark's quick parser of HTTP responses. It extracts only what a client of a known server
+/// needs, for a tenth of a full parser's cost. It never copies or decodes the body.
 enum ResponseScan: Hashable {
     /// More bytes are needed.
     case incomplete
@@ -62,7 +62,7 @@ struct ScannedResponse: Hashable {
     private var isChunked = false
     /// The value of `Location`, if there is one.
     var location: Range<Int>?
-    /// The same for `ETag`.
+    /// The value of `ETag`, if there is one.
     var tag: Range<Int>?
     var ending = Ending.keepAlive
 
@@ -75,6 +75,7 @@ struct ScannedResponse: Hashable {
     /// The bytes of the whole response.
     var byteCount: Int { headBytes + bodyBytes }
 
+    /// Finds the body's end, once the head is complete.
     fileprivate func finished(headBytes: Int, of bytes: Span<UInt8>) -> ResponseScan {
         var whole = self
         whole.headBytes = headBytes

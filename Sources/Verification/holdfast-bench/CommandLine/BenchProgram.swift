@@ -1,6 +1,6 @@
 import SystemIO
 
-/// `holdfast-bench COMMAND …`.
+/// The entry point of `holdfast-bench COMMAND …`, which loads a cluster and verifies the results.
 @main
 enum BenchProgram {
     private static let help = """

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import SystemIO
 
-/// `holdfast-bench follow`.
+/// The command line and the report of `holdfast-bench follow`. `FollowRun` does the work.
 struct FollowCommand: BenchCommand {
     var event: String?
     var nodes = [ClusterNodes.local[0]]

@@ -1,7 +1,8 @@
 import Primitives
 import SystemIO
 
-/// `holdfast-bench holds` and similar commands, which measure one kind of request or a mixture.
+/// The command line of `holdfast-bench holds` and similar commands, which measure one kind of
+/// request or a mixture. `LoadRun` does the work.
 extension LoadOptions: BenchCommand {
     var help: String {
         """

@@ -1,6 +1,6 @@
 import SystemIO
 
-/// `holdfast-bench peak`.
+/// The command line of `holdfast-bench peak`. `PeakRun` does the work.
 extension PeakSetup: BenchCommand {
     var help: String {
         """

@@ -1,8 +1,9 @@
 import HTTPProtocol
 import SystemIO
 
-/// Connections that follow one event. By default they use HTTP/1.0, so the stream arrives without
-/// chunked encoding.
+/// Connections that follow one event's stream of updates (server-sent events). Each belongs to a
+/// numbered subscriber. By default they use HTTP/1.0, so the stream arrives without chunked
+/// encoding.
 final class EventStreams {
     private final class Connection {
         let socket: StreamSocket

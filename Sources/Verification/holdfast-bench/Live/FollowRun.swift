@@ -1,7 +1,8 @@
 import Primitives
 import SystemIO
 
-/// Follows the seats of one event on many connections, and measures when each receives data.
+/// Implements `holdfast-bench follow`. It follows the seats of one event on many connections, and
+/// measures when each receives data.
 final class FollowRun {
     struct Figures: Sendable {
         let seconds: Int
@@ -18,7 +19,7 @@ final class FollowRun {
     private let streams: EventStreams
     /// By subscriber: when data last arrived, or when the connection was lost. Nil before the first
     /// data.
-    private var heardAt: [MonotonicTime?]
+    private var lastDataAt: [MonotonicTime?]
     private var figures: Figures
     private var isMeasuring = false
 
@@ -26,26 +27,27 @@ final class FollowRun {
         figures = Figures(seconds: seconds, connectionsWanted: connections)
         self.loop = loop
         streams = EventStreams(loop: loop, event: event, subscribers: connections)
-        heardAt = Array(repeating: nil, count: connections)
-        streams.handler = { [unowned self] subscriber, bytes in noteUpdates(subscriber, bytes.count)
+        lastDataAt = Array(repeating: nil, count: connections)
+        streams.handler = { [unowned self] subscriber, bytes in
+            recordArrival(subscriber, bytes.count)
         }
         streams.lossHandler = { [unowned self] subscriber in
             figures.lost += 1
-            heardAt[subscriber] = loop.now
+            lastDataAt[subscriber] = loop.now
         }
     }
 
     func run(at nodes: [SocketAddress]) throws(SystemError) -> Figures {
         let progress = Progress()
         var opened = 0
-        while opened < heardAt.count {
+        while opened < lastDataAt.count {
             // Connects in groups, because a server's backlog is limited.
-            let group = opened..<min(heardAt.count, opened + 500)
+            let group = opened..<min(lastDataAt.count, opened + 500)
             for subscriber in group {
                 try streams.open(subscriber, at: nodes[subscriber % nodes.count])
             }
             opened = group.upperBound
-            loop.run(until: loop.now + .seconds(10)) { heardAt[group].contains(nil) }
+            loop.run(until: loop.now + .seconds(10)) { lastDataAt[group].contains(nil) }
         }
         progress.show("\(grouped(opened)) connections listen")
         isMeasuring = true
@@ -54,13 +56,13 @@ final class FollowRun {
         return figures
     }
 
-    private func noteUpdates(_ subscriber: Int, _ count: Int) {
+    private func recordArrival(_ subscriber: Int, _ count: Int) {
         if isMeasuring {
             figures.bytes += count
-            if let before = heardAt[subscriber] {
+            if let before = lastDataAt[subscriber] {
                 figures.pauses.record(Nanoseconds(from: before, to: loop.now))
             }
         }
-        heardAt[subscriber] = loop.now
+        lastDataAt[subscriber] = loop.now
     }
 }

@@ -21,7 +21,7 @@ struct Browsers {
     /// By default, the kind of token that Stripe's form returns. An older `tok_` would cost one
     /// more call to Stripe.
     var paymentToken = "ctoken_visa"
-    /// Whether writes name the buyer's address, as reads always do.
+    /// Whether writes have the buyer's IP address in `X-Forwarded-For`, as reads always do.
     var namesAddresses = false
     private let signer: HMACSHA256
     private let seed: UInt64
@@ -94,16 +94,17 @@ struct Browsers {
             field("If-None-Match: ", tag)
         case .newestMap:
             startAtEvent("/seatmap?include=availability&consistency=linearizable", accepting: map)
-        case .stream(let place):
+        case .stream(let lastEventID):
             startAtEvent("/stream")
-            field("Last-Event-ID: ", place)
+            field("Last-Event-ID: ", lastEventID)
         }
         appendAddress(of: person, to: &bytes)
         bytes.append(commonFields)
         bytes.append("\r\n")
     }
 
-    /// Without an address for each person, they would all share the limits of one caller.
+    /// Appends an IP address for the person. Without one each, all people would share the rate
+    /// limits of one caller.
     private static func appendAddress(of person: Int, to bytes: inout [UInt8]) {
         bytes.append("X-Forwarded-For: 10")
         for shift in stride(from: 16, through: 0, by: -8) {
@@ -167,11 +168,12 @@ struct Browsers {
     /// Appends a UUID of version 4. It looks random, so no index profits from ascending keys.
     private func appendUUID(_ number: Int, to bytes: inout [UInt8]) {
         let digits: StaticString = "0123456789abcdef"
-        let word = mix64(seed &+ UInt64(number))
-        let (high, low) = (word & ~0xF000 | 0x4000, mix64(word) >> 2 | 1 << 63)
-        for place in 0..<32 {
-            if place % 4 == 0, (8...20).contains(place) { bytes.append(UInt8(ascii: "-")) }
-            let digit = (place < 16 ? high : low) >> (60 - place % 16 * 4) & 15
+        let random = mix64(seed &+ UInt64(number))
+        // Set the version bits to 4, and the variant bits to binary 10.
+        let (high, low) = (random & ~0xF000 | 0x4000, mix64(random) >> 2 | 1 << 63)
+        for index in 0..<32 {
+            if index % 4 == 0, (8...20).contains(index) { bytes.append(UInt8(ascii: "-")) }
+            let digit = (index < 16 ? high : low) >> (60 - index % 16 * 4) & 15
             bytes.append(digits.utf8Start[Int(digit)])
         }
     }

@@ -17,11 +17,13 @@ struct LoadOptions: Hashable, Sendable {
         case perSecond(Int)
     }
 
+    /// The kind of request to measure.
     var kind = WorkloadKind.holds
     var nodes = ClusterNodes.local
     /// The file with an organizer's key.
     var keyFile = AdminKey.localFile
-    /// The group that gets the events, if `nodes` are edges in front of several.
+    /// The group (one of several clusters) that gets the events, if `nodes` are proxies in front of
+    /// several.
     var group: Int?
     var connections = 64
     /// Connections that send one request and then stay open and idle.

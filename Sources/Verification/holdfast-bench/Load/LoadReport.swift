@@ -1,7 +1,8 @@
 import HTTPProtocol
 import Primitives
 
-/// The counts from one measurement.
+/// The counts from one measurement of a load. An answer is *good* if it is the expected one, and
+/// *definite* if it isn't retried.
 struct LoadFigures: Sendable {
     var startedAt = MonotonicTime.zero
     var endedAt = MonotonicTime.zero
@@ -24,8 +25,8 @@ struct LoadFigures: Sendable {
     private(set) var latency = LatencyHistogram()
 
     /// Records a definite answer.
-    mutating func record(_ judgement: Judgement, _ status: UInt16, _ span: Nanoseconds) {
-        switch judgement {
+    mutating func record(_ verdict: Judgement, _ status: UInt16, _ span: Nanoseconds) {
+        switch verdict {
         case .good:
             good += 1
             latency.record(span)
@@ -37,8 +38,8 @@ struct LoadFigures: Sendable {
 
     /// Records an answer that arrived after the end. It doesn't count towards the rate, but
     /// omitting its latency would flatter the figures.
-    mutating func recordLate(_ judgement: Judgement, _ status: UInt16, _ span: Nanoseconds) {
-        guard judgement == .good else { return record(judgement, status, span) }
+    mutating func recordLate(_ verdict: Judgement, _ status: UInt16, _ span: Nanoseconds) {
+        guard verdict == .good else { return record(verdict, status, span) }
         late += 1
         latency.record(span)
     }

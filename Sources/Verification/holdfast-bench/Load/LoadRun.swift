@@ -1,8 +1,12 @@
 import Primitives
 import SystemIO
 
-/// Sends one kind of request on many connections, and measures the answers.
+/// Runs a load: it sends a `Workload`'s requests on many connections, and measures the answers.
+///
+/// In a *paced* run, requests are due at a fixed rate. Otherwise, each connection sends its next
+/// request when the last one is answered. A run measures one or more consecutive *spans* of time.
 final class LoadRun {
+    /// An arrow names the phase that follows.
     private enum Phase {
         /// → measuring
         case warmingUp
@@ -53,7 +57,7 @@ final class LoadRun {
     }
 
     /// Runs to the end and reports each span as soon as it is over.
-    func run(_ hand: (LoadReport) -> Void) {
+    func run(_ show: (LoadReport) -> Void) {
         openIdleConnections()
         for number in 0..<options.connections {
             let caller = Caller(loop: loop, nodes: nodes)
@@ -67,7 +71,7 @@ final class LoadRun {
             driver.progress.tick {
                 "\(grouped($0.perSecond(figures.good))) \(workload.goal) a second"
             }
-            for report in reports { hand(report) }
+            for report in reports { show(report) }
             reports = []
         }
         stopMeasuring()
@@ -75,7 +79,7 @@ final class LoadRun {
             figures.recordUnanswered(Nanoseconds(from: client.dueAt, to: loop.now))
             client.caller.abandon()
         }
-        hand(report)
+        show(report)
     }
 
     private var report: LoadReport {
@@ -84,7 +88,8 @@ final class LoadRun {
             tally: nodes.tally)
     }
 
-    /// Opens a thousand at a time, because a server's backlog is limited.
+    /// Opens the connections that stay idle, a thousand at a time, because a server's backlog is
+    /// limited.
     private func openIdleConnections() {
         while idleCallers.count < options.idleConnections {
             let missing = options.idleConnections - idleCallers.count
@@ -213,8 +218,8 @@ final class LoadRun {
 
     private func answered(_ status: UInt16, _ body: Span<UInt8>, on number: Int) {
         let now = SystemClock.monotonicNow()
-        let judgement = workload.judge(status, body, on: number)
-        if judgement == .preparation {
+        let verdict = workload.judge(status, body, on: number)
+        if verdict == .preparation {
             // In an unpaced run, every due request has been sent.
             guard isAsking || schedule != nil else { return }
             // Time spent waiting for a connection counts as latency.
@@ -225,9 +230,9 @@ final class LoadRun {
         switch phase {
         case .warmingUp: break
         case .measuring:
-            figures.record(judgement, status, span)
+            figures.record(verdict, status, span)
             if case .count(figures.answers) = options.length { stopMeasuring() }
-        case .draining: figures.recordLate(judgement, status, span)
+        case .draining: figures.recordLate(verdict, status, span)
         }
         guard isAsking, !clients[number].caller.isCalling else { return }
         if schedule == nil { return ask(number, dueAt: now) }

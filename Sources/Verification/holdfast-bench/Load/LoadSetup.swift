@@ -2,7 +2,8 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Creates what a load needs: a venue, events and, for some loads, existing holds.
+/// Creates in the cluster what a benchmark's load needs: a venue, events and, for some loads,
+/// existing holds.
 struct LoadSetup {
     let driver: Driver
     let options: LoadOptions
@@ -43,13 +44,13 @@ struct LoadSetup {
     /// Waits for the events' rows to be written, so that this work doesn't distort the measurement.
     func flush() throws(BenchError) {
         driver.progress.show("writing their rows")
-        for place in nodes.places where answers(place) {
-            _ = try driver.client.perform("POST /cluster/flush", .node(place)) {
+        for node in nodes.places where answers(node) {
+            _ = try driver.client.perform("POST /cluster/flush", .node(node)) {
                 $0.appendRequest("POST", inGroup("/cluster/flush"), key: driver.key, body: [])
             }
             // Followers forward a request with a token, so no redirect would lead to the leader.
-            if nodes.places.count > 1, answers(place, "/leaderz", within: Milliseconds(200)) {
-                nodes.leader = place
+            if nodes.places.count > 1, answers(node, "/leaderz", within: Milliseconds(200)) {
+                nodes.leader = node
             }
         }
     }
@@ -63,7 +64,8 @@ struct LoadSetup {
         options.group.map { "\(path)?group=\($0)" } ?? path
     }
 
-    /// A cluster can sell even if some of its nodes are down.
+    /// Whether the node answers. This is checked because a cluster can sell even if some of its
+    /// nodes are down.
     private func answers(
         _ node: NodePlace, _ path: String = "/healthz", within limit: Milliseconds = .seconds(2)
     ) -> Bool {
@@ -100,7 +102,8 @@ struct LoadSetup {
         return eventIDs
     }
 
-    /// The load requests the same seats again, as buyers do at a sold-out event.
+    /// Holds some seats, and returns a load that requests them again, as buyers do at a sold-out
+    /// event.
     private func takeSeats(of eventID: String) throws(BenchError) -> WriteWorkload {
         driver.progress.show("taking seats")
         let offer = options.offer
@@ -120,7 +123,8 @@ struct LoadSetup {
         }
     }
 
-    /// The load joins the waiting room as a new user with each request.
+    /// Opens the event's waiting room, and returns a load that joins it as a new user with each
+    /// request.
     private func openWaitingRoom(of eventID: String) throws(BenchError) -> WriteWorkload {
         try driver.setQueue(of: eventID, #"{"state": "open", "rate_per_second": 50}"#)
         let path = "/events/\(eventID)/queue"

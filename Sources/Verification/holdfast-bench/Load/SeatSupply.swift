@@ -1,6 +1,8 @@
 import Primitives
 
-/// The seats on sale during a load.
+// Chooses the seats that a load's holds ask for, and writes those requests.
+
+/// The seats on sale during a load, and how holds ask for them.
 struct Offer: Hashable, Sendable {
     /// The venue of every event.
     var stadium = Stadium(sections: 40, rowsPerSection: 40, seatsPerRow: 50)
@@ -57,12 +59,12 @@ struct SeatSupply: Sendable {
     /// The next event and the first seat of a group, or nil if none is left.
     mutating func next() -> (event: Int, seat: SeatNumber)? {
         let (groups, atOnce) = (offer.holdsPerEvent, offer.eventsAtOnce)
-        let (round, place) = taken.quotientAndRemainder(dividingBy: groups * atOnce)
-        var event = round * atOnce + place % atOnce
-        if case .sameSeats = offer.whenSoldOut { event = place % atOnce }
+        let (round, position) = taken.quotientAndRemainder(dividingBy: groups * atOnce)
+        var event = round * atOnce + position % atOnce
+        if case .sameSeats = offer.whenSoldOut { event = position % atOnce }
         guard event < eventCount else { return nil }
         taken += 1
-        let group = place / atOnce * stride % groups
+        let group = position / atOnce * stride % groups
         return (event, SeatNumber(group * offer.seatsPerHold))
     }
 }
@@ -127,9 +129,9 @@ struct HoldWriter {
             body.append("}}")
         } else {
             body.append(",\"seat_ids\":[\"")
-            for place in 0..<offer.seatsPerHold {
-                if place > 0 { body.append("\",\"") }
-                offer.stadium.appendName(of: SeatNumber(seat.rawValue + place), to: &body)
+            for offset in 0..<offer.seatsPerHold {
+                if offset > 0 { body.append("\",\"") }
+                offer.stadium.appendName(of: SeatNumber(seat.rawValue + offset), to: &body)
             }
             body.append("\"]}")
         }

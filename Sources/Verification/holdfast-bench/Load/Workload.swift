@@ -1,5 +1,8 @@
 import Primitives
 
+// The kinds of load that `LoadRun` can send to a cluster. Each decides what to request next, and
+// whether an answer is right.
+
 /// The requests that can be measured.
 enum WorkloadKind: String, Hashable, CaseIterable, Sendable {
     case holds
@@ -43,7 +46,7 @@ enum Judgement: Hashable, Sendable {
     }
 }
 
-/// Holds of free seats.
+/// A load that holds free seats.
 final class HoldWorkload: Workload {
     let goal = "holds accepted"
     private var supply: SeatSupply
@@ -82,5 +85,103 @@ final class HoldWorkload: Workload {
         case 409: .refused
         default: .wrong
         }
+    }
+}
+
+/// Sends writes that differ only in their number, and expects the same status for all.
+final class WriteWorkload: Workload {
+    let goal: String
+    private let expected: UInt16
+    private let write: (_ number: Int, inout [UInt8]) -> Void
+    private var sentCount = 0
+
+    init(_ goal: String, expecting status: UInt16, write: @escaping (Int, inout [UInt8]) -> Void) {
+        self.goal = goal
+        expected = status
+        self.write = write
+    }
+
+    func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
+        write(sentCount, &bytes)
+        sentCount += 1
+        return .leader
+    }
+
+    func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement {
+        status == expected ? .good : .wrong
+    }
+}
+
+/// Repeats one read, on every node in turn.
+final class ReadWorkload: Workload {
+    let goal: String
+    private let request: [UInt8]
+    private let nodes: [NodePlace]
+    private let expected: UInt16
+
+    private init(
+        _ goal: String, _ path: String, _ fields: String, nodes: ClusterNodes,
+        expecting expected: UInt16 = 200
+    ) {
+        self.goal = goal
+        request = Array("GET \(path) HTTP/1.1\r\nHost: holdfast\r\n\(fields)\r\n\r\n".utf8)
+        self.nodes = nodes.places
+        self.expected = expected
+    }
+
+    /// Reads an event's whole binary seat map.
+    static func seatMaps(eventID: String, nodes: ClusterNodes) -> ReadWorkload {
+        ReadWorkload(
+            "seat maps read", seatMap(of: eventID), "Accept: application/octet-stream",
+            nodes: nodes)
+    }
+
+    /// Asks whether the client's cached seat map is still current.
+    static func knownSeatMaps(eventID: String, nodes: ClusterNodes) -> ReadWorkload {
+        ReadWorkload(
+            "seat maps known", seatMap(of: eventID),
+            "Accept: application/octet-stream\r\nIf-None-Match: *", nodes: nodes, expecting: 304)
+    }
+
+    private static func seatMap(of eventID: String) -> String {
+        "/events/\(eventID)/seatmap?include=availability"
+    }
+
+    /// The list of events.
+    static func browsing(nodes: ClusterNodes) -> ReadWorkload {
+        ReadWorkload("event lists read", "/events", "Accept: application/json", nodes: nodes)
+    }
+
+    func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
+        bytes.append(contentsOf: request)
+        return .node(nodes[connection % nodes.count])
+    }
+
+    func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement {
+        status == expected && (body.count > 0) == (status == 200) ? .good : .wrong
+    }
+}
+
+/// Alternates between several loads on each connection.
+final class MixedWorkload: Workload {
+    let goal = "answers"
+    private let parts: [any Workload]
+    /// By connection: the position in the round of its last request.
+    private var visits: [Int: Int] = [:]
+
+    /// - Parameter parts: each load, with its number of requests per round.
+    init(_ parts: (count: Int, load: any Workload)...) {
+        self.parts = parts.flatMap { repeatElement($0.load, count: $0.count) }
+    }
+
+    func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
+        // Connections start at different points in a round, so that the mixture is even.
+        let visit = visits[connection].map { $0 + 1 } ?? connection
+        visits[connection] = visit
+        return parts[visit % parts.count].next(on: connection, to: &bytes)
+    }
+
+    func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement {
+        parts[(visits[connection] ?? 0) % parts.count].judge(status, body, on: connection)
     }
 }

@@ -4,6 +4,7 @@ import Primitives
 /// experience a dead leader. Idle time doesn't count, nor does the tail of a sale, where nearly
 /// every answer is a refusal.
 struct GapMeter: Sendable {
+    /// An arrow names the phases that can follow.
     private enum Phase {
         /// No write is pending. → waiting
         case idle

@@ -1,4 +1,7 @@
 import Primitives
+import SystemIO
+
+// Durations and processor time, and how the benchmark's reports format numbers.
 
 /// A measured duration.
 struct Nanoseconds: Hashable, Comparable, Sendable {
@@ -37,8 +40,8 @@ func decimal(_ value: Int, unit: Int, places: Int) -> String {
 func grouped(_ value: Int) -> String {
     let digits = Array(String(value.magnitude))
     var text = value < 0 ? "-" : ""
-    for (place, digit) in digits.enumerated() {
-        if place > 0, (digits.count - place) % 3 == 0 { text += "," }
+    for (index, digit) in digits.enumerated() {
+        if index > 0, (digits.count - index) % 3 == 0 { text += "," }
         text.append(digit)
     }
     return text
@@ -48,4 +51,20 @@ func grouped(_ value: Int) -> String {
 func rate(_ count: Int, in span: Nanoseconds) -> Int {
     guard span > .zero else { return 0 }
     return Int(UInt128(count) * 1_000_000_000 / UInt128(span.rawValue))
+}
+
+/// A process id.
+struct ProcessNumber: Hashable, Sendable {
+    var rawValue: Int
+    init(_ rawValue: Int) { self.rawValue = rawValue }
+
+    /// The user and system CPU time of all its threads, or nil if the process doesn't exist.
+    var processorTime: Nanoseconds? {
+        ProcessStat(of: "\(rawValue)").map { Nanoseconds($0.processorNanoseconds) }
+    }
+
+    /// The CPU time of its first thread, which in a node does most of the work.
+    var mainThreadTime: Nanoseconds? {
+        ProcessStat(of: "\(rawValue)/task/\(rawValue)").map { Nanoseconds($0.processorNanoseconds) }
+    }
 }

@@ -1,8 +1,9 @@
 import Primitives
 import SystemIO
 
-/// The visitors who have an event's map open. Each does what `Web/buyer/seats.js` does: they load
-/// the map, follow its stream, and poll while they get no stream.
+/// The visitors of `holdfast-bench peak` who have an event's seat map open. Each does what
+/// `Web/buyer/seats.js` does: they load the map, follow its stream, and poll while they get no
+/// stream.
 final class Audience {
     struct Figures: Sendable {
         var polls = LoadFigures()
@@ -11,15 +12,16 @@ final class Audience {
         var streams = 0
         var streamsRefused = 0
         var streamBytesByNode: [Int] = []
-        /// Includes the warm-up, because nodes may have ended all streams by its end.
+        /// The most stream bytes that one node has sent in a second. It includes the warm-up,
+        /// because nodes may have ended all streams by its end.
         var busiestSecondBytes = 0
     }
 
     private struct Visitor {
         /// The last map's `ETag`.
         var tag = ""
-        /// Where a stream would go on.
-        var place = ""
+        /// The map's tag or the last message's id, from which a stream would continue.
+        var cursor = ""
         var revision: Int?
         var pollAt: MonotonicTime
         var streamAt: MonotonicTime
@@ -35,6 +37,7 @@ final class Audience {
     }
 
     static var pollEvery: Milliseconds { Milliseconds(6_000) }
+    /// A visitor also reads the event itself with every fifth poll of the map.
     static var pollsPerEvent: Int { 5 }
     /// The least time until the next attempt at a stream, after one, two, and more refusals.
     static let backoffMilliseconds: [Int64] = [30_000, 60_000, 120_000]
@@ -47,7 +50,7 @@ final class Audience {
     private var agenda: [UInt64: [Int]] = [:]
     private var nextTick: UInt64
     private var draws: UInt64 = 0
-    private var lanes: [Lane<Read>] = []
+    private var pools: [Lane<Read>] = []
     private let streams: VisitorStreams
     private let event: String
     private let now: () -> MonotonicTime
@@ -63,21 +66,22 @@ final class Audience {
         (self.event, self.now, nextTick) = (event, now, start.nanoseconds / Self.tickNanoseconds)
         streams = VisitorStreams(
             loop: loop, nodes: nodes.addresses, event: event, connections: streamsMax)
-        streams.handler = { [unowned self] in hear($1, for: $0) }
-        lanes = nodes.places.map { node in
+        streams.handler = { [unowned self] in handleStreamEvent($1, for: $0) }
+        pools = nodes.places.map { node in
             Lane(loop: loop, nodes: nodes, connections: max(connections / nodes.places.count, 1)) {
                 read, caller in
                 caller.call(.node(node)) {
                     Browsers.appendRead(read.resource, of: event, by: read.visitor, to: &$0)
                 }
             } answered: { [unowned self] read, status, _ in
-                readAnswered(read, status, tag: lanes[node.rawValue].answerTag)
+                readAnswered(read, status, tag: pools[node.rawValue].answerTag)
             }
         }
         for number in 0..<count {
             let delay = Self.pollEvery.rawValue * Int64(number) / Int64(count)
             let arrival = start + Milliseconds(delay)
             var visitor = Visitor(pollAt: arrival, streamAt: arrival, polls: number)
+            // This leaves `streamsMax` visitors, evenly spread, who ask at once.
             if number * streamsMax % count >= streamsMax {
                 visitor.refusals = 1
                 visitor.streamAt = arrival + draw(0..<Self.backoffMilliseconds[0] * 3 / 2)
@@ -87,7 +91,7 @@ final class Audience {
         }
     }
 
-    var isCalling: Bool { !lanes.allSatisfy(\.isIdle) }
+    var isCalling: Bool { !pools.allSatisfy(\.isIdle) }
 
     func sendDueRequests() {
         let time = now()
@@ -106,16 +110,17 @@ final class Audience {
     /// The figures until now. Unanswered requests count with the time that they have waited.
     func measure() -> Figures {
         let time = now()
-        for number in visitors.indices { noteAge(of: number, at: time) }
+        for number in visitors.indices { recordMapAge(of: number, at: time) }
         var all = figures
         (all.streams, all.streamBytesByNode) = (streams.followingCount, streams.bytesByNode)
         all.busiestSecondBytes = streams.busiestSecondBytes
-        for read in lanes.flatMap(\.unanswered) {
+        for read in pools.flatMap(\.unanswered) {
             all.polls.recordUnanswered(Nanoseconds(from: read.dueAt, to: time))
         }
         return all
     }
 
+    /// Opens a stream if the visitor has a map and may try one, and otherwise polls the map.
     private func act(_ number: Int, at time: MonotonicTime) {
         let visitor = visitors[number]
         guard visitor.revision != nil, visitor.streamAt <= time else {
@@ -123,16 +128,16 @@ final class Audience {
             return send(.map(unless: visitor.tag), for: number, dueAt: visitor.pollAt)
         }
         var request: [UInt8] = []
-        Browsers.appendRead(.stream(after: visitor.place), of: event, by: number, to: &request)
+        Browsers.appendRead(.stream(after: visitor.cursor), of: event, by: number, to: &request)
         if !streams.ask(for: number, request: request) { backOff(number) }
     }
 
     private func readAnswered(_ read: Read, _ status: UInt16, tag: String) {
         let (number, time) = (read.visitor, now())
-        let judgement = Judgement(status, isGood: status == 200 || status == 304)
-        figures.polls.record(judgement, status, Nanoseconds(from: read.dueAt, to: time))
+        let verdict = Judgement(status, isGood: status == 200 || status == 304)
+        figures.polls.record(verdict, status, Nanoseconds(from: read.dueAt, to: time))
         guard case .map = read.resource else { return }
-        guard judgement == .good else {
+        guard verdict == .good else {
             visitors[number].pollAt = time + Milliseconds(500)
             return wake(number, at: visitors[number].pollAt)
         }
@@ -144,8 +149,8 @@ final class Audience {
         wake(number, at: min(visitor.pollAt, visitor.streamAt))
     }
 
-    private func hear(_ news: VisitorStreams.News, for number: Int) {
-        switch news {
+    private func handleStreamEvent(_ streamEvent: VisitorStreams.News, for number: Int) {
+        switch streamEvent {
         case .opened:
             let visitor = visitors[number]
             if visitor.mayHaveMissedEvent || visitor.refusals > 0 {
@@ -173,21 +178,22 @@ final class Audience {
         wake(number, at: visitors[number].pollAt)
     }
 
-    /// - Parameter place: a map's tag or a message's id. The first number in both is the revision.
-    private func show(_ place: String, to number: Int) {
-        noteAge(of: number, at: now())
-        let digits = place.utf8.drop { !(0x30...0x39 ~= $0) }.prefix { 0x30...0x39 ~= $0 }
+    /// Records that a visitor sees a newer map.
+    /// - Parameter cursor: a map's tag or a message's id. The first number in both is the revision.
+    private func show(_ cursor: String, to number: Int) {
+        recordMapAge(of: number, at: now())
+        let digits = cursor.utf8.drop { !(0x30...0x39 ~= $0) }.prefix { 0x30...0x39 ~= $0 }
         visitors[number].revision = Int(Substring(digits)) ?? 0
-        visitors[number].place = place
+        visitors[number].cursor = cursor
     }
 
-    private func noteAge(of number: Int, at time: MonotonicTime) {
+    private func recordMapAge(of number: Int, at time: MonotonicTime) {
         guard let revision = visitors[number].revision else { return }
         figures.oldestMap = max(figures.oldestMap, history.age(of: revision, at: time))
     }
 
     private func send(_ resource: Browsers.Resource, for number: Int, dueAt: MonotonicTime) {
-        lanes[number % lanes.count].add(Read(visitor: number, resource: resource, dueAt: dueAt))
+        pools[number % pools.count].add(Read(visitor: number, resource: resource, dueAt: dueAt))
     }
 
     private func wake(_ number: Int, at time: MonotonicTime) {
@@ -195,8 +201,30 @@ final class Audience {
         agenda[max(tick, nextTick), default: []].append(number)
     }
 
+    /// A deterministic pseudo-random delay.
     private func draw(_ range: Range<Int64>) -> Milliseconds {
         draws += 1
         return Milliseconds(range.lowerBound + Int64(mix64(draws) % UInt64(range.count)))
+    }
+}
+
+/// When an event reached each revision, according to the answers to holds. A revision counts the
+/// changes to an event's seats, so this tells how outdated a visitor's map is.
+struct MapHistory {
+    /// Ascending in both fields.
+    private var changes: [(revision: Int, at: MonotonicTime)] = []
+
+    mutating func noteChange(to revision: Int, at time: MonotonicTime) {
+        if revision > changes.last?.revision ?? 0 { changes.append((revision, time)) }
+    }
+
+    /// The time since the first hold that a map of this revision lacks.
+    func age(of revision: Int, at now: MonotonicTime) -> Nanoseconds {
+        var (low, high) = (0, changes.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if changes[middle].revision > revision { high = middle } else { low = middle + 1 }
+        }
+        return low < changes.count ? Nanoseconds(from: changes[low].at, to: now) : .zero
     }
 }

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Primitives
 
-/// The counts from a peak, by kind of request.
+/// The counts from a run of `holdfast-bench peak`, by kind of request.
 struct PeakFigures: Sendable {
     var holds = LoadFigures()
     /// Timed from the hold's answer to the order.
@@ -9,7 +9,8 @@ struct PeakFigures: Sendable {
     /// The same purchases, timed from when the hold was due to the order.
     var checkouts = LoadFigures()
     var reads = LoadFigures()
-    /// Timed until they have a hold, or else a refusal and the newest map.
+    /// Buyers at a hall that sells out. They are timed until they have a hold, or else a refusal
+    /// and the newest map.
     var latecomers = LoadFigures()
     /// The latecomers whose seats were taken.
     var soldOut = 0
@@ -26,7 +27,8 @@ struct PeakReport: Report {
 
     static var latencyMax: Milliseconds { .seconds(2) }
     static var refusedPercentMax: Int { 1 }
-    /// In a short run, a backlog can grow all the time without reaching the limit on latency.
+    /// The share of the offered rate that must be completed. The limit on latency isn't enough,
+    /// because in a short run a backlog can grow all the time without reaching it.
     static var completedPercentMin: Int { 95 }
 
     private var kinds: [(name: String, offered: Int, figures: LoadFigures)] {
@@ -45,7 +47,7 @@ struct PeakReport: Report {
     /// Whether no answer was wrong. An overloaded cluster may refuse requests, or be late.
     var isClean: Bool { kinds.allSatisfy { $0.figures.errors.isEmpty } }
 
-    /// `carried`, or the first reason why the load wasn't.
+    /// `carried` if the cluster has handled the load, or else the first reason why not.
     var verdict: String {
         guard isClean else { return "wrong answers" }
         for (name, offered, figures) in kinds {
@@ -64,7 +66,7 @@ struct PeakReport: Report {
         rate(time.microseconds, in: span) / 1_000
     }
 
-    /// From the node or edge that sends the most.
+    /// The stream bytes a second from the node or proxy that sends the most.
     private var streamBytesPerSecond: Int {
         rate(figures.audience.streamBytesByNode.max() ?? 0, in: span)
     }

@@ -1,7 +1,8 @@
 import Primitives
 import SystemIO
 
-/// Lets people arrive at fixed rates, regardless of the answers, and measures for some seconds.
+/// Implements `holdfast-bench peak`. It lets buyers and readers arrive at fixed rates, regardless
+/// of the answers, and measures for some seconds after a warm-up.
 struct PeakRun {
     let loop: EventLoop
     let traffic: PeakTraffic
@@ -40,7 +41,7 @@ struct PeakRun {
         let (endedAt, after) = (SystemClock.monotonicNow(), processorTimes())
         if let audience { traffic.figures.audience = audience.measure() }
 
-        // A request that is still unanswered after this has missed the limit.
+        // Wait for outstanding answers. A request that takes longer has missed the latency limit.
         traffic.isLate = true
         while !traffic.isFinished, loop.now <= endedAt + PeakReport.latencyMax { iterate() }
         traffic.abandon()

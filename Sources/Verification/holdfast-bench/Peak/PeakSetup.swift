@@ -1,7 +1,8 @@
 import Primitives
 import SystemIO
 
-/// Creates the halls and the people of a peak.
+/// The options of `holdfast-bench peak`, which simulates the busiest moment of a sale. It creates
+/// the halls and the simulated people for a `PeakRun`.
 struct PeakSetup {
     var options = LoadOptions()
     var mix = PeakMix()
@@ -33,7 +34,7 @@ struct PeakSetup {
             watched: options.watched)
     }
 
-    /// Visitors stay at one event, so it needs seats for the whole run.
+    /// The main hall. Visitors stay at one event, so it then needs seats for the whole run.
     private func stadiumOffer() throws(BenchError) -> Offer {
         var offer = Offer()
         guard mix.visitors > 0, holdCount > offer.holdsPerEvent else { return offer }
@@ -46,7 +47,7 @@ struct PeakSetup {
         return offer
     }
 
-    /// Seats for one second's latecomers.
+    /// A hall with seats for one second's latecomers, who find it sold out after that.
     private var smallOffer: Offer {
         let rows = max(mix.latecomersPerSecond / 10, 1)
         return Offer(
@@ -54,6 +55,7 @@ struct PeakSetup {
             whenSoldOut: .sameSeats)
     }
 
+    /// Creates the events for these seats, and returns the load that holds them.
     private func open(
         _ offer: Offer, _ loop: EventLoop, _ nodes: ClusterNodes
     ) throws(BenchError) -> (holds: HoldWorkload, browsers: Browsers) {
@@ -70,4 +72,31 @@ struct PeakSetup {
         let holds = HoldWorkload(options, eventIDs: events, run: driver.name, browsers: browsers)
         return (holds, browsers)
     }
+}
+
+/// The load that Holdfast is designed for, or a share of it. 100,000 people each send a request
+/// every five seconds. These 20,000 requests a second are 5,000 holds, 2,000 payments and 13,000
+/// reads.
+struct PeakMix: Hashable, Sendable {
+    /// The share of the full load to send.
+    var percent = 100
+    /// Divides every rate, for a leader that runs this many times slower.
+    var slowdown = 1
+    /// The reads a second of the whole load.
+    var wholeReadsPerSecond = 13_000
+    /// The people who have the map open. Their requests replace the half of the reads that is maps.
+    var visitors = 0
+    var isPaid = true
+    /// Whether latecomers ask for the seats of a second hall, which is too small for them.
+    var sellsOut = false
+
+    var holdsPerSecond: Int { max(share(of: 5_000), 1) }
+    var purchasesPerSecond: Int { isPaid ? holdsPerSecond * 2 / 5 : 0 }
+    var readsPerSecond: Int { share(of: wholeReadsPerSecond) / (visitors > 0 ? 2 : 1) }
+    var latecomersPerSecond: Int { sellsOut ? holdsPerSecond / 10 : 0 }
+
+    /// Two of five buyers pay. The others abandon their holds.
+    func pays(buyer: Int) -> Bool { isPaid && buyer % 5 % 2 == 1 }
+
+    private func share(of whole: Int) -> Int { whole * percent / 100 / slowdown }
 }

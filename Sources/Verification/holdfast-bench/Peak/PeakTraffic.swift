@@ -1,8 +1,9 @@
 import Primitives
 import SystemIO
 
-/// The buyers and readers of a peak: it sends their requests, and counts the answers. `PeakRun`
-/// decides when they arrive.
+/// Sends the requests of the buyers and readers in `holdfast-bench peak`, and counts the answers.
+/// `PeakRun` decides when these people arrive. A *latecomer* is a buyer at a second, small hall,
+/// which is mostly sold out.
 final class PeakTraffic {
     private struct Hold {
         let dueAt: MonotonicTime
@@ -73,8 +74,8 @@ final class PeakTraffic {
         latecomerAnswered(dueAt: dueAt, status)
     }
 
-    /// One lane for each node.
-    private lazy var reads = nodes.places.map(readLane)
+    /// One pool for each node.
+    private lazy var reads = nodes.places.map(readPool)
 
     /// - Parameters:
     ///   - workload: must have seats for every buyer.
@@ -139,7 +140,7 @@ final class PeakTraffic {
         }
     }
 
-    private func readLane(to node: NodePlace) -> Lane<Read> {
+    private func readPool(to node: NodePlace) -> Lane<Read> {
         Lane(loop: loop, nodes: nodes, connections: max(connections / nodes.places.count, 1)) {
             read, caller in
             caller.call(.node(node)) {
@@ -186,9 +187,9 @@ final class PeakTraffic {
         _ status: UInt16, isGood: Bool, since start: MonotonicTime, in kind: inout LoadFigures
     ) {
         // 410: the cluster was so slow that the hold expired before its payment began.
-        let judgement = status == 410 ? .refused : Judgement(status, isGood: isGood)
-        if isLate { return kind.recordLate(judgement, status, time(since: start)) }
-        kind.record(judgement, status, time(since: start))
+        let verdict = status == 410 ? .refused : Judgement(status, isGood: isGood)
+        if isLate { return kind.recordLate(verdict, status, time(since: start)) }
+        kind.record(verdict, status, time(since: start))
     }
 
     private func time(since start: MonotonicTime) -> Nanoseconds {

@@ -2,9 +2,11 @@ import Glibc
 import Primitives
 import SystemIO
 
-/// A limited number of connections on which visitors ask for streams. After a refusal, the next
-/// visitor uses the same connection, because a browser wouldn't open a new one either.
+/// A limited number of connections on which the visitors in `holdfast-bench peak` ask for an
+/// event's stream of updates. After a refusal, the next visitor uses the same connection, because a
+/// browser wouldn't open a new one either.
 final class VisitorStreams {
+    /// What has happened to a visitor's stream.
     enum News {
         case opened
         /// The id of the latest message.
@@ -28,7 +30,7 @@ final class VisitorStreams {
     private let streams: EventStreams
     private let nodes: [SocketAddress]
     private var uses: [Use]
-    /// By node. The last one is used first, because it may still be open.
+    /// The free connections, by node. The last one is used first, because it may still be open.
     private var free: [[Int]]
     private var askCount = 0
 
@@ -40,7 +42,7 @@ final class VisitorStreams {
         free = nodes.indices.map { Array(stride(from: $0, to: connections, by: nodes.count)) }
         bytesByNode = nodes.map { _ in 0 }
         streams.handler = { [unowned self] in receive($1, on: $0) }
-        streams.lossHandler = { [unowned self] in release($0, telling: .ended) }
+        streams.lossHandler = { [unowned self] in release($0, reporting: .ended) }
     }
 
     var followingCount: Int { uses.count { if case .following = $0 { true } else { false } } }
@@ -66,7 +68,7 @@ final class VisitorStreams {
                 receive(answer.span, on: connection)
             } else if case .whole(let response) = ResponseScan(answer.span) {
                 if response.ending == .close { streams.close(connection) }
-                release(connection, telling: .refused(status: response.status))
+                release(connection, reporting: .refused(status: response.status))
             } else {
                 uses[connection] = .asking(visitor: visitor, answer: answer)
             }
@@ -78,7 +80,7 @@ final class VisitorStreams {
             if let id { handler(visitor, .reached(id)) }
             guard isLastChunk else { return }
             streams.close(connection)
-            release(connection, telling: .ended)
+            release(connection, reporting: .ended)
         }
     }
 
@@ -90,18 +92,19 @@ final class VisitorStreams {
         bytesByNode[node] += count
     }
 
-    private func release(_ connection: Int, telling news: News) {
+    private func release(_ connection: Int, reporting event: News) {
         switch uses[connection] {
         case .free: return
         case .asking(let visitor, _), .following(let visitor):
             uses[connection] = .free
             free[connection % nodes.count].append(connection)
-            handler(visitor, news)
+            handler(visitor, event)
         }
     }
 
-    /// Uses memchr(3), because streams can bring hundreds of megabytes a second. An id that is
-    /// split between two reads or chunks is missed, which only makes a map seem older.
+    /// The last `id:` line's value in these bytes. It uses memchr(3), because streams can bring
+    /// hundreds of megabytes a second. An id that is split between two reads or chunks is missed,
+    /// which only makes a map seem older.
     private static func lastID(in bytes: UnsafeRawBufferPointer) -> String? {
         guard let base = bytes.baseAddress else { return nil }
         var (start, id) = (0, Range<Int>?.none)

@@ -1,12 +1,12 @@
 import Primitives
 import SystemIO
 
-/// One of the sale's concurrent buyers. It has a connection, and runs one session after another.
-/// The session decides what to do, and the buyer does it.
+/// One of the concurrent buyers in `holdfast-bench sale`. It has a connection, and runs one
+/// `BuyerSession` after another. The session decides what to do, and the buyer makes the calls.
 final class Buyer {
     private let loop: EventLoop
     private let caller: Caller
-    /// Opens the provider's pages.
+    /// The connection for the payment provider's pages.
     private let browser: Caller
     private unowned let sale: SaleRun
     private var session: BuyerSession?

@@ -1,5 +1,10 @@
 import Primitives
 
+// The behaviour of one buyer in `holdfast-bench sale`, as a state machine without I/O.
+//
+// For example, a session with the intent `buyAfterDecline` holds its seats, pauses to think, pays
+// with a card that is declined, pays with another card, and ends as `booked`.
+
 /// One call that a buyer makes. Its keys are derived from the call and the session's number.
 enum SaleCall: Hashable, Sendable {
     case hold
@@ -38,6 +43,7 @@ enum SessionStep: Hashable, Sendable {
 /// One buyer's path through the sale, starting with the seats that they want. It checks every
 /// answer against earlier requests and promises.
 struct BuyerSession: Sendable {
+    /// An arrow names the states that can follow.
     private enum State {
         /// → deciding
         case arriving
@@ -52,8 +58,8 @@ struct BuyerSession: Sendable {
         /// → paying
         case dropping(SeatNumber)
         case releasing
-        /// Has checked `looks` times whether the hold has lapsed.
-        case lapsing(looks: Int)
+        /// Has checked `polls` times whether the hold has lapsed.
+        case lapsing(polls: Int)
         case cancelling(OrderReceipt)
     }
 
@@ -70,8 +76,9 @@ struct BuyerSession: Sendable {
 
     /// The wait before a lapsed hold is checked. Its expiry is recorded within a second.
     private var lapseSpan: Milliseconds { Milliseconds(ttl.rawValue / 4 * 5) }
-    private static var lookInterval: Milliseconds { Milliseconds(500) }
-    private static var looksMax: Int { 20 }
+    private static var expiryPollInterval: Milliseconds { Milliseconds(500) }
+    private static var expiryPollsMax: Int { 20 }
+    /// The pause before a pending payment is repeated.
     private static var pollInterval: Milliseconds { Milliseconds(250) }
     /// How much the log's clock may be ahead of this machine's within a hold's life.
     private static var clockSlack: Milliseconds { Milliseconds(250) }
@@ -97,8 +104,8 @@ struct BuyerSession: Sendable {
             return decide()
         case .paying(let method, let attempt):
             return .call(.purchase(method, attempt: attempt))
-        case .lapsing(let looks):
-            state = .lapsing(looks: looks + 1)
+        case .lapsing(let polls):
+            state = .lapsing(polls: polls + 1)
             return .call(.readHold)
         case .arriving, .dropping, .releasing, .cancelling, .authenticating, .reporting:
             invariantFailure("session \(plan.number) pauses in \(state)")
@@ -115,7 +122,7 @@ struct BuyerSession: Sendable {
         case .reporting: receivePayment(answer, .ownCheckout, 1, now)
         case .dropping(let seat): receiveDrop(answer, seat, now)
         case .releasing: receiveRelease(answer, now)
-        case .lapsing(let looks): receiveRead(answer, looks)
+        case .lapsing(let polls): receiveRead(answer, polls)
         case .cancelling(let order): receiveCancellation(answer, order)
         }
     }
@@ -146,7 +153,7 @@ struct BuyerSession: Sendable {
             state = .releasing
             return .call(.release)
         case .lapse:
-            state = .lapsing(looks: 0)
+            state = .lapsing(polls: 0)
             return .pause(lapseSpan)
         case .buyFewer:
             guard seats.count > 1, let last = seats.last else { return pay(.visa, attempt: 1) }
@@ -223,12 +230,12 @@ struct BuyerSession: Sendable {
         }
     }
 
-    private mutating func receiveRead(_ answer: SaleAnswer, _ looks: Int) -> SessionStep {
+    private mutating func receiveRead(_ answer: SaleAnswer, _ polls: Int) -> SessionStep {
         switch answer {
         case .hold(let hold) where hold.status == "expired" && hold.holdID == holdID:
             return leave(.lapsed)
-        case .hold(let hold) where hold.status == "held" && looks < Self.looksMax:
-            return .pause(Self.lookInterval)
+        case .hold(let hold) where hold.status == "held" && polls < Self.expiryPollsMax:
+            return .pause(Self.expiryPollInterval)
         case .hold, .order, .done, .problem, .unreadable:
             return wrong("a hold that has lapsed reads \(answer)")
         }
@@ -257,7 +264,7 @@ struct BuyerSession: Sendable {
         return .leave(ending)
     }
 
-    /// The session keeps the seats, because their state is unknown.
+    /// Ends the session with a wrong answer. It keeps the seats, because their state is unknown.
     private func wrong(_ what: String) -> SessionStep {
         .leave(.wrong("session \(plan.number): \(what)"))
     }

@@ -1,6 +1,6 @@
 import Primitives
 
-/// A sale's running counts.
+/// The running counts of `holdfast-bench sale`.
 struct SaleFigures: Sendable {
     var startedAt = MonotonicTime.zero
     /// When the last seat was booked, or the sale was given up.
@@ -12,7 +12,7 @@ struct SaleFigures: Sendable {
     private(set) var holdsLapsed = 0
     private(set) var seatsDropped = 0
     private(set) var paymentsDeclined = 0
-    /// 202: the provider had not answered in time.
+    /// Payments that got a 202, because the provider had not answered in time.
     private(set) var paymentsPending = 0
     /// The latency of accepted holds, from the first attempt to the answer.
     private(set) var holdLatency = LatencyHistogram()

@@ -1,16 +1,17 @@
 import Primitives
 import SystemIO
 
-/// A dedicated stadium and event, to sell and to audit.
+/// Creates a stadium and an event for one benchmark run, then sells all its seats and audits the
+/// result.
 struct SaleFixture {
     let writer: SaleWriter
     private let driver: Driver
     private let options: SaleOptions
     private let venueID: String
-    /// Attempts that were charged before this run, and so aren't ours.
+    /// The ids of the payments that were charged before this run, and so aren't ours.
     private let earlierCharges: Set<String>
 
-    /// Creates both in the cluster.
+    /// Creates the venue and the event in the cluster.
     /// - Parameter onSaleAt: when the sale begins. Nil means now.
     init(_ driver: Driver, _ options: SaleOptions, onSaleAt: WallTime? = nil) throws(BenchError) {
         let stadium = options.stadium
@@ -33,13 +34,13 @@ struct SaleFixture {
             cards: options.tillFile == nil ? .simulated : .stripe)
     }
 
-    /// Sells every seat to the visitors that the door admits, then audits each promise.
+    /// Sells every seat to the people that `visitors` supplies, then audits each confirmed order.
     /// - Parameter front: the addresses that buyers call.
     func sell(
-        at front: ClusterNodes, to door: any VisitorSource
+        at front: ClusterNodes, to visitors: any VisitorSource
     ) throws(BenchError) -> SaleReport {
         let deadline = SystemClock.monotonicNow() + options.limit
-        let sale = try SaleRun(driver, at: front, options: options, writer: writer, door: door)
+        let sale = try SaleRun(driver, at: front, options: options, writer: writer, door: visitors)
         front.tally = CallTally()
         sale.run(until: deadline)
         let tally = front.tally
@@ -47,7 +48,7 @@ struct SaleFixture {
             driver: driver, provider: options.provider, hall: options.stadium,
             eventID: writer.eventID, earlierCharges: earlierCharges)
         let audit = try auditor.audit(
-            sale.promises, of: door.users, settlingMax: options.refundsLimit, until: deadline)
+            sale.promises, of: visitors.users, settlingMax: options.refundsLimit, until: deadline)
         var findings = sale.findings
         findings.add(audit.findings)
         return SaleReport(

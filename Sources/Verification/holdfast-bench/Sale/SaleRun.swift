@@ -1,8 +1,9 @@
 import Primitives
 import SystemIO
 
-/// Sells the stadium out: buyers come and go until every seat is booked, whatever happens to the
-/// cluster meanwhile.
+/// Implements `holdfast-bench sale`. Buyers come and go until every seat is booked, whatever
+/// happens to the cluster meanwhile. Each attempt to buy is a *session*, and each flaw in the
+/// cluster's answers is a *finding*.
 final class SaleRun {
     /// The answer to a buyer who wants to enter.
     enum Admission {
@@ -34,6 +35,7 @@ final class SaleRun {
     private var nextSweepAt = MonotonicTime.zero
 
     private(set) var figures = SaleFigures()
+    /// The orders that were confirmed to buyers, for the audit.
     private(set) var promises: [Promise] = []
     private(set) var findings = Findings()
 
@@ -178,6 +180,7 @@ final class SaleRun {
         keepBooks { () throws(BenchError) in try till?.giveBack(session: session.plan.number) }
     }
 
+    /// Writes to the till's file. A failure becomes a finding.
     private func keepBooks(_ write: () throws(BenchError) -> Void) {
         do { try write() } catch { findings.add("the till's books can't be written", "\(error)") }
     }
@@ -194,6 +197,8 @@ final class SaleRun {
         mapReader.call(.leader) { $0.appendSeatMapRequest(eventID: writer.eventID) }
     }
 
+    /// Returns the seats that the map shows as free to the pool, and reports seats that are booked
+    /// without an acknowledged order.
     private func sweep(_ status: UInt16, _ body: [UInt8]) {
         guard status == 200, let map = SeatMap(body, seatCount: options.stadium.seatCount) else {
             return findings.add("the seat map can't be read", "status \(status)")
@@ -210,4 +215,85 @@ final class SaleRun {
             end()
         }
     }
+}
+
+/// The shop's own record of the money that it collects. The file has a line `reference,amount` for
+/// each transaction, and refunds are negative.
+final class Till {
+    private var disk = PosixDisk()
+    private let path: String
+    private let file: FileHandle
+    private var size = 0
+    /// By session: its reference and what it paid.
+    private var taken: [Int: (reference: String, amount: Int64)] = [:]
+
+    /// Creates the file. Fails if it already exists.
+    init(_ path: String) throws(BenchError) {
+        self.path = path
+        do throws(DiskError) {
+            file = try disk.open(path, mode: .create)
+        } catch {
+            throw .file(path, reason: "\(error)")
+        }
+    }
+
+    /// Takes a buyer's money, once for each session.
+    func take(_ amount: Int64, reference: String, session: Int) throws(BenchError) {
+        guard taken[session] == nil else { return }
+        taken[session] = (reference, amount)
+        try recordSale(reference, amount)
+    }
+
+    /// Gives the session's money back, if it has paid.
+    func giveBack(session: Int) throws(BenchError) {
+        guard let (reference, amount) = taken.removeValue(forKey: session) else { return }
+        try recordSale(reference, -amount)
+    }
+
+    private func recordSale(_ reference: String, _ amount: Int64) throws(BenchError) {
+        let line = Array("\(reference),\(amount)\n".utf8)
+        do throws(DiskError) {
+            try disk.write(file, at: size, line)
+        } catch {
+            throw .file(path, reason: "\(error)")
+        }
+        size += line.count
+    }
+}
+
+/// A prospective buyer.
+struct Visitor: Hashable, Sendable {
+    var user: String
+    /// For an event with a waiting room.
+    var ticket: String?
+}
+
+/// Supplies a sale's visitors, one at a time.
+protocol VisitorSource: AnyObject {
+    /// Everybody who may have orders.
+    var users: [String] { get }
+
+    /// Returns nil if nobody may buy now.
+    func next() -> Visitor?
+
+    /// The visitor leaves with their order. Nil means that they got nothing, and want to try again.
+    func leave(_ visitor: Visitor, with order: OrderReceipt?)
+}
+
+/// The visitors of a sale without a waiting room. A few people share all sessions, so that a person
+/// has several orders.
+final class DirectVisitorSource: VisitorSource {
+    let users: [String]
+    private var visits = 0
+
+    init(_ options: SaleOptions, run: String) {
+        users = (0..<max(options.stadium.seatCount / 20, 10)).map { "fan-\(run)-\($0)" }
+    }
+
+    func next() -> Visitor? {
+        visits += 1
+        return Visitor(user: users[visits % users.count])
+    }
+
+    func leave(_ visitor: Visitor, with order: OrderReceipt?) {}
 }

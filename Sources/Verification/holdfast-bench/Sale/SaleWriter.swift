@@ -1,6 +1,6 @@
 import HTTPProtocol
 
-/// Writes the requests of a sale.
+/// Writes the HTTP requests of the buyers in `holdfast-bench sale`.
 struct SaleWriter: Sendable {
     let eventID: String
     let run: String
@@ -91,7 +91,7 @@ extension SaleCall {
         }
     }
 
-    /// How a call counts in the measurement of gaps.
+    /// How a call counts in the measurement of times without a successful write (see `GapMeter`).
     enum Demand: Hashable, Sendable {
         /// A write that depends on the cluster alone.
         case write

@@ -1,5 +1,8 @@
 import Primitives
 
+// What the buyers in `holdfast-bench sale` intend to do, and how they pay. Each session draws its
+// plan at random.
+
 /// A buyer's plan for the seats, if they get them.
 enum Intent: Hashable, Sendable, CaseIterable {
     /// Pays at once.
@@ -84,9 +87,9 @@ struct SessionPlan: Hashable, Sendable {
     ) -> SessionPlan? {
         guard var first = pool.any(&random) else { return nil }
         let size = random.next(in: 1...seatsMax)
-        let isBlind = random.next(below: staleMapOneIn) == 0
-        if isBlind { first = SeatNumber(random.next(in: 0...(stadium.seatCount - 1))) }
-        let seats = stadium.neighbours(of: first, size: size) { isBlind || pool.contains($0) }
+        let hasStaleMap = random.next(below: staleMapOneIn) == 0
+        if hasStaleMap { first = SeatNumber(random.next(in: 0...(stadium.seatCount - 1))) }
+        let seats = stadium.neighbours(of: first, size: size) { hasStaleMap || pool.contains($0) }
         var plan = SessionPlan(
             number: number, seats: seats, intent: .draw(&random),
             think: Milliseconds(Int64(random.next(in: 0...Int(thinkMax.rawValue)))))
@@ -95,5 +98,44 @@ struct SessionPlan: Hashable, Sendable {
             plan.shopMethod = shopMethods[random.next(in: 0...(shopMethods.count - 1))]
         }
         return plan
+    }
+}
+
+/// How a buyer pays.
+enum PaymentMethod: Hashable, Sendable {
+    case visa
+    case declined
+    /// The bank is slow to answer.
+    case slow
+    /// The charge succeeds, but the provider's answer is lost.
+    case answerLost
+    /// The bank requires the buyer to authenticate.
+    case authenticated
+    /// At the shop's till, before the sale is reported to Holdfast.
+    case cash
+    /// In the shop's own checkout, while Holdfast keeps the seats.
+    case ownCheckout
+}
+
+/// The card provider, which determines the card tokens.
+enum CardProvider: Hashable, Sendable {
+    case simulated
+    case stripe
+
+    /// Nil if the method isn't a card.
+    func token(for method: PaymentMethod) -> String? {
+        switch (method, self) {
+        case (.visa, .simulated): "tok_visa"
+        case (.declined, .simulated): "tok_declined"
+        case (.slow, .simulated): "tok_slow_300"
+        case (.answerLost, .simulated): "tok_unknown"
+        case (.authenticated, .simulated): "tok_3ds"
+        // Our test double of Stripe loses answers by itself if it is set to misbehave.
+        case (.visa, .stripe), (.answerLost, .stripe): "pm_card_visa"
+        case (.declined, .stripe): "pm_card_chargeDeclined"
+        case (.slow, .stripe): "pm_card_slow"
+        case (.authenticated, .stripe): "pm_card_threeDSecure2Required"
+        case (.cash, _), (.ownCheckout, _): nil
+        }
     }
 }

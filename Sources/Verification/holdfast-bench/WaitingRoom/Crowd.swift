@@ -1,6 +1,13 @@
 import HTTPProtocol
 import Primitives
 
+// The people of `holdfast-bench crowd`, who join a waiting room before its sale begins.
+//
+// Each gets a *place*, proved by a *ticket*. Until the sale opens, all places are in the *lobby*.
+// Then a random *draw* gives each place its *number*, which is its rank in the order of admission.
+// The draw's inputs are public, so the benchmark computes the numbers itself, and compares them
+// with the cluster's.
+
 /// A member of a crowd, numbered from 0 in order of arrival.
 struct Person: Hashable, Sendable {
     var rawValue: Int
@@ -74,14 +81,14 @@ final class Crowd {
         let order = Shuffle(key: key, count: UInt32(count))
         numbers = Array(repeating: 0, count: count)
         line = Array(repeating: Person(0), count: count)
-        for (place, person) in entries.enumerated() {
-            let rank = order.rank(of: UInt32(place))
+        for (index, person) in entries.enumerated() {
+            let rank = order.rank(of: UInt32(index))
             numbers[person] = rank + 1
             line[Int(rank)] = Person(person)
         }
     }
 
-    /// A ticket's last bits are its position in order of arrival.
+    /// The ticket's position in order of arrival, which is in its last bits.
     private static func arrival(ofTicket ticket: String) -> UInt32 {
         let digits = Array(ticket.utf8.suffix(7))
         return digits.withUnsafeBufferPointer { digits in
@@ -90,6 +97,8 @@ final class Crowd {
     }
 
     /// Whether a place that a node returned is correct. Records a finding if it isn't.
+    /// - Parameter isServed: whether the person should have been admitted, or nil if either is
+    ///   right.
     func check(_ person: Person, _ place: PlaceAnswer, isServed: Bool?) -> Bool {
         let states =
             switch isServed {

@@ -1,6 +1,9 @@
 import HTTPProtocol
 import Primitives
 
+// The results of `holdfast-bench crowd`, which fills a waiting room and sells a stadium to the
+// people it admits. `serving` is the highest number in the line that was admitted.
+
 /// The people who got seats, grouped by their number in the line and by when they arrived.
 struct CrowdGroups: Sendable {
     struct Group: Hashable, Sendable {
@@ -24,10 +27,10 @@ struct CrowdGroups: Sendable {
         var byNumber = Self.split(1...max(min(serving, crowd.count), 1))
         if serving < crowd.count { byNumber.append(Group(range: (serving + 1)...crowd.count)) }
         var byArrival = Self.split(1...crowd.count)
-        for (place, person) in crowd.line.enumerated() {
-            let seats = line.seats(ofNumber: place + 1)
+        for (position, person) in crowd.line.enumerated() {
+            let seats = line.seats(ofNumber: position + 1)
             guard seats > 0 else { continue }
-            Self.count(seats, at: place + 1, in: &byNumber)
+            Self.count(seats, at: position + 1, in: &byNumber)
             Self.count(seats, at: person.rawValue + 1, in: &byArrival)
         }
         (self.byNumber, self.byArrival) = (byNumber, byArrival)
@@ -40,8 +43,8 @@ struct CrowdGroups: Sendable {
         }
     }
 
-    private static func count(_ seats: Int, at place: Int, in groups: inout [Group]) {
-        guard let index = groups.firstIndex(where: { $0.range.contains(place) }) else { return }
+    private static func count(_ seats: Int, at position: Int, in groups: inout [Group]) {
+        guard let index = groups.firstIndex(where: { $0.range.contains(position) }) else { return }
         groups[index].buyers += 1
         groups[index].seats += seats
     }
@@ -107,14 +110,14 @@ struct CrowdReport: Report {
         report.object("look_latency_us") { line.latency.writeLatencies(to: &$0) }
         report.field("reconnects", line.reconnects)
         report.field("turned_away", jumpers)
-        report.array("by_number") { groups.byNumber.writePhases(to: &$0) }
-        report.array("by_arrival") { groups.byArrival.writePhases(to: &$0) }
+        report.array("by_number") { groups.byNumber.writeGroups(to: &$0) }
+        report.array("by_arrival") { groups.byArrival.writeGroups(to: &$0) }
         findings.writeFindings(to: &report)
     }
 }
 
 extension [CrowdGroups.Group] {
-    fileprivate func writePhases(to array: inout JSONArrayWriter) {
+    fileprivate func writeGroups(to array: inout JSONArrayWriter) {
         for group in self {
             array.object { object in
                 object.field("first", group.range.lowerBound)

@@ -2,13 +2,14 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// A crowd joins a waiting room, is ordered by the draw, and buys every seat in a stadium. The run
-/// then compares everything that anybody was told with the cluster's state.
+/// Implements `holdfast-bench crowd`. A crowd joins a waiting room, is put in order by a random
+/// draw, and buys every seat in a stadium. The run then compares everything that anybody was told
+/// with the cluster's state.
 final class CrowdRun {
     private let driver: Driver
     private var loop: EventLoop { driver.loop }
     private var options: CrowdOptions
-    private let ground: SaleFixture
+    private let fixture: SaleFixture
     private let edges: ClusterNodes
     private let crowd: Crowd
     private let path: String
@@ -18,10 +19,10 @@ final class CrowdRun {
         self.options = options
         let saleBeginsAt =
             SystemClock.wallNow() + .seconds(Int64(options.joinSeconds)) + CrowdOptions.lull
-        ground = try SaleFixture(driver, options.sale, onSaleAt: saleBeginsAt)
+        fixture = try SaleFixture(driver, options.sale, onSaleAt: saleBeginsAt)
         edges = options.edges.isEmpty ? driver.nodes : ClusterNodes(options.edges)
         crowd = Crowd(options.people, run: driver.name)
-        path = "/events/\(ground.writer.eventID)/queue"
+        path = "/events/\(fixture.writer.eventID)/queue"
     }
 
     func run() throws(BenchError) -> CrowdReport {
@@ -36,17 +37,17 @@ final class CrowdRun {
         let numbered = measure(places(options.people, serving: nil), count: options.people)
         let line = WaitingLine(
             loop: loop, edges: edges, crowd: crowd, options: options,
-            eventID: ground.writer.eventID)
+            eventID: fixture.writer.eventID)
         let jumpers = QueueJumpers(
-            loop: loop, edges: edges, crowd: crowd, writer: ground.writer)
+            loop: loop, edges: edges, crowd: crowd, writer: fixture.writer)
         line.begin()
         // In a smaller crowd even the last people may be admitted, so there is nobody to reject.
         if options.people > 2 * options.sale.stadium.seatCount { jumpers.begin() }
         try setQueue(#"{"state": "open"}"#)
-        let sale = try ground.sell(at: edges, to: line)
+        let sale = try fixture.sell(at: edges, to: line)
         jumpers.end()
         let end = try readQueue(.leader)
-        let untold = awaitSoldOutNotices(line)
+        let stillWaiting = awaitSoldOutNotices(line)
         driver.progress.show("\(grouped(options.stay)) people read their places again")
         let served = measure(places(options.stay, serving: end.serving), count: options.stay)
         var findings = sale.findings
@@ -54,8 +55,8 @@ final class CrowdRun {
         if end.state != "sold_out" {
             findings.add("the waiting room doesn't show that everything is sold", end.state)
         }
-        if untold > 0 {
-            findings.add("people still wait although everything is sold", "\(untold) of them")
+        if stillWaiting > 0 {
+            findings.add("people still wait although everything is sold", "\(stillWaiting) of them")
         }
         for load in [joined, numbered, served] where !load.isClean {
             findings.add("requests about places failed", load.text)
@@ -66,7 +67,8 @@ final class CrowdRun {
             line: line.figures, jumpers: jumpers.attempts, findings: findings)
     }
 
-    /// People whom the cluster can't accept in time are left out of the run.
+    /// Has the crowd join the waiting room. People whom the cluster can't accept in time are left
+    /// out of the run.
     private func join() -> LoadReport {
         driver.progress.show("\(grouped(options.people)) people join")
         let workload = CrowdJoinWorkload(
@@ -101,7 +103,7 @@ final class CrowdRun {
     }
 
     private func setQueue(_ body: String) throws(BenchError) {
-        try driver.setQueue(of: ground.writer.eventID, body)
+        try driver.setQueue(of: fixture.writer.eventID, body)
     }
 
     private func readQueue(_ node: Destination) throws(BenchError) -> QueueAnswer {
@@ -109,12 +111,14 @@ final class CrowdRun {
             200, "GET \(path)", node, { $0.appendRequest("GET", path) }, reading: QueueAnswer.init)
     }
 
-    /// Passes in the public value once the lobby is closed. Then waits until every node knows the
-    /// draw, and puts the crowd in the drawn order.
+    /// Supplies the public random value that the draw needs (its *beacon*), once nobody can join
+    /// the draw any more. Then waits until every node knows the draw, and puts the crowd in the
+    /// drawn order.
     private func awaitDraw() throws(BenchError) {
         driver.progress.show("waiting for the sale to begin")
         let deadline = SystemClock.monotonicNow() + .seconds(60) + CrowdOptions.lull
-        // Stands in for drand, because a benchmark stays on this machine.
+        // This replaces drand, a public source of randomness, because a benchmark stays on this
+        // machine.
         let value = SHA256.digest(Array(path.utf8)).bytes
         for node in driver.nodes.places {
             while true {

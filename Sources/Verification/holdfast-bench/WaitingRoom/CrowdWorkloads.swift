@@ -2,13 +2,16 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
+// The loads with which `holdfast-bench crowd` joins a waiting room, and reads each person's place
+// in it.
+
 /// Everybody joins, in order of arrival. Some people ask twice, and must get the same place.
 final class CrowdJoinWorkload: Workload {
     let goal = "places given"
     private let crowd: Crowd
     private let path: String
     private let end: MonotonicTime
-    private var asked = 0
+    private var sentCount = 0
     /// The person whose request is in progress on each connection.
     private var asking = Array(repeating: Person(0), count: CrowdOptions.connections)
 
@@ -19,7 +22,7 @@ final class CrowdJoinWorkload: Workload {
     static func requests(of count: Int) -> Int { count + (count - 1) / (repeatOneIn - 1) }
 
     /// How many people have asked.
-    var people: Int { asked - asked / Self.repeatOneIn }
+    var people: Int { sentCount - sentCount / Self.repeatOneIn }
 
     /// - Parameter end: people who haven't asked by this time don't join.
     init(_ crowd: Crowd, path: String, until end: MonotonicTime) {
@@ -29,13 +32,13 @@ final class CrowdJoinWorkload: Workload {
     }
 
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
-        guard asked < Self.requests(of: crowd.count), SystemClock.monotonicNow() < end else {
+        guard sentCount < Self.requests(of: crowd.count), SystemClock.monotonicNow() < end else {
             return nil
         }
-        let earlier = asked / Self.repeatOneIn
-        let isAgain = asked % Self.repeatOneIn == Self.repeatOneIn - 1
-        let person = Person(isAgain ? earlier : asked - earlier)
-        asked += 1
+        let earlier = sentCount / Self.repeatOneIn
+        let isAgain = sentCount % Self.repeatOneIn == Self.repeatOneIn - 1
+        let person = Person(isAgain ? earlier : sentCount - earlier)
+        sentCount += 1
         asking[connection] = person
         let body = jsonObject { $0.field("user_id", crowd.user(person)) }
         bytes.appendRequest("POST", path, body: body)
@@ -58,7 +61,7 @@ final class CrowdPlacesWorkload: Workload {
     private let count: Int
     /// The highest admitted number. Nil if it may still change.
     private let serving: Int?
-    private var asked = 0
+    private var sentCount = 0
     private var people = Array(repeating: Person(0), count: CrowdOptions.connections)
 
     init(
@@ -72,9 +75,9 @@ final class CrowdPlacesWorkload: Workload {
     }
 
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
-        guard asked < count else { return nil }
-        let person = crowd.line[asked]
-        asked += 1
+        guard sentCount < count else { return nil }
+        let person = crowd.line[sentCount]
+        sentCount += 1
         people[connection] = person
         bytes.appendRequest("GET", "\(path)/\(crowd.ticket(person))")
         return .node(nodes[connection % nodes.count])

@@ -2,14 +2,16 @@ import Glibc
 import HTTPProtocol
 import Primitives
 
-/// A waiting room as the cluster shows it to everybody.
+/// A waiting room as the cluster shows it to everybody. The API calls it a queue.
 struct QueueAnswer: Hashable, Sendable {
+    /// The public data of the random draw that orders the people who joined before the sale.
     struct Draw: Hashable, Sendable {
+        /// The SHA-256 of `secret`, which is published beforehand.
         var commitment: [UInt8] = []
         /// Empty until the draw has taken place.
         var secret: [UInt8] = []
         var entriesDigest: [UInt8] = []
-        /// Empty if the draw uses no public value.
+        /// The public random value that went into the draw. Empty if it uses none.
         var beaconValue: [UInt8] = []
     }
 
@@ -52,7 +54,7 @@ struct QueueScan: Sendable {
 
     /// Reads the next piece, and returns the latest update in it, if any.
     mutating func read(_ bytes: Span<UInt8>) -> QueueAnswer? {
-        var news: QueueAnswer?
+        var latest: QueueAnswer?
         var start = 0
         while start < bytes.count {
             let rest = bytes.extracting(droppingFirst: start)
@@ -63,13 +65,13 @@ struct QueueScan: Sendable {
                     first: min(part.count, Self.lineBytesMax - line.count)))
             guard let end else { break }
             if isQueue, line.starts(with: Self.data) {
-                news = QueueAnswer(Array(line.dropFirst(Self.data.count))) ?? news
+                latest = QueueAnswer(Array(line.dropFirst(Self.data.count))) ?? latest
             }
             if !line.starts(with: Self.data) { isQueue = line == Self.name }
             line.removeAll(keepingCapacity: true)
             start += end + 1
         }
-        return news
+        return latest
     }
 }
 

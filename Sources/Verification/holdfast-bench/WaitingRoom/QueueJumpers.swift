@@ -1,8 +1,9 @@
 import Primitives
 import SystemIO
 
-/// People at the end of the line who try to buy before their turn: with their own ticket, with the
-/// ticket of the first person in line, or with no ticket. Every attempt must be rejected.
+/// People at the end of a waiting room's line who try to buy before they are admitted: with their
+/// own ticket, with the ticket of the first person in line, or with no ticket. Every attempt must
+/// be rejected.
 final class QueueJumpers {
     private let loop: EventLoop
     private let crowd: Crowd

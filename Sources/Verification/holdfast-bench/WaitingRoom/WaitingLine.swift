@@ -2,8 +2,11 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// The people at the front of a crowd's line, who stay until their turn. Most of them poll the
-/// waiting room, and the others follow its stream. All of them connect through an edge.
+/// The people at the front of the line in `holdfast-bench crowd`, who wait until they are admitted,
+/// and then become the sale's visitors. Most of them poll the waiting room, and the others follow
+/// its stream. All of them connect to `edges`, the proxies in front of the nodes.
+///
+/// A person's *number* is their rank in the order of admission, from 1.
 final class WaitingLine: VisitorSource {
     /// The state of one person.
     private enum Stage {
@@ -20,8 +23,9 @@ final class WaitingLine: VisitorSource {
     private let crowd: Crowd
     private let options: CrowdOptions
     private let request: [UInt8]
-    /// Indexed by number - 1.
+    /// Each person's state, indexed by their number minus 1.
     private var stages: [Stage]
+    /// The admitted people. Those from `arrivedFrom` on have yet to buy.
     private var arrived: [Visitor] = []
     private var arrivedFrom = 0
     private(set) var waitingCount: Int
@@ -29,17 +33,17 @@ final class WaitingLine: VisitorSource {
     /// The numbers of the people who poll in this round and in the next.
     private var round: [Int]
     private var nextRound: [Int] = []
-    private var lookedInRound = 0
+    private var polledInRound = 0
     private var roundBeganAt = MonotonicTime.zero
     /// Polls for one person after another. Real browsers would use more connections, but send the
     /// same requests.
     private lazy var polls = Lane<(number: Int, sentAt: MonotonicTime)>(
-        loop: loop, nodes: edges, connections: Self.lookersMax, persists: true
+        loop: loop, nodes: edges, connections: Self.pollConnectionsMax, persists: true
     ) { [unowned self] _, caller in
-        caller.call(.node(edges.places[lookedInRound % edges.places.count])) { $0 += request }
+        caller.call(.node(edges.places[polledInRound % edges.places.count])) { $0 += request }
     } answered: { [unowned self] poll, status, body in
         figures.latency.record(Nanoseconds(from: poll.sentAt, to: SystemClock.monotonicNow()))
-        hear(status, [UInt8](copying: body), for: poll.number)
+        handlePoll(status, [UInt8](copying: body), for: poll.number)
     }
 
     private let streams: EventStreams
@@ -50,7 +54,7 @@ final class WaitingLine: VisitorSource {
     private(set) var figures = LineFigures()
     private(set) var findings = Findings()
 
-    private static var lookersMax: Int { 128 }
+    private static var pollConnectionsMax: Int { 128 }
     private static var tickInterval: Milliseconds { Milliseconds(5) }
     /// Browsers wait this long before they reconnect.
     private static var reconnectInterval: Milliseconds { .seconds(1) }
@@ -69,16 +73,16 @@ final class WaitingLine: VisitorSource {
         stages = Array(repeating: .waiting, count: options.stay)
         // Spread the listeners evenly over the line.
         listenerNumbers = (0..<options.listeners).map { $0 * options.stay / options.listeners + 1 }
-        let hearing = Set(listenerNumbers)
+        let listening = Set(listenerNumbers)
         // People poll in random order, not in the order of their numbers.
         var random = PRNG(seed: options.sale.seed)
-        round = (1...options.stay).filter { !hearing.contains($0) }
+        round = (1...options.stay).filter { !listening.contains($0) }
         for last in round.indices.dropFirst().reversed() {
             round.swapAt(last, random.next(in: 0...last))
         }
         scans = Array(repeating: QueueScan(), count: options.listeners)
         streams = EventStreams(loop: loop, event: eventID, subscribers: options.listeners)
-        streams.handler = { [unowned self] in hear($0, $1) }
+        streams.handler = { [unowned self] in handleStreamData($0, $1) }
         streams.lossHandler = { [unowned self] in reconnect($0) }
     }
 
@@ -89,7 +93,7 @@ final class WaitingLine: VisitorSource {
         tick()
     }
 
-    // MARK: the door
+    // MARK: VisitorSource
 
     var users: [String] {
         zip(crowd.line, stages).compactMap { person, stage in
@@ -117,10 +121,10 @@ final class WaitingLine: VisitorSource {
 
     // MARK: polling
 
-    private func hear(_ status: UInt16, _ body: [UInt8], for number: Int) {
+    private func handlePoll(_ status: UInt16, _ body: [UInt8], for number: Int) {
         figures.looks += 1
         if status != 200 { findings.add("the waiting room can't be read", "status \(status)") }
-        if let news = QueueAnswer(body) { tell(number, news) }
+        if let queue = QueueAnswer(body) { update(number, queue) }
         if isWaiting(number) { nextRound.append(number) }
     }
 
@@ -134,13 +138,13 @@ final class WaitingLine: VisitorSource {
         let now = SystemClock.monotonicNow()
         let age = now.milliseconds(since: roundBeganAt).rawValue
         let due = Int(age) * round.count / Int(options.lookInterval.rawValue)
-        while lookedInRound < min(due, round.count), polls.hasFreeConnection {
-            lookedInRound += 1
-            polls.add((round[lookedInRound - 1], SystemClock.monotonicNow()))
+        while polledInRound < min(due, round.count), polls.hasFreeConnection {
+            polledInRound += 1
+            polls.add((round[polledInRound - 1], SystemClock.monotonicNow()))
         }
-        if lookedInRound == round.count, age >= options.lookInterval.rawValue {
+        if polledInRound == round.count, age >= options.lookInterval.rawValue {
             (round, nextRound) = (nextRound, [])
-            (lookedInRound, roundBeganAt) = (0, now)
+            (polledInRound, roundBeganAt) = (0, now)
         }
         loop.schedule(after: Self.tickInterval) { [weak self] in self?.tick() }
     }
@@ -163,21 +167,22 @@ final class WaitingLine: VisitorSource {
         loop.schedule(after: Self.reconnectInterval) { [weak self] in self?.listen(subscriber) }
     }
 
-    private func hear(_ subscriber: Int, _ bytes: Span<UInt8>) {
-        guard let news = scans[subscriber].read(bytes) else { return }
-        tell(listenerNumbers[subscriber], news)
+    private func handleStreamData(_ subscriber: Int, _ bytes: Span<UInt8>) {
+        guard let queue = scans[subscriber].read(bytes) else { return }
+        update(listenerNumbers[subscriber], queue)
         if !isWaiting(listenerNumbers[subscriber]) { streams.close(subscriber) }
     }
 
     // MARK: updates
 
-    /// Tells a waiting person how far the line has advanced.
-    private func tell(_ number: Int, _ news: QueueAnswer) {
+    /// Applies the waiting room's state to a waiting person, who is then admitted, leaves, or keeps
+    /// waiting.
+    private func update(_ number: Int, _ queue: QueueAnswer) {
         guard isWaiting(number) else { return }
-        if number <= news.serving {
+        if number <= queue.serving {
             stages[number - 1] = .buying
             arrived.append(crowd.visitor(crowd.line[number - 1]))
-        } else if news.state == "sold_out" {
+        } else if queue.state == "sold_out" {
             stages[number - 1] = .gone(seats: 0)
         } else {
             return

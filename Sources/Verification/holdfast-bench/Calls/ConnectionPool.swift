@@ -1,13 +1,14 @@
 import Primitives
 import SystemIO
 
-/// The connections for one kind of request. Each kind has its own, because real buyers don't wait
-/// for each other's connections.
+/// A pool of connections for one kind of request, with a queue of the jobs that wait for one. Each
+/// kind has its own pool, because real buyers don't wait for each other's connections.
 final class Lane<Job> {
     private var callers: [Caller] = []
     /// By connection: the job whose answer it waits for.
     private var jobs: [Job?]
-    /// The last one is used first, so a connection opens only when all open ones are busy.
+    /// The free connections. The last one is used first, so a connection opens only when all open
+    /// ones are busy.
     private var idle: [Int]
     private var waiting: ArraySlice<Job> = []
     /// The `ETag` of the answer that is being handled.
@@ -15,7 +16,7 @@ final class Lane<Job> {
     private let send: (Job, Caller) -> Void
 
     /// - Parameters:
-    ///   - persists: whether a call is repeated if the cluster is overloaded, or silent for five
+    ///   - retries: whether a call is repeated if the cluster is overloaded, or silent for five
     ///     seconds. Otherwise the first answer counts, as in a browser.
     ///   - send: begins the job's call.
     ///   - answered: gets the answer that ends the call.

@@ -1,6 +1,7 @@
 import HTTPProtocol
 
-/// The flaws that a run found, counted by kind, with descriptions of the first few.
+/// The flaws that a benchmark run found in the cluster, counted by kind, with descriptions of the
+/// first few.
 struct Findings: Hashable, Sendable {
     /// A kind of finding and its cases.
     struct Kind: Hashable, Sendable {
@@ -18,24 +19,24 @@ struct Findings: Hashable, Sendable {
 
     /// Adds a case of a kind.
     mutating func add(_ title: String, _ example: @autoclosure () -> String) {
-        let place = kinds.firstIndex { $0.title == title } ?? kinds.count
-        if place == kinds.count { kinds.append(Kind(title: title, count: 0, examples: [])) }
-        kinds[place].count += 1
-        if kinds[place].examples.count < Self.examplesMax {
-            kinds[place].examples.append(example())
+        let index = kinds.firstIndex { $0.title == title } ?? kinds.count
+        if index == kinds.count { kinds.append(Kind(title: title, count: 0, examples: [])) }
+        kinds[index].count += 1
+        if kinds[index].examples.count < Self.examplesMax {
+            kinds[index].examples.append(example())
         }
     }
 
     /// Merges in other findings.
     mutating func add(_ other: Findings) {
         for kind in other.kinds {
-            let place = kinds.firstIndex { $0.title == kind.title } ?? kinds.count
-            if place == kinds.count {
+            let index = kinds.firstIndex { $0.title == kind.title } ?? kinds.count
+            if index == kinds.count {
                 kinds.append(kind)
             } else {
-                kinds[place].count += kind.count
-                let capacity = Self.examplesMax - kinds[place].examples.count
-                kinds[place].examples += kind.examples.prefix(capacity)
+                kinds[index].count += kind.count
+                let capacity = Self.examplesMax - kinds[index].examples.count
+                kinds[index].examples += kind.examples.prefix(capacity)
             }
         }
     }
@@ -63,4 +64,28 @@ struct Findings: Hashable, Sendable {
             }
         }
     }
+}
+
+/// The result of a run.
+protocol Report: Sendable {
+    /// The report as text, for people.
+    var text: String { get }
+    /// Whether the run found nothing wrong.
+    var isClean: Bool { get }
+    func writeFields(to report: inout JSONObjectWriter)
+}
+
+extension Report {
+    /// The report as one line of JSON, for programs.
+    var json: String { String(decoding: jsonObject(writeFields), as: UTF8.self) + "\n" }
+}
+
+typealias ShowReport = (any Report) -> Void
+
+/// Where a report goes.
+enum ReportForm: Hashable, Sendable {
+    /// For people, on standard output.
+    case text
+    /// One line of JSON on standard output. The text for people goes to standard error.
+    case json
 }
