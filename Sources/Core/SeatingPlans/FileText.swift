@@ -42,8 +42,8 @@ struct FileText {
     private mutating func blankFences() {
         guard bytes.starts(with: "```".utf8) else { return }
         let space = UInt8(ascii: " ")
-        for place in bytes.prefix(while: { $0 != UInt8(ascii: "\n") }).indices {
-            bytes[place] = space
+        for index in bytes.prefix(while: { $0 != UInt8(ascii: "\n") }).indices {
+            bytes[index] = space
         }
         while let last = bytes.last, last <= space || last == UInt8(ascii: "`") {
             bytes.removeLast()

@@ -4,15 +4,17 @@ import Testing
 /// `POST /venues` takes an accepted plan, and keeps its names as they are.
 struct AcceptedPlanTests {
     @Test func aRowWithOnlyAnAisleIsRefused() {
-        #expect(faults("Row,Seat\nA,1-2\nB,aisle").first?.contains("the row has no seats") == true)
-        #expect(faults("Row,Seat\nA,aisle\nA,1-2").isEmpty)
+        #expect(
+            errorMessages("Row,Seat\nA,1-2\nB,aisle").first?.contains("the row has no seats")
+                == true)
+        #expect(errorMessages("Row,Seat\nA,aisle\nA,1-2").isEmpty)
     }
 
     @Test func aNameThatAVenueWouldSpellDifferentlyIsRefused() {
         #expect(
-            faults("Section,Row,Seat\nS\u{2000}\u{FE0F},A,1-2").first?.contains(
+            errorMessages("Section,Row,Seat\nS\u{2000}\u{FE0F},A,1-2").first?.contains(
                 "invisible character") == true)
-        #expect(faults("Section,Row,Seat\n♿\u{FE0F} Süd,نیم\u{200C}طبقه,1-2").isEmpty)
+        #expect(errorMessages("Section,Row,Seat\n♿\u{FE0F} Süd,نیم\u{200C}طبقه,1-2").isEmpty)
     }
 
     @Test func spacesAfterASpreadsheetsApostropheAreNotPartOfAName() throws {

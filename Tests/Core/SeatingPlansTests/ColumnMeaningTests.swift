@@ -8,8 +8,8 @@ struct ColumnMeaningTests {
         "Wing,Section,Row,Seat\nEast,Centre,A,1\nEast,Centre,A,2\nWest,Centre,A,3\nWest,Centre,A,4",
     ])
     func ignoredColumnThatSeparatesSeatsIsRefused(table: String) {
-        let faults = faults(table)
-        #expect(faults.count == 1 && faults.allSatisfy { $0.contains(table.prefix(4)) })
+        let errors = errorMessages(table)
+        #expect(errors.count == 1 && errors.allSatisfy { $0.contains(table.prefix(4)) })
     }
 
     @Test(arguments: [
@@ -19,5 +19,5 @@ struct ColumnMeaningTests {
         "section,row,seat_number\nGold,1,1\nSilver,1,2\nSilver,1,3\nBronze,1,15",
         "Section,Row,Seat\nGold,1,1\nSilver,1,2\nSilver,1,3\nSilver,1,4\nBronze,1,5",
     ])
-    func tableIsRead(table: String) { #expect(faults(table) == []) }
+    func tableIsRead(table: String) { #expect(errorMessages(table) == []) }
 }

@@ -11,39 +11,39 @@ struct CostTests {
         (1...count).map(item).joined(separator: separator)
     }
 
-    private func requireOneShortFault(_ text: String, _ reason: String) throws {
-        let faults = faults(text)
-        try #require(faults.count == 1)
-        let (bytes, hasReason) = (faults[0].utf8.count, faults[0].contains(reason))
-        #expect(bytes < 600 && hasReason, "\(faults[0].suffix(200))")
+    private func requireOneShortError(_ text: String, _ reason: String) throws {
+        let errors = errorMessages(text)
+        try #require(errors.count == 1)
+        let (bytes, hasReason) = (errors[0].utf8.count, errors[0].contains(reason))
+        #expect(bytes < 600 && hasReason, "\(errors[0].suffix(200))")
     }
 
     @Test func aRangeWithALongPrefixIsRefusedBeforeItIsExpanded() throws {
         let prefix = long.prefix(1_000)
-        try requireOneShortFault("Row,Seat\nA,\(prefix)1-200000", "the seat has 1001 bytes")
-        try requireOneShortFault("Row;Seat\nA;\(prefix)1, ..., \(prefix)9999", "1001 bytes")
+        try requireOneShortError("Row,Seat\nA,\(prefix)1-200000", "the seat has 1001 bytes")
+        try requireOneShortError("Row;Seat\nA;\(prefix)1, ..., \(prefix)9999", "1001 bytes")
         let signs = String(repeating: "!", count: 1_000)
-        try requireOneShortFault("Row,Seat\nRow\(signs)1-2000,1-2", "the limit is 128")
+        try requireOneShortError("Row,Seat\nRow\(signs)1-2000,1-2", "the limit is 128")
     }
 
     @Test func rangesOfRowsOnManyLinesAreRefused() throws {
         let text = "Row,Seat\n" + list(8, "\n") { "1-20000,\($0)-\($0)" }
-        try requireOneShortFault(text, "too many rows and seats")
+        try requireOneShortError(text, "too many rows and seats")
     }
 
-    @Test func readingStopsAfterAThousandFaults() {
+    @Test func readingStopsAfterAThousandErrors() {
         let files = [
             "Row,Seat\n1-2000,1-2\n1-2000,1-2", "Row,Seat\n" + list(2_000, "\n") { "\($0),?" },
             #"{"sections": [\#(list(2_000) { _ in "0" })]}"#,
             #"{"zones": [{"rows": [\#(list(2_000) { _ in "0" })]}]}"#,
         ]
-        for faults in files.map({ faults($0) }) {
-            let (count, last) = (faults.count, faults.last)
+        for errors in files.map({ errorMessages($0) }) {
+            let (count, last) = (errors.count, errors.last)
             #expect(count == 1_001 && last == "there may be more errors; correct these first")
         }
     }
 
-    @Test func faultsQuoteOnlyTheBeginningOfALongText() {
+    @Test func errorsQuoteOnlyTheBeginningOfALongText() {
         let seat = #"{"seat_number": "1", "position": {"x": 0, "y": 0}}"#
         let rows = list(3) { #"{"row_number": "\#($0)", "seats": [\#(seat)]}"# }
         let files = [
@@ -54,26 +54,26 @@ struct CostTests {
             #"{"sections": [{"id\#(String(repeating: "_", count: 10_000))": 1}]}"#,
         ]
         for file in files {
-            let longest = faults(file).map(\.utf8.count).max() ?? 0
+            let longest = errorMessages(file).map(\.utf8.count).max() ?? 0
             #expect(1..<700 ~= longest, "\(file.prefix(30))")
         }
     }
 
     @Test func aHeaderWiderThanAnySpreadsheetIsRefused() throws {
         let header = "Row,Seat" + String(repeating: ",", count: 16_383)
-        try requireOneShortFault(header + "\nA,1-2", "16385 columns")
+        try requireOneShortError(header + "\nA,1-2", "16385 columns")
     }
 
     /// Normalizing a text sorts the accents of each letter in quadratic time.
     @Test func aLetterWithHundredsOfAccentsIsRefused() throws {
         let letter = "a" + String(repeating: "\u{301}\u{323}", count: 150)
-        try requireOneShortFault("Row,Seat,Remark\nA,1-2,\(letter)", "too many accents")
+        try requireOneShortError("Row,Seat,Remark\nA,1-2,\(letter)", "too many accents")
     }
 
     /// Searching a text of flags takes quadratic time.
     @Test func hundredsOfFlagsInARowAreRefused() throws {
         let flags = String(repeating: "🇩🇪", count: 150)
-        try requireOneShortFault("Row,Seat,Remark\nA,1-2,\(flags)", "flags in a row")
+        try requireOneShortError("Row,Seat,Remark\nA,1-2,\(flags)", "flags in a row")
     }
 
     @Test func manyAccessibleSeatsAreFoundInALongRow() throws {
@@ -102,6 +102,6 @@ struct CostTests {
             ("A;1-9, 5", "A-5 appears twice"),
         ])
     func aSeatThatTwoRangesShareIsFound(_ lines: String, _ reason: String) throws {
-        try requireOneShortFault("Row;Seat\n" + lines, reason)
+        try requireOneShortError("Row;Seat\n" + lines, reason)
     }
 }

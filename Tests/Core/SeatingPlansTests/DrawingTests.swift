@@ -104,12 +104,12 @@ struct DrawingTests {
         let longer = try read("Section,Row,Seat\nS,A,1-3").plan.sections
         #expect(throws: PlanFaults.self) { try drawing.body(for: longer) }
         #expect(
-            faults(venue.replacing("[1, 1], ", with: ""))
+            errorMessages(venue.replacing("[1, 1], ", with: ""))
                 == ["drawing.seats.S.A: must have 2 positions, one for each seat"])
-        #expect(faults(venue.replacing("[9, 9]", with: "[0, 9]")).count == 1)
+        #expect(errorMessages(venue.replacing("[9, 9]", with: "[0, 9]")).count == 1)
         let pit = #"{"id": "P", "name": "P", "standing": 9}, {"id": "S""#
         #expect(
-            faults(venue.replacing(#"{"id": "S""#, with: pit))
+            errorMessages(venue.replacing(#"{"id": "S""#, with: pit))
                 == [#"drawing "P": this standing section needs exactly one shape"#])
     }
 }

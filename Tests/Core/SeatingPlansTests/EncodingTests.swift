@@ -22,10 +22,10 @@ struct EncodingTests {
             "Ïàðòåð", "S\u{81}d", "R\u{84}nge",
         ])
     func unsupportedEncodingsAreRefused(_ section: String) throws {
-        let faults = faults(file(section))
-        try #require(faults.count == 1)
-        #expect(faults[0].hasPrefix("line 2 ") && faults[0].contains("Windows-1250"))
-        #expect(faults[0].contains("save it as UTF-8"))
+        let errors = errorMessages(file(section))
+        try #require(errors.count == 1)
+        #expect(errors[0].hasPrefix("line 2 ") && errors[0].contains("Windows-1250"))
+        #expect(errors[0].contains("save it as UTF-8"))
     }
 
     @Test(
@@ -50,6 +50,6 @@ struct EncodingTests {
     }
 
     @Test func replacementCharacterIsRefusedAsAnEncodingError() {
-        #expect(faults("Block,Row,Seat\nS\u{FFFD}d,A,1").first?.contains("encoding") == true)
+        #expect(errorMessages("Block,Row,Seat\nS\u{FFFD}d,A,1").first?.contains("encoding") == true)
     }
 }

@@ -100,7 +100,7 @@ struct ExportTests {
     ])
     func aSeatThatIsListedForTwoPricesIsRefused(lines: String) {
         let rest = lines.split(separator: " ").map { "\n\($0)" }.joined()
-        let text = "\(faults("Category,section_id,Row,Seat\(rest)"))"
+        let text = "\(errorMessages("Category,section_id,Row,Seat\(rest)"))"
         #expect(text.contains("already appears") && text.contains("name their column Level"))
     }
 
@@ -130,13 +130,13 @@ struct ExportTests {
     }
 
     @Test func aTitleIsNotTakenForASignature() {
-        #expect(faults("AC101 lecture hall\nRow,Seat\nA,1-4").isEmpty)
+        #expect(errorMessages("AC101 lecture hall\nRow,Seat\nA,1-4").isEmpty)
     }
 
     @Test(arguments: ["0", #""false""#])
     func jsonMaySayInOtherWordsThatASeatIsNotAccessible(_ mark: String) {
         let row = #"{"id": "B", "seats": [{"id": "1", "accessible": \#(mark)}]}"#
-        #expect(faults(venue(row: row)).isEmpty)
+        #expect(errorMessages(venue(row: row)).isEmpty)
     }
 
     @Test func keysThatServeAsSectionNamesGetANote() throws {
@@ -185,7 +185,8 @@ struct ExportTests {
     }
 
     @Test func aCountBesideTheFirstSeatIsRefused() {
-        #expect(faults("row,seat,seatCount\nA,1,12").first?.contains("doesn't match") == true)
+        #expect(
+            errorMessages("row,seat,seatCount\nA,1,12").first?.contains("doesn't match") == true)
     }
 
     @Test(
@@ -200,8 +201,8 @@ struct ExportTests {
             ("-- dump\nINSERT INTO seats (id,row,seat,x) VALUES", "SQL"),
         ])
     func aForeignFormatIsNamedWithWhatToBring(_ text: String, _ name: String) {
-        let fault = faults(text).joined()
-        #expect(fault.contains(name) && fault.contains("Section, Row and Seat"))
+        let message = errorMessages(text).joined()
+        #expect(message.contains(name) && message.contains("Section, Row and Seat"))
     }
 
     private func venue(row: String) -> String {
@@ -210,7 +211,7 @@ struct ExportTests {
 
     @Test(arguments: [#""chairs": ["1"]"#, #""seats": [{"id": "1", "accessible": "yes"}]"#])
     func jsonThatWouldLoseARowOrAWheelchairPlaceIsRefused(_ members: String) {
-        #expect(faults(venue(row: #"{"id": "B", \#(members)}"#)).count == 1)
+        #expect(errorMessages(venue(row: #"{"id": "B", \#(members)}"#)).count == 1)
     }
 
     @Test func ignoredMembersOfJSONSayWhatIsLost() throws {

@@ -45,7 +45,7 @@ struct HeaderTests {
             ("Reihe;Platz;bis\nA;1;12", "in one column"), ("Row Seat\nA 1-4", "commas"),
         ])
     func headerRefusalGivesTheRealReason(_ text: String, _ reason: String) {
-        #expect(faults(text).first?.contains(reason) == true)
+        #expect(errorMessages(text).first?.contains(reason) == true)
     }
 
     @Test func aListOfSingleSeatsMayHaveARowOfOne() throws {
@@ -53,8 +53,8 @@ struct HeaderTests {
         #expect(try sections(text).contains(#"{"id":"B","seats":["3"]}"#))
         #expect(
             try PlanFile(Array(text.utf8)).notes == ["rows with a single seat: 1, from line 4 on"])
-        #expect(faults("Row,Seats\nA,20\nB,22").count == 2)
-        #expect(faults("Row,Seats\nA,10\nA,12\nB,22").count == 1)
+        #expect(errorMessages("Row,Seats\nA,20\nB,22").count == 2)
+        #expect(errorMessages("Row,Seats\nA,10\nA,12\nB,22").count == 1)
     }
 
     @Test(
@@ -64,12 +64,12 @@ struct HeaderTests {
         ])
     func countsAreNotSeatNumbers(_ lines: String) {
         let text = "Row,Seats\n" + lines.replacing(" ", with: "\n")
-        #expect(faults(text).first?.contains("may be one seat or 22") == true)
+        #expect(errorMessages(text).first?.contains("may be one seat or 22") == true)
     }
 
     @Test(arguments: ["A,1 A,3 B,2 B,4 B,6 B,8 C,22", "A,1 A,2 B,3 B,4 C,5"])
     func singleNumbersAreSeatsIfMostRowsShowIt(_ lines: String) {
-        #expect(faults("Row,Seat\n" + lines.replacing(" ", with: "\n")).isEmpty)
+        #expect(errorMessages("Row,Seat\n" + lines.replacing(" ", with: "\n")).isEmpty)
     }
 
     @Test func rowsWhoseNumbersMayBeCountsGetANote() throws {
@@ -83,7 +83,8 @@ struct HeaderTests {
         ])
     func aColumnThatEndsARangeIsRefused(_ name: String) {
         let header = "Settore;Fila;Posto;\(name)\n"
-        #expect(faults(header + "S;A;1;20\nS;B;1;22").first?.contains("in one column") == true)
-        #expect(faults(header + "S;A;1-20;20\nS;B;1;yes\nS;C;1;").isEmpty)
+        #expect(
+            errorMessages(header + "S;A;1;20\nS;B;1;22").first?.contains("in one column") == true)
+        #expect(errorMessages(header + "S;A;1-20;20\nS;B;1;yes\nS;C;1;").isEmpty)
     }
 }

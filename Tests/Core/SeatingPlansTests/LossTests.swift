@@ -14,7 +14,7 @@ struct LossTests {
     @Test(arguments: [("Wing", "1", "2"), ("Wing", "N", "S"), ("Floor", "0", "1")])
     func partsOfAHallAreNotTakenForYesAndNo(_ name: String, _ one: String, _ other: String) {
         let text = "Row,Seat,\(name)\nA,1-4,\(one)\nA,5-8,\(other)"
-        #expect(faults(text).first?.contains("tells seats of one section apart") == true)
+        #expect(errorMessages(text).first?.contains("tells seats of one section apart") == true)
     }
 
     @Test(

@@ -84,13 +84,13 @@ struct NotationTests {
             ("Platz von 1 bis 4", "remark"),
         ])
     func wordsAreNotSeats(_ cell: String, _ reason: String) throws {
-        let faults = faults("Row;Seat\nA;1-9\nB;\(cell)")
-        try #require(faults.count == 1)
-        #expect(faults[0].hasPrefix("line 3, Seat \"\(cell)\": ") && faults[0].contains(reason))
+        let errors = errorMessages("Row;Seat\nA;1-9\nB;\(cell)")
+        try #require(errors.count == 1)
+        #expect(errors[0].hasPrefix("line 3, Seat \"\(cell)\": ") && errors[0].contains(reason))
     }
 
     @Test func czechAIsNotReadAsARange() {
-        #expect(faults("Řada;Sedadlo\n1;1 a 12").first?.contains("\"and\"") == true)
+        #expect(errorMessages("Řada;Sedadlo\n1;1 a 12").first?.contains("\"and\"") == true)
     }
 
     @Test(
@@ -113,6 +113,6 @@ struct NotationTests {
             ("Reihe A-F;1-2", "write A,B,C"), ("A und B;1-2", "one row or several"),
         ])
     func wordsAreNotRows(_ line: String, _ reason: String) {
-        #expect(faults("Row;Seat\nZ;1-2\n\(line)").first?.contains(reason) == true)
+        #expect(errorMessages("Row;Seat\nZ;1-2\n\(line)").first?.contains(reason) == true)
     }
 }

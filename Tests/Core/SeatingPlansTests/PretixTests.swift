@@ -106,14 +106,14 @@ struct PretixTests {
         #expect(try body("```json\n// of the hall\n\(text)\n```\n") == body(text))
     }
 
-    @Test func eachSeatAtFaultIsNamed() {
+    @Test func eachInvalidSeatIsNamed() {
         let text = plan(
             zone(
                 "Stalls", row("A", seat("1", "0"), seat("", "30"), seat("2", "null")),
                 row("", seat("1", "0")),
                 row("B", seat("1", "0"), seat("1", "30"))))
         #expect(
-            faults(text) == [
+            errorMessages(text) == [
                 "zones[0].rows[0].seats[1]: the seat has no \"seat_number\"; add one in pretix",
                 "zones[0].rows[0].seats[2] \"2\": the seat has no position such as "
                     + "{\"x\": 0, \"y\": 0}",

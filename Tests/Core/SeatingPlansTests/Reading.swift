@@ -15,10 +15,10 @@ func sections(_ text: String) throws -> String {
     return String(whole.dropFirst(#"{"name":"H","sections":"#.count).dropLast())
 }
 
-/// The file's faults, or none if it is accepted.
-func faults(_ text: String) -> [String] { faults(Array(text.utf8)) }
+/// The file's errors, or none if it is accepted.
+func errorMessages(_ text: String) -> [String] { errorMessages(Array(text.utf8)) }
 
-func faults(_ bytes: [UInt8]) -> [String] {
+func errorMessages(_ bytes: [UInt8]) -> [String] {
     do throws(PlanFaults) {
         _ = try PlanFile(bytes)
         return []

@@ -50,10 +50,10 @@ struct SeatCellTests {
             ("1-99999999", "is a range of more than 1000000 numbers; correct its ends"),
         ])
     func ambiguousSeatCellIsRefused(_ cell: String, _ reason: String) throws {
-        let faults = faults("Row;Seat\nA;1-9\nB;\(cell)\nB;999")
-        try #require(faults.count == 1)
-        #expect(faults[0].hasPrefix("line 3, Seat \"\(cell)\": "))
-        #expect(faults[0].contains(reason))
+        let errors = errorMessages("Row;Seat\nA;1-9\nB;\(cell)\nB;999")
+        try #require(errors.count == 1)
+        #expect(errors[0].hasPrefix("line 3, Seat \"\(cell)\": "))
+        #expect(errors[0].contains(reason))
     }
 
     @Test func lineMayDescribeSeveralRows() throws {
@@ -64,7 +64,7 @@ struct SeatCellTests {
         #expect(rows == ["1", "2", "3", "A", "B", "Box 1, left"])
         #expect(try PlanFile(Array(text.utf8)).plan.counts.seats == 82)
         #expect(
-            faults("Row,Seat\nA-F,1-20") == [
+            errorMessages("Row,Seat\nA-F,1-20") == [
                 #"line 2, Row "A-F": may skip some letters; write A,B,C"#
             ])
     }
@@ -72,7 +72,7 @@ struct SeatCellTests {
     /// Twenty seats, or number 20?
     @Test func singleNumberThatMayBeARowLengthIsRefused() {
         #expect(
-            faults("Row,Seats\nA,20\nB,1\nC,1\nC,2\nD,7-7") == [
+            errorMessages("Row,Seats\nA,20\nB,1\nC,1\nC,2\nD,7-7") == [
                 #"line 2, Seats "20": may be one seat or 20 seats; write 20-20 or 1-20"#
             ])
     }

@@ -47,8 +47,8 @@ struct VenueBodyTests {
             (#""id":"B""#, #""id":"A""#, "the seat S-A-1 already appears in sections[0].rows[0]"),
             (#""id":"PIT""#, #""id":"S""#, "is the id of an earlier section"),
         ])
-    func faultsThatTheAPIWouldRefuseAreNamed(_ right: String, _ wrong: String, _ reason: String) {
-        let faults = faults(venue.replacing(right, with: wrong))
-        #expect(faults.contains { $0.contains(reason) })
+    func errorsThatTheAPIWouldRefuseAreNamed(_ right: String, _ wrong: String, _ reason: String) {
+        let errors = errorMessages(venue.replacing(right, with: wrong))
+        #expect(errors.contains { $0.contains(reason) })
     }
 }

@@ -69,7 +69,7 @@ struct CallQueueTests {
     }
 
     /// This includes operations that payments need too. A slow provider answers none of them.
-    @Test mutating func refundsAreLimitedToAShareOfTheCallsUnderWay() {
+    @Test mutating func refundsAreLimitedToAShareOfTheCallsInFlight() {
         limits.refundCallsMax = 3
         var queue = CallQueue<String>(limits)
         for _ in 1...4 { queue.add("refund", for: .listTries, ofRefund: true) }
@@ -98,8 +98,8 @@ struct CallQueueTests {
         #expect(!queue.isFull(for: .cancelPayment))
     }
 
-    /// An account with a higher rate limit may have more calls under way.
-    @Test func atMostFiftyCallsAreUnderWayByDefault() {
+    /// An account with a higher rate limit may have more calls in flight.
+    @Test func atMostFiftyCallsAreInFlightByDefault() {
         let adapter = StripeAdapter(key: "sk_live_1", webhookSecrets: [], returnURL: "")
         #expect(limits.connectionsMax == 50)
         #expect(CallLimits(adapter, operationsPerSecond: 5).connectionsMax == 50)

@@ -50,8 +50,8 @@ struct EarlyConfirmationTests {
         clock.advance(by: Milliseconds(600))
         #expect(try fixture.outcome() == "processing")
         provider.answer = { _ in StubServer.intent("requires_payment_method") }
-        let look = try fixture.call(.get, "/v1/payments?attempt_id=pay_1")
-        #expect(look.body?["status"]?.text == "processing")
+        let lookup = try fixture.call(.get, "/v1/payments?attempt_id=pay_1")
+        #expect(lookup.body?["status"]?.text == "processing")
         provider.release(StubServer.intent("succeeded"))
         try fixture.iterate { fixture.notices == ["succeeded"] }
     }

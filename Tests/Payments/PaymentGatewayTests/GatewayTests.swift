@@ -73,7 +73,7 @@ struct GatewayTests {
         provider.answer = { _ in .silence }
         let confirm = #"{"attempt_id":"pay_1","token":"pm_card_visa"}"#
         var replies: [GatewayFixture.Reply] = []
-        // The node asks again while the first is under way.
+        // The node asks again while the first is in flight.
         for _ in 1...2 {
             try fixture.send(.post, "/v1/payments/pi_1/confirm", confirm) { replies.append($0) }
         }
@@ -84,8 +84,8 @@ struct GatewayTests {
         #expect(calls("confirm") == 1)
         // A fetch must not report that the payment can be confirmed.
         provider.answer = { _ in StubServer.intent("requires_payment_method") }
-        let look = try fixture.call(.get, "/v1/payments?attempt_id=pay_1&payment_id=pi_1")
-        #expect(look.body?["status"]?.text == "processing")
+        let lookup = try fixture.call(.get, "/v1/payments?attempt_id=pay_1&payment_id=pi_1")
+        #expect(lookup.body?["status"]?.text == "processing")
         provider.release(StubServer.intent("succeeded"))
         try fixture.iterate { !fixture.nodes[0].requests.isEmpty }
         #expect(fixture.nodes[0].requests[0].json?["data"]?["status"]?.text == "succeeded")
@@ -104,8 +104,8 @@ struct GatewayTests {
         try fixture.iterate { provider.requests.contains { $0.path.hasSuffix("confirm") } }
         for _ in 1...9 {
             clock.advance(by: .seconds(1))
-            let look = try fixture.call(.get, "/v1/payments?attempt_id=pay_1&payment_id=pi_1")
-            #expect(look.body?["status"]?.text == "processing")
+            let lookup = try fixture.call(.get, "/v1/payments?attempt_id=pay_1&payment_id=pi_1")
+            #expect(lookup.body?["status"]?.text == "processing")
         }
         #expect(provider.requests.count { $0.path == "/v1/payment_intents/pi_1" } == 1)
     }
@@ -125,12 +125,12 @@ struct GatewayTests {
                     + #""currency":"eur","payment_intent":"pi_1","#
                     + #""metadata":{"holdfast_refund":"ref_1"}}"#))
         try fixture.iterate { !fixture.nodes[0].requests.isEmpty }
-        let told = try #require(fixture.nodes[0].requests.first?.json)
-        #expect(told["type"]?.text == "refund.succeeded")
-        #expect(told["data"]?["holdfast_refund_id"]?.text == "ref_1")
+        let reported = try #require(fixture.nodes[0].requests.first?.json)
+        #expect(reported["type"]?.text == "refund.succeeded")
+        #expect(reported["data"]?["holdfast_refund_id"]?.text == "ref_1")
     }
 
-    /// The node asks again, or the next leader does, while the first call is under way.
+    /// The node asks again, or the next leader does, while the first call is in flight.
     @Test func concurrentRequestsMakeOneRefund() throws {
         let fixture = try fixture()
         provider.answer = { _ in .silence }
@@ -265,8 +265,8 @@ struct GatewayTests {
         #expect(fixture.nodes.map(\.requests.count) == [1, 1])
         fixture.nodes[1].answer = { _ in .json(.ok, "") }
         #expect(try post() == 200)
-        let told = try #require(fixture.nodes[1].requests.last?.json)
-        #expect(told["data"]?["attempt_id"]?.text == "pay_1")
+        let reported = try #require(fixture.nodes[1].requests.last?.json)
+        #expect(reported["data"]?["attempt_id"]?.text == "pay_1")
         #expect(provider.requests.isEmpty)
     }
 

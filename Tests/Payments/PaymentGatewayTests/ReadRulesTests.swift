@@ -64,8 +64,10 @@ struct ReadRulesTests {
             clock.advance(by: .seconds(pause))
             try fixture.iterate {
                 clock.advance(by: Milliseconds(10))
-                let told = fixture.nodes.flatMap(\.requests).map { $0.json?["data"]?["attempt_id"] }
-                return Set(told.compactMap { $0?.text }).count == count
+                let reported = fixture.nodes.flatMap(\.requests).map {
+                    $0.json?["data"]?["attempt_id"]
+                }
+                return Set(reported.compactMap { $0?.text }).count == count
             }
         }
         #expect(provider.requests.count == 45)
@@ -144,7 +146,7 @@ struct ReadRulesTests {
         #expect(pauses.finding(of: terms("ref_2"), at: .zero) == nil)
     }
 
-    /// Several are under way when the first one is refused.
+    /// Several are in flight when the first one is refused.
     @Test func refundsRefusedTogetherCountAsOne() {
         var pauses = RefundPauses()
         let problem = ProviderProblem(.paymentRequired, "balance_insufficient")
@@ -171,15 +173,15 @@ struct ReadRulesTests {
         let payment = ProviderPayment(
             id: "pay_1", reference: "pi_1", status: .processing, amount: 4_500, currency: "EUR")
         var now = MonotonicTime.zero
-        var looks = 0
+        var lookups = 0
         for _ in 0..<3 * 86_400 {
             now = now + .seconds(1)
-            // Safe to skip: `looks` is checked below.
+            // Safe to skip: `lookups` is checked below.
             guard recent.resting("pi_1", at: now) == nil else { continue }
-            looks += 1
+            lookups += 1
             recent.note(payment, at: now)
         }
-        #expect((50...250).contains(looks))
+        #expect((50...250).contains(lookups))
     }
 }
 

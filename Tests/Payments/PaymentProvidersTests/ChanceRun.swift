@@ -41,7 +41,7 @@ struct ChanceRun<Account: ProviderAccount> {
     private var now = WallTime(1_800_000_000_000)
     private var payments: [Payment]
     private var proofs: [Int: PaymentProof] = [:]
-    private var talks: [Talk] = []
+    private var conversations: [Talk] = []
     private var serial = 0
     private(set) var violations: [String] = []
     /// The payments' final statuses, as reported to the nodes.
@@ -75,58 +75,58 @@ struct ChanceRun<Account: ProviderAccount> {
             if random.next(below: 40) == 0 { kill() }
         }
         standIn.misbehaviour = .none
-        while !talks.isEmpty { advanceOneConversation() }
+        while !conversations.isEmpty { advanceOneConversation() }
         for _ in 0..<20 {
             now = now + .seconds(30)
             readWebhooks()
-            while !talks.isEmpty { advanceOneConversation() }
+            while !conversations.isEmpty { advanceOneConversation() }
         }
         checkCharges()
     }
 
     private mutating func kill() {
-        for case let webhook? in talks.map(\.webhook) {
+        for case let webhook? in conversations.map(\.webhook) {
             standIn.noteWebhookResponse(nil, to: webhook, at: now)
         }
-        talks = []
+        conversations = []
     }
 
     // MARK: nodes
 
     /// A node makes one of the requests that are allowed now.
     private mutating func ask() {
-        let place = random.next(in: 0...payments.count - 1)
-        if payments[place].terms.purpose == nil || random.next(below: 3) == 0 {
-            payments[place].terms.purpose = PaymentPurpose(
+        let index = random.next(in: 0...payments.count - 1)
+        if payments[index].terms.purpose == nil || random.next(below: 3) == 0 {
+            payments[index].terms.purpose = PaymentPurpose(
                 description: drawText(), order: "ord_1", event: "evt_1", reference: drawText())
         }
-        let payment = payments[place]
+        let payment = payments[index]
         serial += 1
         let id = payment.terms.id
         guard let reference = payment.reference else {
-            return begin(.create(payment.terms), "\(id):create", place)
+            return begin(.create(payment.terms), "\(id):create", index)
         }
-        if random.next(below: 30) == 0 { payments[place].isOverdue = true }
+        if random.next(below: 30) == 0 { payments[index].isOverdue = true }
         switch random.next(below: 5) {
-        case 0: begin(.create(payment.terms), "\(id):create", place)
-        case 1: begin(.fetch(id: id, reference: reference), "", place)
+        case 0: begin(.create(payment.terms), "\(id):create", index)
+        case 1: begin(.fetch(id: id, reference: reference), "", index)
         case 2 where payment.end == .succeeded:
             let terms = RefundTerms(
                 id: "ref_\(id)", paymentReference: reference, amount: payment.terms.amount,
                 currency: payment.terms.currency)
-            begin(.refund(terms), "ref_\(id):refund", place)
+            begin(.refund(terms), "ref_\(id):refund", index)
         case _ where payment.isOverdue:
             // The gateway does the same if a provider would let both happen.
-            let isConfirming = talks.contains { $0.payment == place && $0.isConfirm }
+            let isConfirming = conversations.contains { $0.payment == index && $0.isConfirm }
             guard adapter.canCancelDuringConfirm || !isConfirming else { return }
-            begin(.cancel(id: id, reference: reference), "\(id):cancel:\(serial)", place)
+            begin(.cancel(id: id, reference: reference), "\(id):cancel:\(serial)", index)
         case _ where payment.isPayable:
-            let hasActed = proofs[place] != nil || random.next(below: 2) == 0
+            let hasActed = proofs[index] != nil || random.next(below: 2) == 0
             let confirmation = PaymentConfirmation(
                 reference: reference, id: id, token: hasActed ? "" : payment.terms.token,
-                proof: proofs[place],
+                proof: proofs[index],
                 receiptAddress: random.next(below: 3) == 0 ? OptionalFieldTests.badAddress : nil)
-            begin(.confirm(confirmation), "\(id):confirm:\(serial)", place)
+            begin(.confirm(confirmation), "\(id):confirm:\(serial)", index)
         default: break
         }
     }
@@ -140,7 +140,7 @@ struct ChanceRun<Account: ProviderAccount> {
         var (isConfirm, isCreate) = (false, false)
         if case .create = request { isCreate = true }
         if case .confirm = request { isConfirm = true }
-        talks.append(
+        conversations.append(
             Talk(
                 conversation: adapter.conversation(for: request, key: key, at: now),
                 payment: payment, isConfirm: isConfirm, isCreate: isCreate))
@@ -148,9 +148,9 @@ struct ChanceRun<Account: ProviderAccount> {
 
     /// Advances one conversation by one step, while the others wait.
     private mutating func advanceOneConversation() {
-        guard !talks.isEmpty else { return }
-        let place = random.next(in: 0...talks.count - 1)
-        var talk = talks[place]
+        guard !conversations.isEmpty else { return }
+        let index = random.next(in: 0...conversations.count - 1)
+        var talk = conversations[index]
         let step: ConversationStep
         if let call = talk.call {
             var request = call.request
@@ -166,9 +166,9 @@ struct ChanceRun<Account: ProviderAccount> {
         switch step {
         case .call(let call):
             talk.call = call
-            talks[place] = talk
+            conversations[index] = talk
         case .end(let finding):
-            talks.remove(at: place)
+            conversations.remove(at: index)
             learn(finding)
             if finding.payment?.reason == .requestRefused
                 || talk.isCreate && finding.problem == .unprocessableContent
@@ -192,7 +192,7 @@ struct ChanceRun<Account: ProviderAccount> {
                 continue
             }
             // The finding says which payment it belongs to.
-            talks.append(
+            conversations.append(
                 Talk(
                     conversation: conversation, payment: -1, isConfirm: false, webhook: webhook))
         }
@@ -204,38 +204,38 @@ struct ChanceRun<Account: ProviderAccount> {
         switch finding {
         case .problem, .dispute: break
         case .refund(let refund):
-            guard let place = payments.firstIndex(where: { "ref_\($0.terms.id)" == refund.id })
+            guard let index = payments.firstIndex(where: { "ref_\($0.terms.id)" == refund.id })
             else { return violations.append("a refund of nobody: \(refund)") }
-            payments[place].refund = refund.status
+            payments[index].refund = refund.status
         case .payment(let found):
-            guard let place = payments.firstIndex(where: { $0.terms.id == found.id }) else {
+            guard let index = payments.firstIndex(where: { $0.terms.id == found.id }) else {
                 return violations.append("a payment of nobody: \(found)")
             }
-            learn(found, of: place)
+            learn(found, of: index)
         }
     }
 
-    private mutating func learn(_ found: ProviderPayment, of place: Int) {
-        let known = payments[place]
+    private mutating func learn(_ found: ProviderPayment, of index: Int) {
+        let known = payments[index]
         if let reference = known.reference, reference != found.reference {
             violations.append("\(known.terms.id) is \(reference) and \(found.reference)")
         }
-        payments[place].reference = found.reference
-        payments[place].isPayable = found.status == .requiresConfirmation
+        payments[index].reference = found.reference
+        payments[index].isPayable = found.status == .requiresConfirmation
         if found.amount != known.terms.amount || found.currency != known.terms.currency {
             violations.append("\(found) instead of \(known.terms)")
         }
         if found.status == .requiresAction,
             let proof = buyer(&standIn, found, &random, now)
         {
-            proofs[place] = proof
-            payments[place].isPayable = true
+            proofs[index] = proof
+            payments[index].isPayable = true
         }
         guard found.status.isFinal else { return }
         if let end = known.end, (end == .succeeded) != (found.status == .succeeded) {
             violations.append("\(known.terms.id) was \(end) and is \(found.status)")
         }
-        payments[place].end = known.end ?? found.status
+        payments[index].end = known.end ?? found.status
     }
 
     private mutating func checkCharges() {

@@ -66,8 +66,8 @@ struct RazorpayTests {
         let order = try order()
         let proof = Self.pay(&driver.standIn, order: order, at: driver.now)
         #expect(driver.charges.isEmpty)
-        let look = PaymentRequest.fetch(id: "pay_1", reference: order)
-        #expect(driver.ask(look).status == .requiresConfirmation)
+        let lookup = PaymentRequest.fetch(id: "pay_1", reference: order)
+        #expect(driver.ask(lookup).status == .requiresConfirmation)
         let confirmation = PaymentConfirmation(
             reference: order, id: "pay_1", proof: hasProof ? proof : nil)
         for _ in 1...2 { #expect(driver.ask(.confirm(confirmation)).status == .succeeded) }
@@ -117,9 +117,9 @@ struct RazorpayTests {
         #expect(Self.pay(&driver.standIn, order: order, "late", at: driver.now) == nil)
         #expect(driver.ask(.fetch(id: "pay_1", reference: order)).status == .requiresAction)
         driver.now = driver.now + .seconds(10)
-        let told = driver.standIn.takeWebhooks(at: driver.now).compactMap { driver.read($0) }
-        #expect(told.count == 1)
-        guard case .payment(let payment)? = told.first else {
+        let reported = driver.standIn.takeWebhooks(at: driver.now).compactMap { driver.read($0) }
+        #expect(reported.count == 1)
+        guard case .payment(let payment)? = reported.first else {
             Issue.record("the first event is no payment")
             return
         }
@@ -220,9 +220,9 @@ struct RazorpayTests {
         _ = driver.ask(refund("ref_0000001", order, 450_000))
         driver.now = driver.now + .seconds(10)
         let webhooks = driver.standIn.takeWebhooks(at: driver.now)
-        let told = webhooks.compactMap { driver.read($0) }
-        #expect(told.count == webhooks.count)
-        for event in told {
+        let reported = webhooks.compactMap { driver.read($0) }
+        #expect(reported.count == webhooks.count)
+        for event in reported {
             switch event {
             case .payment(let payment):
                 #expect(payment.status == .succeeded)
@@ -255,16 +255,16 @@ struct RazorpayTests {
         let more = #","dispute":"\#(word)""#
         _ = Self.pay(&driver.standIn, order: order, "success", more, at: driver.now)
         _ = driver.ask(.confirm(PaymentConfirmation(reference: order, id: "pay_1")))
-        var told: [ProviderDispute] = []
+        var reported: [ProviderDispute] = []
         for _ in 0...ends.count {
             driver.now = driver.now + .seconds(5)
             for webhook in driver.standIn.takeWebhooks(at: driver.now) {
-                if case .dispute(let dispute)? = driver.read(webhook) { told.append(dispute) }
+                if case .dispute(let dispute)? = driver.read(webhook) { reported.append(dispute) }
             }
         }
-        #expect(told.map(\.status) == [.open] + ends)
-        #expect(told.allSatisfy { $0.payment == "pay_1" && $0.paymentReference == order })
-        #expect(told.allSatisfy { $0.amount == 450_000 && $0.currency == "INR" })
+        #expect(reported.map(\.status) == [.open] + ends)
+        #expect(reported.allSatisfy { $0.payment == "pay_1" && $0.paymentReference == order })
+        #expect(reported.allSatisfy { $0.amount == 450_000 && $0.currency == "INR" })
     }
 
     @Test mutating func theReviewFindsPaidOrders() throws {

@@ -85,8 +85,8 @@ struct StripePaymentTests {
         #expect(driver.ask(.confirm(again)).payment == confirmed.payment)
         _ = driver.standIn.respond(to: WebRequest("GET", "/act/\(reference)"), at: driver.now)
         // The money moves without another confirm, and an extra confirm does no harm.
-        let look = PaymentRequest.fetch(id: "pay_1", reference: reference)
-        #expect(driver.ask(look).status == .succeeded)
+        let lookup = PaymentRequest.fetch(id: "pay_1", reference: reference)
+        #expect(driver.ask(lookup).status == .succeeded)
         #expect(driver.ask(.confirm(again)).status == .succeeded)
         #expect(driver.charges.count == 1)
         let description = try StripeDescription.ofTheTests()
@@ -119,8 +119,8 @@ struct StripePaymentTests {
                 body: Array(body.utf8)), at: driver.now)
         let reference = try #require(try JSONValue(parsing: made.body)["id"]?.text)
         _ = driver.standIn.respond(to: WebRequest("GET", "/act/\(reference)"), at: driver.now)
-        let look = PaymentRequest.fetch(id: "pay_1", reference: reference)
-        #expect(driver.ask(look).status == .requiresConfirmation)
+        let lookup = PaymentRequest.fetch(id: "pay_1", reference: reference)
+        #expect(driver.ask(lookup).status == .requiresConfirmation)
         let again = PaymentConfirmation(reference: reference, id: "pay_1")
         #expect(driver.ask(.confirm(again)).status == .succeeded)
     }

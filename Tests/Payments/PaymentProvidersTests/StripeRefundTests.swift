@@ -141,17 +141,17 @@ struct StripeRefundTests {
         let (paid, _) = driver.pay(token: "pm_card_visa")
         let (declined, _) = driver.pay("pay_2", token: "pm_card_chargeDeclined")
         _ = driver.ask(terms("ref_1", paid, 4_500))
-        var told: Set<PaymentEvent> = []
+        var reported: Set<PaymentEvent> = []
         for webhook in driver.standIn.takeWebhooks(at: driver.now) {
-            if let event = driver.read(webhook) { told.insert(event) }
+            if let event = driver.read(webhook) { reported.insert(event) }
         }
-        let payments = told.compactMap { event -> [String]? in
+        let payments = reported.compactMap { event -> [String]? in
             guard case .payment(let payment) = event else { return nil }
             return [payment.id, payment.reference, payment.status.rawValue]
         }
         #expect(Set(payments) == [["pay_1", paid, "succeeded"], ["pay_2", declined, "declined"]])
         #expect(
-            told.contains { event in
+            reported.contains { event in
                 if case .refund(let refund, _, _) = event { return refund.id == "ref_1" }
                 return false
             })
@@ -207,8 +207,8 @@ struct StripeRefundTests {
                 headers: ["authorization": "Bearer sk_test_1"],
                 body: Array("evidence[uncategorized_text]=\(text)".utf8))
             #expect(driver.standIn.respond(to: request, at: driver.now).status == 200)
-            let told = news()
-            #expect(told.map(\.status) == [end])
+            let reported = news()
+            #expect(reported.map(\.status) == [end])
         }
     }
 

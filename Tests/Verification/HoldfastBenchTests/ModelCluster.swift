@@ -76,20 +76,20 @@ final class ModelCluster {
         case (.post, "orders", _): return inventory.cancel(order: path[1])
         case (.get, "users", _): return inventory.readOrders(of: path[1])
         case (_, "reservations", _):
-            guard let place = inventory.place(ofHold: path[1]) else { return inventory.notFound }
-            return answer(request, place, body)
+            guard let index = inventory.index(ofHold: path[1]) else { return inventory.notFound }
+            return answer(request, index, body)
         default: return inventory.notFound
         }
     }
 
     private func answer(
-        _ request: IncomingRequest, _ place: Int, _ body: JSONValue
+        _ request: IncomingRequest, _ index: Int, _ body: JSONValue
     ) -> ModelInventory.Answer {
         switch request.head.method {
-        case .post: inventory.purchase(place, body)
-        case .patch: inventory.drop(place, body)
-        case .delete: inventory.release(place)
-        default: inventory.show(place, .ok)
+        case .post: inventory.purchase(index, body)
+        case .patch: inventory.drop(index, body)
+        case .delete: inventory.release(index)
+        default: inventory.show(index, .ok)
         }
     }
 }

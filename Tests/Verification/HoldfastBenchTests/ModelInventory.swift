@@ -58,9 +58,9 @@ struct ModelInventory {
 
     /// Ends the holds that have expired.
     mutating func expire(at now: MonotonicTime) {
-        for (place, hold) in holds.enumerated() where hold.status == .held && hold.expiresAt <= now
+        for (index, hold) in holds.enumerated() where hold.status == .held && hold.expiresAt <= now
         {
-            end(place, .expired)
+            end(index, .expired)
         }
     }
 
@@ -86,36 +86,36 @@ struct ModelInventory {
         return show(holds.count - 1, .created)
     }
 
-    mutating func drop(_ place: Int, _ body: JSONValue) -> Answer {
-        if let ended = endedAnswer(place) { return ended }
-        for seat in seats(body["release_seat_ids"]) where holds[place].seats.contains(seat) {
-            holds[place].seats.removeAll { $0 == seat }
+    mutating func drop(_ index: Int, _ body: JSONValue) -> Answer {
+        if let ended = endedAnswer(index) { return ended }
+        for seat in seats(body["release_seat_ids"]) where holds[index].seats.contains(seat) {
+            holds[index].seats.removeAll { $0 == seat }
             claims[seat.rawValue] = nil
         }
-        return show(place, .ok)
+        return show(index, .ok)
     }
 
-    mutating func release(_ place: Int) -> Answer {
-        if holds[place].status == .released { return Answer(status: .noContent) }
-        if let ended = endedAnswer(place) { return ended }
-        end(place, .released)
+    mutating func release(_ index: Int) -> Answer {
+        if holds[index].status == .released { return Answer(status: .noContent) }
+        if let ended = endedAnswer(index) { return ended }
+        end(index, .released)
         return Answer(status: .noContent)
     }
 
-    mutating func purchase(_ place: Int, _ body: JSONValue) -> Answer {
-        let key = "\(holds[place].user)/\(body["idempotency_key"]?.text ?? "")"
+    mutating func purchase(_ index: Int, _ body: JSONValue) -> Answer {
+        let key = "\(holds[index].user)/\(body["idempotency_key"]?.text ?? "")"
         if let known = paymentByKey[key] { return known }
-        if let ended = endedAnswer(place) { return ended }
-        let answer = pay(place, body["payment_token"]?.text ?? "")
+        if let ended = endedAnswer(index) { return ended }
+        let answer = pay(index, body["payment_token"]?.text ?? "")
         paymentByKey[key] = answer
         return answer
     }
 
-    private mutating func pay(_ place: Int, _ token: String) -> Answer {
+    private mutating func pay(_ index: Int, _ token: String) -> Answer {
         guard token != "tok_declined" else {
             return problem(.paymentRequired, "payment_declined")
         }
-        let amount = stadium.price(of: holds[place].seats)
+        let amount = stadium.price(of: holds[index].seats)
         let attempt = "pay_\(charges.count)"
         charges.append(Charge(attemptID: attempt, amount: amount, amountRefunded: 0))
         if takes(.chargesWithoutAnOrder) {
@@ -123,32 +123,32 @@ struct ModelInventory {
         }
         orders.append(
             Order(
-                id: "ord_\(orders.count)", hold: place, amount: amount,
+                id: "ord_\(orders.count)", hold: index, amount: amount,
                 payments: [(attempt, "succeeded")]))
-        holds[place].status = .booked
+        holds[index].status = .booked
         let answer = show(order: orders.count - 1)
         if takes(.losesAnOrder) { orders[orders.count - 1].id = "ord_other" }
-        if takes(.forgetsToBook) { end(place, .released) }
+        if takes(.forgetsToBook) { end(index, .released) }
         return answer
     }
 
     mutating func cancel(order id: String) -> Answer {
-        guard let place = orders.firstIndex(where: { $0.id == id }) else { return notFound }
-        if orders[place].status == "confirmed" {
-            orders[place].status = "cancelled"
-            end(orders[place].hold, .released)
-            let attempt = orders[place].payments[0].id
+        guard let index = orders.firstIndex(where: { $0.id == id }) else { return notFound }
+        if orders[index].status == "confirmed" {
+            orders[index].status = "cancelled"
+            end(orders[index].hold, .released)
+            let attempt = orders[index].payments[0].id
             if !takes(.keepsARefund),
                 let charge = charges.firstIndex(where: { $0.attemptID == attempt })
             {
                 charges[charge].amountRefunded = charges[charge].amount
             }
         }
-        return show(order: place)
+        return show(order: index)
     }
 
     /// The index of a hold.
-    func place(ofHold id: String) -> Int? { holds.firstIndex { $0.id == id } }
+    func index(ofHold id: String) -> Int? { holds.firstIndex { $0.id == id } }
 
     func readOrder(_ id: String) -> Answer {
         orders.firstIndex { $0.id == id }.map { show(order: $0) } ?? notFound
@@ -201,15 +201,15 @@ struct ModelInventory {
         return true
     }
 
-    private mutating func end(_ place: Int, _ status: Status) {
-        holds[place].status = status
-        for seat in holds[place].seats where claims[seat.rawValue] == place {
+    private mutating func end(_ index: Int, _ status: Status) {
+        holds[index].status = status
+        for seat in holds[index].seats where claims[seat.rawValue] == index {
             claims[seat.rawValue] = nil
         }
     }
 
-    private func endedAnswer(_ place: Int) -> Answer? {
-        switch holds[place].status {
+    private func endedAnswer(_ index: Int) -> Answer? {
+        switch holds[index].status {
         case .held: nil
         case .expired: problem(.gone, "hold_expired")
         case .released: problem(.gone, "hold_released")
@@ -222,8 +222,8 @@ struct ModelInventory {
         return names.compactMap { $0.text.flatMap(stadium.seat(named:)) }
     }
 
-    func show(_ place: Int, _ status: HTTPStatus) -> Answer {
-        let hold = holds[place]
+    func show(_ index: Int, _ status: HTTPStatus) -> Answer {
+        let hold = holds[index]
         return json(status) { object in
             object.field("hold_id", hold.id)
             object.field("user_id", hold.user)
@@ -235,7 +235,7 @@ struct ModelInventory {
         }
     }
 
-    private func show(order place: Int) -> Answer { json(.ok) { write(orders[place], to: &$0) } }
+    private func show(order index: Int) -> Answer { json(.ok) { write(orders[index], to: &$0) } }
 
     private func write(_ order: Order, to object: inout JSONObjectWriter) {
         let hold = holds[order.hold]

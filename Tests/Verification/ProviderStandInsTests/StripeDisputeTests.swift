@@ -14,11 +14,11 @@ struct StripeDisputeTests {
         let intent = shop.create()
         #expect(shop.confirm(intent, "pm_card_createDispute").state == "succeeded")
         shop.pass(5)
-        let told = shop.stripe.takeWebhooks(at: shop.now).compactMap {
+        let reported = shop.stripe.takeWebhooks(at: shop.now).compactMap {
             try? JSONValue(parsing: $0.body)
         }
-        let opened = try #require(told.last?["data"]?["object"])
-        #expect(told.last?["type"]?.text == "charge.dispute.created")
+        let opened = try #require(reported.last?["data"]?["object"])
+        #expect(reported.last?["type"]?.text == "charge.dispute.created")
         #expect(opened["payment_intent"]?.text == intent)
         #expect(shop.refund(intent).code == "charge_disputed")
         let path = "/v1/disputes/\(opened["id"]?.text ?? "")"
@@ -53,7 +53,7 @@ struct StripeDisputeTests {
         #expect(refund("l").state == "succeeded")
     }
 
-    @Test mutating func fiftyCallsMayBeUnderWayAtOnce() throws {
+    @Test mutating func fiftyCallsMayBeInFlightAtOnce() throws {
         shop = try StripeShop(limits: .live)
         // Two seconds' worth, so that no other limit is reached.
         for _ in 0..<2 {

@@ -8,8 +8,8 @@ import Testing
 
 extension ProviderArguments {
     /// The words after `holdfast provider`.
-    init(_ words: [String]) throws(UsageError) {
-        try self.init(ParsedArguments(words, ProviderCommand.command.syntax))
+    init(_ commandLine: [String]) throws(UsageError) {
+        try self.init(ParsedArguments(commandLine, ProviderCommand.command.syntax))
     }
 }
 
@@ -18,9 +18,9 @@ struct ProviderArgumentsTests {
         "--listen", "127.0.0.1:9000", "--dir", "d", "--webhook-secret-file", "s",
     ]
 
-    private func failure(_ words: [String]) -> String? {
+    private func failure(_ commandLine: [String]) -> String? {
         do throws(UsageError) {
-            _ = try ProviderArguments(words)
+            _ = try ProviderArguments(commandLine)
             return nil
         } catch {
             return "\(error)"
@@ -34,9 +34,9 @@ struct ProviderArgumentsTests {
         #expect(arguments.webhookSecretFile == "s")
         #expect(arguments.webhookURLs.isEmpty)
         for flag in stride(from: 0, to: minimal.count, by: 2) {
-            var words = minimal
-            words.removeSubrange(flag...flag + 1)
-            #expect(failure(words) == "\(minimal[flag]): missing")
+            var commandLine = minimal
+            commandLine.removeSubrange(flag...flag + 1)
+            #expect(failure(commandLine) == "\(minimal[flag]): missing")
         }
     }
 

@@ -42,9 +42,9 @@ struct ProviderCommandTests {
 
     @Test(arguments: [("127.0.0.1:0", 0), ("0.0.0.0:0", 1)])
     func theProviderWarnsIfOthersCanReachIt(_ address: String, _ warnings: Int) throws {
-        var words = arguments
-        words[1] = address
-        let command = try RunningCommand(words)
+        var commandLine = arguments
+        commandLine[1] = address
+        let command = try RunningCommand(commandLine)
         _ = try command.line("started")
         command.signal(SIGTERM)
         #expect(command.exitCode() == 0)
@@ -88,13 +88,13 @@ struct ProviderCommandTests {
 
     @Test func aFailureToStartIsLoggedAndExitsWith1() throws {
         let log = LogLines()
-        var words = arguments
-        words[5] = directory.file("nowhere")
-        #expect(ProviderCommand.serve(try ProviderArguments(words), logger: log.logger) == 1)
+        var commandLine = arguments
+        commandLine[5] = directory.file("nowhere")
+        #expect(ProviderCommand.serve(try ProviderArguments(commandLine), logger: log.logger) == 1)
         #expect(log.reasons.last?.contains("nowhere: No such file") == true)
 
-        words[5] = try directory.write("empty", "\n\n")
-        #expect(ProviderCommand.serve(try ProviderArguments(words), logger: log.logger) == 1)
+        commandLine[5] = try directory.write("empty", "\n\n")
+        #expect(ProviderCommand.serve(try ProviderArguments(commandLine), logger: log.logger) == 1)
         #expect(log.reasons.last?.contains("must contain 1 to") == true)
 
         let running = try RunningCommand(arguments)
@@ -107,9 +107,9 @@ struct ProviderCommandTests {
 
     @Test func theSecretIsTheFileWithoutItsLastLineFeed() throws {
         func secret(_ text: String) throws -> [UInt8] {
-            var words = arguments
-            words[5] = try directory.write("other", text)
-            return try readSecret(ProviderArguments(words).webhookSecretFile).bytes
+            var commandLine = arguments
+            commandLine[5] = try directory.write("other", text)
+            return try readSecret(ProviderArguments(commandLine).webhookSecretFile).bytes
         }
         #expect(try secret("whsec_test\n") == Array("whsec_test".utf8))
         #expect(try secret(" a\nb ") == Array(" a\nb ".utf8))

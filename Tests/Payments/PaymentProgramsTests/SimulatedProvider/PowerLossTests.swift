@@ -18,23 +18,24 @@ struct PowerLossTests {
     func nothingReportedIsLostInAPowerFailure(seed: UInt64) throws {
         var random = PRNG(seed: seed)
         let disk = SharedDisk()
-        var told = ReportedState()
+        var reported = ReportedState()
         // Several runs on one medium, each ended by a power failure.
         for life in 0..<6 {
             disk.medium.disk.faults = SimulatedFaults()
             disk.medium.disk.faults.losesPowerAt = random.next(in: 1...24)
             do throws(ProviderError) {
-                try live(&random, on: disk, &told, from: .at(Int64(life) * 1_000))
+                try live(&random, on: disk, &reported, from: .at(Int64(life) * 1_000))
             } catch {
                 guard case .disk = error else { throw error }
             }
             disk.medium.disk.crash(random: &random)
-            try check(told, on: disk.copy)
+            try check(reported, on: disk.copy)
         }
     }
 
     private func live(
-        _ random: inout PRNG, on disk: SharedDisk, _ told: inout ReportedState, from start: Instant
+        _ random: inout PRNG, on disk: SharedDisk, _ reported: inout ReportedState,
+        from start: Instant
     ) throws(ProviderError) {
         var provider = try DiskProvider(disk, at: start)
         for step in 1...40 {
@@ -48,9 +49,9 @@ struct PowerLossTests {
             }
             provider.settleDue(at: now)
             _ = try provider.commit()
-            for id in touched { told.payments[id] = provider.book.payment(id: id)?.shown }
+            for id in touched { reported.payments[id] = provider.book.payment(id: id)?.shown }
             for refund in refunded {
-                told.refunds[refund] = provider.book.refund(id: refund)?.reference
+                reported.refunds[refund] = provider.book.refund(id: refund)?.reference
             }
         }
     }
@@ -88,16 +89,16 @@ struct PowerLossTests {
         }
     }
 
-    private func check(_ told: ReportedState, on disk: SharedDisk) throws {
+    private func check(_ reported: ReportedState, on disk: SharedDisk) throws {
         let provider = try DiskProvider(disk, at: .at(0))
-        for (id, payment) in told.payments {
+        for (id, payment) in reported.payments {
             let now = try #require(provider.book.payment(id: id)?.shown)
             #expect(now.reference == payment.reference)
             #expect(now.amountRefunded >= payment.amountRefunded)
             if payment.status.isFinal { #expect(now.status == payment.status) }
             if payment.status == .processing { #expect(now.status != .requiresConfirmation) }
         }
-        for (refund, reference) in told.refunds {
+        for (refund, reference) in reported.refunds {
             #expect(provider.book.refund(id: refund)?.reference == reference)
         }
         let charged = provider.book.payments.filter { $0.shown.status == .succeeded }

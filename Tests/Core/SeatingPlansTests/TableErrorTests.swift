@@ -2,8 +2,8 @@ import SeatingPlans
 import Testing
 
 /// Every unreadable line is named, with advice on how to fix it.
-struct TableFaultTests {
-    @Test func everyFaultyLineIsNamed() {
+struct TableErrorTests {
+    @Test func everyInvalidLineIsNamed() {
         let text = """
             Section,Row,Seat,Accessible,Standing
             Stalls,A,1-12,maybe,
@@ -17,7 +17,7 @@ struct TableFaultTests {
             Stalls,G,1,3,5,7
             """
         #expect(
-            faults(text) == [
+            errorMessages(text) == [
                 "line 2, Accessible \"maybe\": must be yes, no or seats of this line such as "
                     + "1,2; a single seat needs a line of its own",
                 "line 3, Row: is empty; fill it in on each line",
@@ -55,31 +55,31 @@ struct TableFaultTests {
             ),
         ])
     func fileThatIsNotAPlanIsRefusedWithTheReason(_ text: String, _ reason: String) throws {
-        let faults = faults(text)
-        try #require(faults.count == 1)
-        #expect(faults[0].contains(reason))
+        let errors = errorMessages(text)
+        try #require(errors.count == 1)
+        #expect(errors[0].contains(reason))
     }
 
     @Test func mixedEncodingsAreNotGuessed() {
         let bytes = Array("Row,Seat\nSüd,1\nS".utf8) + [0xFC] + Array("d,2".utf8)
         #expect(
-            faults(bytes) == ["line 2: the file mixes encodings; save it as UTF-8"])
+            errorMessages(bytes) == ["line 2: the file mixes encodings; save it as UTF-8"])
     }
 
     @Test func planHasTheLimitsOfAVenue() {
         let rows = (1...21).map { "R\($0),1-50000" }.joined(separator: "\n")
         #expect(
-            faults("Row,Seat\n" + rows) == [
+            errorMessages("Row,Seat\n" + rows) == [
                 "line 22, Seat: these exceed the limit of 1000000 places in a venue"
             ])
-        #expect(faults("Row,Seat\n1-9999,1-999999").first?.contains("makes 99989") == true)
+        #expect(errorMessages("Row,Seat\n1-9999,1-999999").first?.contains("makes 99989") == true)
         let name = String(repeating: "n", count: 129)
         #expect(
-            faults("Row,Seat\n\(name),1-2")
+            errorMessages("Row,Seat\n\(name),1-2")
                 == ["line 2, Row \"\(name)\": has 129 bytes; the limit is 128"])
         let labels = (1...201).map { "R\($0),\"1-1000,a\"" }.joined(separator: "\n")
         #expect(
-            faults("Row,Seat\n" + labels) == [
+            errorMessages("Row,Seat\n" + labels) == [
                 "the file has 201201 seats in rows that aren't numbered 1, 2, 3 without a gap; the "
                     + "limit is 200000"
             ])
