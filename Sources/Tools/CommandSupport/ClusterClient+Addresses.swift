@@ -2,7 +2,8 @@ import HTTPConnections
 import HTTPProtocol
 import SystemIO
 
-/// Chooses among the addresses of a name. Each of them leads to another machine.
+/// Handles a host name that resolves to several addresses, each of which leads to another machine.
+/// The client tries them in turn, and moves an address that fails to the end of the order.
 extension ClusterClient {
     /// The machine that gets one request.
     struct Destination {
@@ -55,7 +56,8 @@ extension ClusterClient {
                 if !reasons.contains(failure.reason) { reasons.append(failure.reason) }
                 if silentCount > silentBefore { firstSilent = firstSilent ?? address }
             }
-            // If no machine answers in time, the network may only be slow. So one gets more time.
+            // If no machine answers in time, the network may only be slow. So the first silent
+            // machine is asked again, with the full timeout.
             if destinations.isEmpty, destination.hasSpare, refusal == nil,
                 !mayGiveUp(call, at: text), let firstSilent
             {
@@ -72,7 +74,8 @@ extension ClusterClient {
 }
 
 extension ClusterClient.Answer {
-    /// A proxy's own 503 promises nothing.
+    /// Whether a node has answered that it did nothing. A proxy's own 503 promises nothing, and is
+    /// recognized by its missing `code`.
     fileprivate var promisesNoEffect: Bool {
         status == 503 && document?["code"] != nil && fields.text("holdfast-lost-attempt") == nil
     }

@@ -3,7 +3,8 @@ package import HTTPProtocol
 package import Primitives
 import SystemIO
 
-/// Receives bodies that are too large for memory.
+/// Receives bodies that are too large for memory, such as backups, and hands them to the caller
+/// piece by piece.
 extension ClusterClient {
     /// Whether the receiver wants more of the body.
     package enum Demand {
@@ -50,7 +51,7 @@ extension ClusterClient {
         client.send(request, timeout: silence, into: stream) { result = $0 }
         while true {
             if demand == .enough, let fields {
-                // The rest of the body would block the connection.
+                // Drop the connection, because the unread rest of the body would block it.
                 kept = nil
                 return .answer(Answer(status: 200, bytes: [], fields: fields))
             }

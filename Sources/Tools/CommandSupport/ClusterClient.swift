@@ -3,7 +3,13 @@ package import HTTPProtocol
 package import Primitives
 import SystemIO
 
-/// A blocking client for the nodes' HTTP API.
+/// The blocking client with which commands and daemons call the nodes' HTTP API. It follows
+/// redirects to the leader, waits for elections and quotas, and retries a request only if that is
+/// safe.
+///
+/// For example, a write to a follower gets a 307 and is sent to the leader. If the leader dies
+/// before it answers, an idempotent write is retried for up to 30 s. Any other write fails, with a
+/// warning that it may have been made.
 package final class ClusterClient {
     package struct Answer {
         package var status: Int
@@ -20,6 +26,7 @@ package final class ClusterClient {
 
     /// A request and its retry policy.
     package struct Call {
+        /// When a request may be sent again.
         package enum Repetition {
             /// Only if the request certainly had no effect.
             case unlessDone
@@ -40,7 +47,8 @@ package final class ClusterClient {
         var isDispensable = false
         /// Nil for a read, and until the call begins.
         var attempts: Attempts?
-        /// The name of all attempts in the logs of the edge and the nodes.
+        /// The `X-Request-Id` of all attempts, by which the logs of the proxy and the nodes know
+        /// the call.
         let requestID = "req_" + Attempts.newID()
         var isIdempotent: Bool { method == .get || repetition == .always }
 
@@ -66,7 +74,7 @@ package final class ClusterClient {
     /// The addresses at which the caller can make the same calls. The first one is in use. A call
     /// fails early if its node is silent or has no leader, and another of these is left to ask.
     package var nodes: [String] = []
-    /// When each silent node was given up, by its origin.
+    /// When each node was last found silent, by its origin.
     var silences: [String: MonotonicTime] = [:]
     /// How many requests have ended early because their machine was silent.
     private(set) var silentCount = 0
@@ -76,7 +84,7 @@ package final class ClusterClient {
     /// The role that the key needs, for error messages.
     private let keyHolder: String
     /// The longest wait for a quota that has been reported to the user.
-    private var quotaWaitTold = Milliseconds(0)
+    private var reportedQuotaWait = Milliseconds(0)
 
     /// The last `https` client. It is reused, because a TLS handshake is slow.
     var kept: (origin: String, address: SocketAddress?, bodyBytesMax: Int, client: HTTPClient)?
@@ -235,12 +243,12 @@ package final class ClusterClient {
     func answerOfLeader(to call: Call) throws(CommandFailure) -> Answer {
         var (target, redirects) = (call.url, 0)
         var end = loop.exactNow + Self.leaderTimeout
-        var isTold = false
+        var hasPrintedRetry = false
         while true {
             let answer: Answer
             var attempt = call
-            // Other nodes may still name a leader that has just died. If they go on naming a silent
-            // leader, it is only slow.
+            // Other nodes may still name a leader that has just died, so don't wait long for a
+            // silent leader. If they still name it after an election's time, it is only slow.
             attempt.isDispensable =
                 target != call.url && silence(of: target) ?? .zero < Self.electionTimeMax
             switch try exchange(attempt, at: target) {
@@ -282,7 +290,7 @@ package final class ClusterClient {
                 throw refusal(answer, of: call)
             default:
                 (target, redirects) = (call.url, 0)
-                if !isTold {
+                if !hasPrintedRetry {
                     try requireMember(at: call.url)
                     if hasAlternative(to: call.url) {
                         end = loop.now + Self.electionTimeMax
@@ -290,25 +298,25 @@ package final class ClusterClient {
                         let seconds = Self.leaderTimeout.rawValue / 1_000
                         writeToStandardError("\(answer.detail) Retrying for up to \(seconds) s.\n")
                     }
-                    isTold = true
+                    hasPrintedRetry = true
                 }
                 wait(Milliseconds(300))
             }
         }
     }
 
-    /// A long script uses up its quota, which refills gradually.
+    /// Waits as long as a 429 asks. A long script uses up its key's quota, which refills gradually.
     func waitForQuota(_ answer: Answer) {
         let span = answer.retryAfter
-        if span > quotaWaitTold {
+        if span > reportedQuotaWait {
             let seconds = span.rawValue / 1_000
             writeToStandardError("Continuing in \(seconds) s. \(answer.detail)\n")
-            quotaWaitTold = span
+            reportedQuotaWait = span
         }
         wait(span)
     }
 
-    /// A node that isn't a member will never know a leader.
+    /// Throws if the node isn't a member, because such a node will never know a leader.
     private func requireMember(at url: String) throws(CommandFailure) {
         guard let node = HTTPURL(url)?.origin,
             let status = try? status(of: node), status.members.isEmpty || status.isRemoved
@@ -392,7 +400,7 @@ package final class ClusterClient {
         // Timeouts count from the loop's last iteration, which may be long ago.
         loop.iterate(waitingAtMost: .zero)
         let client = client(for: call, at: url, destination.address)
-        // A write that is sent again must first be counted as a lost attempt.
+        // Only reads are resent automatically. A write must first be counted as a lost attempt.
         client.resendsOnStaleConnection = call.method == .get
         let server = ServerURL(url, at: destination.address)
         if !destination.hasSpare, !mayGiveUp(call, at: text) {

@@ -1,6 +1,7 @@
 import HTTPProtocol
 
-/// The parts of `GET /cluster/status` that this program reads.
+/// A node's answer to `GET /cluster/status`, decoded as far as the commands need it: the node's
+/// role, the leader and the members.
 package struct ClusterStatus {
     package struct Member {
         package var id: String
@@ -31,7 +32,8 @@ package struct ClusterStatus {
     package let shards: Int64?
     /// Whether the node has been removed from the cluster.
     package let isRemoved: Bool
-    /// Equal on all nodes of one cluster, and on no others. Nil before the bootstrap.
+    /// The member that has bootstrapped the cluster. It is equal on all nodes of one cluster, and
+    /// on no others. Nil before the bootstrap.
     package let bootstrapNode: String?
     /// The node's program version, for people. Nil if an older version doesn't report it.
     package let program: String?
@@ -73,7 +75,7 @@ package struct ClusterStatus {
             impairments = []
         }
         paymentProvider = document["payment_provider"]?.text
-        program = document["program"].flatMap(Self.words)
+        program = document["program"].flatMap(Self.describe)
         if let incarnation = document["incarnation"]?.text, let url = document["http_url"]?.text,
             let raftAddress = document["raft_address"]?.text
         {
@@ -83,8 +85,8 @@ package struct ClusterStatus {
         }
     }
 
-    /// Uses the order and wording of `holdfast version`.
-    private static func words(_ program: JSONValue) -> String? {
+    /// Describes the node's program in the order and wording of `holdfast version`.
+    private static func describe(_ program: JSONValue) -> String? {
         guard let version = program["version"]?.text, let commit = program["commit"]?.text,
             let peers = program["peer_protocol"]?.text,
             let commands = program["commands"]?.integer, let files = program["files"]?.integer
@@ -99,7 +101,7 @@ package struct ClusterStatus {
 
     package func member(_ id: String) -> Member? { members.first { $0.id == id } }
 
-    /// For people.
+    /// The status as a table for people.
     package var table: String {
         let head = ["NODE", "ROLE", "HEALTHY", "MATCH", "URL", "RAFT"]
         let rows = members.map { member in
@@ -108,7 +110,7 @@ package struct ClusterStatus {
                 member.match.map { "\($0)" } ?? "-", member.url, member.raftAddress,
             ]
         }
-        let words =
+        let state =
             if let leader {
                 "node \(leader) leads term \(term)"
             } else if isRemoved {
@@ -118,7 +120,7 @@ package struct ClusterStatus {
             } else {
                 "no leader"
             }
-        let title = "cluster \(cluster): \(words), commit index \(commit)"
+        let title = "cluster \(cluster): \(state), commit index \(commit)"
         return "\(title)\n" + textTable(head, rows)
     }
 }

@@ -1,6 +1,8 @@
 package import HTTPProtocol
 package import Primitives
 
+// Helpers with which commands and daemons read the API's JSON documents and write request bodies.
+
 extension ClusterClient.Answer {
     /// The refusal's explanation, in one sentence.
     package var detail: String {
@@ -16,7 +18,7 @@ extension ClusterClient.Answer {
     package func explanation(of call: ClusterClient.Call) -> String {
         guard let document else { return detail }
         let sent = (try? JSONValue(parsing: call.body))?.list("seat_ids") ?? []
-        let faults = document.list("errors").map { error in
+        let fieldErrors = document.list("errors").map { error in
             let field = error["field"]?.text ?? ""
             // `seat_ids[2]` means little to a user who typed the seats' names.
             let seat = sent.indices.first { field == "seat_ids[\($0)]" }.flatMap { sent[$0].text }
@@ -26,7 +28,7 @@ extension ClusterClient.Answer {
             "\(conflict["seat_id"]?.text ?? "") is \(conflict["state"]?.text ?? "")"
         }
         // Skips anything that the detail already says.
-        let more = (faults + seats).filter { !detail.contains($0) }
+        let more = (fieldErrors + seats).filter { !detail.contains($0) }
         return ([detail] + more.map { "  \($0)" }).joined(separator: "\n")
     }
 }
@@ -39,7 +41,8 @@ extension JSONValue {
     }
 }
 
-/// How `holdfast order import` marks its orders.
+/// How `holdfast order import` marks its orders, so that later imports and the mail daemon
+/// recognize them.
 package enum ImportMark {
     /// The `method` of their payments.
     package static let method = "import"
@@ -71,6 +74,6 @@ extension JSONValue {
 
     /// Whether the order's guest is yet to pay at a till.
     package var isPayLater: Bool {
-        self["status"]?.text == "pending" && self["payment"]?["reservation"] != nil
+        orderStatus == .pending && self["payment"]?["reservation"] != nil
     }
 }

@@ -1,12 +1,13 @@
 import Primitives
 
-/// A currency's amounts as people write them. The API counts minor units.
+/// Converts between amounts as people write them and the minor units that the API counts. For
+/// example, `45.00` in EUR is 4500, and `45` in JPY is 45.
 package struct Currency {
     package let code: String
     /// Digits after the decimal point.
     package let decimals: Int
 
-    /// The same limit as the API's.
+    /// The largest amount in minor units, which is also the API's limit.
     private static let minorMax: Int64 = 1_000_000_000_000
 
     package init(_ code: String) {

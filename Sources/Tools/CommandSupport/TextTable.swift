@@ -1,6 +1,8 @@
 import Primitives
 
-/// A table for people: columns as wide as their longest cell.
+// Formats the plain-text output of commands.
+
+/// A table for people, with columns as wide as their longest cell.
 package func textTable(_ head: [String], _ rows: [[String]]) -> String {
     let all = ([head] + rows).map { $0.map(\.lineForTerminal) }
     let widths = head.indices.map { column in all.map { $0[column].count }.max() ?? 0 }

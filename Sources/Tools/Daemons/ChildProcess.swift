@@ -4,7 +4,8 @@ import Glibc
 import Primitives
 import SystemIO
 
-/// One run of another program.
+/// Runs another program, such as `sendmail`, `qrencode` or `rclone`, with a timeout. It feeds the
+/// program's standard input, and captures either its output or its errors.
 final class ChildProcess {
     enum Stream: Int32 {
         case output = 1
@@ -12,7 +13,7 @@ final class ChildProcess {
     }
 
     enum End {
-        /// With the beginning of the stream that was kept.
+        /// The exit code, and the beginning of the captured stream.
         case exited(Int32, [UInt8])
         case killed
     }
@@ -50,7 +51,8 @@ final class ChildProcess {
 
     deinit { fclose(kept) }
 
-    /// Nil if the program is still running after `span`.
+    /// Waits for the program, and kills it once its timeout has passed. Returns nil if it is still
+    /// running after `span`.
     func end(within span: Milliseconds, keeping bytesMax: Int = keptBytesMax) -> End? {
         let end = SystemClock.monotonicNow() + span
         var status: Int32 = 0
@@ -73,7 +75,8 @@ final class ChildProcess {
         CommandFailure("\(subject): \(String(cString: strerror(code)))")
     }
 
-    /// The program gets none of this process's blocked signals.
+    /// Spawns the program with default signal handling, so that it doesn't inherit this process's
+    /// blocked signals. Returns 0 or an errno.
     private func start(_ command: [String], reading input: Int32, keeping stream: Stream) -> Int32 {
         var (actions, attributes) = (posix_spawn_file_actions_t(), posix_spawnattr_t())
         posix_spawn_file_actions_init(&actions)
@@ -90,8 +93,8 @@ final class ChildProcess {
         let group = hasOwnGroup ? POSIX_SPAWN_SETPGROUP : 0
         posix_spawnattr_setflags(
             &attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | group))
-        let words = command.map { (word: String) in strdup(word) }
-        defer { for word in words { free(word) } }
-        return posix_spawn(&pid, command[0], &actions, &attributes, words + [nil], environ)
+        let argv = command.map { (argument: String) in strdup(argument) }
+        defer { for argument in argv { free(argument) } }
+        return posix_spawn(&pid, command[0], &actions, &attributes, argv + [nil], environ)
     }
 }

@@ -6,8 +6,9 @@ import Primitives
 import Synchronization
 import SystemIO
 
-/// Tells the nodes how a daemon is, for `GET /health`. It has a thread of its own, because a
-/// daemon may wait for minutes, and silence counts as an incident.
+/// Reports a daemon's state to the nodes, which show it in `GET /health`. The state is either
+/// "well" or an *incident*, which is a message for the operator. The reporter has a thread of its
+/// own, because a daemon may wait for minutes, and the nodes treat silence as an incident.
 final class HealthReporter: Sendable {
     private enum State: Equatable {
         case well
@@ -23,7 +24,7 @@ final class HealthReporter: Sendable {
     private let latest = Mutex<(state: State, oldestChange: WallTime?, at: MonotonicTime)?>(nil)
 
     private static let interval = Milliseconds.seconds(10)
-    /// A daemon that hasn't been well for this long is stuck.
+    /// A daemon that was well, and then records nothing for this long, is reported as stuck.
     private static let iterationMax = Milliseconds.seconds(150)
 
     /// - Parameter identity: tells this copy of the program from others, also after a restart.
@@ -72,7 +73,7 @@ final class HealthReporter: Sendable {
 
     private func keepReporting() {
         guard let client = makeClient() else { return }
-        // The copy off site reads the backup's settings.
+        // `holdfast offsite` reads the backup's settings, so the warning names that file.
         let (option, owner) =
             [.backup, .offsite].contains(program) ? ("its URLs", .backup) : ("`--url`", program)
         let list = client.watchNodeList(
@@ -96,8 +97,8 @@ final class HealthReporter: Sendable {
         }
     }
 
-    /// One node is enough if it is in touch with the others, because it tells them. Older ones
-    /// answer 404.
+    /// Posts the state to one node after another, until a node that is in touch with the others
+    /// accepts it. That node passes the report on. Nodes of earlier versions answer 404.
     private func send(_ state: State, oldestChange: WallTime? = nil, with client: ClusterClient) {
         let query = group.map { "?group=\($0)" } ?? ""
         func post(to node: String, oldestChange: WallTime?) -> Int? {
@@ -123,4 +124,36 @@ final class HealthReporter: Sendable {
             client.switchToNextNode()
         }
     }
+}
+
+/// A `HealthReporter` for a daemon that may run on several machines. Nodes identify a daemon by its
+/// folder's path, which is the same on each machine. So the machine's name is added, or one
+/// machine's good report would replace another machine's problem.
+struct MachineReporter {
+    private let health: HealthReporter
+    private let machine: String?
+
+    init(
+        _ program: WatchedProgram, _ path: String, on machine: String?, to nodes: [String],
+        keyFile: String?
+    ) {
+        let identity = machine.map { "\($0):\(path)" } ?? path
+        health = HealthReporter(program, identity, to: nodes, keyFile: keyFile)
+        self.machine = machine
+    }
+
+    /// - Parameter incident: nil if all is well.
+    func note(_ incident: String?) { health.note(incident.map(located)) }
+
+    func accompany(_ work: () throws -> Void) throws {
+        try health.accompany {
+            do {
+                try work()
+            } catch  where machine != nil {
+                throw CommandFailure(located("\(error)"))
+            }
+        }
+    }
+
+    private func located(_ text: String) -> String { machine.map { "On \($0): \(text)" } ?? text }
 }

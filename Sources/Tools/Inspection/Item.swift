@@ -1,9 +1,9 @@
 import HTTPProtocol
 import Primitives
 
-/// One item of a report: its kind, and its named values in order. The text form is
-/// `hold hold_id=… seat_ids=A-1,A-2`, and the JSON form is
-/// `{"what":"hold","hold_id":"…","seat_ids":[…]}`.
+/// One line in the output of `holdfast log dump`, `history` or `state diff`: a command or a row,
+/// with its named values in order. The text form is `hold hold_id=… seat_ids=A-1,A-2`, and the JSON
+/// form is `{"what":"hold","hold_id":"…","seat_ids":[…]}`.
 struct Item: Hashable, Sendable {
     /// A JSON value.
     enum Value: Hashable, Sendable {

@@ -2,8 +2,9 @@ import Inventory
 import Primitives
 import Storage
 
-/// Turns a record's fields into an item, with the HTTP API's names. Fields without a name are left
-/// out, because they would let a reader pay or take seats.
+/// Visits the fields of a log command, and turns them into an `Item` (a line of output) with the
+/// HTTP API's names. Fields without a name are left out, because they are secrets that would let a
+/// reader pay or take seats.
 struct ItemVisitor: CommandVisitor {
     typealias Fault = Never
 
@@ -84,4 +85,30 @@ struct ItemVisitor: CommandVisitor {
     }
 
     mutating func require(_: Bool) {}
+}
+
+/// Describes a command of the Raft log for `holdfast log dump` and `holdfast history`.
+extension Command {
+    /// The command as an item of the log, with the HTTP API's names. The first field names what the
+    /// command creates or changes.
+    func item(_ names: SeatNames) -> Item {
+        if case .signed(let owner, _, _) = self { return unsigned.item(names).with("key", owner) }
+        var visitor = ItemVisitor(word, names)
+        countedFromOne.visit(&visitor)
+        let item = visitor.item
+        return switch self {
+        case .system(.expireDue): item.with("shard", "system")
+        case .shard(let shard, .expireDue): item.with("shard", shard.rawValue)
+        case .shard(_, .hold): item.beginning(with: "hold_id")
+        case .shard(_, .beginPayment), .shard(_, .bookPaid): item.beginning(with: "payment_id")
+        default: item
+        }
+    }
+
+    /// People count an import's parts from 1.
+    private var countedFromOne: Command {
+        guard case .system(.importVenuePart(var part)) = self else { return self }
+        part.part += 1
+        return .system(.importVenuePart(part))
+    }
 }

@@ -7,6 +7,9 @@ import SystemIO
 import Wire
 import Storage
 
+// Reads the Raft log of a stopped node or a backup folder for `holdfast log dump`, and formats its
+// entries.
+
 /// One entry of a node's log, in readable form.
 struct LoggedEntry: Hashable, Sendable {
     var position: LogPosition
@@ -64,7 +67,7 @@ struct LogEnd: Hashable, Sendable {
     var first: LogIndex
     /// The last entry that can be read.
     var last: LogIndex
-    /// Left by a write that a crash cut short.
+    /// The size of an incomplete write that a crash has left at the log's end.
     var tornBytes: Int
     /// Where the log is damaged, if it is.
     var damage: WALError?

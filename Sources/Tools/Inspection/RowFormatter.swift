@@ -2,7 +2,9 @@ import Inventory
 import Primitives
 import Storage
 
-/// Turns one shard's rows into items, with the ids that clients see instead of numbers.
+/// Turns the stored rows of one shard into items, which are the lines that `holdfast history` and
+/// `holdfast state diff` print. Rows refer to each other by numbers, and the items show the API's
+/// ids instead.
 struct RowFormatter {
     private let seats: SeatNames
     let events: [UInt32: EventID]
@@ -128,4 +130,31 @@ struct RowFormatter {
 
 extension EventStatus {
     var text: String { "\(word)" }
+}
+
+/// Turns seat numbers into the API's names, such as `S-A-1`. If the node's state lacks the event,
+/// its venue or the hold, a seat is shown as `#` and its index in the layout.
+struct SeatNames {
+    private let inventory: Inventory?
+
+    init(_ inventory: Inventory?) { self.inventory = inventory }
+
+    func names(_ seats: [SeatIndex], of event: EventID) -> [String] {
+        name(seats, in: inventory?.event(event)?.content.layout)
+    }
+
+    func names(_ seats: [SeatIndex], of hold: HoldID) -> [String] {
+        name(seats, in: inventory?.hold(hold)?.event.content.layout)
+    }
+
+    func names(_ seats: [SeatIndex], ofOrder order: OrderID) -> [String] {
+        name(seats, in: inventory?.order(order)?.event.content.layout)
+    }
+
+    private func name(_ seats: [SeatIndex], in layout: Layout?) -> [String] {
+        seats.map { seat in
+            guard let layout, seat.rawValue < layout.seatCount else { return "#\(seat.rawValue)" }
+            return layout.seatName(seat)
+        }
+    }
 }

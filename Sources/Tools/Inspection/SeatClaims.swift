@@ -2,8 +2,8 @@ import Inventory
 import Primitives
 import Storage
 
-/// The rows about one seat: every remembered hold that requested it, with its order, payments and
-/// refunds.
+/// The stored rows about one seat, for `holdfast history`: every remembered hold that requested the
+/// seat, with its order, payments and refunds.
 struct SeatClaims {
     let event: EventID
     let seat: SeatIndex
@@ -13,8 +13,8 @@ struct SeatClaims {
     let refunds: [RefundRow]
     /// The times at which an order's seat was exchanged for others.
     private let exchanges: [(time: WallTime, order: OrderRow)]
-    /// Holds with an order, and payments, for any seat of the event. A seat that was dropped before
-    /// the payment is not in the order.
+    /// All holds of the event that have an order, and all of its payments. They aren't limited to
+    /// this seat, because a seat that was dropped before the payment is not in the order.
     let paidHolds: Set<HoldID>
     let eventPayments: Set<PaymentID>
     private let eventNumber: UInt32
@@ -86,35 +86,36 @@ struct SeatClaims {
             + payments.map { formatter.item($0) } + refunds.map { formatter.item($0) }
     }
 
-    /// The past according to the rows, under the names of the log's commands.
+    /// What has happened to the seat according to the rows' times. The items have the names of the
+    /// log's commands, so that `SeatTrail` can merge the two.
     func moments(_ formatter: RowFormatter) -> [(time: WallTime, item: Item)] {
         var moments: [(time: WallTime, item: Item)] = []
-        func note(_ time: WallTime?, _ item: Item) {
+        func record(_ time: WallTime?, _ item: Item) {
             if let time { moments.append((time, item)) }
         }
         for row in holds {
-            note(row.createdAt, formatter.item(row))
+            record(row.createdAt, formatter.item(row))
             let end = Item(row.status == .released ? "release" : Self.expired)
-            note(row.endedAt, end.with("hold_id", row.id.text).with("user_id", row.user))
+            record(row.endedAt, end.with("hold_id", row.id.text).with("user_id", row.user))
         }
         for row in payments {
-            note(row.createdAt, Item("pay").with("payment_id", row.id.text))
+            record(row.createdAt, Item("pay").with("payment_id", row.id.text))
             let end = Item("payment_\(row.status.word)").with("payment_id", row.id.text)
-            note(row.settledAt, end.with("amount", row.amount))
+            record(row.settledAt, end.with("amount", row.amount))
         }
         for row in orders {
             let order = Item("booked").with("order_id", row.id.text).with("user_id", row.user)
-            note(row.confirmedAt, order)
-            note(row.cancelledAt, Item("cancel").with("order_id", row.id.text))
+            record(row.confirmedAt, order)
+            record(row.cancelledAt, Item("cancel").with("order_id", row.id.text))
         }
         for (time, row) in exchanges {
-            note(time, Item("exchange").with("order_id", row.id.text).with("user_id", row.holder))
+            record(time, Item("exchange").with("order_id", row.id.text).with("user_id", row.holder))
         }
         for row in refunds {
             let refund = Item("refund_due").with("refund_id", row.id.text)
-            note(row.createdAt, refund.with("amount", row.amount).with("reason", row.reason))
-            note(row.settledAt, Item("refunded").with("refund_id", row.id.text))
-            note(row.failedAt, Item("refund_failed").with("refund_id", row.id.text))
+            record(row.createdAt, refund.with("amount", row.amount).with("reason", row.reason))
+            record(row.settledAt, Item("refunded").with("refund_id", row.id.text))
+            record(row.failedAt, Item("refund_failed").with("refund_id", row.id.text))
         }
         return moments
     }

@@ -4,13 +4,15 @@ import NodeDirectory
 import Primitives
 import Raft
 
-/// Everything that a node knows about one seat.
+/// Everything that a stopped node knows about one seat, as `holdfast history` prints it: a timeline
+/// from the log and the stored rows, and then the seat's current state.
 struct SeatHistory: Hashable, Sendable {
     /// Something that concerned the seat.
     struct Moment: Hashable, Sendable {
         /// The log's time.
         var time: WallTime
-        /// The entry that caused it. Nil if it was cut from the log, or if several have this time.
+        /// The entry that caused it. Nil if the log was compacted past that entry, or if several
+        /// entries have this time.
         var index: LogIndex?
         var item: Item
     }
@@ -35,11 +37,11 @@ struct SeatHistory: Hashable, Sendable {
             let image = state.image(of: id.shard)
         else { throw .unknownEvent(event) }
         let layout = view.content.layout
-        guard let place = layout.index(ofSeat: seat) ?? layout.seat(lookingLike: seat) else {
+        guard let seatIndex = layout.index(ofSeat: seat) ?? layout.seat(lookingLike: seat) else {
             throw .unknownSeat(seat, event: event)
         }
         let names = SeatNames(state.inventory)
-        let claims = SeatClaims(of: place, id, in: image)
+        let claims = SeatClaims(of: seatIndex, id, in: image)
         var trail = SeatTrail(claims, names, committed: state.index)
         try state.forEachEntry { trail.follow($0) }
         let formatter = RowFormatter(image, names)

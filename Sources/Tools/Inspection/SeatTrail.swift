@@ -3,9 +3,12 @@ import Primitives
 import Raft
 import Wire
 
-/// The audit trail of one seat. It finds the log's commands that concern the seat, entry by entry.
-/// A command that names a hold, a payment or an order concerns the seat while the hold has or
-/// requests it.
+/// Builds the timeline of one seat for `holdfast history`. It finds the log's commands that concern
+/// the seat, entry by entry. A command that names a hold, a payment or an order concerns the seat
+/// while the hold has or requests it.
+///
+/// The log doesn't record outcomes, so they are inferred from the stored rows (`SeatClaims`). For
+/// example, a `hold` command succeeded if its hold has a row.
 struct SeatTrail {
     private let claims: SeatClaims
     private let seats: SeatNames
@@ -14,7 +17,7 @@ struct SeatTrail {
     /// Holds that ended by this time may be forgotten.
     private var forgottenUpTo = WallTime.zero
     /// The indexes in `moments` of holds that have no row.
-    private var lostHolds: [Int] = []
+    private var holdsWithoutRow: [Int] = []
     private var holds: Set<HoldID>
     private var payments: Set<PaymentID>
     private var orders: Set<OrderID>
@@ -22,7 +25,7 @@ struct SeatTrail {
     private var moments: [SeatHistory.Moment] = []
     /// The names of all items in `moments`.
     private var seen: Set<Item> = []
-    /// The entry of each stamp, or nil if several entries share it.
+    /// The log entry with each timestamp, or nil if several entries share the timestamp.
     private var entries: [WallTime: LogIndex?] = [:]
 
     init(_ claims: SeatClaims, _ seats: SeatNames, committed: LogIndex) {
@@ -52,16 +55,16 @@ struct SeatTrail {
             let isNew = seen.insert(plain.name(fields: 1)).inserted
             guard entry.index <= committed else {
                 // The rows don't have its outcome yet.
-                note(plain.with("committed", "unknown"), batch.stamp, entry)
+                record(plain.with("committed", "unknown"), batch.stamp, entry)
                 continue
             }
             let outcome = outcome(of: inner, at: batch.stamp, isNew ? .first : .repeated)
-            if case .hold = inner, outcome == nil { lostHolds.append(moments.count) }
-            note(plain.with("outcome", outcome), batch.stamp, entry)
+            if case .hold = inner, outcome == nil { holdsWithoutRow.append(moments.count) }
+            record(plain.with("outcome", outcome), batch.stamp, entry)
         }
     }
 
-    private mutating func note(_ item: Item, _ time: WallTime, _ entry: Entry) {
+    private mutating func record(_ item: Item, _ time: WallTime, _ entry: Entry) {
         moments.append(SeatHistory.Moment(time: time, index: entry.index, item: item))
     }
 
@@ -72,7 +75,7 @@ struct SeatTrail {
         case .setBlocked(let command):
             return command.event == claims.event && command.seats.contains(claims.seat)
         case .hold(let hold):
-            // Picked seats appear only in the hold's row.
+            // If the cluster chose the seats ("best available"), only the hold's row names them.
             guard hold.event == claims.event,
                 hold.seats.contains(claims.seat)
                     || hold.options?.pick != nil && wasChosen(for: hold.hold)
@@ -179,9 +182,9 @@ struct SeatTrail {
                     item: item)
             }
         var moments = moments
-        for place in lostHolds {
-            let isRemembered = moments[place].time > forgottenUpTo
-            moments[place].item = moments[place].item.with(
+        for offset in holdsWithoutRow {
+            let isRemembered = moments[offset].time > forgottenUpTo
+            moments[offset].item = moments[offset].item.with(
                 "outcome", isRemembered ? "refused" : "refused, or ended and forgotten since")
         }
         // An expiry precedes the command that takes its seat. Everything else follows its command.

@@ -1,7 +1,8 @@
 import Inventory
 import Primitives
 
-/// Rows in which two nodes' files of one shard differ.
+/// Finds the rows in which two nodes' copies of one shard differ, table by table, for `holdfast
+/// state diff`. A shard is the part of the state that one SQLite file holds.
 struct ShardDifference {
     /// Rows that are not equal, or that one of the two lacks.
     private(set) var rows: [StateDifference.Row] = []
@@ -64,10 +65,10 @@ struct ShardDifference {
             func item(_ level: FeatureLevel?) -> Item {
                 Item("agreement").with("feature_level", level?.rawValue)
             }
-            note(item(one.level), item(other.level), idCount: 0)
+            recordDifference(item(one.level), item(other.level), idCount: 0)
         }
         if one.retired != other.retired {
-            note(first.item(one.retired), second.item(other.retired), idCount: 0)
+            recordDifference(first.item(one.retired), second.item(other.retired), idCount: 0)
         }
     }
 
@@ -77,25 +78,26 @@ struct ShardDifference {
         var rest = Dictionary(other.map { (key($0), $0) }) { $1 }
         for row in one {
             let match = rest.removeValue(forKey: key(row))
-            if match != row { note(item(first, row), match.map { item(second, $0) }) }
+            if match != row { recordDifference(item(first, row), match.map { item(second, $0) }) }
         }
-        for row in other where rest[key(row)] != nil { note(nil, item(second, row)) }
+        for row in other where rest[key(row)] != nil { recordDifference(nil, item(second, row)) }
     }
 
     private mutating func compareSeats(_ one: ShardImage, _ other: ShardImage) {
         for (seats, others) in zip(one.seats, other.seats) {
-            for (place, (image, match)) in zip(seats.images, others.images).enumerated()
+            for (index, (image, match)) in zip(seats.images, others.images).enumerated()
             where image != match {
-                let seat = SeatIndex(UInt32(place))
-                note(
+                let seat = SeatIndex(UInt32(index))
+                recordDifference(
                     first.item(image, of: seat, seats.eventNumber),
                     second.item(match, of: seat, others.eventNumber), idCount: 2)
             }
         }
     }
 
+    /// Records a row that differs. Nil stands for a node that lacks the row.
     /// - Parameter idCount: how many of the first fields identify the row.
-    private mutating func note(_ one: Item?, _ other: Item?, idCount: Int = 1) {
+    private mutating func recordDifference(_ one: Item?, _ other: Item?, idCount: Int = 1) {
         guard let name = (one ?? other)?.name(fields: idCount) else { return }
         rows.append(
             StateDifference.Row(

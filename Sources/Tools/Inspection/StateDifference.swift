@@ -5,7 +5,8 @@ import Primitives
 import Storage
 import Wire
 
-/// Where the states of two nodes differ, shard by shard.
+/// The result of `holdfast state diff`: where the states of two stopped nodes differ, for each
+/// shard (a part of the state with its own SQLite file).
 struct StateDifference: Hashable, Sendable {
     /// A row that is not equal on both nodes, or that one of them lacks.
     struct Row: Hashable, Sendable {

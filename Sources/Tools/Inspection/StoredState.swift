@@ -5,7 +5,9 @@ import Raft
 import Storage
 import SystemIO
 
-/// A stopped node's state as its next start would find it: in memory, with all shards at one entry.
+/// A stopped node's state, loaded as its next startup would load it, without changing its files.
+/// Each shard (a part of the state with its own SQLite file) may be stored at another log index, so
+/// the log is replayed in memory until all shards are at the same entry.
 struct StoredState {
     let layout: DirectoryLayout
     private(set) var inventory: Inventory
@@ -102,10 +104,11 @@ struct StoredState {
         }
     }
 
+    /// Copies the changes from replayed entries into `tables`.
     private mutating func takeChanges() {
-        for (place, shard) in inventory.shards.enumerated() {
+        for (offset, shard) in inventory.shards.enumerated() {
             guard let delta = inventory.takeDelta(of: shard, idle: .writePosition) else { continue }
-            tables[place].applyDelta(delta)
+            tables[offset].applyDelta(delta)
         }
     }
 
@@ -117,9 +120,10 @@ struct StoredState {
         tables.first { $0.shard == shard }?.image()
     }
 
-    /// Applies entries up to another node's state, which shows that they are committed. Takes them
-    /// from that node's log, or from this one's if both have the same entry there. Stays behind if
-    /// neither log has the entries in between.
+    /// Applies entries until this state reaches the other node's, which shows that they are
+    /// committed. The entries come from the other node's log, or from this node's log if both logs
+    /// have the same entry at the goal. The state stays behind if neither log has the entries in
+    /// between.
     mutating func advance(to other: inout StoredState) throws(InspectionError) {
         let goal = other.index
         do throws(CatchUpError) {

@@ -1,7 +1,8 @@
 import HTTPProtocol
 import Primitives
 
-/// The result of checking a node's files.
+/// The result of `holdfast verify` for a node's files, with one finding for each check.
+/// `Verifier.swift` has the checks.
 struct Verification: Hashable, Sendable {
     /// The result of one check.
     enum Finding: Hashable, Sendable {
@@ -47,7 +48,7 @@ struct Verification: Hashable, Sendable {
         let width = (checks.map(\.name.count).max() ?? 0) + 2
         return checks.map { check in
             let name = check.name + String(repeating: " ", count: width - check.name.count)
-            return "\(name)\(check.finding.word)  \(check.finding.detail)\n"
+            return "\(name)\(check.finding.label)  \(check.finding.detail)\n"
         }
         .joined()
     }
@@ -59,7 +60,7 @@ struct Verification: Hashable, Sendable {
             for check in checks {
                 list.object { object in
                     object.field("name", check.name)
-                    object.field("finding", check.finding.word)
+                    object.field("finding", check.finding.label)
                     object.field("detail", check.finding.detail)
                 }
             }
@@ -73,7 +74,7 @@ struct Verification: Hashable, Sendable {
 }
 
 extension Verification.Finding {
-    fileprivate var word: String {
+    fileprivate var label: String {
         switch self {
         case .sound: "sound"
         case .flawed: "FLAWED"

@@ -6,6 +6,9 @@ import Storage
 import SystemIO
 import Wire
 
+// The checks of `holdfast verify` for a node's files. A shard is a part of the state with its own
+// SQLite file, and the system shard has the venues and the members.
+
 extension Verification {
     /// Checks a stopped node's directory without changing it: its identity; every shard's file
     /// (SQLite's own check, digest and checksum, seats against holds, orders and `booked_seats`,
@@ -16,21 +19,21 @@ extension Verification {
             shardDirectory: node.layout.shardDirectory, logDirectory: node.layout.logDirectory)
         do {
             let identity = try node.identity()
-            verifier.note(
+            verifier.record(
                 "identity",
                 .sound(
                     "node \(identity.node.node) of cluster \(identity.node.cluster.hex), "
                         + "\(identity.shardCount) shards"))
             verifier.verify(filesOf: identity.store)
         } catch {
-            verifier.note("identity", .flawed("\(error)"))
+            verifier.record("identity", .flawed("\(error)"))
             verifier.verifyFiles()
         }
-        for mark in node.marks { verifier.note(mark, .flawed(Self.words(for: mark))) }
+        for mark in node.marks { verifier.record(mark, .flawed(Self.explanation(of: mark))) }
         self = verifier.verification
     }
 
-    private static func words(for mark: String) -> String {
+    private static func explanation(of mark: String) -> String {
         mark == DirectoryLayout.disownedName
             ? "the node won't start with these files, because the cluster has another log"
             : "the next start sets these files aside, because the node can't trust them"
@@ -56,7 +59,7 @@ private struct Verifier {
         self.logDirectory = logDirectory
     }
 
-    mutating func note(_ name: String, _ finding: Verification.Finding) {
+    mutating func record(_ name: String, _ finding: Verification.Finding) {
         verification.checks.append(Verification.Check(name: name, finding: finding))
     }
 
@@ -67,8 +70,8 @@ private struct Verifier {
         do {
             verify(filesOf: try StoreIdentity(statedBy: path(of: .system)))
         } catch {
-            note(ShardID.system.name, .flawed("\(error)"))
-            note("state", .unchecked("the identity of these files is unknown"))
+            record(ShardID.system.name, .flawed("\(error)"))
+            record("state", .unchecked("the identity of these files is unknown"))
         }
     }
 
@@ -76,10 +79,10 @@ private struct Verifier {
         var inventory = Inventory(shardCount: owner.shardCount)
         // The system shard comes first, because events refer to venues.
         for shard in [.system] + owner.shards.dropLast() {
-            note(shard.name, check(shard, owner, &inventory))
+            record(shard.name, check(shard, owner, &inventory))
         }
         if let logDirectory { verifyLog(in: logDirectory, of: owner, &inventory) }
-        noteState(inventory)
+        checkState(inventory)
     }
 
     // MARK: shards
@@ -111,13 +114,13 @@ private struct Verifier {
     }
 
     private func summary(of image: ShardImage) -> String {
-        let place = "at entry \(image.appliedIndex.rawValue)"
-        guard !image.shard.isSystem else { return "\(place): venues \(image.venues.count)" }
+        let position = "at entry \(image.appliedIndex.rawValue)"
+        guard !image.shard.isSystem else { return "\(position): venues \(image.venues.count)" }
         let booked = image.seats.reduce(0) { count, seats in
             count + seats.images.count { $0.state == .booked }
         }
         let due = image.refunds.count { $0.status == .due }
-        return "\(place): events \(image.events.count), confirmed orders "
+        return "\(position): events \(image.events.count), confirmed orders "
             + "\(image.orders.count { $0.status == .confirmed }), their seats \(booked), "
             + "refunds due \(due)"
     }
@@ -145,16 +148,16 @@ private struct Verifier {
                 if unreadable == nil, !entry.isReadable { unreadable = entry.index }
             }
             if let unreadable {
-                note(
+                record(
                     "log",
                     .flawed(
                         "\(directory): entry \(unreadable.rawValue) was written by a newer "
                             + "version; use that version"))
             } else {
-                note("log", .sound(summary(of: log)))
+                record("log", .sound(summary(of: log)))
             }
         } catch {
-            note("log", .flawed("\(directory): \(error)"))
+            record("log", .flawed("\(directory): \(error)"))
         }
     }
 
@@ -173,36 +176,36 @@ private struct Verifier {
 
     // MARK: the state
 
-    private mutating func noteState(_ inventory: Inventory) {
+    private mutating func checkState(_ inventory: Inventory) {
         guard verification.isSound else {
-            return note("state", .unchecked("it depends on flawed files"))
+            return record("state", .unchecked("it depends on flawed files"))
         }
         let index = inventory.largestAppliedIndex
         guard inventory.smallestAppliedIndex == index else {
-            return note(
+            return record(
                 "state",
                 .flawed(
                     "the shards are at different entries, up to \(index.rawValue), and the log "
                         + "lacks the entries between"))
         }
-        noteMoney(inventory)
+        checkMoney(inventory)
         let digest = Verification.StateDigest(index: index, value: inventory.digest)
         verification.digest = digest
-        note(
+        record(
             "state",
             .sound("all shards reach entry \(index.rawValue), digest \(Hex.encode(digest.value))")
         )
     }
 
-    /// In minor units, as everywhere.
-    private mutating func noteMoney(_ inventory: Inventory) {
+    /// Checks that every event's money balances, and reports the sums in minor units.
+    private mutating func checkMoney(_ inventory: Inventory) {
         let sums = inventory.moneyByCurrency().map { currency, money in
             "\(currency): captured \(money.captured), refunded \(money.refunded), refunds due "
                 + "\(money.due), orders \(money.sold)"
         }
         let unbalanced = inventory.ledger().unbalancedEvents
         let text = sums.isEmpty ? "none was taken" : sums.joined(separator: "; ")
-        note(
+        record(
             "money",
             unbalanced == 0
                 ? .sound("it balances. \(text)")

@@ -73,14 +73,14 @@ package enum EventCommand {
             .client(
                 "pause", "stop new holds; buyers who hold seats can still pay", parameters: [id],
                 examples: ["holdfast event pause evt_…"]
-            ) { try setStatus("paused", $0) },
+            ) { try setStatus(.paused, $0) },
             .client(
                 "resume", "continue the sale", parameters: [id, .yes],
                 examples: ["holdfast event resume evt_…"], action: resume),
             .client(
                 "end", "like `pause`, but permanent", parameters: [id, .yes],
                 examples: ["holdfast event end evt_… --yes"]
-            ) { try end("ended", $0) { "End the sale of \($0)?" } },
+            ) { try end(.ended, $0) { "End the sale of \($0)?" } },
             .client(
                 "cancel", "cancel permanently: release all holds, cancel and refund all orders",
                 description: "This happens at once, unless you add --in or --at.",
@@ -139,7 +139,7 @@ package enum EventCommand {
             query.append((name, try moment(text, option)))
         }
         if arguments.has("--all") { query.append(("listed", "any")) }
-        if let words = arguments.value("--search") { query.append(("q", words)) }
+        if let search = arguments.value("--search") { query.append(("q", search)) }
         let events = try OrganizerClient(arguments).listInAllGroups("/events", query)
             .sorted { $0["starts_at"]?.text ?? "" < $1["starts_at"]?.text ?? "" }
         guard arguments.form == .text else { return writeList(events) }
@@ -175,19 +175,20 @@ package enum EventCommand {
     private static func resume(_ arguments: ParsedArguments) throws {
         let doubts = DateDoubts(arguments, try OrganizerClient(arguments))
         try confirm(despite: try doubts.ofResuming(arguments.words[0]), arguments)
-        try setStatus("on_sale", arguments)
+        try setStatus(.onSale, arguments)
     }
 
-    private static func setStatus(_ status: String, _ arguments: ParsedArguments) throws {
-        let body = jsonBody { $0.field("status", status) }
+    private static func setStatus(_ status: APIEventStatus, _ arguments: ParsedArguments) throws {
+        let body = jsonBody { $0.field("status", status.description) }
         let answer = try OrganizerClient(arguments).sendWrite(
             .patch, path("/events", arguments.words[0]), body)
         printEvent(answer, arguments)
     }
 
-    /// This can't be undone, so it first asks a question that names the event and its date.
+    /// Ends or cancels an event. That can't be undone, so it first asks a question that names the
+    /// event and its date.
     static func end(
-        _ status: String, _ arguments: ParsedArguments, _ question: (String) -> String
+        _ status: APIEventStatus, _ arguments: ParsedArguments, _ question: (String) -> String
     ) throws {
         let event = try OrganizerClient(arguments).read(path("/events", arguments.words[0]))
         let name = event.document?["name"]?.text ?? ""

@@ -3,21 +3,21 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// An event's details for people, one per line.
+/// Formats an event for `holdfast event show` and similar commands, with one fact on each line.
 struct EventSummary {
     let text: String
 
     /// - Parameter seats: the number of seats in each state.
     init(_ event: JSONValue, _ seats: JSONValue?) {
-        let currency = Currency(event["currency"]?.text ?? "")
-        func word(_ key: String, _ none: String) -> String { event[key]?.text ?? none }
+        let currency = event.currency
+        func field(_ key: String, _ none: String) -> String { event[key]?.text ?? none }
         let zone = event["time_zone"]?.text
         func time(_ key: String, _ none: String) -> String {
             event[key]?.text.map { Self.withLocalTime($0, in: zone) } ?? none
         }
         var lines = [
-            ("event", word("event_id", "")), ("name", word("name", "")),
-            ("venue", word("venue_id", "")), ("status", word("status", "")),
+            ("event", field("event_id", "")), ("name", field("name", "")),
+            ("venue", field("venue_id", "")), ("status", field("status", "")),
             ("starts", time("starts_at", "")), ("on sale", time("on_sale_at", "immediately")),
             ("off sale", time("off_sale_at", "no end")),
         ]

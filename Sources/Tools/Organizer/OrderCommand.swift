@@ -194,11 +194,11 @@ package enum OrderCommand {
         let holder = ["name", "email"].compactMap { order["holder"]?[$0]?.text }
         if !holder.isEmpty { lines.append(("holder", holder.joined(separator: "  "))) }
         for payment in order.list("payments") {
-            let words = ["payment_id", "provider", "status"].map { payment[$0]?.text ?? "" }
+            let cells = ["payment_id", "provider", "status"].map { payment[$0]?.text ?? "" }
             lines.append(
                 (
                     "payment",
-                    (words + [money("amount", of: payment, in: order)]).joined(separator: "  ")
+                    (cells + [money("amount", of: payment, in: order)]).joined(separator: "  ")
                 ))
         }
         writeToStandardOutput(factList(lines.map { ($0, $1 ?? "-") }))

@@ -1,10 +1,13 @@
+import API
 import CommandSupport
 import HTTPProtocol
 import PaymentProtocol
 import Primitives
 import SystemIO
 
-/// The verbs of `holdfast order` that repeat what a till or a provider has reported.
+/// `holdfast order change`, `paid`, `release` and `dispute`. After a restore, an operator uses them
+/// to repeat what a till or a payment provider had reported. `holdfast order compare` prints these
+/// commands as advice.
 enum OrderRepairs {
     static let secretFile = Parameter.option(
         "--secret-file FILE", "the nodes' `webhook_secret_file`, for disputes")
@@ -76,31 +79,34 @@ enum OrderRepairs {
         _ = try client.sendWrite(.post, payment(of: order), body)
     }
 
-    /// A failed payment gives the hold back to its buyer, so the hold is released as well.
+    /// Reports the order's payment as failed. That gives the hold back to its buyer, so the hold is
+    /// released as well.
     static func release(_ order: OrderState, _ client: OrganizerClient) throws {
         let body = jsonBody { $0.field("status", "failed") }
         _ = try client.sendWrite(.post, payment(of: order), body)
         do throws(CommandFailure) {
             _ = try client.sendWrite(.delete, hold(of: order))
         } catch {
-            guard error.problemCode == "hold_expired" else { throw error }
+            guard error.problem == .holdExpired else { throw error }
         }
     }
 
     private static func reportDispute(
         _ order: OrderState, _ client: OrganizerClient, _ arguments: ParsedArguments
     ) throws {
-        let words = arguments.words
-        guard let status = Dispute.Status(rawValue: words[3]) else {
+        let positionals = arguments.words
+        guard let status = Dispute.Status(rawValue: positionals[3]) else {
             throw CommandFailure.misused("STATUS must be open, lost or won")
         }
-        let amount = try order.currency.minorUnits(of: words[4])
+        let amount = try order.currency.minorUnits(of: positionals[4])
         try report(
-            Dispute(id: words[2], status: status, amount: amount), of: words[1], of: order,
+            Dispute(id: positionals[2], status: status, amount: amount), of: positionals[1],
+            of: order,
             secretFile: try arguments.needed("--secret-file"), client)
     }
 
-    /// Only a payment program can report a dispute, so this signs the notice as one does.
+    /// Sends the nodes a payment webhook about a dispute. Nodes accept disputes only from a payment
+    /// program, so the webhook is signed with that program's secret.
     static func report(
         _ known: Dispute, of payment: String, of order: OrderState, secretFile: String,
         _ client: OrganizerClient

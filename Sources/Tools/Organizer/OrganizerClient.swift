@@ -1,3 +1,4 @@
+import API
 import CommandSupport
 import HTTPProtocol
 import Inventory
@@ -5,6 +6,9 @@ import SystemIO
 import Primitives
 
 /// The API calls that an organizer's commands make. Each is idempotent, so it may be retried.
+///
+/// A *group* is one of several clusters that share an address. Lists such as `/events` are read
+/// from each group in turn.
 struct OrganizerClient {
     private let client: ClusterClient
     private var url: String { client.nodes[0] }
@@ -136,7 +140,7 @@ struct OrganizerClient {
         do throws(CommandFailure) {
             return try list(path)
         } catch {
-            guard error.problemCode == "not_found" else { throw error }
+            guard error.problem == .notFound else { throw error }
             return nil
         }
     }
@@ -174,32 +178,37 @@ extension OrganizerClient {
     ///
     /// The API finds a number only within an event, and two orders may have the same one. So every
     /// event is searched.
-    func pathOfOrder(_ word: String) throws(CommandFailure) -> String {
-        if word.lowercased().hasPrefix("ord_") { return path("/orders", word) }
+    func pathOfOrder(_ typed: String) throws(CommandFailure) -> String {
+        if typed.lowercased().hasPrefix("ord_") { return path("/orders", typed) }
         var query = [("limit", "200"), ("listed", "any")]
         do throws(CommandFailure) {
             _ = try read("/events?limit=1&listed=any")
         } catch {
             // A seller's key sees only the listed events.
-            if error.problemCode == "forbidden" { query.removeLast() }
+            if error.problem == .forbidden { query.removeLast() }
         }
         let events = try listInAllGroups("/events", query)
-        let number = OrderNumber(typed: word)?.text
+        let number = OrderNumber(typed: typed)?.text
         var found: [JSONValue] = []
         for event in events.compactMap({ $0["event_id"]?.text }) {
-            found += try list(path("/events", event, "/orders"), [("q", word)]).filter {
-                $0["reference"]?.text == word || number != nil && $0["number"]?.text == number
+            found += try list(path("/events", event, "/orders"), [("q", typed)]).filter {
+                $0["reference"]?.text == typed || number != nil && $0["number"]?.text == number
             }
         }
         // An order passes its reference on to the order that replaces it.
-        let current = found.filter { $0["reason"]?.text != "exchanged" }
+        let current = found.filter { !$0.wasExchanged }
         if !current.isEmpty { found = current }
         if found.count == 1 { return path("/orders", found[0]["order_id"]?.text ?? "") }
-        guard !found.isEmpty else { throw CommandFailure("no order has the number \(word)") }
+        guard !found.isEmpty else { throw CommandFailure("no order has the number \(typed)") }
         let rows = found.map { order in
             ["order_id", "event_id", "status", "user_id"].map { order[$0]?.text ?? "" }
         }
         writeToStandardError(textTable(["ORDER", "EVENT", "STATUS", "USER"], rows))
-        throw CommandFailure("\(found.count) orders have the number \(word); name one by its id")
+        throw CommandFailure("\(found.count) orders have the number \(typed); name one by its id")
     }
+}
+
+extension CommandFailure {
+    /// The node's reason for a refusal. Nil if there is none, or if this version doesn't know it.
+    var problem: ProblemCode? { problemCode.flatMap(ProblemCode.init) }
 }

@@ -4,7 +4,8 @@ import API
 import SeatingPlans
 import SystemIO
 
-/// The file that an organizer names, and the venue that it becomes.
+/// A seating plan that `holdfast venue` reads from a file: a table of seats, a pretix plan, or
+/// Holdfast's own JSON. It provides the requests that create the venue, and a preview for people.
 struct SeatFile {
     let name: String
     private let timeZone: String?
@@ -90,11 +91,11 @@ struct SeatFile {
     var body: [UInt8] {
         let body = file.plan.body(name: name)
         guard timeZone != nil || address != nil else { return body }
-        let place = jsonBody { place in
-            if let timeZone { place.field("time_zone", timeZone) }
-            if let address { place.field("address", address) }
+        let location = jsonBody { location in
+            if let timeZone { location.field("time_zone", timeZone) }
+            if let address { location.field("address", address) }
         }
-        return Self.joined(place, body)
+        return Self.joined(location, body)
     }
 
     /// The body with its `"drawing"`, if it has one. This is a file in the venue format.

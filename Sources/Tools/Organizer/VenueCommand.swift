@@ -6,6 +6,9 @@ import SeatingPlans
 import SystemIO
 
 /// `holdfast venue …`: manages halls and their seats.
+///
+/// A venue's seats never change. Its *drawing*, which says where each seat is on the map, can be
+/// replaced.
 package enum VenueCommand {
     private static let file = Parameter.word(
         "FILE",
@@ -116,7 +119,7 @@ package enum VenueCommand {
                 isNew ? saved : "It already has a drawing. To replace that, run: \(retry)\n")
         } catch {
             let advice = "The venue exists, and can sell seats. To add its drawing, run: \(retry)"
-            guard error.problemCode == "not_found" else {
+            guard error.problem == .notFound else {
                 throw CommandFailure("\(error)\n\(advice)")
             }
             writeToStandardError("note: \(tooOld)\n\(advice)\n")
@@ -139,7 +142,7 @@ package enum VenueCommand {
             case .text: writeToStandardOutput(saved)
             }
         } catch {
-            throw error.problemCode == "not_found" ? CommandFailure(tooOld) : error
+            throw error.problem == .notFound ? CommandFailure(tooOld) : error
         }
     }
 

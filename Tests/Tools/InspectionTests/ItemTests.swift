@@ -26,7 +26,7 @@ import Testing
         #expect(!line.contains("\n") && !line.contains("\t"))
     }
 
-    @Test func isAnObjectForPrograms() {
+    @Test func anItemIsWrittenAsAJSONObject() {
         var bytes: [UInt8] = []
         bytes.appendJSONObject { hold.writeItem(to: &$0) }
         #expect(
@@ -35,7 +35,7 @@ import Testing
                 + #""seat_ids":["A-1","A-2"],"ttl_seconds":60}"#)
     }
 
-    @Test func differsInSomeFields() {
+    @Test func anItemsDifferenceHasOnlyTheFieldsThatDiffer() {
         let other = Item("hold").with("hold_id", "hold_1").with("ttl_seconds", 90)
         #expect(other.differing(from: hold).values == "ttl_seconds=90")
         #expect(hold.name(fields: 1).text == "hold hold_id=hold_1")
@@ -46,12 +46,12 @@ import Testing
 @Suite struct CommandItemTests {
     private func text(_ command: Command) -> String { command.item(SeatNames(nil)).text }
 
-    @Test func countsPartsFromOne() {
+    @Test func anImportsPartsAreCountedFromOne() {
         let part = ImportVenuePart(venue: .blank, part: 0, count: 2, bytes: [1, 2, 3])
         #expect(text(.system(.importVenuePart(part))).hasSuffix(" part=1 parts=2 bytes=3"))
     }
 
-    @Test func hasAHashAsTheAPIWritesIt() {
+    @Test func aHashIsPrintedAsTheAPIWritesIt() {
         let venue = PublishVenue(
             venue: .blank, owner: "o", name: "n", partCount: 1, layoutHash: .max - 1, bodyHash: 0)
         let hash = String(repeating: "f", count: 31) + "e"
@@ -59,7 +59,7 @@ import Testing
     }
 
     /// `history` knows a command again by its first field.
-    @Test func beginsWithWhatTheCommandMakes() {
+    @Test func anItemBeginsWithTheIDThatItsCommandCreates() {
         let shard = ShardID(3)
         let hold = HoldSeats(
             event: .blank, hold: .blank, user: "u", key: "k", seats: [], ttlSeconds: 1)

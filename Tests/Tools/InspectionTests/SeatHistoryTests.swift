@@ -163,8 +163,8 @@ private struct Story {
         let exchange = SeatExchange(order: order, seats: [Story.seat])
         story.pay(for: story.hold([2], "ann", key: "2", exchange: exchange))
         let seen = story.tell()
-        for word in ["booked ", "exchange "] {
-            let lines = seen.filter { $0.hasPrefix(word) }
+        for kind in ["booked ", "exchange "] {
+            let lines = seen.filter { $0.hasPrefix(kind) }
             #expect(lines.count == 1 && lines[0].contains("user_id=ann"), "\(seen)")
         }
     }
@@ -201,8 +201,8 @@ private struct Story {
         story.release(hold)
         story.drop(1, of: hold)
         let seen = story.tell()
-        for word in ["release ", "amend "] {
-            let line = seen.first { $0.hasPrefix(word) }
+        for kind in ["release ", "amend "] {
+            let line = seen.first { $0.hasPrefix(kind) }
             #expect(line?.contains("outcome=refused") == true, "\(seen)")
         }
     }

@@ -77,7 +77,7 @@ struct LetterTests {
 
     @Test func aSubscriptionGetsOneLetterWithTheSumOfItsDates() throws {
         let holds = try theatre.shows.map { try theatre.hold(1, at: $0, person("Ann")) }
-        let ids = holds.map { $0.word("hold_id") }
+        let ids = holds.map { $0.string("hold_id") }
         let form = #""metadata":{"sale_holds":"\#(ids.joined(separator: " "))"}"#
         for id in ids { try theatre.ask("PATCH /reservations/\(id)", form) }
         let first = try theatre.commit(holds[0], by: "reservation")
@@ -93,9 +93,10 @@ struct LetterTests {
         _ = try theatre.commit(other, by: "reservation")
         try only("Your reservation: Tosca")
         let hold = try theatre.hold(1, at: hamlet, person("Ann"))
-        let ids = "\(hold.word("hold_id")) \(other.word("hold_id")) hold_x ../keys"
+        let ids = "\(hold.string("hold_id")) \(other.string("hold_id")) hold_x ../keys"
         try theatre.ask(
-            "PATCH /reservations/\(hold.word("hold_id"))", #""metadata":{"sale_holds":"\#(ids)"}"#)
+            "PATCH /reservations/\(hold.string("hold_id"))", #""metadata":{"sale_holds":"\#(ids)"}"#
+        )
         _ = try theatre.commit(hold, by: "reservation")
         try only("Your reservation: Hamlet", "€40 is due")
     }

@@ -46,7 +46,7 @@ struct RandomEvening {
 
     mutating func step() throws {
         let recent = try orders.suffix(5).map(theatre.order)
-        let live = recent.filter { ["confirmed", "pending"].contains($0.word("status")) }
+        let live = recent.filter { ["confirmed", "pending"].contains($0.string("status")) }
         var isWon = false
         switch random.next(below: 12) {
         case _ where live.count < 2: try sell()
@@ -60,13 +60,13 @@ struct RandomEvening {
             let order = pick(live)
             if order.isPayLater { try changePayLaterOrder(order) } else { try correct(order) }
         }
-        try noteDebts(areRenewed: isWon)
+        try recordDebts(areRenewed: isWon)
     }
 
     mutating func cancelShow() throws {
         try theatre.ask("PATCH /events/\(openShows.removeLast())", #""status":"cancelled""#)
         theatre.pass(seconds: 5)
-        try noteDebts(areRenewed: false)
+        try recordDebts(areRenewed: false)
     }
 
     private mutating func sell() throws {
@@ -77,7 +77,7 @@ struct RandomEvening {
     }
 
     private mutating func correct(_ order: JSONValue) throws {
-        let (id, first) = (order.word("order_id"), #""seat_ids":["\#(order.seatIDs[0])"]"#)
+        let (id, first) = (order.string("order_id"), #""seat_ids":["\#(order.seatIDs[0])"]"#)
         let guest = next(after: id)
         switch random.next(below: 8) {
         case 0, 1:
@@ -86,7 +86,7 @@ struct RandomEvening {
             add(try theatre.commit(hold, by: pick(["cash", "tok_visa"])), for: guest)
         case 2:
             let new = try theatre.ask("POST /orders/\(id)/reissue", fields(guest))
-            add(new.word("order_id"), for: guest)
+            add(new.string("order_id"), for: guest)
         case 3: try theatre.ask("POST /orders/\(id)/refunds", #""amount":\#(pick([100, 250]))"#)
         case 4, 5:
             let fee = pick(["", #","refund":700"#, #","refund":0"#])
@@ -95,26 +95,26 @@ struct RandomEvening {
         default: break
         }
         // An order that changes hands with a fresh debt is the hardest case.
-        try noteDebts(areRenewed: false)
+        try recordDebts(areRenewed: false)
         if random.next(below: 2) == 0 { try handOver(theatre.order(id)) }
     }
 
     private mutating func changePayLaterOrder(_ order: JSONValue) throws {
-        let hold = "PATCH /reservations/\(order.word("hold_id"))"
+        let hold = "PATCH /reservations/\(order.string("hold_id"))"
         switch random.next(below: 6) {
         case 0, 1: try theatre.ask(hold, #""release_seat_ids":["\#(order.seatIDs[0])"]"#)
         case 2: try theatre.ask(hold, #""add_seat_ids":\#(theatre.newSeats(1))"#)
         case 3: try handOver(order)
-        default: try theatre.report(pick(["succeeded", "failed"]), of: order.word("order_id"))
+        default: try theatre.report(pick(["succeeded", "failed"]), of: order.string("order_id"))
         }
     }
 
     /// Only a confirmed order can get another user.
     private mutating func handOver(_ order: JSONValue) throws {
-        let id = order.word("order_id")
+        let id = order.string("order_id")
         let guest = next(after: id)
         let isPossible = sharesUser || guest.name == guests[id]?.name
-        guard order.word("status") == "confirmed" || isPossible && order.isPayLater else {
+        guard order.string("status") == "confirmed" || isPossible && order.isPayLater else {
             return
         }
         try theatre.ask("PATCH /orders/\(id)", fields(guest))
@@ -124,16 +124,17 @@ struct RandomEvening {
 
     private mutating func payOut() throws {
         let owed = try theatre.read("/ledger/owed")?.list("data") ?? []
-        let payable = owed.filter { $0.word("waits_for") == "payout" }
+        let payable = owed.filter { $0.string("waits_for") == "payout" }
         guard !payable.isEmpty else { return }
-        let refund = pick(payable).word("refund_id")
+        let refund = pick(payable).string("refund_id")
         try theatre.ask("POST /payments/\(refund)/refunded", #""reference":"R""#)
     }
 
     private mutating func loseDispute(among orders: [JSONValue]) throws {
         let cards = orders.flatMap { $0.list("payments") }
-            .filter { $0.word("provider") == "simulated" }
-        guard let payment = cards.first(where: { disputed.insert($0.word("payment_id")).inserted })
+            .filter { $0.string("provider") == "simulated" }
+        guard
+            let payment = cards.first(where: { disputed.insert($0.string("payment_id")).inserted })
         else { return }
         try theatre.endDispute(of: payment, as: "lost")
         lostDisputes.append(payment)
@@ -141,14 +142,14 @@ struct RandomEvening {
 
     /// A refund belongs to the person who has its order at that moment. Only the nodes know which
     /// refund a won dispute renews.
-    private mutating func noteDebts(areRenewed: Bool) throws {
+    private mutating func recordDebts(areRenewed: Bool) throws {
         for change in try theatre.changes(after: &cursor) where change.type == "refund.due" {
             let (document, refund) = (change.document, try #require(change.document["refund"]))
             let order = document["refunded_order_id"] ?? document["order"]?["order_id"]
-            let named = document["creditor"]?["holder"]?.word("name")
-            debts[refund.word("refund_id")] = Debt(
+            let named = document["creditor"]?["holder"]?.string("name")
+            debts[refund.string("refund_id")] = Debt(
                 creditor: try #require(areRenewed ? named : guests[order?.text ?? ""]?.name),
-                amount: refund.money("amount"), payment: refund.word("payment_id"),
+                amount: refund.money("amount"), payment: refund.string("payment_id"),
                 isRenewed: areRenewed)
         }
     }

@@ -99,13 +99,13 @@ private struct Readers {
         guard order["payment"]?["reservation"] != nil, order.time("confirmed_at") == nil else {
             return
         }
-        let text = latest[[mailbox, "Order number: \(order.word("number"))"]]?.text ?? ""
+        let text = latest[[mailbox, "Order number: \(order.string("number"))"]]?.text ?? ""
         let due = "€\(order.money("amount") / 100) is due"
         #expect(text.contains(order.isPayLater ? due : "nothing to pay"), "\(order.seatIDs)")
     }
 }
 
 extension JSONValue {
-    fileprivate var id: String { word("order_id") }
-    fileprivate var codes: [String] { list("tickets").map { $0.word("code") } }
+    fileprivate var id: String { string("order_id") }
+    fileprivate var codes: [String] { list("tickets").map { $0.string("code") } }
 }

@@ -198,7 +198,7 @@ struct ShowChangeTests {
 
     @Test(arguments: [1, 2, 100])
     func theFeedReportsAHallsChangeOnceForEachComingShow(limit: Int) throws {
-        var cursor = try #require(try theatre.read("/changes?after=latest")).word("next")
+        var cursor = try #require(try theatre.read("/changes?after=latest")).string("next")
         try changeShow(#""ends_at":"2026-11-29T23:00:00Z""#)
         try changeHall(Self.newAddress)
         try theatre.ask("POST /orders/\(order)/refunds", #""amount":100"#)
@@ -206,12 +206,12 @@ struct ShowChangeTests {
         for _ in 0..<8 {
             let page = try #require(try theatre.read("/changes?limit=\(limit)&after=\(cursor)"))
             changes += page.list("data")
-            cursor = page.word("next")
+            cursor = page.string("next")
         }
         try #require(changes.count > 3)
         #expect(changes[0]["ends_at_changed"] != nil && changes[0]["allotment"] == nil)
         #expect(changes.indices.filter { changes[$0]["venue_changed"] != nil } == [1, 2])
-        let shows = changes[1...2].compactMap { $0["event"]?.word("event_id") }
+        let shows = changes[1...2].compactMap { $0["event"]?.string("event_id") }
         #expect(Set(shows) == Set(theatre.shows))
     }
 }

@@ -34,13 +34,13 @@ final class Theatre {
         known = try KnownStartsFile(folder.file("starts"), at: .zero)
         let rows = #"[{"id":"A","seats":{"from":1,"to":400}}]"#
         let hall = #""name":"Hall","sections":[{"id":"S","name":"Stalls","rows":\#(rows)}]"#
-        venue = try ask("POST /venues", hall).word("venue_id")
+        venue = try ask("POST /venues", hall).string("venue_id")
         for (name, price) in [("Hamlet", 4_000), ("Tosca", 3_000)] {
             let show = #"""
                 "name":"\#(name)","venue_id":"\#(venue)","starts_at":"2026-11-29T19:30:00Z",
                 "currency":"EUR","prices":{"S":\#(price)}
                 """#
-            shows.append(try ask("POST /events", show).word("event_id"))
+            shows.append(try ask("POST /events", show).string("event_id"))
         }
     }
 
@@ -104,25 +104,25 @@ final class Theatre {
         let cash = #""paid":{"method":"cash","reference":"R","amount":\#(amount),"currency":"EUR"}"#
         let ways = ["cash": cash, "reservation": #""paying":{"reservation":true}"#]
         let payment = amount <= 0 ? "" : ways[way] ?? #""payment_token":"\#(way)""#
-        return try ask("POST /reservations/\(hold.word("hold_id"))/commit", payment)
-            .word("order_id")
+        return try ask("POST /reservations/\(hold.string("hold_id"))/commit", payment)
+            .string("order_id")
     }
 
     /// A till's report about a pay-later order.
     func report(_ status: String, of id: String) throws {
-        let payment = try order(id)["payment"]?.word("payment_id") ?? ""
+        let payment = try order(id)["payment"]?.string("payment_id") ?? ""
         try ask("POST /payments/\(payment)", #""status":"\#(status)","reference":"R""#)
     }
 
     /// The bank's decision about all of a card payment.
     func endDispute(of payment: JSONValue, as status: String) throws {
-        let notice = #"""
+        let webhook = #"""
             "id":"evt_\#(next())","type":"t","created":1,"data":{"object":"dispute",
-            "payment_id":"\#(payment.word("reference"))","amount":\#(payment.money("amount")),
-            "attempt_id":"\#(payment.word("payment_id"))","currency":"EUR","status":"\#(status)",
+            "payment_id":"\#(payment.string("reference"))","amount":\#(payment.money("amount")),
+            "attempt_id":"\#(payment.string("payment_id"))","currency":"EUR","status":"\#(status)",
             "dispute_id":"dp_1"}
             """#
-        try ask("POST /payments/webhooks/simulated", notice)
+        try ask("POST /payments/webhooks/simulated", webhook)
     }
 
     /// The changes after the cursor, which it moves.
@@ -140,29 +140,29 @@ final class Theatre {
         let sender = try #require(Correspondent(typed: "box@localhost"))
         let lookup = Lookup(sender, Self.languages, read: read)
         var again = cursor
-        let notices = try changes(after: &cursor).flatMap(Notice.all)
-        #expect(try changes(after: &again).flatMap(Notice.all) == notices)
-        for notice in notices where notice.subject.isEmpty {
-            try lookup.address(notice) { try outbox.add($0) }
+        let jobs = try changes(after: &cursor).flatMap(Notice.all)
+        #expect(try changes(after: &again).flatMap(Notice.all) == jobs)
+        for job in jobs where job.subject.isEmpty {
+            try lookup.address(job) { try outbox.add($0) }
         }
-        try outbox.add(notices.filter { !$0.subject.isEmpty })
+        try outbox.add(jobs.filter { !$0.subject.isEmpty })
         var letters: [Letter] = []
-        for notice in outbox.due(at: .zero) {
-            let facts = try lookup.facts(for: notice, starts: known.starts, unsent: outbox.notices)
+        for job in outbox.due(at: .zero) {
+            let facts = try lookup.facts(for: job, starts: known.starts, unsent: outbox.notices)
             func writer() -> LetterWriter {
                 LetterWriter(
-                    notice: notice, facts: facts, told: told, shopURL: "", now: stage.now.wall)
+                    notice: job, facts: facts, told: told, shopURL: "", now: stage.now.wall)
             }
             do {
                 let letter = try writer().letter()
                 try known.note(writer().knownStarts(after: letter), at: .zero)
                 if let letter {
-                    told.note(letter, for: notice)
+                    told.note(letter, for: job)
                     #expect(try writer().letter()?.text == letter.text)
                     letters.append(letter)
                     if forgetsEachLetter { told = Told() }
                 }
-                try outbox.remove(notice)
+                try outbox.remove(job)
             } catch is LetterWriter.TooEarly {}
         }
         return letters
@@ -181,7 +181,7 @@ final class Theatre {
 }
 
 extension JSONValue {
-    func word(_ key: String) -> String { self[key]?.text ?? "" }
+    func string(_ key: String) -> String { self[key]?.text ?? "" }
 }
 
 /// A user with a holder, as fields of a body.

@@ -1,6 +1,7 @@
 import SystemIO
 
-/// The values of `HOLDFAST_URL` and `HOLDFAST_KEY_FILE`. Either option overrides both, so that
+/// Supplies a command's `--url` and `--key-file` from the environment variables `HOLDFAST_URL` and
+/// `HOLDFAST_KEY_FILE`. If the user types either option, both variables are ignored, so that
 /// `--url` never sends one cluster's key to another cluster.
 package struct ClusterDefaults {
     package static let help = """
@@ -34,7 +35,8 @@ package struct ClusterDefaults {
     ) -> [String] {
         let hasURLWord = command.words.first?.variable == .url && words.count >= command.words.count
         let ownURL = (values[.url] ?? Parameter.defaultURL).withoutTrailingSlashes
-        // Only the public checks have a word after the URL, which is the event.
+        // `draw check` and `ballot check` take a URL and an event. The URL may be somebody else's
+        // shop, which must not get the key.
         if hasURLWord, command.words.count > 1, words[0].withoutTrailingSlashes != ownURL {
             return []
         }
@@ -59,8 +61,8 @@ package struct ClusterDefaults {
             + "or set HOLDFAST_KEY_FILE instead\n"
     }
 
-    /// Returns, only once, the lines that explain an error, because nothing on the command line
-    /// shows the variables.
+    /// Returns notes that say which variables were used or ignored, because nothing on the command
+    /// line shows that. A second call returns nothing.
     /// - Parameter misuse: an error in the command line. Values that it doesn't name are left out.
     mutating func takeNotes(misuse: String? = nil) -> String {
         defer { (used, overridden) = ([], []) }

@@ -1,6 +1,7 @@
 import SystemIO
 
-/// A program's commands, with `help`, `version` and `completion`, which every program has.
+/// The top level of a command-line program. It finds the command that the first argument names, and
+/// runs it. It adds the commands `help`, `version` and `completion`, which every program has.
 package struct CommandTree {
     package struct Group {
         let title: String
@@ -93,7 +94,8 @@ package struct CommandTree {
         return ExitCode.usage
     }
 
-    /// An unknown word isn't an error, because released versions ignore the words after `help`.
+    /// Prints the help of a command or a topic. An unknown name isn't an error, because earlier
+    /// versions ignore the arguments after `help`.
     private func printHelp(of words: [String]) {
         if let topic = topics.first(where: { $0.name == words.first }) {
             return writeToStandardOutput(

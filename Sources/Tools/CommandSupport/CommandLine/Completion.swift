@@ -1,7 +1,8 @@
 import SystemIO
 
-// A shell's script passes the typed words to the program, as with `gh` and `kubectl`. The answer
-// has a line `NAME:SUMMARY` for each candidate, or is `:file` or `:folder`.
+// Tab completion for bash, zsh and fish. The shell's script passes the typed words to the program's
+// hidden command `__complete`, as with `gh` and `kubectl`. The answer has a line `NAME:SUMMARY` for
+// each candidate, or is `:file` or `:folder` if the shell should complete a path.
 
 extension CommandTree {
     package static let completionRequest = "__complete"

@@ -1,4 +1,5 @@
-// `scripts/package` makes the manual pages from these texts, so it depends on their layout.
+// Formats the `--help` of commands, wrapped to 80 columns. `scripts/package` makes the manual pages
+// from these texts, so it depends on their layout.
 
 extension Subcommand {
     /// - Parameter title: the words that lead to this command, such as `holdfast event add`.
@@ -42,7 +43,7 @@ enum HelpText {
             separator: "\n")
     }
 
-    /// A paragraph that is indented stays as it is.
+    /// Wraps each paragraph. A paragraph that is indented stays as it is.
     static func paragraphs(_ text: String) -> String {
         text.split(separator: "\n\n").map { paragraph in
             paragraph.hasPrefix(" ")

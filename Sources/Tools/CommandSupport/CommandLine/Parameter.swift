@@ -1,5 +1,5 @@
-/// A plain word or an option of a command. Parsing, help, completion and the manual page all come
-/// from this one declaration.
+/// Declares a positional argument or an option of a command. Parsing, help, completion and the
+/// manual page all come from this one declaration.
 package struct Parameter: Sendable {
     /// What a shell offers as the value.
     package enum Kind: Equatable, Sendable {
@@ -9,7 +9,7 @@ package struct Parameter: Sendable {
         case choice([String])
     }
 
-    /// An option's name, such as `--name`. Nil for a plain word.
+    /// An option's name, such as `--name`. Nil for a positional argument.
     package let name: String?
     /// The value's name in the help, such as `FILE`. Nil for a flag, which has no value.
     package let placeholder: String?
@@ -29,8 +29,8 @@ package struct Parameter: Sendable {
         kind = bare == "FILE" ? .file : bare == "DIR" ? .folder : .text
     }
 
-    /// A plain word. `[SEAT]` is optional, and `SEAT…` may be repeated. The placeholders `FILE` and
-    /// `DIR` imply their kinds, here and in an option.
+    /// A positional argument. `[SEAT]` is optional, and `SEAT…` may be repeated. The placeholders
+    /// `FILE` and `DIR` imply their kinds, here and in an option.
     package static func word(_ placeholder: String, _ help: String...) -> Parameter {
         Parameter(nil, placeholder, help)
     }
@@ -44,7 +44,8 @@ package struct Parameter: Sendable {
 
     package var required: Parameter { with { $0.isRequired = true } }
     package var repeatable: Parameter { with { $0.isRepeatable = true } }
-    /// Accepted, because a released version accepts it, but without effect and never offered.
+    /// Marks an option that has no effect and is hidden. It is accepted because an earlier version
+    /// accepts it.
     package var ignored: Parameter { with { ($0.isHidden, $0.variable) = (true, nil) } }
     package var file: Parameter { with { $0.kind = .file } }
 
@@ -87,7 +88,7 @@ extension Parameter {
             .with { $0.variable = .keyFile }
     }
 
-    /// A command's first word, if that word is the cluster's address.
+    /// A command's first argument, if that is the cluster's address.
     package static func urlWord(_ help: String) -> Parameter {
         word("URL", "\(help); HOLDFAST_URL by default").with { $0.variable = .url }
     }

@@ -2,7 +2,8 @@ import Glibc
 import HTTPProtocol
 package import SystemIO
 
-/// A command such as `holdfast event`, or one of its verbs such as `add`.
+/// Declares a command such as `holdfast event`, or one of its verbs such as `add`: its help, its
+/// parameters and its action. `run` parses the arguments, calls the action, and prints any error.
 package struct Subcommand {
     package typealias Action = (ParsedArguments) throws -> Int32
 
@@ -19,7 +20,8 @@ package struct Subcommand {
     package let verbs: [Subcommand]
     /// Returns the exit code. Nil if the command needs a verb.
     let action: Action?
-    /// A service logs its errors and goes on, so it says at the start what the environment sets.
+    /// Whether the command keeps running after errors. Such a command says at startup which
+    /// settings come from the environment, because no final error would show that.
     private var isService = false
 
     package var service: Subcommand {
@@ -97,7 +99,7 @@ package struct Subcommand {
         }
     }
 
-    /// Separates the verb from the other arguments. Options and words may precede the verb.
+    /// Separates the verb from the other arguments, which may also precede it.
     package func verb(in arguments: [String]) -> (Subcommand?, rest: [String]) {
         let matches = arguments.indices.filter { index in
             verbs.contains { $0.name == arguments[index] }

@@ -8,6 +8,9 @@ import Synchronization
 import SystemIO
 
 /// `holdfast backup URL --follow DIR` and `holdfast backup URL --to FILE`.
+///
+/// The first form keeps a backup folder up to date with a running cluster (see `BackupDaemon`). The
+/// second saves one snapshot to a file (see `BackupDownload`).
 package enum BackupCommand {
     private static let description = """
         With --follow, the command runs until you stop it, and keeps DIR within a second of the
@@ -23,7 +26,7 @@ package enum BackupCommand {
         keep them as safe as an administrator's key.
         """
 
-    /// A node closes the connection of a client that reads more slowly.
+    /// The lowest `--rate`. A node closes the connection of a client that reads more slowly.
     private static let bytesPerSecondMin = 65_536
 
     private static let isStopped = Atomic(false)
@@ -91,7 +94,8 @@ package enum BackupCommand {
         try arguments.integer("--keep-days", in: 0...36_500) ?? 30
     }
 
-    /// The name is also that of a folder off site.
+    /// The value of `--machine`. Its characters are limited, because `holdfast offsite` uses it as
+    /// a folder's name.
     static func machine(in arguments: ParsedArguments) throws -> String? {
         guard let name = arguments.value("--machine") else { return nil }
         let isPlain = name.allSatisfy {

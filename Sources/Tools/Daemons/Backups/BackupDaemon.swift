@@ -5,7 +5,12 @@ import Primitives
 import Raft
 import SystemIO
 
-/// Copies the log into a folder as it grows, and adds a snapshot each day.
+/// The main loop of `holdfast backup --follow`. It copies the cluster's Raft log into a folder as
+/// the log grows, and adds a snapshot each day. A restore starts from a snapshot, and replays the
+/// log after it.
+///
+/// The daemon also checks the folder in the background, takes a new snapshot if a file is damaged,
+/// and removes old files. An *incident* is a problem that it reports to the nodes' `GET /health`.
 struct BackupDaemon: ~Copyable {
     private typealias Download = Result<SnapshotManifest, CommandFailure>
 
@@ -25,11 +30,12 @@ struct BackupDaemon: ~Copyable {
     /// When this run last added a snapshot. The log's clock may differ from this machine's.
     private var snapshotAt = WallTime.zero
     private var tidiesAt = MonotonicTime.zero
-    /// The answers since the last new entry that said that the next entry is gone.
+    /// How many answers since the last new entry have said that the next entry is compacted away.
     private var goneCount = 0
 
     private static let pause = Milliseconds(100)
-    /// The pause after a page of `backlogBytes`, which means that more is waiting.
+    /// The pause after a page of at least `backlogBytes`, which suggests that more entries are
+    /// waiting.
     private static let backlogPause = Milliseconds(5)
     private static let backlogBytes = 128 * 1_024
 
@@ -48,7 +54,7 @@ struct BackupDaemon: ~Copyable {
     mutating func run(telling health: MachineReporter, until isStopped: () -> Bool) throws {
         try folder.findEnd()
         if let next = folder.next { report("continuing \(folder.path) at entry \(next.rawValue)") }
-        // Only closed files are carried off site.
+        // Close the open log file at the end, because `holdfast offsite` copies only closed files.
         defer { try? folder.closeFile() }
         while !isStopped() {
             try repair()
@@ -64,7 +70,8 @@ struct BackupDaemon: ~Copyable {
         }
     }
 
-    /// If somebody has removed or damaged a file, a new snapshot repairs that.
+    /// Checks whether a file was removed or damaged. If so, the backup begins again with a new
+    /// snapshot.
     private mutating func repair() throws {
         let loss = folder.missingFile.map { "\($0) has disappeared" }
         guard let flaw = try loss ?? survey.flaw(in: folder.path, upTo: folder.saved) else {
@@ -75,7 +82,8 @@ struct BackupDaemon: ~Copyable {
         try folder.beginAgain()
     }
 
-    /// Where the folder stands, with the evidence that a node needs to believe it.
+    /// The query of `GET /cluster/log`. It says where the folder ends, with a checksum of its last
+    /// entries, so that the node can verify that the folder has the same log.
     private var position: String {
         guard let last = folder.next?.previous, let source = folder.source else { return "saved=0" }
         let history = "history=\(source.history.rawValue)"
@@ -114,6 +122,7 @@ struct BackupDaemon: ~Copyable {
 
     // MARK: snapshots
 
+    /// Why a new snapshot is needed. Nil if none is.
     private var snapshotReason: String? {
         if folder.needsSnapshot { return "the log needs one to begin with" }
         guard let newest = folder.newestSnapshot?.moment, folder.saved > newest.index else {
@@ -126,7 +135,8 @@ struct BackupDaemon: ~Copyable {
 
     /// - Parameter url: a node that has just shown that it has the folder's log.
     private mutating func beginDownload(from url: String) throws {
-        // A node may be silent for long while it copies its files, but it then still sends its log.
+        // Give up a download only if its node has stopped sending the log too. A node may send no
+        // snapshot for a long time while it copies its files.
         if let download, nodes.isLost(download.url) { self.download = nil }
         guard download == nil, SystemClock.monotonicNow() >= mayDownloadAt,
             let reason = snapshotReason, !nodes.shouldPassOver(url)
@@ -137,7 +147,8 @@ struct BackupDaemon: ~Copyable {
         downloadBeganAt = SystemClock.monotonicNow()
         let (file, keyFile, rate) = (folder.snapshotDraft(downloadCount), keyFile, bytesPerSecond)
         let cluster = folder.source?.cluster
-        // A second attempt is patient, in case it is the copying that makes a node silent.
+        // With spare nodes, a download ends early if its node is silent. Later attempts get no
+        // spares and wait, in case it is the copying that makes the node silent.
         let spares = failedDownloads == 0 ? nodes.answering : []
         let thread = try Thread.start(name: "holdfast-snap") {
             do throws(CommandFailure) {
@@ -174,6 +185,7 @@ struct BackupDaemon: ~Copyable {
         case .failure(let failure):
             // Each attempt makes a node copy all its files, so long attempts are repeated rarely.
             let now = SystemClock.monotonicNow()
+            // Four times the attempt's duration, in seconds.
             let effort = min(now.milliseconds(since: downloadBeganAt).rawValue / 250, 256)
             let hasSpare = failure.isOfNode && failedDownloads == 0 && nodes.count > 1
             let seconds = hasSpare ? 0 : max(Int64(1) << min(failedDownloads, 5), effort)
@@ -196,8 +208,47 @@ struct BackupDaemon: ~Copyable {
         var retention = retention
         try folder.removeFiles { retention.horizon(snapshots: $0, at: now) }
         self.retention = retention
-        // A month has tens of thousands of files, and the log waits while they are listed.
+        // Run less often if this took long. A month has tens of thousands of files, and the log
+        // isn't copied while they are listed.
         tidiesAt =
             start + .seconds(10 + SystemClock.monotonicNow().milliseconds(since: start).rawValue)
+    }
+}
+
+/// Decides which part of a backup folder is old enough to be deleted.
+///
+/// A clock that is wrong for some hours must not delete the backup. So elapsed time counts at once
+/// only if the daily snapshots confirm it. A longer gap counts after the clock has kept to it for
+/// at least 12 hours. For example, if the clock jumps a year ahead, the jump counts as only one day
+/// until then.
+struct Retention {
+    static let day = Milliseconds.seconds(86_400)
+    /// The usual time between two snapshots, with a margin for a slow download.
+    private static let stepMax = day + .seconds(3_600)
+    /// How long the clock must keep to a longer gap before it is trusted. Such gaps can be real,
+    /// because a cluster without changes gets no snapshots.
+    private static let probation = Milliseconds.seconds(12 * 3_600)
+
+    private let kept: Milliseconds
+    /// A reading of the wall clock that is still on probation, and when it was taken.
+    private var claim: (time: WallTime, madeAt: MonotonicTime)?
+    /// Gaps before this time are trusted.
+    private var believed = WallTime.zero
+
+    init(days: Int) { kept = Milliseconds(Int64(days) * Self.day.rawValue) }
+
+    /// The earliest time that the folder must still restore.
+    /// - Parameter snapshots: their times, oldest first.
+    mutating func horizon(snapshots: [WallTime], at now: Instant) -> WallTime {
+        if claim.map({ now.monotonic >= $0.madeAt + Self.probation }) ?? true {
+            believed = claim.map { $0.time + Self.probation } ?? .zero
+            claim = (now.wall, now.monotonic)
+        }
+        // A cluster's first snapshot may have no time.
+        let times = snapshots.filter { $0 > .zero && $0 < now.wall } + [now.wall]
+        let doubted = zip(times, times.dropFirst()).reduce(Milliseconds.zero) { sum, step in
+            sum + max(.zero, step.1 - max(step.0, believed) - Self.stepMax)
+        }
+        return now.wall + (.zero - kept - (kept == .zero ? .zero : doubted))
     }
 }

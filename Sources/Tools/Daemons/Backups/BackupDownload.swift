@@ -5,7 +5,8 @@ import NodeDirectory
 import Primitives
 import SystemIO
 
-/// Downloads a backup from a node into a file.
+/// Downloads a snapshot of the cluster from a node into a file. The file has a temporary name until
+/// it is complete, checked and synced.
 final class BackupDownload {
     private let url: String
     private let file: String
@@ -79,7 +80,8 @@ final class BackupDownload {
         return .more
     }
 
-    /// A disk that fills up would also stop the backup of the log, and perhaps a node.
+    /// Throws if the backup won't fit with 5 % to spare. A disk that fills up would also stop the
+    /// backup of the log, and perhaps a node.
     private func requireSpace(_ head: ResponseHead) throws(DiskError) {
         guard let bytes = head.fields.text("content-length").flatMap({ Int($0) }),
             let free = try? FileSystem.freeBytes(at: folder), free - bytes / 20 < bytes

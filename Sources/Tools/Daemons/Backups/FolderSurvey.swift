@@ -2,7 +2,9 @@ import NodeDirectory
 import Primitives
 import SystemIO
 
-/// Reads a folder back again and again, in the background, as a restore would.
+/// Checks on a background thread that a backup folder can be restored. Each check (a *survey*)
+/// reads the newest snapshot and the log after it, as a restore would. Surveys repeat for as long
+/// as `holdfast backup --follow` runs.
 struct FolderSurvey {
     private var running: (thread: Thread, flaw: Mailbox<String?>, since: MonotonicTime)?
     private var dueAt = MonotonicTime.zero
@@ -27,7 +29,7 @@ struct FolderSurvey {
         guard let flaw = results.first, let done = running.take() else { return nil }
         done.thread.join()
         hasPassed = flaw == nil
-        // Reading takes at most a fiftieth of the time.
+        // Pause for 50 times as long as the survey took, so that surveys use little of the machine.
         let pause = Milliseconds(50 * now.milliseconds(since: done.since).rawValue)
         dueAt = now + (hasPassed ? max(Self.pauseMin, pause) : .seconds(5))
         return flaw

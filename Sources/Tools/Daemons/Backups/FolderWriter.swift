@@ -5,11 +5,12 @@ import Primitives
 import Raft
 import SystemIO
 
-/// Adds to a backup folder, and removes what is too old. The log grows in an open file, which gets
-/// its final name within a minute.
+/// Writes the folder of `holdfast backup --follow`: snapshots, and the Raft log in numbered files.
+/// It also removes what is too old. The log grows in an open file, which gets its final name within
+/// a minute.
 ///
-/// A log that no snapshot leads to is useless. So until its snapshot has arrived, such a log's
-/// files are drafts, which readers ignore and the next start removes.
+/// A log can only be restored on top of a snapshot. So until that snapshot has arrived, the log's
+/// files are *drafts*, which readers ignore and the next startup removes.
 struct FolderWriter: ~Copyable {
     private struct OpenFile {
         let handle: FileHandle
@@ -24,8 +25,9 @@ struct FolderWriter: ~Copyable {
     private(set) var source: LogSource?
     /// The entry that is needed next. Nil if the log may begin anywhere.
     private(set) var next: LogIndex?
-    /// The entries before `next`, back to the last one with commands, because the others may be
-    /// equal in two logs that have diverged. Nil until they are known.
+    /// The folder's last entries, by which a node verifies that it has the same log. They go back
+    /// to the last entry with commands, because entries without commands may be equal in two logs
+    /// that have diverged. Nil until they are known.
     private(set) var tail: [Entry]?
     private(set) var newestSnapshot: BackupFolder.Snapshot?
     /// The closed drafts. Nil if the log continues from a snapshot.
@@ -52,8 +54,8 @@ struct FolderWriter: ~Copyable {
     /// Closes the file that a crash has left open, removes drafts, and reads the position back.
     mutating func findEnd() throws {
         let found = try BackupFolder(path)
-        for place in found.logs.indices where found.logs[place].path.hasSuffix(Self.draftSuffix) {
-            guard let log = try? found.log(at: place), !log.entries.isEmpty else { continue }
+        for offset in found.logs.indices where found.logs[offset].path.hasSuffix(Self.draftSuffix) {
+            guard let log = try? found.log(at: offset), !log.entries.isEmpty else { continue }
             try disk.writeFile(
                 BackupFolder.name(ofLogFrom: log.first), in: path,
                 LogFile.head(of: log.source, first: log.first, needsClosing: true)
@@ -81,7 +83,7 @@ struct FolderWriter: ~Copyable {
     /// The last entry that the folder can restore. Zero while it waits for a snapshot.
     var saved: LogIndex { drafts == nil ? next?.previous ?? .zero : .zero }
     var needsSnapshot: Bool { drafts != nil }
-    /// The log may end before this.
+    /// The first entry after the newest snapshot. The folder's log may end before it.
     private var afterSnapshot: LogIndex? { newestSnapshot?.moment.index.next }
 
     /// The name for a snapshot while it is downloaded.
@@ -91,7 +93,8 @@ struct FolderWriter: ~Copyable {
 
     // MARK: the log
 
-    /// Takes a node's word for the entry before `next`, because no file of the log has it.
+    /// Accepts a node's copy of the entry before `next` as the tail, because no log file in the
+    /// folder has that entry.
     /// - Parameter entry: nil if the node doesn't have it either.
     /// - Returns: false if the snapshot has ended with another entry.
     mutating func adopt(tail entry: Entry?) -> Bool {
@@ -172,7 +175,8 @@ struct FolderWriter: ~Copyable {
         // A file that spans two snapshots would outlive the older one.
         try closeFile()
         let final = "\(path)/\(BackupFolder.name(of: manifest, from: source))"
-        // A copy would put its own file aside before it has the new one.
+        // Keep a sound file with the same name. If it were replaced, `holdfast offsite` would set
+        // its copy aside before it has uploaded the new one.
         if (try? BackupFile(final).check()) == nil { try disk.rename(draft, to: final) }
         newestSnapshot = BackupFolder.Snapshot(path: final, manifest: manifest)
         for name in try BackupFolder.names(in: path) where name.hasPrefix(Self.snapshotDraftPrefix)
@@ -187,12 +191,14 @@ struct FolderWriter: ~Copyable {
         drafts = nil
     }
 
-    /// Writing to a file goes on without an error after its folder was emptied or replaced.
+    /// The open log file or the newest snapshot, if it has disappeared. This needs a check, because
+    /// writes to an open file succeed even after its folder was emptied or replaced.
     var missingFile: String? {
         [file?.path, newestSnapshot?.path].compactMap(\.self).first { !FileSystem.exists($0) }
     }
 
-    /// For a folder that can't be restored to its end. The log then waits for a new snapshot.
+    /// Starts over, because the folder can't be restored to its end. New log files are drafts until
+    /// a new snapshot has arrived.
     mutating func beginAgain() throws {
         if let open = file.take() { disk.close(open.handle) }
         try findEnd()

@@ -1,3 +1,4 @@
+import API
 import CommandSupport
 import HTTPProtocol
 import NodeDirectory
@@ -5,29 +6,33 @@ import Primitives
 import SystemIO
 import Wire
 
-/// Asks a cluster's nodes for their log, one after the other. Every node has the committed entries,
-/// so it doesn't matter which one leads, and a node that is behind or cut off costs only one
-/// attempt.
+/// Fetches pages of the Raft log for `holdfast backup --follow`, asking the cluster's nodes in
+/// rotation. Every node has the committed entries, so it doesn't matter which one leads, and a node
+/// that is behind or cut off costs only one attempt.
 final class LogNodes {
     private struct Node {
         let url: String
         let client: ClusterClient
+        /// After a failure, the node is skipped until this time.
         var restsUntil = MonotonicTime.zero
         /// Why the last request failed. Nil if it didn't.
         var failure: String?
         var answeredAt = MonotonicTime.zero
+        /// Whether the node's log differs from the folder's, for example because it is another
+        /// cluster's.
         var isForeign = false
     }
 
     private var nodes: [Node] = []
     /// How long a node may be silent. It grows on a slow network.
-    private var patience = patienceMin
+    private var silenceTimeout = silenceTimeoutMin
 
-    /// The time on the node that answered last. Released nodes don't tell.
+    /// The clock of the node that answered last. Nil for nodes of earlier versions, which don't
+    /// send it.
     private(set) var clock: WallTime?
 
-    private static let patienceMin = Milliseconds(300)
-    private static let patienceMax = Milliseconds.seconds(10)
+    private static let silenceTimeoutMin = Milliseconds(300)
+    private static let silenceTimeoutMax = Milliseconds.seconds(10)
     private static let pageBytesMax = 1 << 20
 
     init(_ urls: [String], keyFile: String?) throws(CommandFailure) {
@@ -49,7 +54,7 @@ final class LogNodes {
             "\(url) has another log than the folder, because it belongs to another cluster or "
                 + "group, was restored, or had its disk rolled back. Keep the folder, because it "
                 + "may have sales that the node lacks, and use an empty one for this node")
-        failure.problemCode = "revision_mismatch"
+        failure.problemCode = ProblemCode.revisionMismatch.rawValue
         return failure
     }
 
@@ -57,7 +62,7 @@ final class LogNodes {
     func isLost(_ url: String) -> Bool {
         let now = SystemClock.monotonicNow()
         return nodes.contains {
-            $0.url == url && $0.failure != nil && now > $0.answeredAt + Self.patienceMax
+            $0.url == url && $0.failure != nil && now > $0.answeredAt + Self.silenceTimeoutMax
         }
     }
 
@@ -83,20 +88,22 @@ final class LogNodes {
             guard page.source == source ?? page.source else { throw Self.divergence(of: node.url) }
             node.isForeign = false
             if node.failure.take() != nil { report("\(node.url) answers again") }
-            patience = min(max(Self.patienceMin, Milliseconds(2 * elapsed)), Self.patienceMax)
+            silenceTimeout = min(
+                max(Self.silenceTimeoutMin, Milliseconds(2 * elapsed)), Self.silenceTimeoutMax)
             node.answeredAt = start
             return (page, node.url)
         } catch {
-            node.isForeign = error.problemCode == "revision_mismatch"
+            node.isForeign = error.problem == .revisionMismatch
             if error.isAboutKey || node.isForeign && nodes.allSatisfy(\.isForeign) { throw error }
             if node.failure == nil { report(error.reason, as: .warning) }
             node.failure = error.reason
             guard nodes.contains(where: { $0.failure == nil }) else {
-                patience = min(patience + patience, Self.patienceMax)
+                silenceTimeout = min(silenceTimeout + silenceTimeout, Self.silenceTimeoutMax)
                 for other in nodes.indices { nodes[other].restsUntil = .zero }
                 return nil
             }
-            // A silent node must not take more than a tenth of the time.
+            // Skip the node for ten times as long as this attempt took, so that a silent node takes
+            // at most a tenth of the time.
             node.restsUntil = start + Milliseconds(max(500, min(10 * elapsed, 30_000)))
             return nil
         }
@@ -105,15 +112,15 @@ final class LogNodes {
     private func fetch(_ query: String, from node: Node) throws(CommandFailure) -> LogFile {
         var bytes: [UInt8] = []
         do throws(CommandFailure) {
-            try node.client.stream("\(node.url)/cluster/log?\(query)", silence: patience) {
+            try node.client.stream("\(node.url)/cluster/log?\(query)", silence: silenceTimeout) {
                 bytes += $1
                 self.clock = $0.fields.text("holdfast-clock-ms").flatMap { Int64($0) }
                     .flatMap { WallTime(encoded: $0) }
                 return bytes.count <= Self.pageBytesMax ? .more : .enough
             }
-        } catch  where error.problemCode == "not_found" {
+        } catch  where error.problem == .notFound {
             throw CommandFailure("\(node.url) runs a version that can't be followed; upgrade it")
-        } catch  where error.problemCode == "revision_mismatch" {
+        } catch  where error.problem == .revisionMismatch {
             throw Self.divergence(of: node.url)
         }
         guard let page = LogFile(bytes), page.ending == .complete else {

@@ -1,7 +1,8 @@
 import HTTPProtocol
 import Primitives
 
-/// An answer of `GET /changes`.
+/// One page of `GET /changes`, the feed of changes to orders and events. The mail and webhook
+/// daemons read it.
 struct ChangePage {
     struct Change {
         /// The same whenever and wherever the change is read.
@@ -24,16 +25,17 @@ struct ChangePage {
             guard let change = Change(document) else { return nil }
             changes.append(change)
         }
-        // Only `next` records that the last entry has no more changes. The change's own cursor
-        // would get a 410 once that entry is forgotten, although nothing was missed.
+        // The last change gets the page's cursor, because only `next` records that the last log
+        // entry has no more changes. The change's own cursor would get a 410 once that entry is
+        // forgotten, although nothing was missed.
         if !changes.isEmpty { changes[changes.count - 1].cursor = next }
     }
 }
 
 extension ChangePage.Change {
     /// Tells a receiver that it has changes that the cluster has lost.
-    /// - Parameter cursor: for the restored moment. It names the new history, so each restore has
-    ///   its own id.
+    /// - Parameter cursor: the cursor of the restored moment. It differs for each restore, so each
+    ///   restore's message has its own id.
     static func restore(to cursor: String, at now: WallTime) -> Self {
         let type = "cluster.restored"
         let fields = [("cursor", cursor), ("at", now.text), ("type", type)]
@@ -46,9 +48,10 @@ extension ChangePage.Change {
         guard let cursor = change["cursor"]?.text, let type = change["type"]?.text,
             let at = change["at"]?.text
         else { return nil }
-        // A restore gives the same change another history, so the id must not depend on that part
-        // of the cursor (`FeedCursor`). It also reuses positions, so the id depends on the time and
-        // the subject. The rest of a change is unsuitable, because it shows the current state.
+        // The id is a hash of the change's position, time, type and subject. Bytes 1 to 4 of the
+        // cursor (`FeedCursor`) are left out, because they change with each restore while the
+        // change stays the same. The time and the subject are needed because a restored cluster
+        // reuses positions. The rest of a change is unsuitable, because it shows the current state.
         var position = Base32.decode(cursor.utf8) ?? Array(cursor.utf8)
         if position.count >= 18, position[0] == 4 { position.removeSubrange(1...4) }
         let subject = (change["order"]?["order_id"] ?? change["event"]?["event_id"])?.text ?? ""

@@ -5,7 +5,8 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Reads `GET /changes` from whichever node answers, and goes on where its cursor says.
+/// Reads the feed of changes (`GET /changes`) and other documents for the mail and webhook daemons.
+/// If a node fails, it tries the next one, until some node answers.
 final class ChangeReader {
     /// Tests replace this, to record pauses and to skip them.
     var shorten = { (pause: Milliseconds) in pause }
@@ -14,7 +15,7 @@ final class ChangeReader {
     private let keyFile: String
     /// The first node is the one in use.
     var nodes: [String] { client.nodes }
-    /// Nil for the group that answers by default.
+    /// The group to follow, if several clusters share the address. Nil for the default group.
     let group: UInt8?
 
     static let answerBytesMax = 64 << 20
@@ -33,7 +34,8 @@ final class ChangeReader {
         group = try arguments.integer("--group")
     }
 
-    /// Each group needs a daemon of its own, and nothing else would show that one is missing.
+    /// Logs a reminder if there are other groups. Each group needs a daemon of its own, and nothing
+    /// else would show that one is missing.
     func reportOtherGroups() {
         guard group == nil, client.groups(at: nodes[0]).numbers.count > 1 else { return }
         report("following group 0 only. Run a copy for each other group, with --group N")
@@ -114,7 +116,8 @@ final class ChangeReader {
         }
     }
 
-    /// Reads count against the key's quota, so let changes accumulate unless there is a backlog.
+    /// Pauses unless there is a backlog, so that changes accumulate. Reads count against the key's
+    /// quota.
     func rest(after page: ChangePage) {
         if page.changes.count < Self.pageChangesMax { pause(Milliseconds(250)) }
     }

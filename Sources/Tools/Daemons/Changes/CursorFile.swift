@@ -3,7 +3,7 @@ import Glibc
 import Primitives
 import SystemIO
 
-/// The position in the feed of the next change to deliver.
+/// How far the mail or webhook daemon has got in the feed of changes (`GET /changes`).
 enum ChangeCursor: Equatable {
     case oldest
     case latest
@@ -11,8 +11,9 @@ enum ChangeCursor: Equatable {
     /// No cursor precedes it, so only the id can show whether the cluster has since dropped it.
     case first(String)
     case after(String)
-    /// Like `after` the second cursor, for a standby that began at the first one because of
-    /// `--from latest`. Another standby may still have earlier changes to deliver.
+    /// The range that a standby (one of several webhook senders) has delivered. It began at the
+    /// first cursor because of `--from latest`, and continues after the second. Another standby may
+    /// still have earlier changes to deliver.
     case between(String, String)
 
     var start: String? { if case .between(let start, _) = self { start } else { nil } }
@@ -28,7 +29,7 @@ enum ChangeCursor: Equatable {
     /// The file's contents. A cursor with a wrong digit could be valid and skip changes, so the
     /// line ends with a checksum.
     var line: String {
-        let words =
+        let content =
             switch self {
             case .oldest: "from oldest"
             case .latest: "from latest"
@@ -36,15 +37,15 @@ enum ChangeCursor: Equatable {
             case .after(let cursor): "after \(cursor)"
             case .between(let start, let end): "after \(end) since \(start)"
             }
-        return "\(words) \(Hex.encode(CRC32C.checksum(Array(words.utf8))))\n"
+        return "\(content) \(Hex.encode(CRC32C.checksum(Array(content.utf8))))\n"
     }
 
     /// Nil if the line is damaged.
     init?(line: String) {
-        let words = line.split(separator: " ").map(String.init)
-        guard words.count >= 3 else { return nil }
-        let (word, start) = (words[1], words[words.count - 2])
-        let forms = [Self.first(word), .after(word), .between(start, word)]
+        let fields = line.split(separator: " ").map(String.init)
+        guard fields.count >= 3 else { return nil }
+        let (value, start) = (fields[1], fields[fields.count - 2])
+        let forms = [Self.first(value), .after(value), .between(start, value)]
         guard let cursor = forms.first(where: { $0.line == line }) else { return nil }
         self = cursor
     }
@@ -60,6 +61,7 @@ final class CursorFile {
     /// What the operator can do if the cursor is unusable.
     private let advice: String
 
+    /// The error if the cluster no longer has the changes after the cursor.
     var gap: CommandFailure {
         CommandFailure(
             "the cluster can't continue from the cursor. It has forgotten changes that were not "

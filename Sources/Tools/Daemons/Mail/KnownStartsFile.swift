@@ -1,8 +1,12 @@
 import Primitives
 import SystemIO
 
-/// Keeps each `KnownStart` as a line `KEY MILLISECONDS ZONE shown|announced`. A key's last line
-/// counts. Without its line, a letter about a move names only the new date.
+/// Stores the start time that each buyer was last told (`KnownStart`), so that a mail about a
+/// postponed show can name the former date too. Without the buyer's line, the mail names only the
+/// new date.
+///
+/// Each start is a line `KEY MILLISECONDS ZONE shown|announced`. The file is appended to, so a
+/// key's last line counts.
 ///
 /// The details follow in a line `KEY MILLISECONDS PLACE` of their own, which version 0.4.0 skips.
 struct KnownStartsFile {
@@ -11,7 +15,8 @@ struct KnownStartsFile {
     private var disk = PosixDisk()
     private var linesUntilRewrite = 0
 
-    /// A postponed show may get its new date long after the former one.
+    /// How long after its time a start is kept. A postponed show may get its new date long after
+    /// the former one.
     private static let ageMax = Milliseconds.seconds(90 * 86_400)
     /// Beyond this, the earliest shows are forgotten.
     private static let keptMax = 200_000
@@ -21,25 +26,26 @@ struct KnownStartsFile {
         self.path = path
         let bytes = FileSystem.exists(path) ? try disk.readFile(path) : []
         for line in bytes.split(separator: UInt8(ascii: "\n")) {
-            let words = String(decoding: line, as: UTF8.self).split(separator: " ").map(String.init)
+            let fields = String(decoding: line, as: UTF8.self).split(separator: " ").map(
+                String.init)
             // A crash may have cut the last line short.
-            guard words.count >= 3, let time = Int64(words[1]), 0..<(1 << 48) ~= time
+            guard fields.count >= 3, let time = Int64(fields[1]), 0..<(1 << 48) ~= time
             else { continue }
-            if words.count == 3, words[2].count == 32, words[2].allSatisfy(\.isHexDigit) {
-                starts[words[0]]?.details = .init(length: Milliseconds(time), place: words[2])
+            if fields.count == 3, fields[2].count == 32, fields[2].allSatisfy(\.isHexDigit) {
+                starts[fields[0]]?.details = .init(length: Milliseconds(time), place: fields[2])
             }
-            guard words.count == 4, ["shown", "announced"].contains(words[3]) else { continue }
-            starts[words[0]] = KnownStart(
-                time: WallTime(time), zone: words[2] == "-" ? nil : words[2],
-                isAnnounced: words[3] == "announced")
+            guard fields.count == 4, ["shown", "announced"].contains(fields[3]) else { continue }
+            starts[fields[0]] = KnownStart(
+                time: WallTime(time), zone: fields[2] == "-" ? nil : fields[2],
+                isAnnounced: fields[3] == "announced")
         }
         try rewrite(at: now)
     }
 
-    /// The starts are durable when this returns.
-    mutating func note(_ told: [String: KnownStart], at now: WallTime) throws(DiskError) {
-        let new = told.filter { key, start in
-            // A start that is shown again stays announced.
+    /// Saves the starts that a letter has given. They are durable when this returns.
+    mutating func note(_ given: [String: KnownStart], at now: WallTime) throws(DiskError) {
+        let new = given.filter { key, start in
+            // Showing an announced start again must not remove its mark `announced`.
             var announced = start
             announced.isAnnounced = true
             return starts[key] != start && starts[key] != announced

@@ -14,11 +14,12 @@ struct MailAccount {
     /// When the last `perMinuteMax` attempts began.
     private var attempts = Ring<MonotonicTime>()
     private var outage: Outage?
-    /// Until the server has taken a message, nothing shows that a refusal is the message's fault.
+    /// Whether the server has ever accepted a message. Until it has, a refusal is blamed on the
+    /// account and not on the message.
     private var hasEverSent: Bool
     /// When the server last took a message.
     private var sentAt = MonotonicTime.zero
-    /// The orders and wishes whose messages it has refused since, up to `refusalsMax`.
+    /// The orders and wishes whose messages the server has refused since then, up to `refusalsMax`.
     private var refusals: Set<String> = []
     /// How long `sendmail` may take. It grows for a slow server, because each attempt that is cut
     /// short may be delivered (RFC 5321 §4.5.3.2.6).
@@ -26,20 +27,23 @@ struct MailAccount {
 
     private static let timeoutMin = Milliseconds.seconds(30)
     private static let timeoutMax = Milliseconds.seconds(600)
-    /// This many refusals in a row aren't typing mistakes.
+    /// After this many refusals in a row, the account is to blame, and not mistyped addresses.
     private static let refusalsMax = 3
-    /// Exchange Online allows no more.
+    /// The most messages in flight. Exchange Online allows no more connections.
     private static let connectionsMax = 3
-    /// Short enough that a repaired account is off the list of incidents within a minute.
+    /// The longest pause after a failure. It is short enough that `/health` stops listing a
+    /// repaired account within a minute.
     private static let pauseMax = Milliseconds.seconds(50)
-    /// A server that restarts is away for less than this.
-    private static let patience = Milliseconds.seconds(60)
+    /// How long an outage of unclear cause may last before it is reported to `/health`. A server
+    /// that restarts is away for less than this.
+    private static let outageGrace = Milliseconds.seconds(60)
 
     init(perMinuteMax: Int?, hasEverSent: Bool = true) {
         (self.perMinuteMax, self.hasEverSent) = (perMinuteMax, hasEverSent)
     }
 
-    /// - Parameter running: the number of messages under way.
+    /// Whether another message may be sent now.
+    /// - Parameter running: the number of messages in flight.
     func isOpen(at now: MonotonicTime, running: Int) -> Bool {
         if attempts.count == perMinuteMax, now < attempts[0] + .seconds(60) { return false }
         return outage.map { running == 0 && now >= $0.retryAt } ?? (running < Self.connectionsMax)
@@ -57,7 +61,8 @@ struct MailAccount {
 
     func hasSent(since time: MonotonicTime) -> Bool { sentAt > time }
 
-    /// Whether the failure is the account's. It isn't if other messages go out meanwhile.
+    /// Decides whether the account is to blame for the failure, so that all mail must wait. If
+    /// other messages have gone out since this one first failed, the message is usually to blame.
     mutating func takesBlame(
         for failure: MailFailure, of subject: String, firstFailedAt: MonotonicTime
     ) -> Bool {
@@ -76,6 +81,7 @@ struct MailAccount {
         return false
     }
 
+    /// Begins or extends an outage, and doubles its pause.
     /// - Returns: the time until the next attempt.
     mutating func note(_ failure: MailFailure, at now: MonotonicTime) -> Milliseconds {
         let pause = outage.map { min($0.pause + $0.pause, Self.pauseMax) } ?? .seconds(2)
@@ -84,13 +90,14 @@ struct MailAccount {
         return pause
     }
 
+    /// The problem to report to `/health`, if there is one.
     func incident(at now: MonotonicTime) -> String? {
         guard let outage else { return nil }
         let failure = outage.failure
         let isCertain =
             [.account, .password, .sender].contains(failure.cause)
             || failure.cause == .refused && !hasEverSent
-        guard isCertain || now > outage.since + Self.patience else { return nil }
+        guard isCertain || now > outage.since + Self.outageGrace else { return nil }
         let advice =
             failure.advice ?? "Check the mail server, and the account's password and settings."
         return "Buyers get no mail. \(advice) Waiting messages then go out by themselves. "

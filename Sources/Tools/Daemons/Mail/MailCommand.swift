@@ -3,6 +3,8 @@ import Primitives
 import SystemIO
 
 /// `holdfast mail --key-file FILE --cursor-file FILE --from ADDRESS --shop-url URL`.
+///
+/// This file has the command's options. `MailDaemon` does the work.
 package enum MailCommand {
     private static let description = """
         Follows GET /changes, and writes to buyers about their tickets, reservations, exchanges,
@@ -66,5 +68,32 @@ package enum MailCommand {
         daemon.reader.reportOtherGroups()
         try daemon.health.accompany { try daemon.run() }
         return ExitCode.success
+    }
+}
+
+/// `holdfast mail --check`. It sends a whole message, because providers such as SendGrid refuse a
+/// sender only after the text.
+enum MailCheck {
+    private static let timeout = Milliseconds.seconds(60)
+
+    static func run(from sender: Correspondent, through sendmail: Sendmail) -> Int32 {
+        do throws(MailFailure) {
+            let message = MailMessage(testOf: sender, at: SystemClock.wallNow())
+            let run = try sendmail.begin(message.bytes, timeout: timeout)
+            try (run.result(within: timeout + timeout) ?? .failure(.hung)).get()
+            writeToStandardOutput(
+                "The mail server has taken a test message for \(sender.address). "
+                    + "Check that it arrives, and not as spam.\n")
+            return ExitCode.success
+        } catch {
+            guard error.mayLackMailbox else {
+                writeToStandardError("error: the test message was not sent: \(error.story)\n")
+                return error.cause == .password ? MailFailure.loginExitCode : ExitCode.failure
+            }
+            writeToStandardError(
+                "warning: no test message was sent, because \(sender.address) takes no mail. "
+                    + "Buy a ticket to try the account. \(error.reason)\n")
+            return ExitCode.success
+        }
     }
 }

@@ -6,12 +6,16 @@ import Inventory
 import Primitives
 import SystemIO
 
-/// Turns changes into notices, saves them and then the cursor, and sends the notices that are due.
+/// The main loop of `holdfast mail`. It reads the cluster's feed of changes, and turns each change
+/// into *jobs*, which are letters that are due. It saves the jobs in the outbox before it saves its
+/// cursor, so a crash loses no mail. Then it writes the letters of the jobs that are due, and hands
+/// them to `sendmail`.
 struct MailDaemon {
     /// One attempt to send a letter.
     private struct Delivery {
         let recipient: EmailAddress
-        /// Staff find the order by it. Unlike the id, it is no secret.
+        /// The order's short number, for the log. Unlike the order's id, it is no secret, and staff
+        /// can find the order by it.
         let orderNumber: String?
         let starts: [String: KnownStart]
         var run: ChildProcess?
@@ -26,22 +30,25 @@ struct MailDaemon {
     private let sender: Correspondent
     private let lookup: Lookup
     private let shopURL: String
-    /// An empty file that exists once the mail server has taken a message.
+    /// The path of an empty file that exists once the mail server has accepted a message.
     private let sentMark: String
     private var known: KnownStartsFile
     private var told = Told()
     private var pictures = QRPictures()
     private var calendarClock = CalendarClock()
 
-    /// The runs of `sendmail` that take long.
+    /// The deliveries for which `sendmail` is still running.
     private var slow: [Notice: Delivery] = [:]
     /// When offers were sent in the last hour, by event and address.
     private var offers: [[String]: [String: MonotonicTime]] = [:]
 
-    private static let patience = Milliseconds(500)
-    /// Anybody can wish in another's name again and again.
+    /// How long to wait for `sendmail` before going on to the next job.
+    private static let sendmailWait = Milliseconds(500)
+    /// The most offers from a waiting list that one address gets for an event in an hour. Without a
+    /// limit, anybody could flood an address by joining the list in its name again and again.
     private static let offersPerHourMax = 3
-    /// How long it sends before it reads changes again, so that an offer needn't wait for a crowd.
+    /// How long the loop sends before it reads changes again, so that an urgent offer doesn't wait
+    /// behind the mail to a whole hall.
     private static let iterationMax = Milliseconds.seconds(2)
 
     init(_ arguments: ParsedArguments, _ sender: Correspondent, _ languages: Languages) throws {
@@ -72,7 +79,8 @@ struct MailDaemon {
 
     /// Runs until an error needs an operator's attention.
     mutating func run() throws -> Never {
-        // The cursor may have been lost with the machine.
+        // Without a cursor file, begin at the last restore, because the file may have been lost
+        // together with the cluster's machine.
         if file.cursor == .latest { _ = try rewindToRestore() }
         while true {
             guard let page = try reader.page(after: file.cursor, waits: outbox.isEmpty) else {
@@ -81,22 +89,22 @@ struct MailDaemon {
                 continue
             }
             lookup.beginIteration()
-            let notices = page.changes.flatMap(Notice.all)
-            for notice in notices where notice.subject.isEmpty {
-                try lookup.address(notice) { try outbox.add($0) }
+            let jobs = page.changes.flatMap(Notice.all)
+            for job in jobs where job.isAboutWholeShow {
+                try lookup.address(job) { try outbox.add($0) }
             }
-            try outbox.add(notices.filter { !$0.subject.isEmpty })
+            try outbox.add(jobs.filter { !$0.isAboutWholeShow })
             try file.save(.after(page.next))
-            for (notice, delivery) in slow {
-                try settle(notice, delivery.run?.result(within: .zero))
+            for (job, delivery) in slow {
+                try settle(job, delivery.run?.result(within: .zero))
             }
             let now = SystemClock.monotonicNow()
             offers = offers.filter { $0.value.values.contains { now < $0 + .seconds(3_600) } }
             var due = maySend ? outbox.due(at: now).filter { slow[$0] == nil }[...] : []
             while SystemClock.monotonicNow() < now + Self.iterationMax, maySend,
-                let notice = due.popFirst()
+                let job = due.popFirst()
             {
-                try send(notice)
+                try send(job)
             }
             health.note(outbox.isEmpty ? nil : account.incident(at: now))
             if due.isEmpty || !maySend { reader.rest(after: page) }
@@ -113,70 +121,72 @@ struct MailDaemon {
         return true
     }
 
-    private mutating func send(_ notice: Notice) throws {
-        // What the buyer knows depends on whether a letter that is under way arrives.
-        if notice.isAboutShowChange, slow.keys.contains(where: { $0.subject == notice.subject }) {
+    private mutating func send(_ job: Notice) throws {
+        // Wait for another letter about the order that is in flight, because what the buyer knows
+        // depends on whether it arrives.
+        if job.isAboutShowChange, slow.keys.contains(where: { $0.subject == job.subject }) {
             return
         }
-        let facts = try lookup.facts(for: notice, starts: known.starts, unsent: outbox.notices)
+        let facts = try lookup.facts(for: job, starts: known.starts, unsent: outbox.notices)
         do {
             let writer = LetterWriter(
-                notice: notice, facts: facts, told: told, shopURL: shopURL,
+                notice: job, facts: facts, told: told, shopURL: shopURL,
                 now: SystemClock.wallNow())
             guard let letter = try writer.letter() else {
                 try known.note(writer.knownStarts(after: nil), at: SystemClock.wallNow())
-                let holder = facts[notice.subject]?.holder ?? Holder(facts.wish?.document ?? .null)
+                let holder = facts[job.subject]?.holder ?? Holder(facts.wish?.document ?? .null)
                 if holder.hasUnfitAddress {
-                    report("\(notice.name) is dropped, because no server would take its address")
+                    report("\(job.name) is dropped, because no server would take its address")
                 }
-                return try outbox.remove(notice)
+                return try outbox.remove(job)
             }
-            told.note(letter, for: notice)
+            told.note(letter, for: job)
             let delivery = Delivery(
                 recipient: letter.recipient,
-                orderNumber: facts[notice.subject]?.document.line("number"),
+                orderNumber: facts[job.subject]?.document.line("number"),
                 starts: writer.knownStarts(after: letter))
-            try send(letter, for: notice, as: delivery)
+            try send(letter, for: job, as: delivery)
         } catch let early as LetterWriter.TooEarly {
-            if outbox.wait(with: notice, for: early.pause, at: SystemClock.monotonicNow()) {
-                report("\(notice.name) waits for \(early.awaited)")
+            if outbox.wait(with: job, for: early.pause, at: SystemClock.monotonicNow()) {
+                report("\(job.name) waits for \(early.awaited)")
             }
         }
     }
 
-    private mutating func send(_ letter: Letter, for notice: Notice, as delivery: Delivery) throws {
-        if notice.kind == .offer {
-            let key = [notice.event, EmailAddress.key(of: letter.recipient.text)]
-            guard offers[key]?[notice.id] != nil || offers[key]?.count ?? 0 < Self.offersPerHourMax
+    private mutating func send(_ letter: Letter, for job: Notice, as delivery: Delivery) throws {
+        if job.kind == .offer {
+            let key = [job.event, EmailAddress.key(of: letter.recipient.text)]
+            guard offers[key]?[job.id] != nil || offers[key]?.count ?? 0 < Self.offersPerHourMax
             else {
-                report("\(notice.name) is dropped, because its address gets too many")
-                return try outbox.remove(notice)
+                report("\(job.name) is dropped, because its address gets too many")
+                return try outbox.remove(job)
             }
-            offers[key, default: [:]][notice.id] = SystemClock.monotonicNow()
+            offers[key, default: [:]][job.id] = SystemClock.monotonicNow()
         }
         let message = MailMessage(
-            letter, for: notice, from: sender, pictures: pictures.draw(letter.tickets.map(\.code)),
+            letter, for: job, from: sender, pictures: pictures.draw(letter.tickets.map(\.code)),
             revisedAt: calendarClock.next(
-                for: letter.recipient, at: max(notice.at, SystemClock.wallNow())))
+                for: letter.recipient, at: max(job.at, SystemClock.wallNow())))
         // A stop between sending and removing would repeat the message.
         StopSignal.block()
         defer { StopSignal.unblock() }
         var result: Result<Void, MailFailure>?
         account.noteAttempt(at: SystemClock.monotonicNow())
-        slow[notice] = delivery
+        slow[job] = delivery
         do throws(MailFailure) {
             let run = try sendmail.begin(message.bytes, timeout: account.timeout)
-            slow[notice]?.run = run
-            result = run.result(within: Self.patience)
+            slow[job]?.run = run
+            result = run.result(within: Self.sendmailWait)
         } catch {
             result = .failure(error)
         }
-        try settle(notice, result)
+        try settle(job, result)
     }
 
+    /// Records the result of a delivery: removes the job, postpones it, or pauses all mail.
     /// - Parameter result: nil if `sendmail` is still running.
-    private mutating func settle(_ notice: Notice, _ result: Result<Void, MailFailure>?) throws {
-        guard let result, let delivery = slow.removeValue(forKey: notice) else { return }
+    private mutating func settle(_ job: Notice, _ result: Result<Void, MailFailure>?) throws {
+        guard let result, let delivery = slow.removeValue(forKey: job) else { return }
         let now = SystemClock.monotonicNow()
         let beganAt = delivery.run?.beganAt ?? now
         guard case .failure(let refusal) = result else {
@@ -186,18 +196,18 @@ struct MailDaemon {
             }
             try known.note(delivery.starts, at: SystemClock.wallNow())
             account.noteSent(after: now.milliseconds(since: beganAt), at: now)
-            try outbox.remove(notice)
-            return report("sent \(notice.name)")
+            try outbox.remove(job)
+            return report("sent \(job.name)")
         }
-        let firstFailedAt = outbox.noteFailure(of: notice, at: now)
+        let firstFailedAt = outbox.noteFailure(of: job, at: now)
         let failure = refusal.considering(delivery.recipient)
         let order = delivery.orderNumber.map { " for order \($0)" } ?? ""
-        let story = "\(notice.name)\(order) was not sent: \(failure.story)"
-        if account.takesBlame(for: failure, of: notice.subject, firstFailedAt: firstFailedAt) {
+        let story = "\(job.name)\(order) was not sent: \(failure.story)"
+        if account.takesBlame(for: failure, of: job.subject, firstFailedAt: firstFailedAt) {
             let pause = account.note(failure, at: now)
             return report("\(story); all mail waits for \(pause.rawValue / 1_000) s", as: .error)
         }
-        let pause = try outbox.postpone(notice, for: failure.cause, at: now, SystemClock.wallNow())
+        let pause = try outbox.postpone(job, for: failure.cause, at: now, SystemClock.wallNow())
         let next = pause.map { "retrying in \($0.rawValue / 1_000) s" } ?? "giving up"
         report("\(story); \(next)", as: .warning)
     }

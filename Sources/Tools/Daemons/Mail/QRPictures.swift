@@ -1,11 +1,12 @@
 import Primitives
 import SystemIO
 
-/// Has the program `qrencode` draw tickets' codes.
+/// Makes the QR codes for the tickets in a mail, by running the program `qrencode`.
 struct QRPictures {
-    /// The last fault that was logged, so that it isn't repeated for each message.
+    /// The last error that was logged, so that it isn't repeated for each message.
     private var reported: String?
-    /// A program that hangs would otherwise hold up every message.
+    /// After `qrencode` has hung, it isn't run until this time, because it would hold up every
+    /// message.
     private var retryAt = MonotonicTime.zero
 
     private static let timeout = Milliseconds.seconds(10)
@@ -35,7 +36,8 @@ struct QRPictures {
 
     private mutating func draw(_ code: String, with program: String) throws(MailFailure) -> [UInt8]
     {
-        // Other users of the machine could read the code if it were an argument.
+        // The code goes to standard input, because other users of the machine can read a program's
+        // arguments.
         let run = try ChildProcess.forMail(
             program, Self.options, input: Array(code.utf8), keeping: .output, timeout: Self.timeout)
         guard case .exited(let status, let bytes) = run.end(within: Self.timeout + Self.timeout)

@@ -1,17 +1,20 @@
 import Primitives
 
-/// Another machine's `now` or `removed`. Decides which of its files may go once that machine is
-/// gone, because nobody else would ever delete them.
+/// The off-site copy of another machine's backup folder: either its current files (`now`) or the
+/// files that it has set aside (`removed`). Decides which of these files may be deleted once that
+/// machine has stopped copying, because nobody else would ever delete them.
 struct ForeignCopy {
     /// The paths in each folder, in the order of the log. `removed` has a folder for each history.
     private let folders: [[String]]
     /// When the `landmarks` were written.
     var times: [String: WallTime] = [:]
 
-    /// A running machine copies a change within minutes, and a snapshot within a day of that.
+    /// How long a machine may copy nothing before it counts as gone. A running machine copies a
+    /// change within minutes, and a snapshot within a day of that.
     private static let silenceMax = Retention.day + Retention.day
 
     init(paths: some Sequence<String>) {
+        // Holdfast's own files are snapshots and logs whose names begin with a 20-digit log index.
         let own = paths.filter { Originals.isSnapshot($0) || $0.hasSuffix(".log") }.filter { path in
             path.split(separator: "/").last?.prefix(20).utf8.allSatisfy { 0x30...0x39 ~= $0 }
                 == true
@@ -20,14 +23,16 @@ struct ForeignCopy {
             .values.map { $0.sorted() }.sorted { $0.lexicographicallyPrecedes($1) }
     }
 
-    /// The snapshots, and each folder's last file. On S3, each time costs a request.
+    /// The files whose times are needed: the snapshots, and each folder's last file. Other times
+    /// aren't fetched, because each one costs a request on S3.
     var landmarks: [String] { folders.flatMap(Self.landmarks) }
 
     private static func landmarks(in paths: [String]) -> [String] {
         paths.filter { Originals.isSnapshot($0) || $0 == paths.last }
     }
 
-    /// A file without a time was deleted just now, so somebody is at work there.
+    /// Whether all these files are older than the limit. A file without a time counts as new,
+    /// because it was deleted just now, so its machine is still running.
     private func areOlder(_ paths: [String], than limit: WallTime) -> Bool {
         paths.allSatisfy { path in times[path].map { $0 < limit } ?? false }
     }

@@ -4,8 +4,9 @@ import Glibc
 import Primitives
 import SystemIO
 
-/// `holdfast offsite`. It takes the arguments of `holdfast backup --follow`, so that both services
-/// can read one file of settings.
+/// `holdfast offsite`: keeps a copy of a backup folder on remote storage, with rclone. It takes the
+/// arguments of `holdfast backup --follow`, so that both services can read one file of settings.
+/// `OffsitePlanner` decides what to copy, and `OffsiteCopier` does it.
 package enum OffsiteCommand {
     private static let description = """
         Keeps a copy of a backup folder in REMOTE's folder `now`, with rclone. Files that leave the
@@ -79,7 +80,8 @@ package enum OffsiteCommand {
         }
     }
 
-    /// Unlike `DirectoryLock`, this one is inherited by rclone, which may outlive this process.
+    /// Locks the state folder. Unlike `DirectoryLock`, this lock is inherited by rclone, which may
+    /// outlive this process.
     private static func lock(_ folder: String) throws {
         FileSystem.hideNewFiles()
         var disk = PosixDisk()
@@ -115,6 +117,46 @@ package enum OffsiteCommand {
                 tell()
                 SystemClock.sleep(until: SystemClock.monotonicNow() + .seconds(1))
             }
+        }
+    }
+}
+
+/// Decides what `holdfast offsite` reports to `/health`: that all is well, that its runs fail, or
+/// that the copy lags behind.
+struct OffsiteVerdict {
+    /// The remote has every file that was closed before this time.
+    var completeAt = WallTime.zero
+    private let startedAt: MonotonicTime
+    private var failures = 0
+    private var reason = ""
+
+    /// How many runs in a row may fail without a report. An operator can't repair a single failed
+    /// request.
+    private static let failuresMax = 2
+    /// How far the copy may lag. This leaves time for the upload of a snapshot.
+    private static let lagMax = Milliseconds.seconds(600)
+    /// How long after startup a lag isn't reported. It is less than the silence that the nodes
+    /// allow.
+    private static let startupGrace = Milliseconds.seconds(30)
+    private static let advice = "See `journalctl -u holdfast-offsite`"
+
+    init(startedAt: MonotonicTime) { self.startedAt = startedAt }
+
+    var isFailing: Bool { failures > Self.failuresMax }
+
+    /// - Parameter failure: nil if the run has succeeded.
+    mutating func runEnded(failure: String?) {
+        (failures, reason) = failure.map { (failures + 1, $0) } ?? (0, "")
+    }
+
+    /// Calls `report` with the problem, or with nil if there is evidence that all is well.
+    func tell(at now: Instant, _ report: (String?) -> Void) {
+        if isFailing {
+            report("The copy off site fails. \(Self.advice): \(reason)")
+        } else if abs((now.wall - completeAt).rawValue) <= Self.lagMax.rawValue {
+            report(nil)
+        } else if now.monotonic > startedAt + Self.startupGrace {
+            report("The copy off site lacks files that are over ten minutes old. \(Self.advice).")
         }
     }
 }

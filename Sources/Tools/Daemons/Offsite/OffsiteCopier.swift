@@ -2,8 +2,12 @@ import CommandSupport
 import Primitives
 import SystemIO
 
-/// Carries out the planner's steps, and remembers each one after it is done. A step can be
+/// Copies a backup folder to remote storage, for `holdfast offsite`. It carries out the steps of
+/// `OffsitePlanner`, and saves what it knows about the remote after each one. A step can be
 /// repeated, so the program may be killed at any moment.
+///
+/// The remote's folder `now` mirrors the backup folder, whose files are the *originals*. Files that
+/// leave the backup folder before they expire are *set aside* in the remote's folder `removed`.
 final class OffsiteCopier {
     private let folder: OriginalFolder
     private let stateFolder: String
@@ -34,7 +38,7 @@ final class OffsiteCopier {
     }
 
     /// Brings the copy up to date.
-    /// - Parameter progress: often gets the time up to which the copy is complete.
+    /// - Parameter progress: is called regularly with the time up to which the copy is complete.
     func run(progress: @escaping (WallTime) -> Void) throws {
         var planner = OffsitePlanner()
         missed = []
@@ -75,29 +79,34 @@ final class OffsiteCopier {
         case .send(let files, let isOrdered):
             let checksums = try files.map { try folder.checksum(of: $0.name) }
             try remote.send(files.map(\.name), from: folder.path, isOrdered: isOrdered)
-            // rclone passes over a file that has just disappeared.
+            // rclone silently skips a file that has just disappeared, so only files that are
+            // unchanged count as sent.
             for (file, checksum) in zip(files, checksums) where folder.file(file.name) == file {
                 memory.current[file.name] = originals.copy(of: file, checksum: checksum)
             }
         case .compare(let files): try compare(files, originals, trustsChecksums: true)
         case .check(let files): try compare(files, originals, trustsChecksums: false)
-        case .date(let names, let place):
-            let times = try remote.times(of: names, in: place)
+        case .date(let names, let remoteFolder):
+            let times = try remote.times(of: names, in: remoteFolder)
             for name in names {
-                switch (place, times[name]) {
+                switch (remoteFolder, times[name]) {
                 case (.now, nil): memory.current[name] = nil
                 case (.now, let time?): memory.current[name]?.time = time
                 case (.removed, let time): memory.removed[name] = time.map { .some($0) }
                 }
             }
         case .setAside(let names): try setAside(names)
-        case .delete(let names, let place):
-            report("deleting \(names.count) old files from \(place.rawValue)")
+        case .delete(let names, let remoteFolder):
+            report("deleting \(names.count) old files from \(remoteFolder.rawValue)")
             memory.erasedAt = .zero
             try save()
-            try remote.delete(names, in: place)
+            try remote.delete(names, in: remoteFolder)
             for name in names {
-                if place == .now { memory.current[name] = nil } else { memory.removed[name] = nil }
+                if remoteFolder == .now {
+                    memory.current[name] = nil
+                } else {
+                    memory.removed[name] = nil
+                }
             }
         case .erase(let horizon):
             if let machine, horizon > .zero {
@@ -115,10 +124,10 @@ final class OffsiteCopier {
     }
 
     private func expire(_ other: Remote, before horizon: WallTime, _ originals: Originals) throws {
-        func read(_ place: Remote.Folder) throws -> ForeignCopy {
-            var copy = ForeignCopy(paths: try other.sizes(in: place).keys)
+        func read(_ remoteFolder: Remote.Folder) throws -> ForeignCopy {
+            var copy = ForeignCopy(paths: try other.sizes(in: remoteFolder).keys)
             if !copy.landmarks.isEmpty {
-                copy.times = try other.times(of: copy.landmarks, in: place)
+                copy.times = try other.times(of: copy.landmarks, in: remoteFolder)
             }
             return copy
         }
@@ -126,26 +135,30 @@ final class OffsiteCopier {
         guard current.isRetired(beside: originals.snapshot, at: SystemClock.wallNow()) else {
             return
         }
-        for (place, copy) in [(Remote.Folder.now, current), (.removed, try read(.removed))] {
+        for (remoteFolder, copy) in [(Remote.Folder.now, current), (.removed, try read(.removed))] {
             let paths = copy.expired(before: horizon)
-            // A log without its snapshot is ignored, but a snapshot without its log has a gap.
+            // Delete snapshots first. A restore ignores a log without its snapshot, but a snapshot
+            // without its log would have a gap.
             for batch in [
                 paths.filter(Originals.isSnapshot), paths.filter { !Originals.isSnapshot($0) },
             ]
             where !batch.isEmpty {
-                report("deleting \(batch.count) old files from \(other.root)\(place.rawValue)")
-                try other.delete(batch, in: place)
+                report(
+                    "deleting \(batch.count) old files from \(other.root)\(remoteFolder.rawValue)")
+                try other.delete(batch, in: remoteFolder)
             }
         }
     }
 
-    /// If the remote has lost one file, it may have lost others, so it is listed again.
+    /// Reports a missing or wrong copy. The remote may have lost other files too, so it is listed
+    /// again.
     private func doubt(_ name: String) {
         report("the remote's \(name) is missing, or differs from the folder's", as: .warning)
         memory.listedAt = .zero
     }
 
-    /// Sets wrong copies aside, so that the planner sends their originals.
+    /// Compares copies with their originals. Wrong copies are set aside, so that the planner sends
+    /// the originals again.
     private func compare(_ files: [Originals.File], _ originals: Originals, trustsChecksums: Bool)
         throws
     {

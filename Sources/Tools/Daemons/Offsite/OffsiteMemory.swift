@@ -1,7 +1,10 @@
 import Primitives
 
-/// What the remote has, as far as this program knows. It saves requests, and nothing else: without
-/// it, the next run lists the remote.
+/// What `holdfast offsite` knows about the files on its remote storage. This is only a cache that
+/// saves requests. If it is lost, the next run lists the remote.
+///
+/// An *original* is a file in the local backup folder. A *history* identifies a cluster from its
+/// founding or a restore until the next restore.
 struct OffsiteMemory {
     /// A file at the remote.
     struct Copy: Equatable {
@@ -22,7 +25,7 @@ struct OffsiteMemory {
     /// The history of the folder when the remote was listed.
     var history = Copy.unknownHistory
     var listedAt = WallTime.zero
-    /// When the remote last had no hidden versions.
+    /// When the old versions of deleted files, which some storage only hides, were last erased.
     var erasedAt = WallTime.zero
     /// The remote has every file that was closed before this time.
     var completeAt = WallTime.zero

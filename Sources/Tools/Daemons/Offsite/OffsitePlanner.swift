@@ -1,5 +1,13 @@
 import Primitives
 
+// Decides how `holdfast offsite` brings the remote copy of a backup folder up to date, without any
+// I/O. The remote's folder `now` mirrors the backup folder. Files that leave the backup folder
+// before they expire go to the remote's folder `removed`. A *history* identifies a cluster from its
+// founding or a restore until the next restore.
+//
+// For example, a first run lists the remote, and sends the newest snapshot and then the log after
+// it. It goes on with older log files and older snapshots, and finally reads a few files back.
+
 /// The closed files of a backup folder that has a snapshot.
 struct Originals {
     struct File: Equatable {
@@ -10,7 +18,7 @@ struct Originals {
 
     /// Sorted by name, which is the order of the log.
     let files: [File]
-    /// The newest one that can be opened.
+    /// The newest snapshot that can be opened.
     let snapshot: File
     let history: String
 
@@ -102,8 +110,8 @@ struct OffsitePlanner {
         return .erase(horizon: Self.isNew(folder, horizon, at: now) ? .zero : horizon)
     }
 
-    /// The newest snapshot goes first, and then its log in order, so that the copy has no gap at
-    /// its end. Older snapshots go last, when their log is there.
+    /// Chooses the next files to send. The newest snapshot goes first, and then its log in order,
+    /// so that the copy has no gap at its end. Older snapshots go last, when their log is there.
     private static func sending(
         _ unsent: [Originals.File], from folder: Originals, _ memory: OffsiteMemory
     ) -> Step {
@@ -112,10 +120,11 @@ struct OffsitePlanner {
             folder.tail.filter { !memory.has($0, of: folder.history) },
             unsent.filter { !Originals.isSnapshot($0.name) }, Array(unsent.suffix(1)),
         ]
-        let place = groups.firstIndex { !$0.isEmpty } ?? 0
-        let files = Array(groups[place].prefix(stepFilesMax))
+        let groupIndex = groups.firstIndex { !$0.isEmpty } ?? 0
+        let files = Array(groups[groupIndex].prefix(stepFilesMax))
         let taken = files.filter { memory.current[$0.name] != nil }
-        return taken.isEmpty ? .send(files, isOrdered: place < 2) : .compare(taken)
+        let isNewestSnapshotOrItsLog = groupIndex < 2
+        return taken.isEmpty ? .send(files, isOrdered: isNewestSnapshotOrItsLog) : .compare(taken)
     }
 
     /// Whether the remote has a snapshot from before the folder began, and the folder is new. That
@@ -135,13 +144,15 @@ struct OffsitePlanner {
             .allSatisfy { $0.time > horizon && now - $0.time < restoreTimeMax }
     }
 
-    /// A file that has left the folder stays in `now` until a later snapshot, or another history,
-    /// replaces it. So a folder that has lost its newest files takes nothing from the copy.
+    /// Chooses the next files to set aside or delete. A file that has left the backup folder stays
+    /// in `now` until a later snapshot, or another history, replaces it. So if the backup folder
+    /// loses its newest files, the copy keeps them.
     private static func removal(
         from folder: Originals, _ memory: OffsiteMemory, before horizon: WallTime, isErasing: Bool
     ) -> Step? {
         func batch(_ names: some Sequence<String>) -> [String]? {
-            // A log without its snapshot is ignored, but a snapshot without its log has a gap.
+            // Snapshots go first. A restore ignores a log without its snapshot, but a snapshot
+            // without its log would have a gap.
             let sorted = names.sorted()
             let snapshots = sorted.filter(Originals.isSnapshot)
             let first = (snapshots.isEmpty ? sorted : snapshots).prefix(stepFilesMax)
@@ -163,7 +174,8 @@ struct OffsitePlanner {
         if let paths = batch(memory.removed.filter { $0.value == nil }.keys) {
             return .date(paths, in: .removed)
         }
-        // Erasing lists the remote, so these wait for it, although one may expire every minute.
+        // Expired files in `removed` are deleted only with the daily erasure. One may expire every
+        // minute, and each deletion needs an erasure, which lists the remote.
         guard isErasing else { return nil }
         return batch(memory.removed.filter { $0.value ?? .zero < horizon }.keys)
             .map { .delete($0, in: .removed) }
@@ -176,8 +188,9 @@ extension OffsiteMemory {
         return copy.history == history && copy.time == file.time && copy.originalBytes == file.bytes
     }
 
-    /// Takes in a list of `now`. A file with the name and size of an original counts as its copy,
-    /// unless it may be from another history. Only a snapshot's name tells histories apart.
+    /// Updates the memory from a listing of `now`. A file with the name and size of an original
+    /// counts as its copy, unless it may be from another history. Only a snapshot's name shows its
+    /// history.
     mutating func learn(_ sizes: [String: Int], beside folder: Originals) {
         let originals = Dictionary(uniqueKeysWithValues: folder.files.map { ($0.name, $0) })
         let snapshots = sizes.keys.filter(Originals.isSnapshot)

@@ -5,7 +5,9 @@ import NodeDirectory
 import Primitives
 import SystemIO
 
-/// Reads the backup folder, which the backup program changes meanwhile.
+/// Reads the local backup folder for `holdfast offsite`. Its files are the *originals* of the
+/// remote's copies. `holdfast backup` changes the folder meanwhile, so a file may disappear at any
+/// moment.
 struct OriginalFolder {
     let path: String
 
@@ -33,7 +35,8 @@ struct OriginalFolder {
         return .init(name: name, bytes: Int(status.st_size), time: time)
     }
 
-    /// A CRC won't do, because records that end in their own CRC all add the same to it.
+    /// The first half of the file's SHA-256. A CRC wouldn't notice different contents, because each
+    /// record ends in its own CRC, and such records all have the same effect on the file's CRC.
     func checksum(of name: String) throws -> String {
         var disk = PosixDisk(for: .reading)
         let file = try disk.open("\(path)/\(name)", mode: .existing)

@@ -3,7 +3,8 @@ import Glibc
 import Primitives
 import SystemIO
 
-/// Runs rclone, and finds the cause of a failure in its log.
+/// Runs rclone, the program with which `holdfast offsite` reaches remote storage. If rclone fails,
+/// this finds the cause in its log.
 final class Rclone {
     struct Outcome {
         let command: String
@@ -12,7 +13,7 @@ final class Rclone {
         /// One line for each entry.
         let log: [String]
 
-        /// `/health` cuts a report at 600 bytes.
+        /// The longest cause in an error, because `/health` truncates a report at 600 bytes.
         private static let causeCharactersMax = 400
 
         /// Takes the first error, because the later ones often only count the failures.
@@ -21,14 +22,15 @@ final class Rclone {
             let entries = log.filter { !$0.contains("DEBUG :") }
             var cause = entries.first { $0.contains("ERROR :") } ?? entries.last ?? "see its output"
             if cause.count > Self.causeCharactersMax {
-                // Versions differ in the end at which they put the storage's own message.
+                // Keep both ends, because versions of rclone differ in where they put the storage's
+                // own message.
                 let half = Self.causeCharactersMax / 2
                 cause = "\(cause.prefix(half)) ... \(cause.suffix(half))"
             }
             return CommandFailure("`rclone \(command)` exited with \(code): \(cause)")
         }
 
-        func mentions(_ word: String) -> Bool { log.contains { $0.contains(word) } }
+        func mentions(_ phrase: String) -> Bool { log.contains { $0.contains(phrase) } }
     }
 
     private let program: String
@@ -39,7 +41,8 @@ final class Rclone {
 
     private static let timeout = Milliseconds.seconds(12 * 3_600)
     private static let outputBytesMax = 1 << 30
-    /// The next run tries again, and `/health` should hear of a failure soon.
+    /// Few retries and short timeouts, because the next run tries again, and `/health` should hear
+    /// of a failure soon.
     private static let retryOptions = [
         "--retries=1", "--low-level-retries=3", "--contimeout=20s", "--timeout=2m",
     ]
@@ -80,24 +83,25 @@ final class Rclone {
     }
 
     @discardableResult
-    func require(_ words: [String], _ names: [String]? = nil) throws -> Outcome {
-        let outcome = try run(words, names)
+    func require(_ arguments: [String], _ names: [String]? = nil) throws -> Outcome {
+        let outcome = try run(arguments, names)
         guard outcome.code == 0 else { throw outcome.failure }
         return outcome
     }
 
     /// - Parameter names: limits the command to these files, without a listing.
     func run(
-        _ words: [String], _ names: [String]? = nil, keeping stream: ChildProcess.Stream = .output
+        _ arguments: [String], _ names: [String]? = nil,
+        keeping stream: ChildProcess.Stream = .output
     ) throws -> Outcome {
-        let command = words.prefix(words.first == "backend" ? 2 : 1).joined(separator: " ")
+        let command = arguments.prefix(arguments.first == "backend" ? 2 : 1).joined(separator: " ")
         let options = Self.retryOptions + (command == "mkdir" ? [] : Self.s3Options)
         let selection = names == nil ? [] : ["--files-from-raw=-", "--no-traverse"]
         let logFile = "\(stateFolder)/rclone.log"
         unlink(logFile)
         defer { unlink(logFile) }
         let child = try ChildProcess(
-            program, words + options + selection + ["--log-file=\(logFile)"],
+            program, arguments + options + selection + ["--log-file=\(logFile)"],
             input: Array((names ?? []).joined(separator: "\n").utf8), keeping: stream,
             timeout: Self.timeout, hasOwnGroup: false)
         while true {
@@ -115,7 +119,8 @@ final class Rclone {
         bytes.split(separator: 0x0A).map { String(decoding: $0, as: UTF8.self) }
     }
 
-    /// In 1.60, an error of S3 continues on further lines.
+    /// Joins the log's lines into entries. In rclone 1.60, an error of S3 continues on further
+    /// lines.
     private static func entries(_ lines: [String]) -> [String] {
         lines.reduce(into: []) { entries, line in
             let isContinued = line.first?.isWhitespace == true || line.hasPrefix("caused by")

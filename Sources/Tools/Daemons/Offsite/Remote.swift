@@ -2,8 +2,11 @@ import CommandSupport
 import Primitives
 import SystemIO
 
-/// The place off site, through rclone. Only `sizes(in:)`, `machines` and `eraseHiddenVersions` list
-/// it. The other calls name their files, and cost a few requests for each.
+/// The remote storage of `holdfast offsite`, reached through rclone. Its folder `now` mirrors the
+/// backup folder, and `removed` has the files that have left the backup folder early.
+///
+/// Only `sizes(in:)`, `machines` and `eraseHiddenVersions` list the storage. The other calls name
+/// their files, and cost a few requests for each.
 struct Remote {
     enum Folder: String, CaseIterable {
         case now, removed
@@ -17,7 +20,8 @@ struct Remote {
     let root: String
     private let rclone: Rclone
 
-    /// Has a folder for each machine, because two programs would dismantle each other's copy.
+    /// The folder that has a subfolder for each machine. Two machines can't share a folder, because
+    /// each would remove the other's files.
     private static let machinesFolder = "machines"
     /// rclone's exit code for a folder that doesn't exist.
     private static let noFolder: Int32 = 3
@@ -56,16 +60,18 @@ struct Remote {
         }
     }
 
-    /// Skips a file that is there with its full size, because a run that was killed has sent it.
+    /// Uploads the files. It skips a file that is there with its full size, because a run that was
+    /// killed has sent it.
     func send(_ names: [String], from source: String, isOrdered: Bool) throws {
         let order = isOrdered ? ["--transfers=1", "--check-first", "--order-by=name"] : []
-        let words = ["copy", source, path(.now), "--size-only", "--multi-thread-streams=0"] + order
-        let outcome = try rclone.run(words, names)
+        let arguments =
+            ["copy", source, path(.now), "--size-only", "--multi-thread-streams=0"] + order
+        let outcome = try rclone.run(arguments, names)
         guard outcome.code != 0 else { return }
         guard outcome.mentions("NoSuchBucket") else { throw outcome.failure }
         // Only now may rclone try to create the bucket.
         guard try rclone.run(["mkdir", path(.now)]).code == 0 else { throw outcome.failure }
-        try rclone.require(words, names)
+        try rclone.require(arguments, names)
     }
 
     /// Downloads the files, because a `crypt` remote has no checksums.
@@ -110,8 +116,8 @@ struct Remote {
                 features.contains { $0.contains("\"String\": \"\(kind) bucket ") }
             }
             /// Keys for a bucket's objects, such as R2's, may not ask about the bucket itself.
-            func ask(_ words: [String], needing permission: String) throws -> [String]? {
-                let outcome = try rclone.run(words + [storage])
+            func ask(_ arguments: [String], needing permission: String) throws -> [String]? {
+                let outcome = try rclone.run(arguments + [storage])
                 if outcome.code == 0 { return outcome.lines }
                 if outcome.mentions("NotImplemented") { return nil }
                 guard outcome.mentions("AccessDenied") else { throw outcome.failure }

@@ -4,7 +4,9 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Posts a standby's report to the nodes' health board, and reads the others' reports there.
+/// Lets the copies of `holdfast webhooks --standby` see each other. Each copy (a *standby*) posts
+/// its state and its cursor to a node, and reads the others' reports from the *board*, which is the
+/// list `webhook_senders` in `GET /health`.
 final class StandbyBoard {
     private enum Answer {
         case reports([StandbyReport])
@@ -50,7 +52,8 @@ final class StandbyBoard {
         lastWarning = warning
     }
 
-    /// The board also has cursors from before a restore, and those of forgotten changes.
+    /// Whether the cluster can continue its feed from the cursor. The board also has cursors from
+    /// before a restore, and those of forgotten changes.
     private func canContinue(from cursor: ChangeCursor) throws -> Bool {
         let page = try reader.page(after: cursor, waits: false, limit: 1)
         return page.map { cursor.sharesHistory(with: .after($0.next)) } ?? false
@@ -100,7 +103,7 @@ extension StandbyReport {
     /// Nil for a state that only a later version knows.
     fileprivate init?(_ document: JSONValue) {
         guard let name = document["name"]?.text, let receiver = document["receiver"]?.text,
-            let state = State(rawValue: document["state"]?.text ?? ""),
+            let state = document.decode("state", as: State.self),
             let age = document["age_ms"]?.integer
         else { return nil }
         self.init(

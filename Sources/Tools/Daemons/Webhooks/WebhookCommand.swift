@@ -4,6 +4,9 @@ import Primitives
 import SystemIO
 
 /// `holdfast webhooks --to URL --secret-file FILE --key-file FILE`.
+///
+/// This file has the command's options. `Dispatcher` makes the decisions, and `WebhookDaemon`
+/// carries them out.
 package enum WebhookCommand {
     private static let description = """
         Follows GET /changes and posts each change, signed as https://www.standardwebhooks.com
@@ -77,8 +80,8 @@ struct WebhookOptions {
     let atOnce: Int
     let isStandby: Bool
 
-    /// Whether the receiver has nothing beyond the cursor. Otherwise, any restore may have lost
-    /// changes that were delivered.
+    /// Whether the receiver has got no change beyond the saved cursor. With parallel deliveries or
+    /// standbys it may have, so any restore may have lost changes that were delivered.
     var isCursorExact: Bool { atOnce == 1 && !isStandby }
 
     init(_ arguments: ParsedArguments) throws {

@@ -6,8 +6,9 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Carries out the `Dispatcher`'s decisions. Its thread posts the changes and saves the cursor. The
-/// calls to the nodes have threads of their own.
+/// The main loop of `holdfast webhooks`, which posts each change of the cluster's feed to a shop's
+/// URL (the *receiver*). It carries out the `Dispatcher`'s decisions. Its thread posts the changes
+/// and saves the cursor. The calls to the nodes have threads of their own.
 final class WebhookDaemon {
     let reader: ChangeReader
     let health: HealthReporter
@@ -17,10 +18,11 @@ final class WebhookDaemon {
     private let secretFile: String
     private let file: CursorFile
     private let feed: BackgroundCalls<ChangeCursor, Dispatcher.Reading>
-    /// Nil without `--standby`.
+    /// Exchanges reports with the other copies of this daemon. Nil without `--standby`.
     private let board: BackgroundCalls<StandbyReport, Dispatcher.BoardView?>?
     private let shorten: @Sendable (Milliseconds) -> Milliseconds
-    /// A save takes two syncs, so it would limit the rate of `--at-once`.
+    /// The least time between two saves of the cursor. A save takes two syncs, so saving after each
+    /// change would limit the rate of `--at-once`.
     private let saveInterval: Milliseconds
     private var nextSaveAt = MonotonicTime.zero
     private var nextReportAt = MonotonicTime.zero
@@ -89,7 +91,8 @@ final class WebhookDaemon {
         }
     }
 
-    /// The name is new for each start, because cloned machines have the same host name and files.
+    /// Creates the election, with a name for this standby. The name is new at each startup, because
+    /// cloned machines have the same host name and files.
     private static func election(for receiver: String) -> Election {
         var buffer = [CChar](repeating: 0, count: 256)
         _ = gethostname(&buffer, buffer.count - 1)
@@ -169,7 +172,7 @@ final class WebhookDaemon {
     private func takeReplies() throws {
         if let (cursor, reading) = try feed.takeReply() {
             dispatcher.didRead(reading, after: cursor)
-            noteHealth()
+            recordHealth()
         }
         guard let (_, view) = try board?.takeReply() else { return }
         let wasSending = dispatcher.isSending
@@ -177,10 +180,10 @@ final class WebhookDaemon {
         if dispatcher.isSending != wasSending {
             report(wasSending ? "standing by, because another standby sends" : "taking over")
         }
-        if !dispatcher.isSending, view != nil { noteHealth() }
+        if !dispatcher.isSending, view != nil { recordHealth() }
     }
 
-    private func noteHealth() {
+    private func recordHealth() {
         health.note(dispatcher.incident, oldestChange: dispatcher.oldestChangeTime)
     }
 
@@ -229,7 +232,7 @@ final class WebhookDaemon {
         }
         let isAnswered = (try? result.get()) != nil
         dispatcher.didEnd(attempt, with: verdict, isAnswered: isAnswered, at: loop.now)
-        noteHealth()
+        recordHealth()
     }
 
     /// Gives the other standbys the last cursor, and spares them the wait for a silent sender.
@@ -247,5 +250,47 @@ final class WebhookDaemon {
             }
             loop.iterate(waitingAtMost: Self.tick)
         }
+    }
+}
+
+/// Makes blocking calls on a thread of its own, one at a time. The webhook daemon uses it for its
+/// calls to the nodes, so that deliveries go on while a node is slow.
+final class BackgroundCalls<Request: Sendable, Reply: Sendable> {
+    private let requests: Mailbox<Request>
+    private let replies: Mailbox<Result<Reply, any Error>>
+    /// The request whose reply hasn't been taken.
+    private(set) var pending: Request?
+
+    /// - Parameters:
+    ///   - wakeup: signalled when there is a reply.
+    ///   - makeCaller: runs on the new thread, because a client's loop belongs to one thread.
+    init(
+        name: String, wakeup: Wakeup,
+        makeCaller: @escaping @Sendable () throws -> (Request) throws -> Reply
+    ) throws {
+        requests = Mailbox(capacity: 1, wakeup: try Wakeup())
+        replies = Mailbox(capacity: 1, wakeup: wakeup)
+        _ = try Thread.start(name: name) { [requests, replies] in
+            let caller = Result { try makeCaller() }
+            var batch: [Request] = []
+            while requests.wait(into: &batch) == .messages {
+                for request in batch { _ = replies.offer(Result { try caller.get()(request) }) }
+            }
+        }
+    }
+
+    deinit { requests.close() }
+
+    /// Does nothing while another request is pending.
+    func begin(_ request: Request) {
+        if pending == nil, requests.offer(request) { pending = request }
+    }
+
+    /// Nil until the pending call has ended. Throws the call's error.
+    func takeReply() throws -> (request: Request, reply: Reply)? {
+        var batch: [Result<Reply, any Error>] = []
+        replies.drain(into: &batch)
+        guard let result = batch.first, let request = pending.take() else { return nil }
+        return (request, try result.get())
     }
 }

@@ -1,10 +1,13 @@
 import Primitives
 import SystemIO
 
-/// Waits for a backup program that has only just started, and has nothing to check yet.
+/// Lets `holdfast verify` wait for the first snapshot of a backup folder. If `holdfast backup
+/// --follow` has only just started, the folder has only unfinished files (*drafts*), and there is
+/// nothing to check yet.
 struct FirstSnapshot {
     let folder: String
-    /// Programs that read JSON may have joined the two outputs.
+    /// Whether to print no progress. That is for `--json`, whose reader may have joined standard
+    /// error to standard output.
     let isQuiet: Bool
 
     /// How long the program may take to start and lock the folder.
@@ -15,12 +18,12 @@ struct FirstSnapshot {
     /// Returns at once if the folder has anything but drafts.
     func wait() {
         var progressAt = SystemClock.monotonicNow()
-        var told: Int?
+        var reportedBytes: Int?
         while let bytes = draftBytes {
             let (now, isRunning) = (SystemClock.monotonicNow(), isProgramRunning)
-            if isRunning, bytes != told {
+            if isRunning, bytes != reportedBytes {
                 say("waiting for the first snapshot: \(bytes) bytes so far\n")
-                (told, progressAt) = (bytes, now)
+                (reportedBytes, progressAt) = (bytes, now)
             }
             if now >= progressAt + (isRunning ? Self.silenceTimeout : Self.startTimeout) {
                 guard isRunning else { return }
@@ -39,7 +42,8 @@ struct FirstSnapshot {
         guard let names = try? disk.list(directory: folder),
             names.allSatisfy({ ["lock", "lost+found"].contains($0) || Self.isDraft($0) })
         else { return nil }
-        // The log's drafts grow even if no snapshot ever arrives.
+        // Count only the snapshot's drafts, whose names begin with zeros. The log's drafts grow
+        // even if no snapshot ever arrives.
         return names.filter { $0.hasPrefix("00000000000000000000.") }.reduce(0) { sum, name in
             guard let file = try? disk.open("\(folder)/\(name)", mode: .existing) else {
                 return sum
@@ -53,8 +57,8 @@ struct FirstSnapshot {
         name.hasSuffix(".part") || name.hasSuffix(".new")
     }
 
-    /// Only reads the holder's process id, because testing the lock could make the program fail to
-    /// get it.
+    /// Whether the backup program runs. This only reads the process id in the lock file, because
+    /// testing the lock could make the program fail to get it.
     private var isProgramRunning: Bool {
         let text = String(decoding: (try? readFile("\(folder)/lock")) ?? [], as: UTF8.self)
         return Int(text.dropLast()).map { FileSystem.exists("/proc/\($0)") } ?? false

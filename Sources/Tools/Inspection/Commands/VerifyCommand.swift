@@ -4,7 +4,8 @@ import NodeDirectory
 import Primitives
 import SystemIO
 
-/// `holdfast verify DIR|FILE`.
+/// `holdfast verify DIR|FILE`: checks a stopped node's directory, a backup folder or a backup file,
+/// and prints the result.
 package enum VerifyCommand {
     private static let description = """
         Prints a line for each check: the directory's node; every shard's file, with SQLite's own
@@ -104,7 +105,8 @@ package enum VerifyCommand {
         time > .zero ? (SystemClock.wallNow() - time).rawValue / 1_000 : nil
     }
 
-    /// No backup can tell whether something happened after its end, but its owner can.
+    /// Says how old the backup's newest entry is. No backup can show whether something happened
+    /// after its end, but its owner can judge that from the age.
     private static func ageLine(_ time: WallTime) -> String {
         guard let seconds = age(of: time) else { return "It has no event and no sale.\n" }
         guard seconds >= 0 else { return "Its newest entry is ahead of this machine's clock.\n" }

@@ -4,6 +4,11 @@ import Primitives
 import SystemIO
 
 /// `holdfast certificate EVENT` and `holdfast certificate check FILE`.
+///
+/// A certificate is the cluster's public record of a finished sale, with one anonymous line for
+/// each order. It lets anybody check that the seat limits and the waiting room's order were kept.
+/// The first command issues and prints it. The second checks a saved file: it recomputes the totals
+/// (see `SaleCertificate`), and compares the file with the cluster's copy.
 package enum CertificateCommand {
     private static let description = """
         Without a command, it issues a certificate of a finished sale and prints it. The certificate
@@ -38,8 +43,8 @@ package enum CertificateCommand {
         let id = answer.document?["certificate_id"]?.text ?? ""
         let certificate = try fetch(id, of: event, arguments)
         writeToStandardOutput(certificate.file)
-        if let fault = certificate.findings.first(where: { !$0.isSound }) {
-            throw CommandFailure("\(fault.name): \(fault.text)")
+        if let wrong = certificate.findings.first(where: { !$0.isSound }) {
+            throw CommandFailure("\(wrong.name): \(wrong.text)")
         }
         return ExitCode.success
     }
@@ -76,8 +81,9 @@ package enum CertificateCommand {
         let order = certificate.orders.first { $0.hash == hash }
         let text = order.map { order in
             let count = certificate.orders.count { $0.buyer == order.buyer }
-            let way = order.turn.map { "turn \($0.number) while serving \($0.serving)" }
-            return "seats: \(order.seats), by \(way ?? String(order.way)); your orders: \(count)"
+            let basis = order.turn.map { "turn \($0.number) while serving \($0.serving)" }
+            return
+                "seats: \(order.seats), by \(basis ?? order.basis.rawValue); your orders: \(count)"
         }
         return .init(
             "your order", text ?? "", isSound: order != nil,
@@ -98,7 +104,8 @@ package enum CertificateCommand {
                 + "\(other.subtracting(own).count)")
     }
 
-    /// A linearizable read, because a follower may not know a new certificate yet.
+    /// Downloads a certificate. The read is linearizable, because a follower may not know a new
+    /// certificate yet.
     private static func fetch(
         _ id: String, of event: String, _ arguments: ParsedArguments
     ) throws -> SaleCertificate {

@@ -1,18 +1,30 @@
 import CommandSupport
 import Primitives
 
-/// A certificate's public text, and the totals derived from it. A certificate's file is the same
-/// text with a paragraph of totals between its facts and its orders.
+/// Parses the certificate of a finished sale, and recomputes its totals. The cluster's text has two
+/// paragraphs: facts about the sale, and a list with one line for each order. The file that
+/// `holdfast certificate` writes has a third paragraph between them, with the totals.
+///
+/// The line `3f… 9a… 2 0 4 turn 17 20` is an order with its hashed id and its buyer's pseudonym. It
+/// has 2 seats, of which it received 0 from others, under a limit of 4 seats for each buyer. Its
+/// buyer had number 17 in the waiting room, when the numbers up to 20 had been called.
 struct SaleCertificate {
+    /// On what grounds a buyer could take their seats. The certificate calls this the `way`.
+    enum Basis: String, CaseIterable {
+        case open, turn, seller, presale, exchange, wish
+    }
+
     struct Order {
         var hash: Substring
         var buyer: Substring
         var seats: Int
+        /// The seats that came from another buyer or a reissue, which don't count for the limit.
         var received: Int
-        /// `Int.max` if there is no limit.
-        var limit: Int
-        var way: Substring
-        /// Only for orders that were made in a turn.
+        /// The most seats that a buyer could have. Nil if there was no limit.
+        var limit: Int?
+        var basis: Basis
+        /// Only for orders from the waiting room: the buyer's number, and the highest number that
+        /// had been called.
         var turn: (number: Int, serving: Int)?
     }
 
@@ -21,8 +33,6 @@ struct SaleCertificate {
     let orders: [Order]
     private let head: Substring
     private let list: Substring
-
-    fileprivate static let ways = ["open", "turn", "seller", "presale", "exchange", "wish"]
 
     init(text: String) throws(CommandFailure) {
         let parts = text.paragraphs
@@ -55,7 +65,7 @@ struct SaleCertificate {
 
     var file: String {
         var totals = ["orders \(orders.count)", "buyers \(buyers.count)", "sold \(orders.seats)"]
-        totals += seatsByWay.map { "sold_by_\($0) \($1)" }
+        totals += seatsByBasis.map { "sold_by_\($0) \($1)" }
         totals += seatsByLimit.map { "sold_with_limit_\($0) \($1)" }
         totals += [
             "buyers_over_limit \(buyersOverLimit)", "orders_out_of_turn \(ordersOutOfTurn)",
@@ -68,20 +78,21 @@ struct SaleCertificate {
 
     private var buyers: [Substring: [Order]] { Dictionary(grouping: orders, by: \.buyer) }
 
-    private var seatsByWay: [(String, Int)] {
-        Self.ways.map { way in (way, orders.filter { $0.way == way }.seats) }
+    private var seatsByBasis: [(String, Int)] {
+        Basis.allCases.map { basis in (basis.rawValue, orders.filter { $0.basis == basis }.seats) }
     }
 
     private var seatsByLimit: [(String, Int)] {
-        Dictionary(grouping: orders, by: \.limit).sorted { $0.key < $1.key }
-            .map { ($0 == .max ? "none" : "\($0)", $1.seats) }
+        Dictionary(grouping: orders, by: \.limit).sorted { $0.key ?? .max < $1.key ?? .max }
+            .map { limit, orders in (limit.map { "\($0)" } ?? "none", orders.seats) }
     }
 
-    /// A lowered limit takes no seats away, so the highest limit among a buyer's orders applies.
+    /// The number of buyers with too many seats. A lowered limit takes no seats away, so the
+    /// highest limit among a buyer's orders applies.
     private var buyersOverLimit: Int {
         buyers.values.count { orders in
             orders.reduce(0) { $0 + max(0, $1.seats - $1.received) }
-                > orders.map(\.limit).max() ?? 0
+                > orders.map { $0.limit ?? .max }.max() ?? 0
         }
     }
 
@@ -97,8 +108,8 @@ struct SaleCertificate {
     }
 
     var findings: [DrawCheck.Finding] {
-        func list(_ counts: [(String, Int)], _ word: String) -> String {
-            let parts = counts.filter { $1 > 0 }.map { "\($1) \(word) \($0)" }
+        func list(_ counts: [(String, Int)], _ label: String) -> String {
+            let parts = counts.filter { $1 > 0 }.map { "\($1) \(label) \($0)" }
             return parts.isEmpty ? "" : "; seats: \(parts.joined(separator: ", "))"
         }
         let seats = Int(self["seats"]) ?? 0
@@ -113,7 +124,7 @@ struct SaleCertificate {
                 "limits", "kept" + list(seatsByLimit, "with limit"), isSound: overLimit == 0,
                 fault: "buyers with more seats than their limit: \(overLimit)"),
             .init(
-                "turns", "kept" + list(seatsByWay, "by"), isSound: outOfTurn == 0,
+                "turns", "kept" + list(seatsByBasis, "by"), isSound: outOfTurn == 0,
                 fault: "orders that were made out of turn: \(outOfTurn)"),
         ]
     }
@@ -136,16 +147,16 @@ struct SaleCertificate {
 
 extension SaleCertificate.Order {
     fileprivate init?(_ line: Substring) {
-        let words = line.pieces(" ")
+        let fields = line.pieces(" ")
         // 32 bits each, so that no sum overflows.
-        let numbers = words.map { UInt32($0).map(Int.init) }
-        guard words.count == 8, let seats = numbers[2], let received = numbers[3],
-            let limit = words[4] == "none" ? Int.max : numbers[4],
-            SaleCertificate.ways.contains(String(words[5]))
+        let numbers = fields.map { UInt32($0).map(Int.init) }
+        guard fields.count == 8, let seats = numbers[2], let received = numbers[3],
+            fields[4] == "none" || numbers[4] != nil,
+            let basis = SaleCertificate.Basis(rawValue: String(fields[5]))
         else { return nil }
         self.init(
-            hash: words[0], buyer: words[1], seats: seats, received: received, limit: limit,
-            way: words[5], turn: words[5] == "turn" ? (numbers[6] ?? 0, numbers[7] ?? 0) : nil)
+            hash: fields[0], buyer: fields[1], seats: seats, received: received, limit: numbers[4],
+            basis: basis, turn: basis == .turn ? (numbers[6] ?? 0, numbers[7] ?? 0) : nil)
     }
 }
 

@@ -4,6 +4,12 @@ import Primitives
 import SystemIO
 
 /// `holdfast order compare`: after a restore, finds what the cluster has lost, and repeats it.
+///
+/// This file has the options and the output. `Comparison` produces the report, which has a *line*
+/// for each thing that the cluster lacks. With `--apply`, `Repair` carries out the lines that need
+/// no decision. "The lock" is the state after `restore --repair`, in which shops and tills are
+/// locked out until the repair ends. To *honour* a lost order is to sell its seats to the same
+/// buyer again.
 enum OrderComparison {
     /// The exit code of `--apply` if lines are left for a person.
     private static let unfinishedExitCode: Int32 = 3

@@ -4,9 +4,17 @@ import Inventory
 import Primitives
 import SystemIO
 
-/// Recomputes a draw from its public data. Each line of the draw's list begins with an entry's
-/// hash, and may continue after it.
+/// Recomputes a draw from its public data, to show that nobody has chosen its order.
+///
+/// Buyers who arrive before a sale opens wait in a *lobby*, and a draw then shuffles them.
+/// Beforehand, the cluster publishes the SHA-256 of a secret (the *commitment*). When the lobby
+/// closes, it publishes the list of entries and its digest. The shuffle's key is a hash of the
+/// secret, that digest, and a *beacon's* value, which is a public random number from drand that
+/// appears only after the lobby has closed.
+///
+/// Each line of the list begins with the hash of a buyer's ticket, and may continue after it.
 struct DrawCheck {
+    /// The result of one check, which is a line of the report.
     struct Finding {
         enum Verdict {
             case sound
@@ -57,7 +65,7 @@ struct DrawCheck {
     private var list = SHA256()
     /// The number of lines so far.
     private(set) var count: UInt32 = 0
-    /// The current line's hash, as far as it has arrived.
+    /// The hash at the start of the current line, as far as it has arrived.
     private var line: [UInt8] = []
     /// The ticket's position in the list, from 0.
     private(set) var place: UInt32?
@@ -76,7 +84,7 @@ struct DrawCheck {
         }
         guard let entriesDigest = bytes("entries_digest", draw),
             let entries = draw["entries"]?.integer,
-            let closedAt = (draw["closed_at"]?.text).flatMap({ WallTime(rfc3339: Array($0.utf8)) })
+            let closedAt = draw.time("closed_at")
         else {
             throw CommandFailure(
                 draw["secret"] == nil

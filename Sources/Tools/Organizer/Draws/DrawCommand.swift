@@ -5,6 +5,10 @@ import Primitives
 import SystemIO
 
 /// `holdfast draw check` and `holdfast draw beacon`.
+///
+/// A draw shuffles the buyers who were in a waiting room's lobby when the sale opened. A beacon is
+/// a public source of randomness, whose value goes into the draw. `check` verifies a draw (see
+/// `DrawCheck`), and `beacon` delivers the value (see `BeaconFetcher`).
 package enum DrawCommand {
     private static let checkDescription = """
         It reads the public data of a draw, recomputes the order, and shows what it is based on. You
@@ -100,14 +104,15 @@ package enum DrawCommand {
             return .more
         }
         guard let ticket else { return check.findings.report() }
-        let place = try client.answer(
+        let shownTicket = try client.answer(
             to: ClusterClient.Call(method: .get, url: "\(queue)/\(ticket.text)", returned: [404]))
-        let shown = place.document?["number"]?.integer
+        let shown = shownTicket.document?["number"]?.integer
         return (check.findings + [finding(of: ticket, shown: shown, in: check)]).report()
     }
 
-    /// A ticket ends with its position in the order of arrival. So it is a receipt for one line of
-    /// the list, or for a number after the drawn ones.
+    /// Checks the number that the cluster shows for a ticket. A ticket's id ends with its position
+    /// in the order of arrival. A ticket from the lobby must be on that line of the list, and gets
+    /// its number from the draw. A later ticket must keep its position as its number.
     private static func finding(
         of ticket: TicketID, shown: Int64?, in check: DrawCheck
     ) -> DrawCheck.Finding {

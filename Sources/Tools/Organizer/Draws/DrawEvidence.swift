@@ -3,17 +3,18 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// The user's evidence about a draw, other than the cluster's current answers. A lying node can
-/// make all of those answers agree with each other.
+/// What the user of `holdfast draw check` knows about a draw (the shuffle of a waiting room or
+/// ballot) from other sources than the cluster's current answers. Those answers alone prove little,
+/// because a lying node can make them all agree with each other.
 struct DrawEvidence {
-    /// The beacon's real value.
+    /// The random value of the draw's round of drand, which the user has fetched themselves.
     var value: [UInt8]?
     /// When a ballot's sale opened.
     var opensAt: WallTime?
     /// Earlier answers that have the `draw`.
     var saved: [(path: String, answer: JSONValue)] = []
 
-    /// A line for each saved answer.
+    /// Compares each saved answer with the current draw. What was once published must not change.
     func findings(of draw: JSONValue) -> [DrawCheck.Finding] {
         guard !saved.isEmpty else {
             let text = "nothing, so this check can't tell whether the list was replaced afterwards"
@@ -39,7 +40,7 @@ struct DrawEvidence {
         where before?["beacon"]?[name] != draw["beacon"]?[name] {
             return "another value of beacon.\(name)"
         }
-        // Everybody who had joined while the lobby was open is owed an entry.
+        // Everybody who had joined before the sale opened must have an entry in the list.
         guard before?["entries"] == nil,
             let joined = (answer["joined"] ?? answer["wishes"])?.integer,
             joined > draw["entries"]?.integer ?? 0

@@ -1,9 +1,10 @@
 import CommandSupport
 import HTTPProtocol
 
-/// An event's seats and their states, from its seat map.
+/// An event's seats and their states, read from its seat map. `holdfast order import` uses it to
+/// find the seats that another system's table names, however they are spelled there.
 struct HallSeats {
-    /// The letters of a seat map.
+    /// A seat's state, with the letter that stands for it in a seat map.
     enum State: Character {
         case available = "A"
         case held = "H"

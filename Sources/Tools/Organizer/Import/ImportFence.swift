@@ -1,16 +1,23 @@
+import API
 import CommandSupport
 import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Keeps buyers away from the seats of an import, also after the import has crashed.
+/// Keeps buyers away from the seats that `holdfast order import` is about to book, even if the
+/// import crashes.
 ///
-/// The seats wait in an allotment with a secret code, which is open even before the sale is. Each
-/// run sets its own code, so a later run stops an earlier one that is still going.
+/// The seats wait in an allotment (a named set of seats) with a secret code. The allotment is open
+/// even before the sale is. Each run sets its own code, so a later run stops an earlier one that is
+/// still going.
 ///
 /// A paused event refuses every hold. So the import resumes it, and in the same request moves its
-/// `on_sale_at` to the last possible moment. An allotment without seats remembers the former time.
-/// All of this is stored in the cluster, so the next run can undo it.
+/// `on_sale_at` to the last possible moment, which keeps the public out. An allotment without seats
+/// remembers the former time. All of this is stored in the cluster, so the next run can undo it.
+///
+/// For example, a paused show ends on 16 January at 22:00, and has been on sale since 1 December.
+/// During the import it has the status `on_sale`, with a sale that starts on 16 January at 22:00.
+/// Afterwards it is paused again, with the start on 1 December.
 struct ImportFence {
     enum Allotment: String, CaseIterable {
         /// Seats that were on sale. They go back on sale if their order is cancelled.
@@ -19,47 +26,64 @@ struct ImportFence {
         case blocked = "import-blocked"
     }
 
-    /// Its `closes_at` is the import's `on_sale_at`, and its `code` is the event's own.
+    /// The event as it was when the import began.
+    private struct Event {
+        let document: JSONValue
+        let id: String
+        let status: APIEventStatus
+        let onSaleAt, offSaleAt: WallTime?
+        /// The show's end, or else its start.
+        let end: WallTime
+        let isCancellationScheduled: Bool
+
+        init(_ event: JSONValue) {
+            let state = EventState(event)
+            (document, id, status) = (event, state.id, state.status)
+            (onSaleAt, offSaleAt) = (event.time("on_sale_at"), event.time("off_sale_at"))
+            end = event.time("ends_at") ?? event.time("starts_at") ?? .zero
+            isCancellationScheduled = event.value("cancel_at") != nil
+        }
+    }
+
+    /// The name of the allotment without seats. Its `closes_at` stores the `on_sale_at` that the
+    /// import has set, and its `code` stores the event's original `on_sale_at`.
     static let pauseRecord = "import-pause"
     /// Marks the import's holds, so that the next run can release those that a crash has left.
     static let holdPrefix = "import_"
 
     let code = Hex.encode(SecureRandom.bytes(count: 16))
     private let client: OrganizerClient
-    private let event: JSONValue
+    private let event: Event
     private let eventPath: String
-    private let allotments: [JSONValue]
-    private var leftHolds: [JSONValue] = []
+    private let allotments: [AllotmentState]
+    /// The holds that an interrupted import has left.
+    private var leftHolds: [OpenHold] = []
     /// The seats that an interrupted import has kept or held, with their allotments.
     private(set) var keptSeats: [String: Allotment] = [:]
 
-    /// Only reads.
+    /// Reads what earlier imports have left, and changes nothing.
     init(_ client: OrganizerClient, _ event: JSONValue, _ hall: HallSeats) throws {
-        (self.client, self.event) = (client, event)
-        eventPath = path("/events", event["event_id"]?.text ?? "")
-        allotments =
-            try client.read(eventPath + "/allotments?consistency=linearizable").document?.list(
-                "data") ?? []
-        for allotment in Allotment.allCases
-        where terms(of: allotment.rawValue)?["available"]?.integer ?? 0 > 0 {
-            for seat in try freeSeats(
-                of: allotment, code: terms(of: allotment.rawValue)?["code"]?.text)
+        (self.client, self.event) = (client, Event(event))
+        eventPath = path("/events", self.event.id)
+        allotments = AllotmentState.all(
+            in: try client.read(eventPath + "/allotments?consistency=linearizable").document)
+        for allotment in Allotment.allCases {
+            guard let terms = terms(of: allotment.rawValue), terms.hasFreeSeats else { continue }
+            for seat in try freeSeats(of: allotment, code: terms.code)
             where hall.states[seat] == .blocked {
                 keptSeats[seat] = allotment
             }
         }
-        leftHolds = try client.list(eventPath + "/reservations").filter {
-            $0["status"]?.text == "held"
-                && $0["client_reservation_id"]?.text?.hasPrefix(Self.holdPrefix) == true
-        }
+        leftHolds = try client.list(eventPath + "/reservations").compactMap(OpenHold.init)
+            .filter { $0.key.hasPrefix(Self.holdPrefix) }
         for hold in leftHolds {
-            let allotment = Allotment(rawValue: hold["allotment"]?.text ?? "") ?? .blocked
-            for seat in hold.seatIDs { keptSeats[seat] = allotment }
+            let allotment = hold.allotment.flatMap(Allotment.init) ?? .blocked
+            for seat in hold.seats { keptSeats[seat] = allotment }
         }
     }
 
-    private func terms(of name: String) -> JSONValue? {
-        allotments.first { $0["allotment"]?.text == name }
+    private func terms(of name: String) -> AllotmentState? {
+        allotments.first { $0.name == name }
     }
 
     /// The seats that a hold from this allotment could have, including public ones.
@@ -95,9 +119,9 @@ struct ImportFence {
         for hold in leftHolds {
             do throws(CommandFailure) {
                 _ = try client.sendWrite(
-                    .delete, path("/reservations", hold["hold_id"]?.text ?? ""))
+                    .delete, path("/reservations", hold.id))
             } catch {
-                guard error.problemCode == "hold_expired" else { throw error }
+                guard error.problem == .holdExpired else { throw error }
             }
         }
         for allotment in Allotment.allCases {
@@ -112,10 +136,9 @@ struct ImportFence {
     /// Whether a later run has replaced this run's code.
     func isTakenOver() throws -> Bool {
         let now = try client.read(eventPath + "/allotments?consistency=linearizable").document
-        return (now?.list("data") ?? []).contains { terms in
-            guard let name = terms["allotment"]?.text, Allotment(rawValue: name) != nil
-            else { return false }
-            return ![code, self.terms(of: name)?["code"]?.text].contains(terms["code"]?.text)
+        return AllotmentState.all(in: now).contains { terms in
+            guard Allotment(rawValue: terms.name) != nil else { return false }
+            return ![code, self.terms(of: terms.name)?.code].contains(terms.code)
         }
     }
 
@@ -124,11 +147,11 @@ struct ImportFence {
     /// - Parameter imported: the seats that were imported, and may have come back since.
     func release(imported: Set<String>) throws -> [String] {
         let map = try client.read(eventPath + "/seatmap?consistency=linearizable").document
-        let now = try ImportFence(client, event, HallSeats(map ?? .null))
+        let now = try ImportFence(client, event.document, HallSeats(map ?? .null))
         var left: [String] = []
         for allotment in Allotment.allCases {
-            guard let terms = now.terms(of: allotment.rawValue), terms.value("closes_at") == nil,
-                terms["code"]?.text == code
+            guard let terms = now.terms(of: allotment.rawValue), terms.closesAt == nil,
+                terms.code == code
             else { continue }
             let seats = now.keptSeats.filter { $1 == allotment && !imported.contains($0) }.keys
             left += seats
@@ -160,38 +183,38 @@ struct ImportFence {
 
     // MARK: paused events
 
-    private var isPaused: Bool { event["status"]?.text == "paused" }
-    private var takesOrders: Bool { isPaused || event["status"]?.text == "on_sale" }
+    private var isPaused: Bool { event.status == .paused }
+    private var takesOrders: Bool { event.status.isOnSaleOrPaused }
 
     /// Whether an interrupted import has resumed the event, and nobody has set `on_sale_at` since.
     private var isLeftResumed: Bool {
-        let time = terms(of: Self.pauseRecord)?["closes_at"]?.text
-        return time != nil && time == event["on_sale_at"]?.text
+        let time = terms(of: Self.pauseRecord)?.closesAt
+        return time != nil && time == event.onSaleAt
     }
 
     /// The event's own `on_sale_at`, or `none`.
     private var ownOpening: String {
-        (isLeftResumed ? terms(of: Self.pauseRecord)?["code"] : event["on_sale_at"])?.text ?? "none"
+        (isLeftResumed ? terms(of: Self.pauseRecord)?.code : event.onSaleAt?.text) ?? "none"
     }
 
     /// The latest `on_sale_at` that the event accepts.
     private var lastOpening: WallTime {
-        let end = event.time("ends_at") ?? event.time("starts_at") ?? .zero
-        return event.time("off_sale_at").map { min(end, WallTime($0.rawValue - 1)) } ?? end
+        event.offSaleAt.map { min(event.end, WallTime($0.rawValue - 1)) } ?? event.end
     }
 
-    /// Throws if the event can't take orders, or only if buyers could buy during its pause.
+    /// Throws if the event can't take orders, or if resuming it would let buyers in while it is
+    /// meant to be paused.
     func checkEvent(at now: WallTime) throws(CommandFailure) {
-        let (id, status) = (event["event_id"]?.text ?? "", event["status"]?.text ?? "")
+        let (id, status) = (event.id, event.status)
         guard takesOrders else {
             throw CommandFailure("the event is \(status), so it takes no orders")
         }
-        guard event.value("cancel_at") == nil else {
+        guard !event.isCancellationScheduled else {
             throw CommandFailure(
                 "the event is about to be cancelled; first run `holdfast event cancel \(id) --undo`"
             )
         }
-        guard isPaused, event.time("off_sale_at").map({ now < $0 }) ?? true else { return }
+        guard isPaused, event.offSaleAt.map({ now < $0 }) ?? true else { return }
         let soon = now + .seconds(3_600)
         let reason = "the import has to resume the paused event, and buyers could then buy"
         guard soon < lastOpening else {
@@ -199,20 +222,20 @@ struct ImportFence {
                 "\(reason), because its sale can't be postponed; first run "
                     + "`holdfast event set \(id) --on-sale none --off-sale \(now.text)`")
         }
-        for terms in allotments where terms["available"]?.integer ?? 0 > 0 {
-            guard let name = terms["allotment"]?.text, Allotment(rawValue: name) == nil,
-                terms.time("opens_at") ?? soon < soon, now < terms.time("closes_at") ?? soon
-            else { continue }
+        for terms in allotments where terms.hasFreeSeats && Allotment(rawValue: terms.name) == nil {
+            let opensSoon = terms.opensAt.map { $0 < soon } ?? false
+            let hasClosed = terms.closesAt.map { $0 <= now } ?? false
+            guard opensSoon, !hasClosed else { continue }
             throw CommandFailure(
                 "\(reason) from an open allotment; first run "
-                    + "`holdfast event allot \(shellLine([id, name])) --opens-at none`")
+                    + "`holdfast event allot \(shellLine([id, terms.name])) --opens-at none`")
         }
     }
 
     /// Lets the import hold seats of a paused event.
     func resume() throws {
         guard isPaused else { return }
-        let time = isLeftResumed ? event["on_sale_at"] : .string(lastOpening.text)
+        let time = isLeftResumed ? event.document["on_sale_at"] : .string(lastOpening.text)
         try put(Self.pauseRecord, ["code": .string(ownOpening), "closes_at": time])
         try patch(["status": .string("on_sale"), "on_sale_at": time])
     }

@@ -4,8 +4,9 @@ import HTTPProtocol
 import Inventory
 import SeatingPlans
 
-/// What an import has left to do. It follows from the table and the cluster alone, so a repeated
-/// import needs no file of its own.
+/// What `holdfast order import` has left to do: the orders of the table that the cluster doesn't
+/// have yet, and the errors that prevent booking them. The plan follows from the table and the
+/// cluster alone, so a repeated import needs no file of its own.
 struct ImportPlan {
     /// The event as the import finds it.
     struct Sale {
@@ -29,7 +30,7 @@ struct ImportPlan {
 
     private let sale: Sale
 
-    /// - Parameter void: the lines that the table leaves out, with their orders' numbers.
+    /// - Parameter void: the table's lines that aren't paid, with their orders' numbers.
     init(_ table: [SoldOrder], void: [SoldOrder], _ sale: Sale) {
         self.sale = sale
         let earlier = sale.orders.byImportReference
@@ -65,7 +66,8 @@ struct ImportPlan {
         faults.append(PlanFault(line: line, message))
     }
 
-    /// An order that was imported stays as it is, even if it has been changed or cancelled since.
+    /// Reports how the table differs from an order that is already imported. That order stays as it
+    /// is, even if it has been changed or cancelled since.
     private mutating func compare(_ order: SoldOrder, with booked: OrderState) {
         imported.append(booked)
         // Standing places are interchangeable.
@@ -82,7 +84,7 @@ struct ImportPlan {
                     + "run `holdfast order cancel \(booked.id) --refund 0`, and give it a new "
                     + "number")
         }
-        let email = booked.holder.details?["email"]?.text
+        let email = booked.holder.email
         let types = Dictionary(booked.fares.map { ($0.seat, $0.ticketType) }) { first, _ in first }
         let hasOtherType = order.tickets.contains {
             $0.type != nil && types[$0.seat] ?? $0.type != $0.type

@@ -4,7 +4,8 @@ import Primitives
 import Synchronization
 import SystemIO
 
-/// Books orders on several threads, so that many of them share one write to the nodes' logs.
+/// Books the orders of `holdfast order import`, each with a hold and a commit. It uses several
+/// threads, so that many orders share one write to the nodes' logs.
 final class ImportWorkers: Sendable {
     /// The bodies of one order's two requests.
     struct Job: Sendable {

@@ -1,7 +1,8 @@
 import API
 import SeatingPlans
 
-/// The meaning of a column in a table of orders. The raw value describes it to the operator.
+/// The meaning of a column in the table that `holdfast order import` reads. The raw value describes
+/// the column to the operator.
 enum OrderColumn: String, CaseIterable {
     case order = "order number"
     case seatID = "seat ids"
@@ -11,7 +12,8 @@ enum OrderColumn: String, CaseIterable {
     case minorPrice = "price of each seat, in minor units"
     case amount = "amount of the line"
     case orderTotal = "total of the order"
-    /// These two names are clear only if the line has one seat, or if the order has one line.
+    /// These two are ambiguous. `price` is accepted only if the line has one seat, and `total` only
+    /// if the order has one line.
     case price, total
     case currency, status
     case ticketType = "ticket type"
@@ -26,7 +28,8 @@ enum OrderColumn: String, CaseIterable {
     /// The columns that say what was paid. The first one in this list that a table has counts.
     static let money: [Self] = [.seatPrice, .minorPrice, .amount, .orderTotal, .price, .total]
 
-    /// In lower case and without punctuation. If a table has several, the earliest counts.
+    /// The headers that have this meaning, in lower case and without punctuation. If a table has
+    /// several of them, the earliest in this list counts.
     private var names: String {
         switch self {
         case .order:

@@ -7,7 +7,9 @@ import SystemIO
 
 /// `holdfast order import`: books the orders that another system has sold.
 ///
-/// Each order is a hold with the old prices, and a commit with `paid`, so no provider is asked.
+/// Each order becomes a hold with the old prices, and a commit with `paid`, so no payment provider
+/// is asked. `OrderTable` reads the file, `ImportPlan` finds the orders that aren't booked yet,
+/// `ImportFence` keeps buyers away from their seats, and `ImportWorkers` books them.
 struct OrderImport {
     struct Options {
         var event: String
@@ -107,7 +109,7 @@ struct OrderImport {
         var sale = ImportPlan.Sale(event: EventState(event), hall: hall, orders: try readOrders())
         sale.keptSeats = Set(fence.keptSeats.keys)
         sale.seatsPerUserMax = event["max_seats_per_user"]?.integer
-        // Only the API's description tells this setting.
+        // The limit of seats in a hold is a node's setting, which only the OpenAPI document shows.
         let schemas = (try? client.read("/openapi.json"))?.document?["components"]?["schemas"]
         if let limit = schemas?["HoldRequest"]?["properties"]?["seat_ids"]?["maxItems"]?.integer {
             sale.seatsPerOrderMax = limit
@@ -237,7 +239,7 @@ struct OrderImport {
         let silent = orders.filter {
             $0.status == .confirmed && $0.metadata?[ImportMark.mailKey] == nil
         }
-        let addresses = Set(silent.compactMap { $0.holder.details?["email"]?.text }).sorted()
+        let addresses = Set(silent.compactMap { $0.holder.email }).sorted()
         for (index, address) in addresses.enumerated() {
             if index.isMultiple(of: 1_000) {
                 writeToStandardError("requesting mail for \(addresses.count - index) addresses\n")

@@ -5,6 +5,10 @@ import Inventory
 import Primitives
 import SeatingPlans
 
+// Reads the CSV table of `holdfast order import`, which another ticketing system has exported.
+// Under the header `Order,Seat,Amount`, the lines `1001,A-1,45.00` and `1001,A-2,30.00` become one
+// order with two tickets. Errors are collected with their lines, so that one run reports them all.
+
 /// An order that another system has sold.
 struct SoldOrder {
     struct Ticket {
@@ -57,10 +61,10 @@ struct OrderTable {
     private var indexByNumber: [String: Int] = [:]
     private var totals: [String: Int64] = [:]
 
-    private static let paidWords = [
+    private static let paidStatuses = [
         "confirmed", "paid", "sold", "booked", "completed", "valid", "bezahlt",
     ]
-    private static let voidWords = [
+    private static let voidStatuses = [
         "cancelled", "canceled", "refunded", "failed", "expired", "storniert",
     ]
     private static let symbols = ["EUR": "€", "GBP": "£", "JPY": "¥", "INR": "₹"]
@@ -88,7 +92,8 @@ struct OrderTable {
             && sheet.lines.contains { OrderID($0.cells[.order] ?? "") != nil }
         numberColumn = [.order, .reference].first(where: has)
         notes = [sheet.encodingNote].compactMap(\.self) + columnNotes
-        // Sum is also a surname.
+        // Skip a line of totals. If it names seats, it is an order, because "Sum" is also a
+        // surname.
         for line in sheet.lines where !line.beginsLikeTotal || (try? tickets(in: line)) != nil {
             do throws(PlanFault) { if try isSold(line) { try read(line) } } catch {
                 faults.append(error)
@@ -104,7 +109,7 @@ struct OrderTable {
         checkQuantities()
     }
 
-    /// Says which column was taken for what.
+    /// Tells the operator how each column was read, and which columns were ignored.
     private var columnNotes: [String] {
         var unused = OrderColumn.money.filter { $0 != moneyColumn }
         if !isExport {
@@ -127,12 +132,12 @@ struct OrderTable {
     }
 
     private mutating func isSold(_ line: Line) throws(PlanFault) -> Bool {
-        guard let status = line.cells[.status]?.lowercased(), !Self.paidWords.contains(status)
+        guard let status = line.cells[.status]?.lowercased(), !Self.paidStatuses.contains(status)
         else { return true }
         if status == "pending" {
             notes.append(
                 "line \(line.number) is left out because it isn't paid, so its seats stay on sale")
-        } else if !Self.voidWords.contains(status) {
+        } else if !Self.voidStatuses.contains(status) {
             throw sheet.fault(line, .status, "is unknown; write paid, pending or cancelled")
         }
         if let number = try? number(in: line, (try? tickets(in: line)) ?? []) {
@@ -141,7 +146,8 @@ struct OrderTable {
         return false
     }
 
-    /// Reports every bad cell of the line. Its seats still count, so that a doubled one is found.
+    /// Adds the line to its order, and reports every bad cell. The seats of a bad line still count,
+    /// so that a seat that is listed twice is found.
     private mutating func read(_ line: Line) throws(PlanFault) {
         var found: [PlanFault] = []
         defer { faults += found }
@@ -189,7 +195,8 @@ struct OrderTable {
         }
     }
 
-    /// The first seats get the remainder: 10.00 for three seats is 3.34, 3.33 and 3.33.
+    /// Divides a total among the tickets. The first ones get the remainder: 10.00 for three seats
+    /// is 3.34, 3.33 and 3.33.
     private static func spread(_ total: Int64, over tickets: inout [SoldOrder.Ticket]) {
         let count = Int64(tickets.count)
         for index in tickets.indices {
@@ -197,7 +204,8 @@ struct OrderTable {
         }
     }
 
-    /// A line that names fewer seats than its quantity would leave sold seats on sale.
+    /// Reports lines whose quantity is more than their order's seats, because the seats that aren't
+    /// named would stay on sale.
     private mutating func checkQuantities() {
         guard sheet.columns[.quantity] != nil else { return }
         var counts: [Int: Int] = [:]
@@ -212,7 +220,8 @@ struct OrderTable {
         }
     }
 
-    /// A price of 4500 without decimals, for seats that cost 45.00 today, is probably in cents.
+    /// Reports prices that look like minor units. A price of 4500 without decimals, for seats that
+    /// cost 45.00 today, is probably in cents.
     private mutating func checkUnit(_ event: JSONValue) {
         let highest = event["prices"]?.members.compactMap(\.value.integer).max() ?? 0
         let prices = orders.flatMap(\.tickets).map(\.price).filter { $0 > 0 }.sorted()
@@ -250,7 +259,8 @@ extension OrderTable {
 
     private func tickets(in line: Line) throws(PlanFault) -> [SoldOrder.Ticket] {
         let (section, row) = (try sheet.id(line, .section), try sheet.id(line, .row))
-        // Another system's `seat_id` may be a key of its database.
+        // Prefer the column "seat", because another system's `seat_id` may be a key of its
+        // database.
         let isByID = line.cells[.seat] == nil || isExport
         let column: OrderColumn = isByID && sheet.columns[.seatID] != nil ? .seatID : .seat
         let cell = try sheet.id(line, column)
@@ -336,7 +346,7 @@ extension OrderTable {
             }
             return amount
         }
-        // A later cancellation must not refund the same money again.
+        // Deduct what was refunded, so that a later cancellation doesn't refund it again.
         let refunded = isExport && line.cells[.refunded] != nil ? try amount(.refunded) : 0
         return max(0, try amount(moneyColumn) - refunded)
     }
@@ -369,9 +379,9 @@ extension OrderTable {
         ].compactMap(\.self)
         let name = try text(line, .name, bytesMax: parts.isEmpty ? 256 : 127)
         // Beside a first name, "Name" is the last name.
-        let words = line.cells[.lastName] == nil ? parts + [name].compactMap(\.self) : parts
+        let nameParts = line.cells[.lastName] == nil ? parts + [name].compactMap(\.self) : parts
         let isWhole = name.map { name in parts.allSatisfy { name.contains($0) } } ?? false
-        buyer.name = isWhole ? name : words.isEmpty ? nil : words.joined(separator: " ")
+        buyer.name = isWhole ? name : nameParts.isEmpty ? nil : nameParts.joined(separator: " ")
         guard isExport else { return buyer }
         buyer.reference = try text(line, .reference, bytesMax: 128)
         guard let text = line.cells[.metadata] else { return buyer }
@@ -387,7 +397,8 @@ extension OrderTable {
         return buyer
     }
 
-    /// An order's lines may name different guests, and then the first one is its holder.
+    /// Adds a line's buyer to the order. An order's lines may name different guests, and then the
+    /// first one is its holder.
     private mutating func merge(_ buyer: SoldOrder, into index: Int, from line: Line)
         throws(PlanFault)
     {

@@ -1,15 +1,22 @@
+import CommandSupport
 import HTTPProtocol
 import Inventory
 import Primitives
 
 /// Recomputes a ballot's allocation of seats from its public record.
+///
+/// A ballot is a lottery for seats. Each buyer enters a *wish*, such as "two seats together, for at
+/// most 60 EUR each". A draw ranks the wishes, and each wish in turn gets seats from those that are
+/// left. This check runs the same allocation on the published hall and wishes, and compares every
+/// line of the published results with its own.
 struct BallotCheck {
     private let draw: DrawCheck
     private let layout: Layout
     private let entries: [[Substring]]
-    /// By rank, up to the first result that is wrong. Nil for a wish that is marked as absent.
+    /// The seats that each wish should get, by rank, up to the first result that is wrong. Nil for
+    /// a wish that is marked as absent, because it had ended before its turn.
     private var due: [[SeatIndex]?] = []
-    private var fault: String?
+    private var mismatch: String?
     private let hallDigest: String
 
     /// - Parameter hall: as `GET /events/{id}/wishes/hall` shows it.
@@ -25,15 +32,17 @@ struct BallotCheck {
         var ballot = Ballot(hall, layout)
         let order = draw.order
         for (rank, line) in lines(results).enumerated() {
-            let place = rank < draw.count ? Int(order.place(at: UInt32(rank))) : .max
-            guard place < self.entries.count, let pick = SeatPick(entry: self.entries[place]) else {
-                fault = "result \(rank + 1) has no entry that can be read"
+            let entryIndex = rank < draw.count ? Int(order.place(at: UInt32(rank))) : .max
+            guard entryIndex < self.entries.count,
+                let pick = SeatPick(entry: self.entries[entryIndex])
+            else {
+                mismatch = "result \(rank + 1) has no entry that can be read"
                 return
             }
-            let seats = line == "\(place) absent" ? nil : ballot.serve(pick) ?? []
-            let wanted = WishRow.resultLine(place: UInt32(place), seats)
+            let seats = line == "\(entryIndex) absent" ? nil : ballot.serve(pick) ?? []
+            let wanted = WishRow.resultLine(place: UInt32(entryIndex), seats)
             guard line == wanted else {
-                fault = "result \(rank + 1) is '\(line.prefix(80))', but should be '\(wanted)'"
+                mismatch = "result \(rank + 1) is '\(line.prefix(80))', but should be '\(wanted)'"
                 return
             }
             due.append(seats)
@@ -50,7 +59,7 @@ struct BallotCheck {
     }
 
     var finding: DrawCheck.Finding {
-        if let fault { return .init("seats", fault, .wrong) }
+        if let mismatch { return .init("seats", mismatch, .wrong) }
         guard due.count == draw.count else {
             let text = "the ballot stopped after \(due.count) of \(draw.count) wishes"
             return .init("seats", "\(text), so the others' seats can't be recomputed", .unproven)
@@ -62,6 +71,7 @@ struct BallotCheck {
                 + "\(due.count - won.count) are said to have been over before their turn")
     }
 
+    /// Checks that one buyer's wish is in the list, has the right number, and got the right seats.
     /// - Parameter shown: the wish as its owner sees it.
     func finding(ofWish shown: JSONValue?) -> DrawCheck.Finding {
         func wrong(_ text: String) -> DrawCheck.Finding { .init("wish", text, .wrong) }
@@ -83,11 +93,11 @@ struct BallotCheck {
         guard listed == SeatPick(shown: shown?["pick"], layout) else {
             return wrong("the list has another pick for it")
         }
-        let (state, reason) = (shown?["state"]?.text, shown?["reason"]?.text)
+        let (state, reason) = (shown?.wishState, shown?["reason"]?.text)
         guard let seats = due[number - 1]?.map(layout.seatName) else {
             return .init(
                 "wish", "number \(number); it was over before its turn (\(reason ?? ""))",
-                isSound: state == "over", fault: "it is marked as absent, but isn't over")
+                isSound: state == .over, fault: "it is marked as absent, but isn't over")
         }
         if seats.isEmpty { return .init("wish", "number \(number); no seats that fit were left") }
         let text = "number \(number), which won \(seats.joined(separator: ", "))"
@@ -112,16 +122,16 @@ extension HallRow {
 }
 
 extension SeatPick {
-    /// Reads the words of `WishRow.entryLine`.
-    fileprivate init?(entry words: [Substring]) {
-        guard words.count == 6, let quantity = UInt32(words[1]),
-            1...HoldSeats.seatsMax ~= Int(quantity), UInt32(words[5]) ?? 0 <= quantity
+    /// Parses the fields of a line that `WishRow.entryLine` has written.
+    fileprivate init?(entry fields: [Substring]) {
+        guard fields.count == 6, let quantity = UInt32(fields[1]),
+            1...HoldSeats.seatsMax ~= Int(quantity), UInt32(fields[5]) ?? 0 <= quantity
         else { return nil }
         self.init(
-            quantity: quantity, sections: words[2].split(separator: ",").compactMap { UInt32($0) },
-            priceMax: Int64(words[3]), isTogether: words[4] == "together",
-            isAccessible: words[5] == "any",
-            accessibleCount: words[5] == "0" ? nil : UInt32(words[5]))
+            quantity: quantity, sections: fields[2].split(separator: ",").compactMap { UInt32($0) },
+            priceMax: Int64(fields[3]), isTogether: fields[4] == "together",
+            isAccessible: fields[5] == "any",
+            accessibleCount: fields[5] == "0" ? nil : UInt32(fields[5]))
     }
 
     fileprivate init(shown pick: JSONValue?, _ layout: Layout) {

@@ -5,7 +5,9 @@ import Inventory
 import Primitives
 import SystemIO
 
-/// `holdfast ballot check URL EVENT`.
+/// `holdfast ballot check URL EVENT`: downloads the public record of a ballot, which is a lottery
+/// that gives out seats among buyers' wishes. `DrawCheck` then verifies the order of the wishes,
+/// and `BallotCheck` the seats that each one got.
 package enum BallotCommand {
     private static let description = """
         The command reads the public data of the ballot, draws the lot again, gives out the seats
@@ -50,7 +52,7 @@ package enum BallotCommand {
         }
         let status = try get("\(event)/wishes").document
         let show = try get(event).document
-        evidence.opensAt = show?["on_sale_at"]?.text.flatMap { WallTime(rfc3339: Array($0.utf8)) }
+        evidence.opensAt = show?.time("on_sale_at")
         var draw = try DrawCheck(status?["draw"], ticket: wish, evidence: evidence)
         guard status?["ballot"]?["ended_at"]?.text != nil else {
             throw CommandFailure("the ballot isn't finished; it runs only while the sale is open")

@@ -1,8 +1,9 @@
 import Inventory
 import Primitives
 
-/// A show in the iCalendar format (RFC 5545). An entry for the same show with a higher sequence
-/// replaces it, or takes it back (RFC 5546 §3.2.1 and §3.2.5).
+/// The calendar attachment of a buyer's mail: a show in the iCalendar format (RFC 5545). A later
+/// entry for the same show with a higher sequence number replaces or cancels it (RFC 5546 §3.2.1
+/// and §3.2.5).
 ///
 /// It has no link to the tickets. People share calendars, and `CLASS` only states a wish that no
 /// calendar has to follow (RFC 5545 §3.8.1.3).
@@ -13,7 +14,8 @@ struct CalendarEntry {
     var method: String { isCancelled ? "CANCEL" : "PUBLISH" }
 
     func text(from sender: Correspondent, at time: WallTime) -> String {
-        // Seconds since 2020, because it must fit 31 bits (RFC 5545 §3.3.8).
+        // The sequence number is the seconds since 2020, because it must fit 31 bits (RFC 5545
+        // §3.3.8).
         let sequence = max(0, time.rawValue / 1_000 - 1_577_836_800)
         // A parameter has no escapes, and RFC 6868 gives `^` a meaning.
         let name = show.seller.name.unicodeScalars.filter { !"\"\\^".unicodeScalars.contains($0) }
@@ -44,7 +46,8 @@ struct CalendarEntry {
     }
 }
 
-/// Gives each calendar entry for one address a later second than the entry before it.
+/// Chooses the times of calendar entries. An entry's sequence number is its time in seconds, so
+/// each entry for one address must be at least a second later than the one before.
 struct CalendarClock {
     private var latest: [String: WallTime] = [:]
 

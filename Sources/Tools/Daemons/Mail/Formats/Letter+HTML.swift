@@ -1,8 +1,9 @@
 import Glibc
 
+/// Renders a letter (the content of a mail to a buyer) as HTML.
 extension Letter {
-    /// Many mail programs drop style sheets, so only the dark colours are in one. Nothing is loaded
-    /// from a server.
+    /// The whole HTML document. Many mail programs drop style sheets, so styles are inline, except
+    /// for the colours of dark mode. Nothing is loaded from a server.
     /// - Parameter pictures: the `Content-ID` of each code that has a picture.
     func html(pictures: [String: String]) -> String {
         """
@@ -54,7 +55,8 @@ extension Letter {
             """
     }
 
-    /// Black or white letters, whichever has the higher contrast (WCAG 2, relative luminance).
+    /// The CSS for the shop's colour as a background. The text is black or white, whichever has the
+    /// higher contrast (WCAG 2, relative luminance).
     private var shopColors: String {
         func light(_ shift: UInt32) -> Double {
             pow((Double(seller.color >> shift & 0xFF) / 255 + 0.055) / 1.055, 2.4)
@@ -66,7 +68,8 @@ extension Letter {
 }
 
 extension String {
-    /// Goes by code points, because an accent after `<` would make another character of it.
+    /// The text with HTML's special characters escaped. It checks code points and not characters,
+    /// because `<` followed by an accent is one character that doesn't equal `<`.
     fileprivate var asHTML: String {
         unicodeScalars.reduce(into: "") { html, scalar in
             switch scalar {

@@ -2,16 +2,21 @@ import Glibc
 import Inventory
 import Primitives
 
+// Encodes a letter (the content of a mail to a buyer) as a MIME message: plain text, HTML with the
+// tickets' QR codes, and calendar attachments.
+
 /// The sender's name and address.
 struct Correspondent {
     let name: String?
-    /// As a header has it.
+    /// The address in the form that a header needs.
     let address: String
-    /// As it was typed, because the ids of calendar entries must stay the same.
+    /// The domain as it was typed, because the ids of calendar entries contain it and must stay the
+    /// same.
     let domain: String
 
     private init?(name: String? = nil, address: String) {
-        // Unlike a buyer, the sender may be at a host without a dot, such as localhost.
+        // `EmailAddress` requires a dot in the domain, but the sender may be at a host such as
+        // localhost. So a suffix is added for the check, and removed afterwards.
         let ending = address.hasSuffix(".") ? "x" : ".x"
         guard let fit = EmailAddress(address + ending) else { return nil }
         self.name = name?.isEmpty == false ? name?.oneLine : nil
@@ -41,13 +46,13 @@ struct MailMessage {
     ///   - pictures: PNG files, by their tickets' codes.
     ///   - revisedAt: its date, and the time of its calendar entries.
     init(
-        _ letter: Letter, for notice: Notice, from sender: Correspondent,
+        _ letter: Letter, for job: Notice, from sender: Correspondent,
         pictures: [String: [UInt8]], revisedAt: WallTime
     ) {
         var (names, images) = ([String: String](), [Part]())
         for (number, ticket) in zip(1..., letter.tickets) {
             guard let picture = pictures[ticket.code] else { continue }
-            let id = "\(number).\(notice.id)@holdfast"
+            let id = "\(number).\(job.id)@holdfast"
             names[ticket.code] = id
             images.append(Self.image("ticket-\(number).png", id: id, picture))
         }
@@ -63,7 +68,7 @@ struct MailMessage {
         }
         var lines = Self.head(
             from: sender, or: letter.seller.name, to: letter.recipient.inHeader,
-            subject: letter.subject, id: notice.id, at: revisedAt)
+            subject: letter.subject, id: job.id, at: revisedAt)
         lines += ["Content-Language: \(letter.words.language)"]
         if let address = letter.seller.replyAddress { lines += ["Reply-To: \(address.inHeader)"] }
         lines += Self.multipart(
@@ -116,20 +121,22 @@ struct MailMessage {
             + parts.flatMap { ["--\(boundary)"] + $0 } + ["--\(boundary)--"]
     }
 
-    /// Spam filters count needless encoding against a message, as Rspamd's SUBJ_EXCESS_BASE64 and
-    /// FROM_EXCESS_BASE64 do. The limit keeps a line within 998 bytes, even with escapes.
+    /// Whether a header can have the text without encoding. Spam filters count needless encoding
+    /// against a message, as Rspamd's SUBJ_EXCESS_BASE64 and FROM_EXCESS_BASE64 do. The length
+    /// limit keeps a line within 998 bytes, even with escapes.
     private static func isPlain(_ text: String) -> Bool {
         text.utf8.allSatisfy { 0x20..<0x7f ~= $0 } && !text.contains("=?") && text.utf8.count < 490
     }
 
-    /// RFC 5322 §3.2.4.
+    /// A display name, quoted or encoded if necessary (RFC 5322 §3.2.4).
     private static func phrase(_ name: String) -> String {
         guard isPlain(name) else { return encoded(name) }
         if name.allSatisfy({ $0.isLetter || $0.isNumber || $0 == " " }) { return folded(name) }
         return folded("\"\(name.replacing("\\", with: "\\\\").replacing("\"", with: "\\\""))\"")
     }
 
-    /// RFC 5322 §2.2.3. With 69 characters, a line and the field's name stay within 78.
+    /// Breaks a header's text into lines (RFC 5322 §2.2.3). With 69 characters, a line and the
+    /// field's name stay within 78.
     private static func folded(_ text: String) -> String {
         var lines: [String] = []
         for word in text.split(separator: " ") {
@@ -142,7 +149,8 @@ struct MailMessage {
         return lines.joined(separator: "\n ")
     }
 
-    /// RFC 2047 §2. With 39 bytes, a word and the field's name stay within 76 characters.
+    /// Encodes a header's text as Base64 "encoded words" (RFC 2047 §2). With 39 bytes, a word and
+    /// the field's name stay within 76 characters.
     private static func encoded(_ text: String) -> String {
         text.oneLine.pieces(bytesMax: 39)
             .map { "=?utf-8?b?\(Base64.encode(Array($0.utf8)))?=" }.joined(separator: "\n ")
@@ -153,10 +161,10 @@ struct MailMessage {
         text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map {
             line in
             var (done, current) = ("", "")
-            for (place, byte) in line.enumerated() {
+            for (index, byte) in line.enumerated() {
                 let isPlain =
                     0x21..<0x7f ~= byte && byte != UInt8(ascii: "=")
-                    || byte == UInt8(ascii: " ") && place < line.count - 1
+                    || byte == UInt8(ascii: " ") && index < line.count - 1
                 let piece =
                     isPlain ? "\(Unicode.Scalar(byte))" : "=\(Hex.encode([byte]).uppercased())"
                 if current.utf8.count + piece.utf8.count > 75 {
@@ -189,7 +197,7 @@ extension String {
                 }))
     }
 
-    /// Cuts only between code points.
+    /// Splits the text into pieces of at most this size, and never inside a code point.
     func pieces(bytesMax: Int) -> [String] {
         var pieces = [""]
         for scalar in unicodeScalars {

@@ -1,3 +1,4 @@
+/// The English texts of the mail to buyers. `Wording` explains the fields.
 extension Wording {
     static let english = Wording(
         language: "en",

@@ -1,3 +1,4 @@
+/// The French texts of the mail to buyers. `Wording` explains the fields.
 extension Wording {
     static let french = Wording(
         language: "fr",

@@ -1,3 +1,4 @@
+/// The German texts of the mail to buyers. `Wording` explains the fields.
 extension Wording {
     static let german = Wording(
         language: "de",

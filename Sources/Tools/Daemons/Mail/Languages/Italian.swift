@@ -1,3 +1,4 @@
+/// The Italian texts of the mail to buyers. `Wording` explains the fields.
 extension Wording {
     static let italian = Wording(
         language: "it",

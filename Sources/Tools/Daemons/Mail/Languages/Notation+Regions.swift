@@ -1,3 +1,6 @@
+/// Regional formats of dates and money in the mail to buyers. For example, `en-us` writes
+/// "Saturday, January 16, 2027 at 7:30 PM" where plain English has "Saturday, 16 January 2027 at
+/// 19:30".
 extension Notation {
     /// Applies a region's differences from its language. Other regions keep the language's formats.
     /// - Parameter locale: in lower case, such as `de-ch`.

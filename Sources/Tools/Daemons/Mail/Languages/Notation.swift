@@ -1,13 +1,14 @@
 import CommandSupport
 
-/// How a language writes times and money. The pages get this from the browser, whose rules are
-/// those of Unicode's CLDR. try_letters.py compares the two.
+/// How a language writes times and money in the mail to buyers. The web pages get their formats
+/// from the browser, whose rules are those of Unicode's CLDR. try_letters.py checks that the mail
+/// and the pages agree.
 struct Notation {
     enum SymbolPlace { case before, beforeSpace, after }
 
-    /// From Sunday, and from January.
+    /// The names with spaces between them, beginning with Sunday and with January.
     var weekdays, months: String
-    /// With the word before the time of day.
+    /// Formats a date, including the word that leads to the time of day, such as "at".
     var date:
         @Sendable (_ weekday: Substring, _ day: Int32, _ month: Substring, _ year: Int32) -> String
     /// Nil for a 24-hour clock.
@@ -15,6 +16,7 @@ struct Notation {
     var hourMark = ":"
     var colon = ":"
     var decimalMark = ",", groupMark = "."
+    /// Shorter numbers get no thousands separator.
     var groupedDigitsMin = 4
     /// The size of all groups but the last. India writes 12,34,567.
     var higherGroupDigits = 3
@@ -22,7 +24,8 @@ struct Notation {
     /// Such as `EUR=€ GBP=£`. A currency's last entry counts. Without one, its code is written.
     var symbols: String
 
-    /// Names no zone if the time is the venue's, because guests go by the clocks there.
+    /// Formats a show's time. It names no zone if the time is the venue's, because guests go by the
+    /// clocks there.
     func text(of time: LocalTime, until end: LocalTime? = nil) -> String {
         var text = "\(day(of: time)) \(clock(of: time))"
         if let end {
@@ -31,18 +34,18 @@ struct Notation {
         return time.zone == nil ? "\(text) UTC" : text
     }
 
-    /// Names the zone, because the reader may be elsewhere.
+    /// Formats a deadline. It names the zone, because the reader may be elsewhere.
     func deadline(_ time: LocalTime) -> String {
         "\(day(of: time)) \(clock(of: time)) \(time.zone ?? "UTC")"
     }
 
-    /// A whole amount has no decimals.
+    /// Formats an amount. A whole amount gets no decimals.
     func text(of amount: Int64, in currency: Currency) -> String {
         let parts = currency.text(amount).split(separator: ".")
         let isGrouped = parts[0].count >= groupedDigitsMin
         var number = ""
-        for (place, digit) in parts[0].reversed().enumerated() {
-            let endsGroup = place >= 3 && (place - 3) % higherGroupDigits == 0
+        for (index, digit) in parts[0].reversed().enumerated() {
+            let endsGroup = index >= 3 && (index - 3) % higherGroupDigits == 0
             number = "\(digit)\(isGrouped && endsGroup ? groupMark : "")\(number)"
         }
         if parts.count > 1, Int(parts[1]) != 0 { number += decimalMark + parts[1] }

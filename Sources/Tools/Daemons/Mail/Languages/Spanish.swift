@@ -1,3 +1,4 @@
+/// The Spanish texts of the mail to buyers. `Wording` explains the fields.
 extension Wording {
     static let spanish = Wording(
         language: "es",

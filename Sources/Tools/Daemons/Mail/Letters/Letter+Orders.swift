@@ -3,7 +3,8 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-// The passages that letters are made of.
+// Builds the passages that the mails to buyers are made of: an order with its tickets, a list of
+// seats, and the state of refunds. `LetterWriter` chooses among them.
 extension Letter {
     /// Nil if the holder has no address.
     init?(_ heading: KeyPath<Wording, String>, to holder: Holder, about show: Show) {
@@ -24,7 +25,8 @@ extension Letter {
         return Section(title: show.title, lines: lines)
     }
 
-    /// Names the order, with its tickets and its link if it is valid, or with its reserved seats.
+    /// Adds a section about the order, with its tickets and its link if it is valid, or with its
+    /// reserved seats.
     /// - Parameters:
     ///   - holder: nil for the order's holder.
     ///   - link: nil for no tickets.
@@ -65,7 +67,9 @@ extension Letter {
         paragraphs.append(([sentence] + names).joined(separator: "\n"))
     }
 
-    /// Says where the money is. Refunds in the same state are added up.
+    /// Adds sentences that say where the refunds' money is. Refunds in the same state are added up.
+    /// For example, two refunds of 15 EUR that have reached the card and one of 10 EUR that is owed
+    /// give two sentences, about 30 EUR and 10 EUR.
     mutating func add(_ refunds: [Refund], of order: Booking) {
         var sums: [(sentence: KeyPath<Wording.Money, Wording.Sentence>, amount: Int64)] = []
         for refund in refunds {
@@ -75,8 +79,8 @@ extension Letter {
                 (\.chargedBack, order.document["dispute_lost"] == nil ? 0 : rest),
             ]
             for (sentence, amount) in parts where amount > 0 {
-                if let place = sums.firstIndex(where: { $0.sentence == sentence }) {
-                    sums[place].amount += amount
+                if let index = sums.firstIndex(where: { $0.sentence == sentence }) {
+                    sums[index].amount += amount
                 } else {
                     sums.append((sentence, amount))
                 }

@@ -1,6 +1,8 @@
 import Inventory
+import Primitives
 
-/// What a message says, in the buyer's language and the venue's time. All of it is plain text.
+/// The content of one mail to a buyer, in the buyer's language and the venue's time. All of it is
+/// plain text. `LetterWriter` writes it, and `MailMessage` encodes it.
 struct Letter {
     /// An order or an offer.
     struct Section {
@@ -26,8 +28,9 @@ struct Letter {
     var paragraphs: [String] = []
     var sections: [Section] = []
     var calendar: [CalendarEntry] = []
+    /// What the letter tells its reader, so that `SentMailCache` can prevent a repetition.
     var statements: [Told.Statement] = []
-    /// The starts that it shows, by their keys.
+    /// The shows' start times that the letter gives, by `KnownStart.key`.
     var starts: [String: KnownStart] = [:]
 
     var subject: String { "\(heading): \(title)" }
@@ -48,5 +51,34 @@ struct Letter {
             ].filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }
         }
         return ([seller.name, heading] + paragraphs + middle + footer).joined(separator: "\n\n")
+    }
+}
+
+/// Remembers in memory what the latest letters have said, so that a buyer isn't told the same thing
+/// twice. A late letter describes the present, so the jobs behind it may have nothing new to say.
+/// If the cache forgets a letter, the only cost is a repeated letter.
+struct Told {
+    /// Something that a letter says: the `state` of a `topic`, such as a refund's id.
+    struct Statement {
+        let topic, state: String
+        fileprivate var digest: UInt128 { SHA256.first128(Array(state.utf8)) }
+    }
+
+    private var latest: [String: (jobID: String, digest: UInt128)] = [:]
+
+    private static let topicsMax = 200_000
+
+    /// Whether the statement differs from the last one on its topic. It also counts as changed if
+    /// the same job made the last one, because that job is being retried.
+    func isNews(_ statement: Statement, in job: Notice) -> Bool {
+        latest[statement.topic].map { $0.jobID == job.id || $0.digest != statement.digest }
+            ?? true
+    }
+
+    mutating func note(_ letter: Letter, for job: Notice) {
+        if latest.count > Self.topicsMax { latest = [:] }
+        for statement in letter.statements {
+            latest[statement.topic] = (job.id, statement.digest)
+        }
     }
 }

@@ -3,8 +3,13 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-// A refund is announced to its payee alone: in the letter about its cause if that goes to them, and
-// otherwise in a letter of its own.
+// The letters about refunds. Only the refund's *payee*, the person whom it is owed to, hears of it.
+// If the letter about the refund's cause goes to the payee, it covers the refund too. Otherwise the
+// refund gets a letter of its own.
+//
+// For example, Ann cancels a seat for 45 EUR. Her letter about the cancellation mentions the
+// refund, so the job for the refund sends nothing. If Ann gives the order to Bob before that letter
+// is sent, the letter goes to Bob, and Ann gets a separate letter about her 45 EUR.
 extension LetterWriter {
     /// A letter about money has no tickets this long after the show.
     private static let ticketsAgeMax = Milliseconds.seconds(86_400)
@@ -22,21 +27,22 @@ extension LetterWriter {
         if hasNews(refunds) {
             try add(refunds, of: order, to: &letter)
         } else if refunds.isEmpty, !facts.isComplete {
-            // The refund is for an order that can't be found, so only the notice knows about it.
+            // The refund is for an order that can't be found, so only the job knows about it.
             letter.add(letter.words.money.due, notice.number, order.show)
         }
         return letter.paragraphs.isEmpty ? nil : finish(letter, to: payee)
     }
 
-    /// Money goes back to the card that paid, even if somebody else has the tickets now. Money that
-    /// a person pays out is promised only to its payee.
+    /// The letter to the person whose card gets a refund for somebody else's tickets. Money goes
+    /// back to the card that paid, even if somebody else has the tickets now. Money that staff pay
+    /// out is promised only to its payee.
     func refund(toPayer paid: Booking) -> Letter? {
         let order = facts.order(withRefundsOf: notice, likely: facts[notice.otherOrder] ?? paid)
         guard let refund = order.refunds.first(where: notice.concerns) else { return nil }
         let (payer, payee) = (facts.holder(of: paid), facts.payee(of: refund, in: order).holder)
         let isOwn = payer.holder.isSame(as: payee)
-        let isToCard = paid.document["payment"]?["provider"]?.text != PaymentRow.external
-        // An address without a name may have corrected the payer's.
+        let isToCard = !paid.isPaidToSeller
+        // A payee with the same user and no name may be the payer, with a corrected address.
         let mayBeOwn = payee.user == payer.holder.user && payee.name == nil
         let isBounced = refund.isByHand && !isOwn
         guard isOwn ? payee.address == nil : isToCard && !mayBeOwn && !facts.isHandedOver,
@@ -54,7 +60,7 @@ extension LetterWriter {
         return finish(letter, to: payer)
     }
 
-    /// What an exchange has cost or given back.
+    /// Adds what an exchange has cost or given back.
     func addDifference(of order: Booking, to letter: inout Letter) throws(TooEarly) {
         guard let former = facts[order.formerID], !order.isReissue else { return }
         let time = facts.timeOfExchange(order, from: former)
@@ -80,7 +86,8 @@ extension LetterWriter {
         }
         letter.add(refunds, of: order)
         letter.statements += refunds.map(statement)
-        // A debt stays with the order that was reissued.
+        // The total includes the orders that this one has reissued, because their refunds stay with
+        // them.
         let issues = sequence(first: order) { $0.isReissue ? facts[$0.formerID] : nil }
         let owed = issues.flatMap { own($0.refunds, of: $0) }.filter { !$0.isSurplus }.owed
         if owed > refunds.owed { letter.add(letter.words.money.owedInAll, owed, order.show) }

@@ -2,13 +2,16 @@ import CommandSupport
 import HTTPProtocol
 import Inventory
 
-// These letters have no link. It would show the codes once the order is paid, and by then the order
-// may have another address.
+// The letters about pay-later orders, whose seats are reserved until the guest pays at a till.
+// These letters have no link to the order. A link would show the ticket codes once the order is
+// paid, and by then the order may have another address.
 extension LetterWriter {
-    /// A subscription gets one letter for all its dates, because it is paid at once.
+    /// The letter about a new or changed reservation. A subscription gets one letter for all its
+    /// dates, because it is paid at once.
     func payLaterLetter(_ order: Booking) throws(TooEarly) -> Letter? {
         let isNew = notice.at == order.document.reservedAt
-        // A corrected address has had no letter that this one could change.
+        // If the address was corrected, this is the first letter that it gets, so the heading
+        // doesn't speak of a change.
         let isFirst = isNew || facts.knownStarts[order.id] == nil
         guard order.isReserved, var letter = Letter(isFirst ? \.reserved : \.changed, to: order)
         else { return nil }
@@ -25,7 +28,8 @@ extension LetterWriter {
         else { return nil }
         letter.add(letter.words.notReserved, seats: order.document.seatIDs, of: order.show)
         letter.add(order, link: nil)
-        // A cancelled show's pay-later order has a notice from the show, and one from the order.
+        // If the show is cancelled, the order has one job from the show and one from the order. The
+        // statement lets only the first of them send a letter.
         let payment = order.document["payment"]?["payment_id"]?.text ?? ""
         letter.statements = [.init(topic: payment, state: letter.recipient.text)]
         if !facts.otherDates.isEmpty { add(facts.otherDates, to: &letter) }
@@ -39,7 +43,7 @@ extension LetterWriter {
         letter.paragraphs.append(
             words.toPay(words.notation.text(of: due, in: dates[0].show.currency)))
         for date in dates { letter.add(date, link: nil) }
-        // A new phone number or a note is no news.
+        // Only these fields count as a change. A new phone number or a note needs no letter.
         let state = dates.map { date in
             ["holder", "seats", "payment"].map { "\(date.document[$0] ?? .null)" }.joined()
         }.joined()

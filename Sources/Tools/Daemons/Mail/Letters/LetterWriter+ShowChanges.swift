@@ -1,14 +1,15 @@
 import Inventory
 import Primitives
 
-// A notice only says that a show's time or place may have changed. The letter compares the show as
-// it is now with what its reader was told, so several changes lead to one letter, and a change that
-// was taken back leads to none.
+// The letters about a show's new time or venue. A job only says that these may have changed. The
+// letter compares the show as it is now with what its reader was last told (`KnownStart`). So
+// several changes lead to one letter, and a change that was taken back leads to none.
 extension LetterWriter {
-    /// An organizer who corrects a hall's zone often sets its shows back to their times of day
-    /// next. Until then, the shows have an hour that nobody means.
+    /// How long a letter waits after a hall's time zone has changed. An organizer who corrects the
+    /// zone often corrects the shows' times next. Until then, the shows have an hour that nobody
+    /// means.
     private static let zoneDelay = Milliseconds.seconds(900)
-    /// The news of a show that begins this soon doesn't wait.
+    /// If the show begins within this time, the letter is sent without that delay.
     private static let urgency = Milliseconds.seconds(6 * 3_600)
 
     func showChange(_ order: Booking) throws(TooEarly) -> Letter? {
@@ -68,7 +69,7 @@ extension LetterWriter {
         return (heading, paragraphs)
     }
 
-    /// What readers know once the notice is dealt with, by their keys.
+    /// The start times that readers know once the job is done, by `KnownStart.key`.
     func knownStarts(after letter: Letter?) -> [String: KnownStart] {
         var starts = letter?.starts ?? [:]
         for order in facts.orders.values {
@@ -92,7 +93,7 @@ extension LetterWriter {
         return starts
     }
 
-    /// Whether the notice's letter has the `changes` since the latest letter about this order.
+    /// Whether the job's letter has the `changes` since the latest letter about this order.
     private func announcesChanges(to order: Booking) -> Bool {
         guard notice.kind == .tickets, let new = facts[notice.subject] else {
             return notice.isAboutShowChange && order.id == notice.subject
@@ -104,7 +105,7 @@ extension LetterWriter {
         (order.isValid || order.isReserved) && now < order.show.start + order.show.length
     }
 
-    /// Includes the notice that is being dealt with.
+    /// Includes the job that is being dealt with.
     private func pending(_ kind: Notice.Kind, about order: Booking) -> [Notice] {
         facts.unsent.filter { $0.kind == kind && $0.subject == order.id }
     }

@@ -3,9 +3,13 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// Decides who gets a notice's letter, and what it says, from these values alone. The notice says
-/// what has happened, but tickets and money are described as they are now, so a late letter is
-/// still true.
+/// Writes the mail for one job, which says only what has happened to which order. It decides who
+/// gets the letter and what it says, without any I/O. Tickets and money are described as they are
+/// now, so a late letter is still true.
+///
+/// For example, a job says that Ann's order was confirmed. If she has cancelled one of her two
+/// seats before the job runs, the letter has only the remaining ticket. If she has cancelled both,
+/// the job sends nothing.
 struct LetterWriter {
     /// The letter can only be written later.
     struct TooEarly: Error {
@@ -44,7 +48,7 @@ struct LetterWriter {
     }
 
     private func offer() -> Letter? {
-        guard let (wish, show) = facts.wish, wish["state"]?.text == "offered",
+        guard let (wish, show) = facts.wish, wish.wishState == .offered,
             let end = facts.offerEnd,
             var letter = Letter(\.page.offered, to: Holder(wish), about: show)
         else { return nil }
@@ -59,14 +63,15 @@ struct LetterWriter {
     private func tickets(_ order: Booking) -> Letter? {
         guard order.isValid, var letter = Letter(\.tickets, to: order) else { return nil }
         addWithCalendar(order, to: &letter)
-        // If an address is corrected while the tickets wait, two notices lead to the same letter.
+        // If an address is corrected while the tickets wait, two jobs lead to the same letter.
         if notice.kind != .copy {
             letter.statements = [.init(topic: order.id, state: letter.recipient.text + letter.text)]
         }
         return letter
     }
 
-    /// If both orders have one address, this is the only letter about the exchange.
+    /// The letter to the holder of an exchange's new order. If both orders have the same address,
+    /// this is the only letter about the exchange.
     private func exchange(_ order: Booking) throws(TooEarly) -> Letter? {
         guard var letter = Letter(order.isValid ? \.newTickets : \.changed, to: order) else {
             return nil
@@ -86,7 +91,8 @@ struct LetterWriter {
             let date = letter.words.notation.text(of: start)
             letter.paragraphs[0] += "\n\(former.show.title), \(date)"
         } else {
-            // A notice about the show names only the former order, which may have no tickets left.
+            // Mention changes to the show here. Their own job names only the former order, which
+            // may have no tickets left.
             letter.paragraphs += changes(since: former, in: letter.words).paragraphs
         }
         try addDifference(of: order, to: &letter)
@@ -100,11 +106,12 @@ struct LetterWriter {
         return letter
     }
 
-    /// The other side of an exchange.
+    /// The letter to the holder of an exchange's old order.
     private func replacement(_ order: Booking) throws(TooEarly) -> Letter? {
         let next = facts[notice.otherOrder ?? order.nextID]
         if let next, next.holder.has(order.holder.address) {
-            // Until those are sent, their address may still change.
+            // The letter with the new tickets covers this address. Wait until it is sent, because
+            // its address may still change.
             guard facts.unsent.contains(where: { $0.kind == .tickets && $0.subject == next.id })
             else { return nil }
             throw TooEarly(awaited: "the new tickets")
@@ -120,18 +127,19 @@ struct LetterWriter {
         return try finish(letter, about: order)
     }
 
-    /// Some seats were cancelled, or the order has a new address.
+    /// The letter about an order that has lost some seats, or has a new address.
     private func change(_ order: Booking) throws(TooEarly) -> Letter? {
-        let removal = order.removals.first { $0.time("at") == notice.at }
+        let removal = order.removals.first { $0.at == notice.at }
         let refunds = order.refunds(forSeatsAt: notice.at)
         guard removal != nil || !refunds.isEmpty, !hasNewReader(order) else {
             return ifNews(tickets(order))
         }
-        // Version 6a18edf also saved this notice, with an amount, beside that of an exchange.
+        // The version of commit 6a18edf also saved this job, with an amount, beside the job of an
+        // exchange. Skip it if its refunds were already announced.
         guard notice.number == 0 || refunds.isEmpty || hasNews(refunds),
             var letter = Letter(\.changed, to: order)
         else { return nil }
-        if let removal { letter.add(letter.words.notValid, seats: removal.seatIDs, of: order.show) }
+        if let removal { letter.add(letter.words.notValid, seats: removal.seats, of: order.show) }
         return try finish(letter, about: order)
     }
 
@@ -154,8 +162,8 @@ struct LetterWriter {
         letter?.statements.first.map { told.isNews($0, in: notice) } == true ? letter : nil
     }
 
-    /// Whether the order has gone to an address that never had the seats which it lost before, and
-    /// that gets no money for them.
+    /// Whether the order now has an address that never had the cancelled seats, and that gets no
+    /// money for them. Such a reader gets only the tickets, and no news of the cancellation.
     private func hasNewReader(_ order: Booking) -> Bool {
         guard order.isValid else { return false }
         let refunds = order.refunds(forSeatsAt: notice.at)
@@ -168,7 +176,7 @@ struct LetterWriter {
         }
         return facts.unsent.contains { later in
             later.kind == .newTickets && later.subject == order.id && later.at > notice.at
-                && !order.removals.contains { $0.time("at") == later.at }
+                && !order.removals.contains { $0.at == later.at }
         }
     }
 
@@ -196,7 +204,8 @@ struct LetterWriter {
         letter.calendar.append(CalendarEntry(show: order.show, isCancelled: false))
     }
 
-    /// An address has one calendar entry for a show, however many orders it has.
+    /// Cancels the show's calendar entry, unless the address has other tickets for the show. An
+    /// address has one entry for a show, however many orders it has.
     private func leave(_ order: Booking, in letter: inout Letter) {
         if facts.withOtherTickets.contains(order.id) {
             letter.paragraphs.append(letter.words.othersStay)

@@ -3,7 +3,7 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// An event, as letters describe it.
+/// An event with its venue and its seller, as the mail to buyers describes it.
 struct Show {
     struct Venue {
         let name: String
@@ -42,8 +42,8 @@ struct Show {
         (self.id, self.start, self.venue, self.seller) = (id, start, venue, seller)
         (title, end) = (event.line("name") ?? "", event.time("ends_at"))
         (zone, self.localStart) = (event["time_zone"]?.text, localStart)
-        currency = Currency(event["currency"]?.text ?? "")
-        isCancelled = event["status"]?.text == "cancelled"
+        currency = event.currency
+        isCancelled = event.eventStatus == .cancelled
         place = [venue.name] + event.lines("venue_address")
         typeNames = event.names(in: "ticket_types")
     }
@@ -51,7 +51,7 @@ struct Show {
     /// Two hours if the show has no end, because calendars would otherwise give it no length.
     var length: Milliseconds { end.map { $0 - start } ?? .seconds(7_200) }
 
-    /// A seat's id joins its section, its row and its label with `-`.
+    /// Finds a seat in the venue. A seat's id joins its section, its row and its label with `-`.
     func seat(_ id: String) -> Seat? {
         func rest(of id: String, after part: JSONValue) -> String? {
             guard let own = part["id"]?.text, !own.isEmpty else { return id }
@@ -59,13 +59,13 @@ struct Show {
             return String(decoding: id.utf8.dropFirst(own.utf8.count + 1), as: UTF8.self)
         }
         for section in venue.sections {
-            guard let place = rest(of: id, after: section), let name = section.line("name")
+            guard let inSection = rest(of: id, after: section), let name = section.line("name")
             else { continue }
-            if let number = Int64(place), number <= section["standing"]?.integer ?? 0 {
-                return Seat(section: name, label: place)
+            if let number = Int64(inSection), number <= section["standing"]?.integer ?? 0 {
+                return Seat(section: name, label: inSection)
             }
             for row in section.list("rows") {
-                guard let label = rest(of: place, after: row),
+                guard let label = rest(of: inSection, after: row),
                     let seat = row.list("seats").first(where: { ($0["id"] ?? $0).text == label })
                 else { continue }
                 return Seat(
@@ -77,21 +77,8 @@ struct Show {
     }
 }
 
-/// A time as the venue's clocks show it.
-struct LocalTime {
-    let year, day, hour, minute: Int32
-    /// 0 for January, and for Sunday.
-    let month, weekday: Int
-    /// Such as `CET`. Nil if the zone is unknown, and the time is in UTC.
-    let zone: String?
-
-    func readsLike(_ other: LocalTime) -> Bool {
-        (year, month, day, hour, minute)
-            == (other.year, other.month, other.day, other.hour, other.minute)
-    }
-}
-
-/// The shop. The sender stands in for the facts that it lacks.
+/// The shop that signs the letter. If the shop has set no name or contact, the mail's sender is
+/// used.
 struct Seller {
     let name: String
     let contact: [String]

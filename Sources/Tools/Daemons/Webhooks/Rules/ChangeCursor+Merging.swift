@@ -1,6 +1,10 @@
 import Inventory
 import Primitives
 
+// Combines the cursors of several webhook senders (*standbys*), so that the one that takes over
+// skips what the others have delivered. A cursor is a position in the feed `GET /changes`. It
+// includes a *history*, which is a number that changes with each restore.
+
 /// The parts of a cursor of `GET /changes`, as `FeedCursor` writes them.
 private struct CursorParts {
     var bytes: [UInt8]
@@ -13,6 +17,7 @@ private struct CursorParts {
     init?(_ text: String?) {
         guard let text, let bytes = Base32.decode(text.utf8) else { return nil }
         var reader = ByteReader(bytes)
+        // The format's version, the history, and then the position.
         guard (try? reader.u8()) == 4, (try? reader.u32()) != nil, let index = try? reader.u64(),
             let shard = try? reader.u8(), let step = try? reader.u32()
         else { return nil }

@@ -1,11 +1,15 @@
 import HTTPProtocol
 import Primitives
 
-/// The changes that were read and aren't delivered yet. It decides which of them may be under way
-/// at the same time, and how far the cursor may move.
+/// The changes that the webhook daemon has read and not yet delivered. The queue decides which of
+/// them may be in flight at the same time, and how far the saved cursor may move.
 ///
 /// A change waits for the earlier ones that name one of its orders. A change that names no order
 /// is a barrier: it waits for all earlier changes, and all later ones wait for it.
+///
+/// For example, changes 1 and 3 are about Ann's order, and change 2 is about Bob's. Then 1 and 2
+/// are sent at once, and 3 waits for 1. If 2 is accepted first, the cursor stays until 1 is
+/// accepted too.
 struct DeliveryQueue {
     struct Attempt {
         /// Counts the changes in the feed's order, and is never used again.
@@ -27,28 +31,30 @@ struct DeliveryQueue {
         var followers: [Int] = []
     }
 
+    /// The number of slots, which is the most deliveries in flight.
     private let atOnce: Int
-    /// From the oldest change that isn't accepted.
+    /// The changes by their numbers, from the oldest one that isn't accepted.
     private var entries: [Int: Entry] = [:]
     private var numbers = 0..<0
     private var pendingCount = 0
     private var latestByOrder: [String: Int] = [:]
-    private var latestBarrier = -1
+    private var latestBarrier: Int?
     /// The changes that wait only for a free slot, in ascending order.
     private var ready: [Int] = []
-    /// A change keeps its slot during a pause, so that a failing receiver gets no new changes.
+    /// The changes that wait for a retry. Each keeps its slot, so that a failing receiver gets no
+    /// new changes.
     private var paused: [(number: Int, until: MonotonicTime)] = []
-    private var underWay: Set<Int> = []
+    private var inFlight: Set<Int> = []
 
     /// How many changes may overtake one that keeps failing. A crash would repeat them.
     private static let entriesMax = 10_000
-    /// Enough to keep the slots busy while the next page is read.
+    /// How many changes to read ahead, which keeps the slots busy while the next page is read.
     private static let readAheadCount = 500
 
     init(atOnce: Int) { self.atOnce = atOnce }
 
     var isEmpty: Bool { numbers.isEmpty }
-    var hasAttemptsUnderWay: Bool { !underWay.isEmpty }
+    var hasAttemptsUnderWay: Bool { !inFlight.isEmpty }
     var oldest: ChangePage.Change? { entries[numbers.lowerBound]?.change }
 
     var wantsChanges: Bool {
@@ -61,9 +67,9 @@ struct DeliveryQueue {
 
     mutating func append(_ change: ChangePage.Change, cursor: String?) {
         let (number, orders) = (numbers.upperBound, change.relatedOrders)
-        var earlier = [latestBarrier] + orders.compactMap { latestByOrder[$0] }
+        var earlier = ([latestBarrier] + orders.map { latestByOrder[$0] }).compactMap(\.self)
         if orders.isEmpty {
-            earlier += max(latestBarrier, numbers.lowerBound)..<number
+            earlier += max(latestBarrier ?? 0, numbers.lowerBound)..<number
             latestBarrier = number
         }
         for order in orders { latestByOrder[order] = number }
@@ -78,7 +84,7 @@ struct DeliveryQueue {
     /// Records that the feed has nothing between the last change and this cursor.
     mutating func extend(to cursor: String) { entries[numbers.upperBound - 1]?.cursor = cursor }
 
-    /// Drops all changes. Attempts that are under way still end before new ones begin.
+    /// Drops all changes. Attempts that are in flight still end before new ones begin.
     mutating func removeAll() {
         (entries, latestByOrder, ready, paused, pendingCount) = ([:], [:], [], [], 0)
         numbers = numbers.upperBound..<numbers.upperBound
@@ -86,12 +92,12 @@ struct DeliveryQueue {
 
     /// The attempts to begin now. Each must end with `accept` or `pause`.
     mutating func beginAttempts(at now: MonotonicTime) -> [Attempt] {
-        guard underWay.allSatisfy(numbers.contains) else { return [] }
-        let freeCount = min(atOnce - underWay.count - paused.count, ready.count)
+        guard inFlight.allSatisfy(numbers.contains) else { return [] }
+        let freeCount = min(atOnce - inFlight.count - paused.count, ready.count)
         let due = paused.filter { $0.until <= now }.map(\.number) + ready.prefix(freeCount)
         paused.removeAll { $0.until <= now }
         ready.removeFirst(freeCount)
-        underWay.formUnion(due)
+        inFlight.formUnion(due)
         return due.compactMap { number in
             guard let entry = entries[number], let change = entry.change else { return nil }
             return Attempt(number: number, change: change, failures: entry.failures)
@@ -99,7 +105,7 @@ struct DeliveryQueue {
     }
 
     mutating func pause(_ number: Int, until time: MonotonicTime) {
-        underWay.remove(number)
+        inFlight.remove(number)
         guard numbers.contains(number) else { return }
         entries[number]?.failures += 1
         paused.append((number, time))
@@ -107,7 +113,7 @@ struct DeliveryQueue {
 
     /// - Returns: the cursor up to which everything is now accepted, if it has moved.
     mutating func accept(_ number: Int) -> String? {
-        underWay.remove(number)
+        inFlight.remove(number)
         guard let entry = entries[number], let change = entry.change else { return nil }
         entries[number]?.change = nil
         pendingCount -= 1

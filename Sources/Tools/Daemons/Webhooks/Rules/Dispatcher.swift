@@ -1,4 +1,5 @@
 import API
+import CommandSupport
 import HTTPProtocol
 import Primitives
 
@@ -7,6 +8,9 @@ import Primitives
 ///
 /// No change is skipped, because `cursor` moves only past changes that the receiver has accepted,
 /// from this sender or from a trusted one.
+///
+/// With `--standby`, several senders run, and an `Election` chooses the one that sends. They see
+/// each other's reports and cursors on the *board*, which is a list in the nodes' `GET /health`.
 struct Dispatcher {
     /// The cluster's answer to a read.
     enum Reading {
@@ -19,7 +23,8 @@ struct Dispatcher {
     /// The health board, as one node has shown it.
     struct BoardView {
         var reports: [StandbyReport]
-        /// The reported cursors that would change this sender's, if the cluster can continue there.
+        /// The other senders' cursors that would change this sender's, and that the cluster can
+        /// continue from.
         var cursors: [ChangeCursor]
         /// The reports' ages were measured after this time.
         var askedAt: MonotonicTime
@@ -30,7 +35,9 @@ struct Dispatcher {
         case leaving
         /// The receiver has answered 410 to this message.
         case refused(id: String)
+        /// The cluster no longer has the changes after the cursor.
         case gap
+        /// Another standby has ended with `refused` or `gap`.
         case stopped(by: String)
     }
 
@@ -40,8 +47,9 @@ struct Dispatcher {
     /// Where the queue ends.
     private var readCursor: ChangeCursor
     private var queue: DeliveryQueue
-    /// The end of a full page. It stands in for the unread changes, so that `webhooks_behind`
-    /// doesn't end whenever the queue is empty for a moment.
+    /// The last change of the latest page, if that page was full. It stands in for the unread
+    /// changes, so that the problem `webhooks_behind` doesn't clear whenever the queue is empty for
+    /// a moment.
     private var lastOfBacklog: ChangePage.Change?
     /// Nil without `--standby`.
     private var election: Election?
@@ -50,9 +58,11 @@ struct Dispatcher {
     /// The first of the latest attempts that all got no response.
     private var unansweredSince: MonotonicTime?
 
-    /// A receiver that restarts is away for less than this.
-    private static let patience = Milliseconds.seconds(60)
-    /// After this time without a response, the fault may be this machine's.
+    /// How long a change may fail before that is reported to `/health`. A receiver that restarts is
+    /// away for less than this.
+    private static let failureGrace = Milliseconds.seconds(60)
+    /// After this time without any response, the sender counts as stalled, because its own machine
+    /// may be cut off.
     private static let unansweredMax = Milliseconds.seconds(10)
 
     init(from cursor: ChangeCursor, atOnce: Int, election: Election?) {
@@ -67,8 +77,7 @@ struct Dispatcher {
     /// For `/health`.
     var incident: String? { failing?.incident }
     var oldestChangeTime: WallTime? {
-        let text = (queue.oldest ?? lastOfBacklog)?.document["at"]?.text
-        return text.flatMap { WallTime(rfc3339: $0.utf8) }
+        (queue.oldest ?? lastOfBacklog)?.document.time("at")
     }
 
     /// Begins no more attempts. The first reason counts.
@@ -79,9 +88,11 @@ struct Dispatcher {
     /// Where to read next. Nil if there is no need.
     var wantedRead: ChangeCursor? {
         guard ending == nil else { return nil }
-        // `--from latest` means the time of the start, and not that of a later takeover.
+        // A waiting standby reads only to resolve `--from latest`, which means the time of its
+        // startup, and not that of a later takeover.
         guard isSending else { return cursor == .latest ? .latest : nil }
-        // Nothing is read until `cluster.restored` is accepted, because of further restores.
+        // After a restore, nothing is read until the message `cluster.restored` is accepted,
+        // because the cluster may be restored again meanwhile.
         let isRestoring = readCursor.end == nil || !readCursor.sharesHistory(with: cursor)
         return (isRestoring ? queue.isEmpty : queue.wantsChanges) ? readCursor : nil
     }
@@ -135,7 +146,7 @@ struct Dispatcher {
             queue.pause(attempt.number, until: now + span)
             guard !isDropped else { return }
             failing = failing ?? (attempt.change.id, now, nil)
-            if let since = failing?.since, now + span > since + Self.patience {
+            if let since = failing?.since, now + span > since + Self.failureGrace {
                 failing?.incident = "Webhooks are not delivered: \(reason). Repair the receiver."
             }
         }
@@ -167,7 +178,8 @@ struct Dispatcher {
         guard var election, ending == nil, cursor != .latest else { return }
         defer { self.election = election }
         guard let view else { return election.didMissBoard() }
-        // A successor's progress ends the stall, and this sender must still give way to it.
+        // Check for a stall first. Adopting a successor's cursor ends the stall, but this sender
+        // must still give way to that successor.
         let wasStalled = isStalled(at: now)
         adopt(cursor.merged(with: view.cursors))
         let peers = election.peers(among: view.reports, cursor: cursor)

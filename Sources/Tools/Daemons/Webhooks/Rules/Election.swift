@@ -1,7 +1,10 @@
 import API
 import Primitives
 
-/// Decides from the others' reports whether this standby sends.
+/// Decides whether this copy of `holdfast webhooks --standby` sends. Each copy (a *standby*) posts
+/// a report to the nodes, and reads the others' reports from the *board*, a list in `GET /health`.
+/// If the board shows no sender, the waiting standbys take over in the order of their names: the
+/// first after 8 s, the second after 16 s, and the others after 24 s.
 ///
 /// It needs no consensus, because delivery is at least once. If two standbys send, the receiver
 /// gets repeats until one of them sees the other's report.
@@ -15,10 +18,11 @@ struct Election {
     private var vacantSince: MonotonicTime?
 
     static let reportInterval = Milliseconds.seconds(3)
-    /// Leaves time for a report to try a silent node first.
+    /// An older report counts as that of a dead standby. This leaves time for a report to try a
+    /// silent node first.
     private static let reportLifetime = Milliseconds.seconds(20)
-    /// Longer than a report takes to reach all nodes, because a node that has just started has an
-    /// empty board.
+    /// How long each rank waits before it takes over. That is longer than a report takes to reach
+    /// all nodes, because a node that has just started has an empty board.
     private static let turn = Milliseconds.seconds(8)
     /// With this limit, a takeover takes less than a minute.
     private static let rankMax = 2

@@ -1,47 +1,33 @@
 import CommandSupport
 import HTTPProtocol
+import Inventory
 import Primitives
 import SystemIO
 
-/// The `type` of a change. A test requires a case for each `FeedKind`, and the compiler then
-/// requires `Change` to handle it.
-package enum ChangeType: String, CaseIterable {
-    case orderConfirmed = "order.confirmed"
-    case orderCancelled = "order.cancelled"
-    case orderChanged = "order.changed"
-    case orderReserved = "order.reserved"
-    case orderReleased = "order.released"
-    case ticketsRequested = "tickets.requested"
-    case paymentOverdue = "payment.overdue"
-    case paymentDisputed = "payment.disputed"
-    case disputeClosed = "payment.dispute_closed"
-    case refundDue = "refund.due"
-    case refundSucceeded = "refund.succeeded"
-    case refundFailed = "refund.failed"
-    case eventCreated = "event.created"
-    case eventChanged = "event.changed"
-    case seatsBlocked = "seats.blocked"
-    case allotmentChanged = "allotment.changed"
-    case queueChanged = "queue.changed"
-    case wishOffered = "wish.offered"
-    // The feed doesn't announce these, so only `left-out.json` has them.
-    case userErased = "user.erased"
-    case keyRevoked = "key.revoked"
+// Decodes the changes that `holdfast order compare` reads. A change is one item of `GET /changes`
+// (the feed), such as "this order was confirmed". Changes come from the restored cluster's feed,
+// from the webhooks that a shop has stored, or from `left-out.json`, in which a restore lists the
+// changes after the restored moment.
 
-    /// Whether a later version could have this type. A shop's own word for one of ours isn't new,
-    /// such as `ORDER_CONFIRMED`, `webhook` or `holdfast.order.confirmed`.
+extension ChangeType {
+    /// Whether this unknown name could be a type that a later version has added. It can't if it
+    /// looks like a shop's own name for one of our types, such as `ORDER_CONFIRMED`, `webhook` or
+    /// `holdfast.order.confirmed`.
     fileprivate static func mayBeNew(_ name: String) -> Bool {
         name.contains(".") && name == name.lowercased()
             && !allCases.contains { name.hasSuffix(".\($0.rawValue)") }
     }
 }
 
-/// When a change was made. Stamps sort as their changes were made, also across a restore.
+/// When a change was made. Sorting by stamp puts changes into the order in which they were made,
+/// even across a restore.
 struct Stamp: Comparable {
+    /// The time in RFC 3339, which sorts correctly as text. Empty if the change has no time.
     let at: String
     /// The log's index, the shard and the step. Empty if the change has no cursor.
     private(set) var position: [UInt64] = []
-    /// Each restore begins a new history. Nil if the change has no cursor.
+    /// Identifies the period between two restores in which the change was made. Nil if the change
+    /// has no cursor.
     private(set) var history: UInt32?
 
     /// Reads the cursor as the API's `FeedCursor` writes it.
@@ -62,7 +48,7 @@ struct Stamp: Comparable {
     }
 }
 
-/// A change of the feed.
+/// One change of the feed, with the state of the order, refund or event that it is about.
 struct Change {
     enum Subject {
         case order(OrderState)
@@ -95,7 +81,7 @@ struct Change {
         }
     }
 
-    /// Seats that a wish has got.
+    /// Seats that were offered to a wish, which is a buyer's standing request for seats.
     struct Offer {
         let wish, hold, expiresAt: String
     }
@@ -103,15 +89,16 @@ struct Change {
     let type: ChangeType
     let stamp: Stamp
     let subject: Subject
-    /// The order that has replaced seats, if that is the change.
+    /// If this change is an exchange, the id of the new order.
     let movedTo: String?
     let seller: Seller?
-    /// The payment whose dispute was won, if that is the change.
+    /// If this change reports a won dispute, the id of the disputed payment.
     let wonPayment: String?
     let changesVenue: Bool
     let offer: Offer?
 
-    /// The id of its event, which tells its group. Nil if it concerns every group.
+    /// The id of the change's event or key, which shows what group (cluster) the change belongs to.
+    /// Nil if the change concerns every group.
     var ownerID: String? {
         switch subject {
         case .order(let order), .refund(_, let order): order.event
@@ -142,7 +129,8 @@ struct Change {
         seller = change["seller"]?.text.map {
             Seller(name: $0, organization: change["seller_organization"]?.text)
         }
-        wonPayment = change["outcome"]?.text == "won" ? change["payment_id"]?.text : nil
+        let isWon = change.decode("outcome", as: Dispute.Status.self) == .won
+        wonPayment = isWon ? change["payment_id"]?.text : nil
         offer = change.value("wish").map {
             Offer(
                 wish: $0["wish_id"]?.text ?? "", hold: $0["hold_id"]?.text ?? "",
@@ -178,6 +166,7 @@ struct Seller {
     let organization: String?
 }
 
+/// Who may buy a free seat: everybody, nobody, or the buyers of the named allotment.
 enum SeatUse: Hashable {
     case onSale
     case blocked
@@ -205,8 +194,10 @@ struct Refund {
     let isExternal: Bool
     /// Whether a person has to return the money, because no provider can.
     var isByHand: Bool
-    /// Whether it became due again, because a lost dispute that had covered it was won.
+    /// Whether the refund became due again. That happens if a lost dispute had returned the money,
+    /// and the shop later wins that dispute.
     var isRenewed = false
+    /// The person whom the money is owed to.
     var creditor: Holder?
     let dueAt: String
     let stamp: Stamp
@@ -216,17 +207,18 @@ struct Refund {
     fileprivate init(in change: JSONValue, of order: String, _ stamp: Stamp) throws(CommandFailure)
     {
         guard let refund = change["refund"], let id = refund["refund_id"]?.text,
-            let status = Status(rawValue: refund["status"]?.text ?? ""),
+            let status = refund.decode("status", as: Status.self),
             let amount = refund.money("amount")
         else { throw CommandFailure("a refund lacks its id, status or amount") }
         (self.id, self.status, self.amount, self.stamp) = (id, status, amount, stamp)
         payment = refund["payment_id"]?.text ?? ""
         beneficiary = change["refunded_order_id"]?.text ?? order
         (reference, method) = (refund["reference"]?.text ?? "", refund["method"]?.text)
-        isGoodwill = refund["reason"]?.text == "goodwill"
-        isForSeats = isGoodwill || refund["reason"]?.text == "order_cancelled"
-        isExternal = refund["provider"]?.text == "external"
-        isByHand = isExternal || status == .failed || change["type"]?.text == "refund.failed"
+        let reason = refund.decode("reason", as: RefundReason.self)
+        isGoodwill = reason == .goodwill
+        isForSeats = isGoodwill || reason == .orderCancelled
+        isExternal = refund.isExternal
+        isByHand = isExternal || status == .failed || change.changeType == .refundFailed
         creditor = change["creditor"].map(Holder.init)
         dueAt = refund["created_at"]?.text ?? stamp.at
     }
@@ -239,7 +231,7 @@ struct ChangeFile {
     private(set) var unknownCount = 0
     /// Whether the file has nothing at all, as after a download that has failed.
     private(set) var isBlank = true
-    /// Whether it has changes that may matter, and not one of them was understood.
+    /// Whether the file has changes, but none of a known type.
     var isUnread: Bool { changes.isEmpty && unknownCount > 0 }
 
     init(_ path: String) throws {
@@ -269,8 +261,9 @@ struct ChangeFile {
         }
     }
 
-    /// Cuts the text where a line, an object or an array ends outside of any brackets. So
-    /// `{"a":1}{"b":2}` is two documents, and an object that is spread over ten lines is one.
+    /// Splits the text into JSON documents. A document ends where a line, an object or an array
+    /// ends outside of any brackets. So `{"a":1}{"b":2}` is two documents, and an object that is
+    /// spread over ten lines is one.
     private static func documents(in bytes: [UInt8]) -> [(line: Int, text: ArraySlice<UInt8>)] {
         var documents: [(line: Int, text: ArraySlice<UInt8>)] = []
         var first: (offset: Int, line: Int)?

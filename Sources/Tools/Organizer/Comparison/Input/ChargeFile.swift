@@ -5,18 +5,22 @@ import API
 import SeatingPlans
 import SystemIO
 
+// Reads a payment provider's list of charges for `holdfast order compare`. After a restore, a
+// charge that the cluster doesn't know is evidence of a lost order.
+
 /// Money that a payment provider has taken, as its dashboard exports it.
 struct Charge {
     /// The provider's id.
     var id: String
-    /// The ids that the cluster may know the payment by: its own, and the provider's.
+    /// Every id that the cluster may know the payment by: Holdfast's own, and the provider's.
     var names: [String]
     var amount: Int64
     var refunded: Int64
     var currency: Currency
     /// Whether a Holdfast cluster certainly created the charge.
     var isOurs = true
-    /// Whether it is from the shop's own provider. The cluster then has `id` as a reference.
+    /// Whether the charge was made by a provider that the shop calls itself, without Holdfast. The
+    /// cluster then has `id` as the payment's reference.
     var isOwn = false
     /// Only the export of the shop's own provider lists the refunds one by one.
     var refunds: [(reference: String, amount: Int64)] = []
@@ -26,6 +30,10 @@ struct Charge {
 
 /// A list of charges: a CSV from Stripe's or Razorpay's dashboard or from the shop's own provider,
 /// or the JSON of `GET /charges` from the simulated provider and the stand-ins.
+///
+/// A shop's own CSV has the columns `reference,amount,currency,refund_of`. The rows
+/// `ch_1,80.00,EUR,` and `re_1,15.00,EUR,ch_1` are one charge of 80 EUR, of which 15 EUR were
+/// refunded.
 struct ChargeFile {
     private(set) var charges: [Charge] = []
     /// The number of charges that don't come from a Holdfast cluster.
@@ -66,7 +74,7 @@ struct ChargeFile {
             return Charge(
                 id: names.last ?? "", names: names, amount: amount,
                 refunded: refunded,
-                currency: Currency(charge["currency"]?.text ?? ""),
+                currency: charge.currency,
                 isOurs: charge["attempt_id"]?.text != nil)
         }
     }
@@ -138,9 +146,9 @@ struct ChargeFile {
     }
 }
 
-/// The column layouts of Stripe's and Razorpay's tables.
+/// Finds the needed columns in Stripe's or Razorpay's table, and reads a row as a charge.
 private struct ChargeColumns {
-    private let places: [String: Int]
+    private let columnIndexes: [String: Int]
 
     /// The field of Stripe's metadata or Razorpay's notes that has Holdfast's payment id.
     private static let ownIDField = "holdfast_attempt"
@@ -155,12 +163,12 @@ private struct ChargeColumns {
     ]
 
     init(_ names: [String], _ path: String) throws(CommandFailure) {
-        places = Dictionary(zip(names, names.indices)) { first, _ in first }
-        let isRazorpays = places[Self.orderIDColumn] != nil
+        columnIndexes = Dictionary(zip(names, names.indices)) { first, _ in first }
+        let isRazorpays = columnIndexes[Self.orderIDColumn] != nil
         // Razorpay's report has no refund column. Its status shows what was refunded.
         let refunds = isRazorpays ? [] : [Self.refundColumns]
         for names in [Self.idColumns, ["amount"], ["currency"]] + refunds
-        where !names.contains(where: { places[$0] != nil }) {
+        where !names.contains(where: { columnIndexes[$0] != nil }) {
             throw CommandFailure(
                 "\(path) has no column \(names[0]); export all columns. Your own provider's list "
                     + "needs the columns reference, amount, currency and refund_of")
@@ -173,14 +181,14 @@ private struct ChargeColumns {
     }
 
     /// Whether a charge without a Holdfast id certainly belongs to another shop.
-    var identifiesForeignCharges: Bool { places[Self.ownIDKey] != nil }
+    var identifiesForeignCharges: Bool { columnIndexes[Self.ownIDKey] != nil }
     private static let ownIDKey = ownIDColumn.replacing(" ", with: "_")
 
     /// Nil if no money was taken.
     func charge(_ cells: [String]) throws(CommandFailure) -> Charge? {
         func cell(_ names: [String]) -> String {
-            let place = names.lazy.compactMap { places[$0] }.first
-            return place.flatMap { cells.indices.contains($0) ? cells[$0] : nil } ?? ""
+            let index = names.lazy.compactMap { columnIndexes[$0] }.first
+            return index.flatMap { cells.indices.contains($0) ? cells[$0] : nil } ?? ""
         }
         let id = cell(Self.idColumns)
         let status = cell(["status"]).lowercased()

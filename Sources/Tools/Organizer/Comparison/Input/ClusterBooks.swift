@@ -2,7 +2,8 @@ import CommandSupport
 import HTTPProtocol
 import Primitives
 
-/// The restored cluster's events, orders and money.
+/// The restored cluster's events, orders and payments, as its API shows them now. `holdfast order
+/// compare` compares them with the shop's records to find what the restore has lost.
 struct ClusterBooks {
     struct Payment {
         let id, order, buyer: String
@@ -20,7 +21,8 @@ struct ClusterBooks {
         let amount: Int64
         /// Nil until the buyer has the money.
         let settledAt: String?
-        /// Whether it went back in another way than the money came, such as in cash for a card.
+        /// Whether the refund was paid by another method than the payment, such as in cash for a
+        /// card payment.
         let hasOtherMethod: Bool
     }
 
@@ -29,11 +31,11 @@ struct ClusterBooks {
         let at: String
         let keyName, organization: String?
         let isCreation: Bool
-        /// The event's fields that it has set.
+        /// The fields of the event that this entry has set.
         let fields: JSONValue
         let edit: Change.EventEdit?
 
-        var status: String? { fields["status"]?.text }
+        var status: APIEventStatus? { fields.eventStatus }
     }
 
     private let client: OrganizerClient
@@ -43,7 +45,8 @@ struct ClusterBooks {
     private(set) var orders: [String: OrderState] = [:]
     /// The order that has a seat, by event and seat.
     private(set) var owners: [[String]: String] = [:]
-    /// By their ids and by their references. A basket's payments share one reference.
+    /// The payments by their ids, and also by their references. If a buyer has paid for several
+    /// orders at once (a basket), those payments share one reference.
     private(set) var payments: [String: [Payment]] = [:]
     private(set) var paymentsByOrder: [String: [Payment]] = [:]
     /// The events that were created in place of lost ones, by the lost events' ids.
@@ -95,12 +98,13 @@ struct ClusterBooks {
         var methods: [String?] = []
         for row in rows {
             let method = row.list("movements").last?["method"]?.text
-            let (status, amount) = (row["status"]?.text, row.money("amount") ?? 0)
+            let amount = row.money("amount") ?? 0
             if let id = row["refund_id"]?.text {
                 let index = payments.lastIndex { $0.id == row["payment_id"]?.text }
+                let isSettled = row.decode("status", as: Refund.Status.self) == .succeeded
                 let refund = PaymentRefund(
                     id: id, reference: row["reference"]?.text ?? "", amount: amount,
-                    settledAt: status == "succeeded" ? row["settled_at"]?.text ?? "" : nil,
+                    settledAt: isSettled ? row["settled_at"]?.text ?? "" : nil,
                     hasOtherMethod: index.map { methods[$0] != method } ?? false)
                 if let index { payments[index].refunds.append(refund) }
                 continue
@@ -110,8 +114,8 @@ struct ClusterBooks {
                 Payment(
                     id: row["payment_id"]?.text ?? "", order: row["order_id"]?.text ?? "",
                     buyer: row["user_id"]?.text ?? "", reference: row["reference"]?.text,
-                    amount: amount, isExternal: row["provider"]?.text == "external",
-                    hasFailed: ["declined", "cancelled"].contains(status),
+                    amount: amount, isExternal: row.isExternal,
+                    hasFailed: [.declined, .cancelled].contains(row.paymentStatus),
                     disputes: row.list("disputes").compactMap(Dispute.init)))
         }
         return payments
@@ -120,7 +124,7 @@ struct ClusterBooks {
     func waitingWishes(of event: String) throws -> Set<String> {
         let open = try client.listIfKnown(path("/events", event, "/wishes/open")) ?? []
         return Set(
-            open.filter { $0["state"]?.text == "waiting" }.compactMap { $0["wish_id"]?.text })
+            open.filter { $0.wishState == .waiting }.compactMap { $0["wish_id"]?.text })
     }
 
     /// Oldest first. An order that has replaced another comes after it, whatever their times are.
@@ -135,9 +139,10 @@ struct ClusterBooks {
     /// Nil if the cluster has lost the payment, or if it has failed there.
     func payment(_ id: String) -> Payment? { payments[id]?.first { !$0.hasFailed } }
 
-    /// The event that somebody has created in place of a lost one. It has the same name and start,
-    /// and the same venue unless that was lost too.
-    /// - Parameter organization: the lost event's, if it is known. Its keys see no other events.
+    /// Finds the event that somebody has created in place of a lost one. It has the same name and
+    /// start, and the same venue unless that was lost too. Nil unless exactly one event fits.
+    /// - Parameter organization: the lost event's organization, if it is known. The replacement
+    ///   must belong to it, because an organization's keys see no other events.
     private func replacement(of lost: EventState, in organization: String?) throws -> String? {
         var alike = events.values.filter {
             $0.name == lost.name && $0.startsAt == lost.startsAt
@@ -153,7 +158,7 @@ struct ClusterBooks {
 
     func log(of event: String) throws -> [LogEntry] {
         try client.list(path("/events", event, "/log")).map { entry in
-            let type = ChangeType(rawValue: entry["type"]?.text ?? "")
+            let type = entry.changeType
             let changes = entry["changes"] ?? .null
             return LogEntry(
                 at: entry["at"]?.text ?? "", keyName: entry["key_name"]?.text,
@@ -175,21 +180,24 @@ extension ShopRecords {
     }
 }
 
-/// The cluster's own feed. It tells which of the shop's changes the restore has lost, and what has
-/// happened since, because tills work even while a sale is paused.
+/// The restored cluster's own `GET /changes`. It shows which of the shop's changes the restore has
+/// lost. It also shows what has happened since the restore, because tills work even while a sale is
+/// paused.
 struct ClusterFeed {
     private let client: OrganizerClient
-    /// For each group: the path of its feed, how far it was read, and the restored moment.
+    /// For each group (cluster): the path of its feed, the cursor up to which it was read, and the
+    /// log position that it was restored to.
     private var groups: [(path: String, next: String, restored: [UInt64]?)] = []
     private var oldest: Stamp?
     /// The last change of each order and event that the restore has kept.
     private var kept: [String: Stamp] = [:]
+    /// The time of the last change that the restore has kept. Empty if the feed has no such change.
     private(set) var restoredAt = ""
     /// The orders and refunds that have had a change since the restore.
     private(set) var recent: Set<String> = []
     /// When an order was last edited between the restore and the start of this command.
     private(set) var edits: [String: String] = [:]
-    /// The events that have changed in the restored entry, which is where a restore pauses them.
+    /// The events that the restore itself has paused. Their change is in the last restored entry.
     private(set) var changedByRestore: Set<String> = []
     /// When each venue was last changed since the restore.
     private(set) var venueEdits: [String: String] = [:]
@@ -249,8 +257,9 @@ struct ClusterFeed {
         }
     }
 
-    /// Whether the restored order or event is older than this change. It may be newer, because
-    /// webhooks come late. Then the change must not be repeated.
+    /// Whether the restore has lost the change with this stamp, which means that the restored order
+    /// or event is older. Webhooks come late, so the cluster may be newer than the shop's last
+    /// record. That change must then not be repeated.
     func hasLost(_ stamp: Stamp, of id: String) -> Bool {
         stamp.at.isEmpty || (kept[id] ?? oldest).map { $0 < stamp } ?? true
     }

@@ -1,12 +1,17 @@
 import CommandSupport
 import HTTPProtocol
+import Inventory
+import Primitives
 
-/// An order's document, from a change or from the cluster.
+// The API's documents of orders, events, allotments and holds, decoded once. Commands that compare,
+// repair and import orders decide on these types. Amounts are in minor units, and times are RFC
+// 3339 texts, which sort correctly.
+
+/// An order, as a change or the cluster shows it.
 struct OrderState {
-    enum Status: String {
-        case pending, confirmed, failed, cancelled
-    }
+    typealias Status = APIOrderStatus
 
+    /// One seat's price and ticket type.
     struct Fare: Equatable {
         let seat: String
         let amount: Int64?
@@ -34,11 +39,12 @@ struct OrderState {
         let isReissue: Bool
     }
 
+    /// A refund that is due and not yet paid. Its creditor is the person whom it is owed to.
     struct OpenRefund {
         let id: String
         let amount: Int64
         let creditor: Holder
-        /// Whether a person has to pay it.
+        /// Whether staff have to pay it out, because the provider won't.
         let isPayout: Bool
     }
 
@@ -56,8 +62,9 @@ struct OrderState {
     let reference: JSONValue?
     var metadata: JSONValue?
     let payments: [Payment]
-    /// The payment that has paid for the order, or else the last one. Nil for a reissue, which only
-    /// shows the payments of the order that it replaces.
+    /// The payment that has paid for the order, or else the last attempt. Nil for a reissue (the
+    /// same seats with new ticket codes), because its payments belong to the order that it
+    /// replaces.
     let payment: Payment?
     let exchange: Exchange?
     let openRefunds: [OpenRefund]
@@ -68,6 +75,7 @@ struct OrderState {
     var user: String { holder.user }
     /// The seats that the buyer has, or is about to pay for.
     var seats: [String] { status == .confirmed || status == .pending ? listedSeats : [] }
+    /// Whether the order was ever confirmed, even if it is cancelled now.
     var isBooked: Bool { status == .confirmed || status == .cancelled }
     var isPayLater: Bool { status == .pending && payment?.isPayLater == true }
     /// Whether a seller has yet to report its payment.
@@ -77,7 +85,7 @@ struct OrderState {
 
     init(_ order: JSONValue) throws(CommandFailure) {
         guard let id = order["order_id"]?.text, let event = order["event_id"]?.text,
-            let status = Status(rawValue: order["status"]?.text ?? ""),
+            let status = order.orderStatus,
             let amount = order.money("amount"), order["user_id"]?.text != nil,
             case .array? = order["seat_ids"]
         else { throw CommandFailure("an order lacks its ids, status, seats or amount") }
@@ -103,10 +111,11 @@ struct OrderState {
         payment = exchange?.isReissue == true ? nil : detailed ?? deciding
         (self.exchange, self.payments) = (exchange, payments)
         openRefunds = order.list("open_refunds").map {
-            OpenRefund(
+            let wait = $0.decode("waits_for", as: RefundWait.self)
+            return OpenRefund(
                 id: $0["refund_id"]?.text ?? "", amount: $0.money("amount") ?? 0,
                 creditor: Holder($0),
-                isPayout: ["payout", "review"].contains($0["waits_for"]?.text))
+                isPayout: wait == .payout || wait == .review)
         }
         createdAt = order["confirmed_at"]?.text ?? payments.first?.createdAt ?? ""
     }
@@ -130,8 +139,9 @@ struct Holder {
     var details: JSONValue?
 
     var name: String? { details?["name"]?.text }
+    var email: String? { details?["email"]?.text }
     var contact: String {
-        [name, details?["email"]?.text].compactMap(\.self).joined(separator: " ")
+        [name, email].compactMap(\.self).joined(separator: " ")
     }
     var text: String { contact.isEmpty ? user : "\(user) \(contact)" }
 
@@ -139,23 +149,29 @@ struct Holder {
         (user, details) = (document["user_id"]?.text ?? "", document.value("holder"))
     }
 
-    /// Missing details make no difference, because they may have been erased.
+    /// Whether this is another user, or has other details. Missing details don't count as a
+    /// difference, because they may have been erased.
     func differs(from known: Holder) -> Bool {
         user != known.user || details != nil && details != known.details
     }
 
-    /// Like `differs`, but a corrected address is still the same person's.
+    /// Compares only the user and the name, because a corrected address is still the same person's.
     func isSamePerson(as other: Holder) -> Bool {
         user == other.user && (name == nil || other.name == nil || name == other.name)
     }
 }
 
+/// A chargeback: the buyer has asked their bank to return a payment.
 struct Dispute {
     /// In the order in which a dispute goes through them. A lost dispute can still be won.
     enum Status: String, CaseIterable {
         case open, lost, won
 
-        var stage: Int { Self.allCases.firstIndex(of: self) ?? 0 }
+        private var stage: Int { Self.allCases.firstIndex(of: self) ?? 0 }
+
+        /// Whether a dispute with this status has gone further than `known`.
+        /// - Parameter known: nil for a dispute that isn't known at all.
+        func isLater(than known: Status?) -> Bool { known.map { $0.stage < stage } ?? true }
     }
 
     /// The provider's id.
@@ -166,13 +182,13 @@ struct Dispute {
 
 extension Dispute {
     init?(_ dispute: JSONValue) {
-        guard let status = Status(rawValue: dispute["status"]?.text ?? "") else { return nil }
+        guard let status = dispute.decode("status", as: Status.self) else { return nil }
         let amount = dispute.money("amount") ?? 0
         self.init(id: dispute["reference"]?.text ?? "", status: status, amount: amount)
     }
 }
 
-/// An event's document.
+/// An event, as a change or the cluster shows it.
 struct EventState {
     /// The fields that `PATCH /events/{id}` can set again.
     private static let settingNames = [
@@ -180,18 +196,20 @@ struct EventState {
         "hold_ttl_seconds", "max_seats_per_user", "description", "image_url", "listed",
     ]
 
-    let id, name, startsAt, venue, currency, status: String
+    let id, name, startsAt, venue, currency: String
+    let status: APIEventStatus
     let cancelAt: String?
     let ticketTypes: [String]
     let holdSecondsMax: Int64?
     let settings: [JSONValue.Member]
-    /// What it shows of its venue, with the names that `PATCH /venues/{id}` takes.
+    /// The venue's address and time zone, under the names that `PATCH /venues/{id}` takes.
     let place: [JSONValue.Member]
 
     init(_ event: JSONValue) {
         func text(_ key: String) -> String { event[key]?.text ?? "" }
         (id, name, startsAt) = (text("event_id"), text("name"), text("starts_at"))
-        (venue, currency, status) = (text("venue_id"), text("currency"), text("status"))
+        (venue, currency) = (text("venue_id"), text("currency"))
+        status = APIEventStatus(text("status"))
         cancelAt = event["cancel_at"]?.text
         place = JSONValue.members([
             "address": event["venue_address"], "time_zone": event["time_zone"],
@@ -199,6 +217,46 @@ struct EventState {
         ticketTypes = event.list("ticket_types").compactMap { $0["id"]?.text }
         holdSecondsMax = event["hold_ttl_seconds"]?["max"]?.integer
         settings = Self.settingNames.compactMap { key in event[key].map { .init(key, $0) } }
+    }
+}
+
+/// An allotment, which is a named set of seats that only certain buyers can hold.
+struct AllotmentState {
+    let name: String
+    /// The code that a buyer needs. Nil if the name is enough.
+    let code: String?
+    let opensAt, closesAt: WallTime?
+    let hasFreeSeats: Bool
+    /// Whether its seats go on general sale when it closes.
+    let goesPublic: Bool
+
+    init?(_ allotment: JSONValue) {
+        guard let name = allotment["allotment"]?.text else { return nil }
+        (self.name, code) = (name, allotment["code"]?.text)
+        (opensAt, closesAt) = (allotment.time("opens_at"), allotment.time("closes_at"))
+        hasFreeSeats = allotment["available"]?.integer ?? 0 > 0
+        goesPublic = allotment.value("then") != nil
+    }
+
+    /// Decodes the answer of `GET /events/{id}/allotments`.
+    static func all(in answer: JSONValue?) -> [AllotmentState] {
+        answer?.list("data").compactMap(AllotmentState.init) ?? []
+    }
+}
+
+/// A hold that still has its seats, and isn't paid yet.
+struct OpenHold {
+    let id: String
+    /// Its `client_reservation_id`, whose prefix shows who has made the hold.
+    let key: String
+    let allotment: String?
+    let seats: [String]
+
+    /// Nil if the hold is booked or has ended.
+    init?(_ hold: JSONValue) {
+        guard hold.holdStatus == .held else { return nil }
+        (id, key) = (hold["hold_id"]?.text ?? "", hold["client_reservation_id"]?.text ?? "")
+        (allotment, seats) = (hold["allotment"]?.text, hold.seatIDs)
     }
 }
 

@@ -1,17 +1,20 @@
 import CommandSupport
 
-/// What the shop's copy of `GET /changes` says about each order and event. A change that comes
-/// twice does no harm, because each change only tells a state.
+/// What the shop's copy of `GET /changes` says about each order and event. After a restore, these
+/// records are the evidence of what the cluster has lost. A change that is recorded twice does no
+/// harm, because each change describes a state and not a difference.
 struct ShopRecords {
     /// An order at the time of a change. Its status, seats and amounts are those of that time. Its
     /// other fields are those of the moment when the shop read the change.
     struct Snapshot {
         var order: OrderState
         let stamp: Stamp
-        /// False for a change that reports a refund, which can come before the order loses seats.
+        /// Whether the change shows the order's complete new state. False for a change that reports
+        /// a refund, because the refund can become due before the order loses its seats.
         let isFinal: Bool
+        /// Whether the change is `order.confirmed`.
         let isBooking: Bool
-        /// The order that has replaced the seats that this change has taken.
+        /// If the order lost seats through an exchange, the id of the new order.
         let movedTo: String?
     }
 
@@ -21,10 +24,11 @@ struct ShopRecords {
         var seller: Seller?
         /// The refunds of its own payments, each as of its last change.
         var refunds: [Refund] = []
-        /// Those that have reached the buyer. A refund that was paid twice is here twice.
+        /// The refunds that have reached the buyer. A refund that was paid twice is here twice.
         var settledRefunds: [Refund] = []
         /// When refunds for its seats became due, and to whom.
         var creditors: [(at: String, holder: Holder)] = []
+        /// Whether money was given back without cancelling a seat.
         var hasGoodwill = false
     }
 
@@ -43,9 +47,10 @@ struct ShopRecords {
     private(set) var revokedKeys: Set<String> = []
     /// The last order that has booked or reserved a seat, by event and seat.
     private(set) var takers: [[String]: String] = [:]
-    /// Every change to the use of seats, by event. A later sale doesn't erase it, as in `edits`.
+    /// Every change that has blocked, unblocked or allotted seats, by event. Unlike `Event.edits`,
+    /// this list keeps a change even if the seat is sold later.
     private(set) var blocks: [String: [(edit: Change.EventEdit, at: String)]] = [:]
-    /// By event.
+    /// The seats that were offered to buyers on the waiting list, by event.
     private(set) var offers: [String: [Change.Offer]] = [:]
     /// The time of the last change.
     private(set) var endsAt = ""
@@ -86,7 +91,7 @@ struct ShopRecords {
             if change.changesVenue { event.venueChange = change.stamp }
             // A cancelled event can't change, so its last change is the cancellation.
             if change.type == .eventChanged {
-                event.cancelledAt = state.status == "cancelled" ? at : nil
+                event.cancelledAt = state.status == .cancelled ? at : nil
             }
             if let edit { event.edits.record(edit, at: at) }
             events[state.id] = event
@@ -150,7 +155,8 @@ extension ShopRecords.Order {
 /// When each seat, each allotment and the waiting room of an event were last changed.
 struct EventEdits {
     var seats: [String: (use: SeatUse, at: String)] = [:]
-    /// By their names in a line, such as `the allotment fans`.
+    /// The time of each setting's last change, by the name that the output uses for the setting,
+    /// such as `the allotment fans`.
     private(set) var settings: [String: String] = [:]
 
     mutating func record(_ edit: Change.EventEdit, at: String) {

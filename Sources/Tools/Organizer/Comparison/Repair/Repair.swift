@@ -1,14 +1,19 @@
+import API
 import CommandSupport
 import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// The keys that `holdfast restore --repair` has left. A group with one keeps shops out.
+/// The lock that keeps shops and tills out of a cluster while lost orders are repaired. `holdfast
+/// restore --repair` leaves a special API key in each restored group (cluster). The group is locked
+/// for as long as that key exists, so revoking the key ends the lock.
 struct RepairLock {
     static let keyName = "repair"
-    /// In an event's log, tells a sale that was opened just for holds from a person's request.
+    /// The name under which the repair opens a sale just to hold seats. In the event's log, this
+    /// name distinguishes those changes from a person's.
     static let opener = Seller(name: "repair-holds", organization: nil)
 
+    /// The ids of the repair keys, one for each locked group.
     private var keys: [String] = []
     /// The ids of all issued keys. Nil if the command's key may not list them.
     private(set) var validKeys: Set<String>?
@@ -23,7 +28,7 @@ struct RepairLock {
                 all += try client.list("/keys", groups.count > 1 ? [("group", "\(group)")] : [])
             }
         } catch {
-            guard error.problemCode == "forbidden" else { throw error }
+            guard error.problem == .forbidden else { throw error }
             return
         }
         validKeys = Set(all.compactMap { $0["key_id"]?.text })
@@ -40,29 +45,38 @@ struct RepairLock {
             do throws(CommandFailure) {
                 _ = try client.sendWrite(.delete, path("/keys", key))
             } catch {
-                // The key has revoked itself with an attempt whose answer was lost.
-                guard error.problemCode == "unauthenticated" else { throw error }
+                // The repair key was used to revoke itself. If an earlier attempt succeeded but its
+                // answer was lost, the retry is no longer authenticated.
+                guard error.problem == .unauthenticated else { throw error }
             }
         }
     }
 }
 
-/// Compares, takes the steps that are ready, and compares again until nothing more can be done.
-/// Each step is derived from the cluster as it is, so a run that was killed leaves nothing to undo.
+/// Repeats in a restored cluster what the restore has lost. It compares, takes the steps that are
+/// ready, and compares again until nothing more can be done. Each step is derived from the cluster
+/// as it is, so a run that was killed leaves nothing to undo.
+///
+/// Suppose that the restore has lost Ann's order of A-1 and A-2, and her later cancellation of A-2.
+/// The first round sells both seats to Ann again. The second round finds that the new order still
+/// has A-2, and cancels that seat. The third round finds nothing left to do.
 struct Repair {
+    /// Which steps the command may take.
     enum Scope {
-        /// Only `--keep-for` changes something.
+        /// No steps. The only change is that `--keep-for` sets seats aside.
         case none
         /// `--honour`: the lost orders are sold again, and their later changes are repeated. Under
-        /// the lock, money that has moved is recorded too. The rest may be a mistake to be undone.
+        /// the lock, money that has moved is recorded too. Other lost changes aren't repeated,
+        /// because they may be the mistake that the restore was meant to undo.
         case lostOrders
         /// `--apply`
         case everything
     }
 
-    /// The most holds that wait for their commits, so that none expires.
+    /// The most holds that one round makes before it commits them, so that none expires.
     private static let holdsMax = 500
-    /// An exchange between two events, and its refund, take the cluster a few more entries.
+    /// How long to wait before refused steps are tried again. An exchange between two events, and
+    /// its refund, take the cluster a few more log entries.
     private static let settlingTime = Milliseconds.seconds(1)
 
     private let client: OrganizerClient
@@ -72,10 +86,13 @@ struct Repair {
     private var books: ClusterBooks
     private var feed: ClusterFeed
     private(set) var keeper: SeatKeeper?
-    /// Each step is taken once, even if the next comparison asks for it again.
+    /// The keys of the steps that were taken. Each step is taken once, even if the next comparison
+    /// asks for it again.
     private var taken: Set<String> = []
+    /// Why the cluster has refused a step, by the step's key.
     private var refusals: [String: String] = [:]
-    private var loosened: Set<String> = []
+    /// The events whose rules `relaxEventRules` has already changed.
+    private var relaxedEvents: Set<String> = []
     private var hasWarned = false
 
     init(
@@ -101,7 +118,7 @@ struct Repair {
                 try take(early.isEmpty ? ready : early)
                 hasProgressed = hasProgressed || taken.count > count
                 writeToStandardError("holdfast order: \(taken.count) steps taken\n")
-            } else if try loosenEvents(comparison) {
+            } else if try relaxEventRules(comparison) {
                 refusals = [:]
             } else if hasProgressed, !comparison.lines.isEmpty {
                 // A step that was refused may succeed now that others were taken.
@@ -135,17 +152,18 @@ struct Repair {
         }
     }
 
-    /// A lost order may need a ticket type or a higher limit that its event had only for a while.
-    /// The event's lost change then differs from the cluster, so a later step takes this back.
+    /// Removes the seat limit of events whose lost orders were refused, and adds missing ticket
+    /// types. A lost order may need a ticket type or a higher limit that its event had only for a
+    /// while. The event then differs from the shop's last record, so a later step sets it back.
     /// - Returns: whether it has changed an event.
-    private mutating func loosenEvents(_ comparison: Comparison) throws -> Bool {
+    private mutating func relaxEventRules(_ comparison: Comparison) throws -> Bool {
         let refused = comparison.lines.filter { refusals[$0.key] != nil }.compactMap(\.order)
         var hasChanged = false
         for (id, orders) in Dictionary(grouping: refused, by: \.event).sorted(by: {
             $0.key < $1.key
         }) {
             guard scope == .everything, input.lock.covers(id), let event = books.events[id],
-                comparison.lostRecord(of: id) != nil, loosened.insert(id).inserted
+                comparison.lostRecord(of: id) != nil, relaxedEvents.insert(id).inserted
             else { continue }
             let records = orders.compactMap { input.shop.orders[comparison.origin(of: $0.id)] }
             let states = orders + records.flatMap(\.snapshots).map(\.order)
@@ -173,11 +191,11 @@ struct Repair {
             do {
                 try keeper?.keep(booking, books)
             } catch let failure as CommandFailure {
-                let notes = [
-                    "event_archived": "unclear: the event is archived",
-                    "seats_unavailable": SeatKeeper.contestedNote,
+                let notes: [ProblemCode?: String] = [
+                    .eventArchived: "unclear: the event is archived",
+                    .seatsUnavailable: SeatKeeper.contestedNote,
                 ]
-                guard let note = notes[failure.problemCode ?? ""] else {
+                guard let note = notes[failure.problem] else {
                     throw CommandFailure(
                         "\(failure)\n  This happened at \(booking.order.id). Run the command "
                             + "again. Until it succeeds, you can't know who gets seats. Seats that "
@@ -192,8 +210,9 @@ struct Repair {
         }
     }
 
-    /// The sales come first. Other steps may free seats that a lost order needs, and these must be
-    /// kept before a sale is opened again, or a waiting list would get them.
+    /// Takes the steps of these lines, beginning with the sales. Other steps may free seats that a
+    /// lost order needs. The next round must set those seats aside before a sale is opened again,
+    /// or a waiting list would get them.
     private mutating func take(_ lines: [Comparison.Line]) throws {
         if !input.lock.isHeld, !hasWarned {
             hasWarned = true
@@ -222,24 +241,27 @@ struct Repair {
         }
     }
 
-    /// A paused sale refuses holds, but lets them be paid. So under the lock, which keeps the
-    /// public out, a sale is opened just for its holds. Without the lock, a person must resume it.
+    /// Sells lost orders again: first all holds, then all commits.
+    ///
+    /// A paused sale refuses new holds, but lets existing holds be paid. So under the lock, which
+    /// keeps the public out, the sale is opened for the holds and then paused again. Without the
+    /// lock, a person must resume the sale.
     private mutating func sell(_ sales: [(line: Comparison.Line, booking: Booking)]) throws {
         guard let keeper else { return }
         var holds: [(line: Comparison.Line, booking: Booking, hold: SeatKeeper.Hold)] = []
         let byEvent = Dictionary(grouping: sales, by: \.booking.order.event)
         for (id, sales) in byEvent.sorted(by: { $0.key < $1.key }) {
             let event = books.events[id]
-            let opens = input.lock.covers(id) && ["paused", "on_sale"].contains(event?.status)
+            let opens = input.lock.covers(id) && event?.status.isOnSaleOrPaused == true
             // If the event can't be opened, its holds fail with the reason.
-            if opens { try? set("on_sale", ofEvent: id, as: RepairLock.opener) }
+            if opens { try? set(.onSale, ofEvent: id, as: RepairLock.opener) }
             for (line, booking) in sales {
                 _ = try attempt(line) {
                     let hold = try keeper.hold(booking, seconds: event?.holdSecondsMax)
                     holds.append((line, booking, hold))
                 }
             }
-            if opens { try set("paused", ofEvent: id, as: RepairLock.opener) }
+            if opens { try set(.paused, ofEvent: id, as: RepairLock.opener) }
         }
         for (line, booking, hold) in holds {
             if try attempt(line, { try keeper.commit(hold, as: booking) }) {
@@ -262,8 +284,9 @@ struct Repair {
         }
     }
 
-    private func set(_ status: String, ofEvent id: String, as seller: Seller? = nil) throws {
-        let body = JSONValue.fields(["status": .string(status)]).bytes
+    private func set(_ status: APIEventStatus, ofEvent id: String, as seller: Seller? = nil) throws
+    {
+        let body = JSONValue.fields(["status": .string(status.description)]).bytes
         _ = try client.sendWrite(.patch, path("/events", id), body, headers: seller?.headers ?? [])
     }
 
@@ -278,7 +301,7 @@ struct Repair {
             if sold.contains(event.id), !needed.contains(event.id) {
                 try keeper?.close(in: event.id)
             }
-            guard input.lock.covers(event.id), ["paused", "on_sale"].contains(event.status) else {
+            guard input.lock.covers(event.id), event.status.isOnSaleOrPaused else {
                 continue
             }
             let name = "\(event.id) (\(event.name.lineForTerminal))"
@@ -288,7 +311,7 @@ struct Repair {
                 !isKept && comparison.wasOnSale(event)
                 && (scope == .everything || comparison.wasOnSale(event, withLostChanges: false))
             // A sale is open after `restore --open`, or if a run was killed while it had opened it.
-            let status = opens ? "on_sale" : "paused"
+            let status: APIEventStatus = opens ? .onSale : .paused
             if event.status != status { try set(status, ofEvent: event.id) }
             let reason =
                 isKept ? "as you have asked" : "because it wasn't on sale before the restore"
@@ -300,7 +323,8 @@ struct Repair {
 }
 
 extension Comparison.Line {
-    /// Tells a step from the same step at a later point of its order's life.
+    /// Identifies the line's step. It includes the order's refunded amount and seat count, so that
+    /// the same step at a later point of the order's life counts as a new one.
     fileprivate var key: String {
         let stage = order.map { "\($0.id) \($0.refunded ?? 0) \($0.seats.count)" }
         return "\(id) \(stage ?? "") \(step?.text ?? "")"

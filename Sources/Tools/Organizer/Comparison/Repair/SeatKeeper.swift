@@ -1,18 +1,20 @@
+import API
 import CommandSupport
 import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// A lost order, as it is sold again.
+/// A lost order that is to be sold again, with everything that the new hold and commit need.
 struct Booking {
     let order: OrderState
-    /// The cluster's order whose seats it replaces.
+    /// If the lost order was an exchange, the cluster's order whose seats it replaces.
     let former: OrderState?
     /// The payment's reference.
     let reference: String
     let seller: Seller?
 
-    /// A seat on both sides of an exchange stays with the old order until the exchange is made.
+    /// The seats to set aside. A seat that is in both orders of an exchange is left out, because it
+    /// stays with the old order until the exchange is made.
     var seatsToKeep: [String] {
         guard former?.event == order.event, let old = order.exchange?.seats else {
             return order.listedSeats
@@ -42,10 +44,17 @@ struct Booking {
     }
 }
 
-/// Keeps the seats of lost orders in an allotment, and sells them to their buyers again.
+/// After a restore, keeps the seats of lost orders from the public, and sells them to their buyers
+/// again. It keeps them in an allotment, which is a named set of seats that only a buyer with the
+/// allotment's code can hold.
 ///
-/// A booked seat can't change its allotment. So if an order's seats belong to one of the
-/// organizer's, `--apply` sells the whole order from there, and its seats later return there.
+/// A booked seat can't change its allotment. So if a lost order's seats belong to one of the
+/// organizer's allotments, `--apply` sells the whole order from there, and its seats later return
+/// there.
+///
+/// For example, a lost order has A-1, which is in the presale `fans`, and A-2, which was on general
+/// sale. Both seats are put into `fans` and sold from there. An order with only A-2 is sold from
+/// the allotment `repair`.
 struct SeatKeeper {
     struct Hold {
         let id: String
@@ -59,7 +68,8 @@ struct SeatKeeper {
 
     /// The allotment of `--apply`, which is closed when the repair ends.
     static let defaultAllotment = "repair"
-    /// Takes the place of an organizer's allotment that the repair can't use. It never goes public.
+    /// The allotment that is used if the repair can't sell from the organizer's own allotment. Its
+    /// seats never go on general sale.
     private static let asideAllotment = "repair-aside"
     static let contestedNote = "unclear: somebody is buying the seats. Compare again later"
     /// Marks the repair's holds, so that the next run can release those that a crash has left.
@@ -68,12 +78,12 @@ struct SeatKeeper {
     private let client: OrganizerClient
     private let allotment: String
     private let input: Comparison.Input
-    private let asideCode = SeatKeeper.randomWord()
-    /// The organizer's allotments that seats belong to, by event and seat.
+    private let asideCode = SeatKeeper.randomCode()
+    /// The organizer's allotment that each seat belongs to, by event and seat.
     private var homes: [String: [String: Allotment]] = [:]
-    /// The allotment's codes, by event.
+    /// The code of the repair's allotment, by event.
     private(set) var codes: [String: String] = [:]
-    /// By event and seat.
+    /// The seats that were set aside, each as `[event, seat]`.
     private var keptSeats: Set<[String]> = []
 
     init(_ client: OrganizerClient, allotment: String, _ input: Comparison.Input) {
@@ -98,19 +108,23 @@ struct SeatKeeper {
         let block = Step.block(event, seats, .allotted(name))
         do {
             try block.take(with: client, secretFile: nil)
-        } catch let failure as CommandFailure where failure.problemCode == "seats_unavailable" {
-            // A restore keeps offers. An offer for a lost order's seats was paid for, or had ended.
-            // While the sale is open, its seats would go to the next wish.
-            let isPaused = books.events[event]?.status == "paused"
-            try releaseHolds(of: event) { key, held in
-                isPaused && key.hasPrefix("wish_") && held.contains(where: seats.contains)
+        } catch let failure as CommandFailure where failure.problem == .seatsUnavailable {
+            // The seats may be held for a wish (a buyer on the waiting list), because a restore
+            // keeps such offers. If a lost order has the seats, the offer was paid for or had
+            // ended, so it is released. That is only done in a paused sale, because in an open sale
+            // the seats would go to the next wish.
+            let isPaused = books.events[event]?.status == .paused
+            try releaseHolds(of: event) { hold in
+                isPaused && hold.key.hasPrefix("wish_")
+                    && hold.seats.contains(where: seats.contains)
             }
             try block.take(with: client, secretFile: nil)
         }
         keptSeats.formUnion(seats.map { [event, $0] })
     }
 
-    /// Follows the event's log and its lost changes. Leaves out allotments that have gone public.
+    /// Finds the organizer's allotment of each seat, from the event's log and its lost changes.
+    /// Leaves out allotments whose seats have gone on general sale.
     private func findHomes(in event: String, _ books: ClusterBooks) throws -> [String: Allotment] {
         guard allotment == Self.defaultAllotment else { return [:] }
         let ids = [event] + books.replacements.filter { $0.value == event }.map(\.key)
@@ -123,13 +137,12 @@ struct SeatKeeper {
         for (edit, at) in blocks.sorted(by: { $0.at < $1.at }) {
             if case .seats(_, let use) = edit, !own.contains(use) { edits.record(edit, at: at) }
         }
-        let (known, now) = (try allotments(of: event), SystemClock.wallNow().text)
+        let (known, now) = (try allotments(of: event), SystemClock.wallNow())
         return edits.seats.compactMapValues { last -> Allotment? in
             guard case .allotted(let name) = last.use else { return nil }
-            let terms = known.first { $0["allotment"]?.text == name }
-            let closesAt: String = terms?["closes_at"]?.text ?? now
-            if terms?.value("then") != nil, closesAt < now { return nil }
-            return Allotment(name: name, code: terms?["code"]?.text)
+            let terms = known.first { $0.name == name }
+            if terms?.goesPublic == true, let end = terms?.closesAt, end < now { return nil }
+            return Allotment(name: name, code: terms?.code)
         }
     }
 
@@ -138,7 +151,7 @@ struct SeatKeeper {
         guard let home = order.listedSeats.compactMap({ homes[order.event]?[$0] }).first else {
             return Allotment(name: allotment, code: codes[order.event])
         }
-        // Only the lock keeps out the others who may buy from it.
+        // Without the lock, others could buy the seats from the organizer's allotment.
         return try input.lock.covers(order.event) ? home : openAside(in: order.event)
     }
 
@@ -149,11 +162,12 @@ struct SeatKeeper {
         return Allotment(name: Self.asideAllotment, code: asideCode)
     }
 
-    /// Buyers may guess an allotment's name, so it needs a code.
+    /// Creates the repair's allotment, and releases holds that an earlier run has left. The
+    /// allotment needs a code, because buyers may guess its name.
     private mutating func open(_ event: String) throws {
         guard codes[event] == nil else { return }
-        let present = try present(in: event)?["code"]?.text
-        let code = present ?? Self.randomWord()
+        let present = try present(in: event)?.code
+        let code = present ?? Self.randomCode()
         if allotment == Self.defaultAllotment {
             // It opens before the sale, because the lost order may have been from a presale.
             let start = JSONValue.string(WallTime(0).text)
@@ -165,7 +179,7 @@ struct SeatKeeper {
             try put(.fields(["code": .string(code)]), in: event)
         }
         if present != nil {
-            try releaseHolds(of: event) { key, _ in key.hasPrefix(Self.holdPrefix) }
+            try releaseHolds(of: event) { $0.key.hasPrefix(Self.holdPrefix) }
         }
         codes[event] = code
     }
@@ -173,18 +187,19 @@ struct SeatKeeper {
     /// Puts the free seats of the repair's own allotment on sale, and those that come back later.
     func close(in event: String) throws {
         guard allotment == Self.defaultAllotment, let present = try present(in: event),
-            present.value("then") == nil
+            !present.goesPublic
         else { return }
+        // Any time in the past closes the allotment at once.
         let end = JSONValue.string(WallTime(1_000).text)
         try put(.fields(["closes_at": end, "then": .string("public")]), in: event)
     }
 
-    private func present(in event: String) throws -> JSONValue? {
-        try allotments(of: event).first { $0["allotment"]?.text == allotment }
+    private func present(in event: String) throws -> AllotmentState? {
+        try allotments(of: event).first { $0.name == allotment }
     }
 
-    private func allotments(of event: String) throws -> [JSONValue] {
-        try client.readIfKnown(path("/events", event, "/allotments"))?.list("data") ?? []
+    private func allotments(of event: String) throws -> [AllotmentState] {
+        AllotmentState.all(in: try client.readIfKnown(path("/events", event, "/allotments")))
     }
 
     private func put(_ terms: JSONValue, in event: String, name: String? = nil) throws {
@@ -192,13 +207,10 @@ struct SeatKeeper {
         _ = try client.sendWrite(.put, target, terms.bytes)
     }
 
-    /// - Parameter isWanted: gets a hold's `client_reservation_id` and its seats.
-    private func releaseHolds(of event: String, _ isWanted: (String, [String]) -> Bool) throws {
-        for hold in try client.list(path("/events", event, "/reservations"))
-        where hold["status"]?.text == "held"
-            && isWanted(hold["client_reservation_id"]?.text ?? "", hold.seatIDs)
-        {
-            _ = try client.sendWrite(.delete, path("/reservations", hold["hold_id"]?.text ?? ""))
+    private func releaseHolds(of event: String, _ isWanted: (OpenHold) -> Bool) throws {
+        let holds = try client.list(path("/events", event, "/reservations"))
+        for hold in holds.compactMap(OpenHold.init) where isWanted(hold) {
+            _ = try client.sendWrite(.delete, path("/reservations", hold.id))
         }
     }
 
@@ -210,7 +222,7 @@ struct SeatKeeper {
             return try hold(booking, from: home, seconds: seconds)
         } catch let failure as CommandFailure
             where home.name != allotment
-            && ["not_on_sale", "admission_required"].contains(failure.problemCode)
+            && [.notOnSale, .admissionRequired].contains(failure.problem)
         {
             return try hold(booking, from: try openAside(in: booking.order.event), seconds: seconds)
         }
@@ -230,7 +242,7 @@ struct SeatKeeper {
         }
         let members = JSONValue.members([
             // The key of a hold that has ended can't be used again.
-            "client_reservation_id": .string(Self.holdPrefix + Self.randomWord()),
+            "client_reservation_id": .string(Self.holdPrefix + Self.randomCode()),
             "user_id": .string(order.user), "seat_ids": .texts(order.listedSeats),
             "allotment": .string(home.name), "code": home.code.map(JSONValue.string),
             "ttl_seconds": seconds.map(JSONValue.integer), "reference": order.reference,
@@ -260,5 +272,5 @@ struct SeatKeeper {
             headers: booking.seller?.headers ?? [])
     }
 
-    private static func randomWord() -> String { Hex.encode(SecureRandom.bytes(count: 8)) }
+    private static func randomCode() -> String { Hex.encode(SecureRandom.bytes(count: 8)) }
 }

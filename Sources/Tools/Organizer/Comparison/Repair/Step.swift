@@ -1,9 +1,11 @@
+import API
 import CommandSupport
 import HTTPProtocol
 import Primitives
 
-/// One thing to do in the cluster. A line prints it, and `--apply` takes it. Orders are the
-/// cluster's, as they are before the step.
+/// One API call that repeats something that a restore has lost. `holdfast order compare` prints its
+/// `text` as advice, and with `--apply` calls `take`. An `OrderState` in a case is the cluster's
+/// order as it is before the step.
 enum Step {
     case cancel(OrderState, seats: [String], refund: Int64?)
     /// The key keeps a repeated request from giving the money back twice.
@@ -15,7 +17,9 @@ enum Step {
     case changeReservation(OrderState, [JSONValue.Member])
     case recordPayment(OrderState, as: OrderState, Seller?)
     case release(OrderState)
+    /// Sells a lost order again. `isKept` says whether its seats are set aside meanwhile.
     case honour(Booking, isKept: Bool)
+    /// Marks the refund with this id as paid, so that nobody pays it again.
     case confirmRefund(String, Payout)
     case recordDispute(OrderState, payment: String, Dispute)
     case changeEvent(String, [JSONValue.Member])
@@ -157,14 +161,16 @@ enum Step {
         }
     }
 
-    /// Whether the step could keep a lost order from being sold as it was, as a lower limit would.
+    /// Whether the step must wait for all others. It could keep a lost order from being sold as it
+    /// was, for example by lowering the seat limit.
     var comesLast: Bool {
         if case .changeEvent = self { return true }
         if case .block = self { return true }
         return false
     }
 
-    /// Whether it only records what buyers or their banks have done, which no restore can undo.
+    /// Whether the step only records what buyers or their banks have done. No restore can undo
+    /// that, so the step is right even if the restore was meant to undo a mistake.
     var isFact: Bool {
         switch self {
         case .recordPayment, .confirmRefund, .recordDispute: true
@@ -177,11 +183,13 @@ enum Step {
         Self.run("order change", order.id, body.line)
     }
 
-    private static func run(_ verb: String, _ words: String...) -> String { run(verb, words) }
+    private static func run(_ verb: String, _ arguments: String...) -> String {
+        run(verb, arguments)
+    }
 
     /// The end of a line that names a command of `holdfast`.
-    private static func run(_ verb: String, _ words: [String]) -> String {
-        "; run: holdfast \(verb) \(shellLine(words))"
+    private static func run(_ verb: String, _ arguments: [String]) -> String {
+        "; run: holdfast \(verb) \(shellLine(arguments))"
     }
 }
 
@@ -198,15 +206,17 @@ struct Payout {
 }
 
 /// The words, quoted for pasting into a shell.
-func shellLine(_ words: [String]) -> String {
-    words.map { word in
-        let isPlain = word.allSatisfy { $0.isLetter || $0.isNumber || "_-./:".contains($0) }
-        return isPlain && !word.isEmpty ? word : "'\(word.replacing("'", with: #"'\''"#))'"
+func shellLine(_ arguments: [String]) -> String {
+    arguments.map { argument in
+        let isPlain = argument.allSatisfy { $0.isLetter || $0.isNumber || "_-./:".contains($0) }
+        return isPlain && !argument.isEmpty
+            ? argument : "'\(argument.replacing("'", with: #"'\''"#))'"
     }.joined(separator: " ")
 }
 
 extension Seller {
-    /// With these, a call of the repair's key counts as this seller's. Other keys can't use them.
+    /// The headers that make a call with the repair's key count as this seller's. Other keys can't
+    /// use them.
     var headers: [(name: StaticString, value: String)] {
         var headers: [(name: StaticString, value: String)] = [("Holdfast-Seller", name)]
         if let organization { headers.append(("Holdfast-Organization", organization)) }
@@ -222,7 +232,8 @@ extension CommandFailure {
         return failure
     }
 
-    var isRefusal: Bool { problemCode != nil && problemCode != "unauthenticated" && !isOfNode }
+    /// Whether the cluster has refused just this step, so that the repair can go on with others.
+    var isRefusal: Bool { problemCode != nil && problem != .unauthenticated && !isOfNode }
 }
 
 extension JSONValue {

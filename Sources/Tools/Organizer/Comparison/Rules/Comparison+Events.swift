@@ -1,7 +1,9 @@
 import CommandSupport
 import HTTPProtocol
 
-/// Events that the cluster has lost, and later changes to the others.
+/// After a restore, finds the events that the cluster has lost, and the lost changes to the other
+/// events: settings, blocked seats, allotments, the venue and the end of the sale. Each finding
+/// becomes a line of the report (see `Comparison`).
 extension Comparison {
     mutating func compareEvents() throws {
         for id in input.shop.eventIDs.sorted()
@@ -10,7 +12,7 @@ extension Comparison {
         }
         refundOrdersOfClosedSales()
         let events = books.events.values.sorted { $0.id < $1.id }
-        for event in events where event.status != "cancelled" {
+        for event in events where event.status != .cancelled {
             let (record, log) = (shopsRecord(of: event.id), books.logs[event.id] ?? [])
             compareSettings(of: event, log)
             if let record { compare(record.edits, with: log, ofEvent: event.id) }
@@ -24,7 +26,8 @@ extension Comparison {
         books.logs[id]?.first.map { $0.isCreation && $0.at > feed.restoredAt } ?? false
     }
 
-    /// The shop's record of an event. A new event has that of the lost one that it replaces.
+    /// The shop's record of an event. For an event that was created in place of a lost one, this is
+    /// the lost event's record.
     private func shopsRecord(of id: String) -> ShopRecords.Event? {
         let lost = isNew(id) ? books.replacements.filter { $0.value == id }.map(\.key) : []
         return (lost.isEmpty ? [id] : lost).compactMap { input.shop.events[$0] }
@@ -39,7 +42,7 @@ extension Comparison {
 
     private mutating func reportLostEvent(_ id: String, _ lost: EventState?) {
         let count = lines.count { $0.order?.event == id }
-        guard count > 0 || lost != nil && lost?.status != "cancelled" else { return }
+        guard count > 0 || lost != nil && lost?.status != .cancelled else { return }
         var note = "create this event again, and sell its \(count) lost orders there"
         if let lost {
             let ids = lost.ticketTypes.joined(separator: " ")
@@ -57,7 +60,7 @@ extension Comparison {
             ? "send the headers \"Holdfast-Seller: \(RepairLock.keyName)\" and "
                 + "\"Holdfast-Organization: \(organization ?? "NAME")\""
             : "use a key of that organization"
-        if lost?.status == "cancelled" {
+        if lost?.status == .cancelled {
             let orders = input.shop.orders(of: id)
             let owed = orders.flatMap(\.refunds).filter { $0.status != .succeeded }.sum(\.amount)
             let sum = orders.first?.snapshots[0].order.money(owed) ?? "nothing"
@@ -68,9 +71,10 @@ extension Comparison {
         lines.insert(Line(id: id, note: note), at: 0)
     }
 
-    /// A hold can be paid after its sale has ended, but nobody can hold its seats again.
+    /// Advises a refund for lost orders of sales that have ended or were cancelled. A hold can be
+    /// paid after its sale has ended, so such orders exist, but nobody can hold their seats again.
     private mutating func refundOrdersOfClosedSales() {
-        let closed = books.events.filter { ["ended", "cancelled"].contains($0.value.status) }
+        let closed = books.events.filter { [.ended, .cancelled].contains($0.value.status) }
         bookings.removeAll { closed[$0.order.event] != nil }
         for (index, line) in lines.enumerated() {
             guard case .honour(let booking, _)? = line.step, let event = closed[booking.order.event]
@@ -78,7 +82,7 @@ extension Comparison {
             let order = booking.order
             let paid = input.shop.orders[order.id]?.settledRefunds.sum(\.amount) ?? 0
             let rest = paid > 0 ? " what is left after the \(order.money(paid)) paid back" : ""
-            let other = event.status == "ended" ? ", or admit the buyer without a ticket" : ""
+            let other = event.status == .ended ? ", or admit the buyer without a ticket" : ""
             lines[index].step = nil
             lines[index].note =
                 "\(order.isPayLater ? "tell the guest" : "refund\(rest)\(other)"): the sale is "
@@ -86,8 +90,8 @@ extension Comparison {
         }
     }
 
-    /// If the records show a price of 45 EUR, and the restored event has another, the step is to
-    /// change the price.
+    /// Repeats lost changes to an event's settings. If the records show a price of 45 EUR, and the
+    /// restored event has another, the step is to change the price.
     private mutating func compareSettings(of event: EventState, _ log: [ClusterBooks.LogEntry]) {
         let id = event.id
         let fields = lostRecord(of: id)?.state.settings.differing(from: event.settings) ?? []
@@ -100,19 +104,21 @@ extension Comparison {
         lines.append(Line(id: id, step: .changeEvent(id, fields), doubt: doubt))
     }
 
-    /// A restore only pauses a show that was cancelled or ended later, so it would sell again. It
-    /// also removes a scheduled cancellation. None of these can be undone, so a person decides.
-    private mutating func compareEnd(of event: EventState, _ was: String?) {
+    /// Reports an event that was cancelled or ended after the backup, or whose cancellation was
+    /// scheduled. The restore has only paused such an event, so it would sell again, and has
+    /// removed the schedule. Ending and cancelling can't be undone, so a person decides.
+    private mutating func compareEnd(of event: EventState, _ was: APIEventStatus?) {
         let id = event.id
         let start = "Unless that was a mistake, settle its other lines, then"
-        if let was, event.status != was, let verb = ["cancelled": "cancel", "ended": "end"][was] {
+        let verbs: [APIEventStatus: String] = [.cancelled: "cancel", .ended: "end"]
+        if let was, event.status != was, let verb = verbs[was] {
             let paid = cancelledPayouts[id].map { ", and \($0) of its refunds were paid out" } ?? ""
             let note =
                 "this event was \(was) after the backup\(paid). \(start) run: holdfast event "
                 + "\(verb) \(id)"
             lines.append(Line(id: id, note: note))
         }
-        guard was != "cancelled", event.cancelAt == nil, let time = intendedSale(of: event).cancelAt
+        guard was != .cancelled, event.cancelAt == nil, let time = intendedSale(of: event).cancelAt
         else { return }
         let note =
             "this event was to be cancelled at \(time). \(start) send: PATCH /events/\(id) "
@@ -121,7 +127,7 @@ extension Comparison {
     }
 
     /// Repeats a venue's address and time zone, as the newest record of its events shows them. No
-    /// change shows its name.
+    /// change shows a venue's name, so a person has to check that.
     private mutating func compareVenues(of events: [EventState]) {
         let byVenue = Dictionary(grouping: events, by: \.venue)
         for (venue, events) in byVenue.sorted(by: { $0.key < $1.key }) {
@@ -158,7 +164,8 @@ extension Comparison {
         var seats: [SeatUse: [String]] = [:]
         for (seat, (use, at)) in edits.seats where !ownUses.contains(use) {
             let last = known.seats[seat]
-            if last?.at ?? "" < at, last?.use ?? .onSale != use, books.owners[[id, seat]] == nil {
+            let isLostChange = (last?.at ?? "") < at && (last?.use ?? .onSale) != use
+            if isLostChange, books.owners[[id, seat]] == nil {
                 seats[use, default: []].append(seat)
             }
         }
@@ -186,7 +193,8 @@ extension Comparison {
         intendedSale(of: event, withLostChanges).isOpen
     }
 
-    /// Follows the restored log, then the lost changes, then people's requests since the restore.
+    /// Works out what the sale's status should be. It applies the restored log, then the lost
+    /// changes, then people's requests since the restore.
     private func intendedSale(of event: EventState, _ withLostChanges: Bool = true) -> IntendedSale
     {
         let log = (books.logs[event.id] ?? []).filter {
@@ -201,29 +209,30 @@ extension Comparison {
         var sale = IntendedSale()
         for entry in log[..<(start ?? log.count)] { sale.apply(entry) }
         let recent = log[(start ?? log.count)...]
-        // No restore's pause is in the log, so the sale may have been paused since an earlier one.
+        // If the log has no pause by this restore, the sale may have been paused since an earlier
+        // restore.
         if isKnown, !feed.changedByRestore.contains(event.id) {
             // The first change since the restore shows what the status was before it.
-            let wasOpen = recent.first.map { $0.status != "on_sale" } ?? (event.status == "on_sale")
+            let wasOpen = recent.first.map { $0.status != .onSale } ?? (event.status == .onSale)
             sale.isOpen = sale.isOpen && wasOpen
         }
         if withLostChanges, let state = lostRecord(of: event.id)?.state {
-            sale = IntendedSale(isOpen: state.status == "on_sale", cancelAt: state.cancelAt)
+            sale = IntendedSale(isOpen: state.status == .onSale, cancelAt: state.cancelAt)
         }
         for entry in recent where entry.keyName != RepairLock.opener.name { sale.apply(entry) }
         return sale
     }
 }
 
-/// What the entries of an event's log make of its sale.
+/// Whether a sale is open, and when it is to be cancelled, according to its event's log.
 private struct IntendedSale {
     var isOpen = true
     var cancelAt: String?
-    /// Whether only the scheduled cancellation has paused the sale.
+    /// Whether the sale reopens if its scheduled cancellation is taken back.
     var resumes = false
 
     mutating func apply(_ entry: ClusterBooks.LogEntry) {
-        if let status = entry.status { isOpen = status == "on_sale" }
+        if let status = entry.status { isOpen = status == .onSale }
         if let time = entry.fields["cancel_at"]?.text {
             (isOpen, cancelAt, resumes) = (false, time, isOpen || resumes)
         } else if entry.fields["cancel_at"] != nil {

@@ -1,9 +1,11 @@
 import CommandSupport
 
-/// Orders that the cluster has lost.
+/// After a restore, finds the orders that the shop's records have and the cluster lacks. Each gets
+/// a line of the report (see `Comparison`), which says to *honour* the order (sell its seats to the
+/// same buyer again), or why that isn't possible.
 extension Comparison {
-    /// Sells them again in the order in which they were sold, so a seat that was sold, returned and
-    /// sold again goes the same way.
+    /// Adds the lines that sell lost orders again. They keep the order of the original sales, so a
+    /// seat that was sold, returned and sold again goes through the same steps.
     /// - Parameter ordered: by the time of their booking.
     mutating func compareLostOrders(_ ordered: [OrderHistory]) {
         // The first lost order that needs each seat, by event and seat.
@@ -19,9 +21,10 @@ extension Comparison {
             guard isLost(history) else { continue }
             let booking = booking(of: history)
             line = Line(id: line.id, charge: charge, order: booking.order)
-            let places = booking.order.listedSeats.map { [booking.order.event, $0] }
+            let seatKeys = booking.order.listedSeats.map { [booking.order.event, $0] }
             if let conflict = conflict(with: booking, of: history) {
-                // Nobody is missing seats, and `comparePayouts` finds the money that is still due.
+                // If the order has no seats left, nobody is missing any. `comparePayouts` finds the
+                // money that is still due.
                 let isAlone = history.successors.isEmpty && booking.order.exchange == nil
                 if isAlone, history.last.order.seats.isEmpty { continue }
                 line.note = conflict
@@ -29,15 +32,16 @@ extension Comparison {
                 continue
             }
             let owners = booking.seatsToKeep.compactMap { books.owners[[booking.order.event, $0]] }
-            let first = owners.first ?? places.compactMap { claims[$0] }.first
+            let first = owners.first ?? seatKeys.compactMap { claims[$0] }.first
             advise(&line, booking, of: history, after: first)
-            for place in places where claims[place] == nil { claims[place] = history.id }
+            for seatKey in seatKeys where claims[seatKey] == nil { claims[seatKey] = history.id }
             if books.events[booking.order.event] != nil { bookings.append(booking) }
             add(blocking: line)
         }
     }
 
-    /// The buyer has already heard of an order that an earlier repair has made.
+    /// Whether the current repair has made this order, so that its buyer must be told. The buyer
+    /// has already heard of an order that an earlier repair has made.
     private func isRepairsOrder(_ order: OrderState) -> Bool {
         feed.recent.contains(order.id) || input.shop.orders[order.id] == nil
     }
@@ -48,7 +52,8 @@ extension Comparison {
         guard history.current == nil || outgrown.contains(history.id), !order.listedSeats.isEmpty
         else { return false }
         guard order.isBooked else {
-            // The reservation may have ended in the cluster, or without a change before level 12.
+            // This is a pay-later order. It may have ended in the cluster. Before feature level 12
+            // it could also end without a change, which shows if a later order has taken its seats.
             let hasEnded = history.failed.map {
                 Set(order.seats).isSubset(of: $0.listedSeats) && !hasGrown(history, $0.id)
             }
@@ -58,10 +63,13 @@ extension Comparison {
         guard order.exchange == nil else { return true }
         let successors = history.successors.compactMap { histories[$0] }
         if last.seats.isEmpty, successors.allSatisfy({ $0.current != nil }) {
-            // Only money is left. The cluster could record a provider's only as a seller's.
+            // The order has no seats left, so only its money is missing from the ledger. That is
+            // repeated only for a seller's payment, because the cluster would have to record a
+            // provider's payment as a seller's.
             return successors.isEmpty && order.payment?.isExternal == true
         }
-        // The changes end before the order's cancellation, but the provider has made its refund.
+        // If the provider has refunded everything, the order was cancelled after the shop's records
+        // end.
         let isRefunded = charge(of: order).map { $0.refunded >= $0.amount } ?? false
         return !isRefunded || !history.record.refunds.isEmpty || !successors.isEmpty
     }
@@ -90,7 +98,8 @@ extension Comparison {
                 !unsettled.contains(origin(of: owner.id))
             else { continue }
             let isOlder = owner.createdAt < history.booking.stamp.at
-            // No change reports that a seller's payment has failed. But its seats were sold again.
+            // No change reports that a seller's payment has failed. But this older payment must
+            // have failed, because its seats were sold again.
             if owner.awaitsSeller, isOlder {
                 release(owner)
                 continue
@@ -111,6 +120,7 @@ extension Comparison {
         return nil
     }
 
+    /// Gives the line the step that sells the order again, or a note if there is no such step.
     /// - Parameter first: an order that must give up some of the seats first.
     private func advise(
         _ line: inout Line, _ booking: Booking, of history: OrderHistory, after first: String?

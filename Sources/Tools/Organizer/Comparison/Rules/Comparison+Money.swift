@@ -1,13 +1,22 @@
 import CommandSupport
 
-/// Disputes, refunds that were paid, and the provider's export.
+/// After a restore, finds the money that has moved without the cluster knowing: disputes, refunds
+/// that were paid, and charges in the provider's export. Each finding becomes a line of the report
+/// (see `Comparison`).
+///
+/// A *payout* is a refund that staff have paid by hand. A *family* is an order together with the
+/// orders that exchanges link it to, which share its payments. An order is *unsettled* while it has
+/// a line that must be carried out first.
 extension Comparison {
-    /// Limits the search for a refund's parts, which doubles with each candidate.
+    /// The most partial sums that `parts(of:in:)` tries. Their number doubles with each open
+    /// refund.
     private static let sumsMax = 10_000
 
-    /// A provider reports a dispute only once, and nodes never ask for it.
+    /// Repeats lost news about disputes. A provider reports a dispute only once, and nodes never
+    /// ask for it.
     ///
-    /// A dispute that is lost in the records and open in the cluster is recorded as lost.
+    /// For example, if the records show that the shop has lost a dispute which the cluster still
+    /// has as open, the step records the loss.
     mutating func compareDisputes(of history: OrderHistory) {
         let order = history.last.order
         for (id, dispute) in disputes(of: history) {
@@ -23,7 +32,7 @@ extension Comparison {
             }
             // A reissued order shows the payments of the order before it, too.
             let known = payment.disputes.first { $0.id == dispute.id }
-            guard known?.status.stage ?? -1 < dispute.status.stage,
+            guard dispute.status.isLater(than: known?.status),
                 let paid = books.orders[payment.order],
                 !lines.contains(where: { $0.id == dispute.id })
             else { continue }
@@ -39,7 +48,7 @@ extension Comparison {
         for order in history.record.snapshots.map(\.order) where order.exchange?.isReissue != true {
             for payment in order.payments {
                 for new in payment.disputes
-                where latest[new.id]?.dispute.status.stage ?? -1 < new.status.stage {
+                where new.status.isLater(than: latest[new.id]?.dispute.status) {
                     latest[new.id] = (payment.id, new)
                 }
             }
@@ -65,7 +74,8 @@ extension Comparison {
                 self.payouts(of: history).map { ($0, history) }
             }
             var lost = lostPayouts(among: payouts, known)
-            // An id is derived from what is refunded, so a repeated refund often has the same id.
+            // A refund's id is derived from what is refunded, so a repeated refund often has the
+            // same id. Those are matched first.
             lost.removeAll { payout, history in
                 guard let same = open.first(where: { $0.id == payout.id && payout.isOwed(as: $0) })
                 else { return false }
@@ -107,9 +117,13 @@ extension Comparison {
         }
     }
 
-    /// The payouts with the amounts that the cluster still lacks. A repeated cancellation may give
-    /// a refund another id, split it, or merge it with others. So a later payout with the same
-    /// reference stands for a lost one, unless both were made between the same two restores.
+    /// Returns the payouts that the cluster lacks, each reduced to the missing amount. A repeated
+    /// cancellation may give a refund another id, split it, or merge it with others. So a later
+    /// payout with the same reference stands for a lost one, unless both were made between the same
+    /// two restores.
+    ///
+    /// If the records show 30 EUR paid out as P-1, and an earlier repair has confirmed 20 EUR as
+    /// P-1, the result is that payout with 10 EUR.
     private func lostPayouts(
         among payouts: [(refund: Refund, history: OrderHistory)],
         _ known: [ClusterBooks.PaymentRefund]
@@ -120,7 +134,8 @@ extension Comparison {
                     && ($0.reference == payout.reference || $0.reference.isEmpty)
             }
         }.sorted { $0.refund.stamp < $1.refund.stamp }
-        // If a person has merged refunds, one reference stands for them all.
+        // What later payouts have paid beyond the lost payouts with their reference. If a person
+        // has merged refunds under one reference, this covers the others too.
         var surplus: Int64 = 0
         func subtract(_ amount: Int64, where isRepeated: (Refund) -> Bool) {
             let alike = lost.indices.filter { isRepeated(lost[$0].refund) }
@@ -168,6 +183,7 @@ extension Comparison {
         return sums[amount]
     }
 
+    /// Adds the lines that mark a lost payout as paid.
     /// - Parameter parts: the cluster's open refunds that stand for it. Empty if none is due yet.
     private mutating func confirm(
         _ payout: Refund, of history: OrderHistory, as parts: [OrderState.OpenRefund]
@@ -176,7 +192,8 @@ extension Comparison {
         let paid = Payout(
             sum: order.money(payout.amount), order: order.id, reference: payout.reference,
             method: payout.method, toWhom: payout.toWhom)
-        // The line of a lost order or of a cancelled show stands for all that follows from it.
+        // If the order is lost or its show was cancelled, that already has a line. The payout then
+        // gets no line of its own.
         if parts.isEmpty, cancelledFamilies.contains(family(of: order.id)) {
             let show = histories[origin(of: payout.beneficiary)]?.last.order.event ?? order.event
             cancelledPayouts[show, default: 0] += 1
@@ -206,7 +223,8 @@ extension Comparison {
         add(blocking: Line(id: payout.id, order: order, note: note ?? other))
     }
 
-    /// Finds the refunds that were still due, and that the ledger can't show as they are.
+    /// Reports refunds that were still unpaid in the shop's records, and that the cluster won't pay
+    /// by itself.
     /// - Parameter hasOpen: whether the cluster lists a payout for the order's family.
     private mutating func compareUnpaidRefunds(of history: OrderHistory, hasOpen: Bool) {
         let order = history.last.order
@@ -252,9 +270,11 @@ extension Comparison {
         return named.filter { !$0.isExternal || !$0.hasFailed }
     }
 
-    /// Says what to do about money that the provider has refunded, and the ledger hasn't.
+    /// Says what to do about `excess`, which is money that the provider has refunded and the
+    /// cluster's ledger doesn't show as refunded.
     ///
-    /// If all of a charge went back, its order is cancelled. A part may have been for any seat.
+    /// If the whole charge was refunded, the step cancels its order. A partial refund may have been
+    /// for any of the seats, so a person has to decide.
     private mutating func explain(
         _ excess: Int64, of charge: Charge, _ payments: [ClusterBooks.Payment]
     ) {
@@ -297,7 +317,8 @@ extension Comparison {
             let orders = paid[charge.id] ?? []
             var payments = payments(of: charge)
             if payments.isEmpty {
-                // A sale by hand may have the lost order's id as its reference.
+                // If staff have sold the order again by hand, the payment's reference may be the
+                // lost order's id, and not the charge's.
                 payments = orders.filter { self.charge(of: $0.booking.order)?.id == charge.id }
                     .flatMap { books.paymentsByOrder[$0.current?.id ?? ""] ?? [] }
                     .filter { $0.isExternal && !$0.hasFailed }
@@ -325,7 +346,8 @@ extension Comparison {
                 && (!refund.hasOtherMethod
                     || charge.refunds.contains { $0.reference == refund.reference })
         }
-        // A basket's money goes back at once for the seats that couldn't be booked.
+        // One charge can pay for a basket of several orders. If some of them couldn't be booked,
+        // their money went back at once.
         let unbooked = max(0, charge.amount - payments.sum(\.amount))
         var excess = charge.refunded - settled.sum(\.amount) - unbooked
         var open = payments.flatMap { families[family(of: $0.order)] ?? [] }.flatMap(\.openRefunds)
@@ -389,7 +411,7 @@ extension Comparison {
         } else if order.seats.isEmpty, history.successors.isEmpty, refunds.isEmpty,
             order.status == .failed || order.refunded != 0, chargedBack < charge.amount
         {
-            // With `refunded` at 0, the seller has kept all of the money as a fee.
+            // If `refunded` were 0, the seller would have kept all of the money as a fee.
             line.note =
                 order.amount == charge.amount
                 ? "refund: the order was cancelled"

@@ -1,7 +1,10 @@
 import CommandSupport
 import HTTPProtocol
 
-/// Later changes to the orders that the cluster has, also to those that the repair has sold.
+/// After a restore, finds the lost changes to orders that the cluster has: handovers,
+/// cancellations, refunds and payments. That includes the orders that the repair has sold again.
+/// Each finding becomes a line of the report (see `Comparison`). A *handover* gives an order to
+/// another person, and *goodwill* is a refund for which no seat is cancelled.
 extension Comparison {
     mutating func compareBookedOrder(_ history: OrderHistory) {
         guard let order = history.current, order.isBooked else { return }
@@ -20,8 +23,8 @@ extension Comparison {
     }
 
     /// Repeats the handovers, cancellations and refunds in their order, because a refund belongs to
-    /// the person who has the order at that moment. An exchange is a line of the new order, so the
-    /// steps end there until it is made.
+    /// the person who has the order at that moment. The steps stop at an exchange until it has been
+    /// repeated, because the exchange is a line of the new order.
     ///
     /// Ann's order has for 45 EUR each. The records show that A-2 was cancelled with a
     /// refund of 40 EUR to Bob, and that Zoe has the order now. The steps are: give the order to
@@ -29,13 +32,14 @@ extension Comparison {
     private mutating func compareCourse(of history: OrderHistory, with order: OrderState) {
         var replay = Replay(order: order)
         let exchanges = history.successors.compactMap { histories[$0] }
-        // An earlier version sold only what was left of a lost order, at what it was still worth.
+        // An earlier version of this command sold only what was left of a lost order, at the price
+        // that remained. Repeating the goodwill would then deduct it twice.
         let repeatsGoodwill = history.record.hasGoodwill && !isPartial(order, of: history)
         var previous: OrderState?
         for snapshot in history.course {
             let state = snapshot.order
-            // What has gone back with this change. If the change before is missing, the cluster's
-            // order stands in for it.
+            // Work out how much this change has refunded. If the previous change is missing,
+            // compare with the cluster's order instead.
             let isNext = previous.map { Set($0.seats) == Set(replay.seats) } ?? false
             let before = isNext ? max(previous?.refunded ?? 0, replay.refunded) : replay.refunded
             let refund = state.refunded.map { max(0, $0 - before) }
@@ -74,6 +78,7 @@ extension Comparison {
         add(replay)
     }
 
+    /// Ends the order's steps at an exchange. The exchange becomes due once no step is left.
     private mutating func awaitExchange(
         _ next: OrderHistory?, of seats: [String], after replay: Replay
     ) {
@@ -102,9 +107,10 @@ extension Comparison {
         for (index, (step, at)) in replay.steps.enumerated() {
             var line = Line(id: order.id, order: order, step: step, doubt: doubt)
             line.waits = index > 0 || disputedFamilies.contains(family(of: order.id))
-            // The restore may have been made to undo the show's cancellation.
+            // Cancellations that follow from the show's cancellation aren't repeated, because the
+            // restore may have been made to undo that.
             if let cancelledAt = input.shop.events[order.event]?.cancelledAt, at >= cancelledAt,
-                books.events[order.event]?.status != "cancelled"
+                books.events[order.event]?.status != .cancelled
             {
                 cancelledFamilies.insert(family(of: order.id))
                 return markUnsettled(order.id)
@@ -213,7 +219,8 @@ extension Comparison {
     }
 }
 
-/// The steps for one of the cluster's orders, and the order as they leave it.
+/// Collects the steps that bring one of the cluster's orders up to date, and tracks the seats,
+/// amounts and holder that the order has after these steps.
 private struct Replay {
     let order: OrderState
     private(set) var seats: [String]
@@ -225,7 +232,7 @@ private struct Replay {
     private(set) var steps: [(step: Step, at: String)] = []
     /// Whether a step could undo a newer change.
     private(set) var overwrites = false
-    /// Whether a step gives a name to an order that has none.
+    /// Whether a step gives a name to an order that has none, perhaps because it was erased.
     private(set) var namesNobodysOrder = false
 
     init(order: OrderState) {

@@ -1,8 +1,14 @@
 import CommandSupport
 
 /// Compares a restored cluster with the shop's records and the provider's export, and changes
-/// nothing. Its lines repeat the lost history step by step, so that every payment and refund gets
-/// back into the ledger. Refunds and freed seats can't be undone, so a doubt goes to a person.
+/// nothing. The result is a list of *lines*, each with something that the cluster lacks and the
+/// step that repeats it. The lines repeat the lost history step by step, so that every payment and
+/// refund gets back into the ledger. Refunds and freed seats can't be undone, so a person decides
+/// whenever the evidence is unclear.
+///
+/// For example, the backup is from 12:00, and the shop's records show that Ann bought A-1 at 12:05.
+/// If A-1 is free, her line says to *honour* the order, which means to sell it to her again. If Bob
+/// has bought A-1 online since the restore, her line says to refund her.
 struct Comparison {
     /// What stays the same from one comparison to the next.
     struct Input {
@@ -41,29 +47,33 @@ struct Comparison {
     let input: Input
     let books: ClusterBooks
     let feed: ClusterFeed
+    /// What is known about each order in the shop's records, by the order's first id.
     let histories: [String: OrderHistory]
+    /// For each order's id, the first id of its history.
     private let origins: [String: String]
-    /// The cluster's orders, by family.
+    /// The cluster's orders, by family. A family is a set of orders that exchanges link.
     private(set) var families: [String: [OrderState]] = [:]
-    /// The charges by their names.
+    /// The charges, by each of their ids.
     let charges: [String: Charge]
 
-    /// In the order in which to follow them.
+    /// The result, in the order in which the lines must be carried out.
     var lines: [Line] = []
     /// The lost orders that have been sold again. Their buyers need the new tickets.
     var honoured: [Line] = []
     /// The lost orders whose seats must be kept from the public.
     var bookings: [Booking] = []
-    /// The histories that have a line, and their families.
+    /// The histories with a line that others must wait for, and the families of those histories.
     private(set) var unsettled: Set<String> = []
     private(set) var unsettledFamilies: Set<String> = []
-    /// The families that must get a dispute first, because it may cover their refunds.
+    /// The families whose dispute must be recorded first, because it may cover their refunds.
     var disputedFamilies: Set<String> = []
-    /// The families that a show's lost cancellation has cancelled. The show's line stands for them.
+    /// The families that were cancelled with their show, in a cancellation that the restore has
+    /// lost. They get no lines, because the show's line covers them.
     var cancelledFamilies: Set<String> = []
     /// How many of their refunds were already paid, by show.
     var cancelledPayouts: [String: Int] = [:]
-    /// The exchanges whose old order is as it was when they were made.
+    /// The lost exchanges that can be repeated now, because their old order is back in the state
+    /// that it had when they were made.
     var dueExchanges: Set<String> = []
     /// The cluster's unpaid orders that must be released, and then sold again.
     var outgrown: Set<String> = []
@@ -95,7 +105,7 @@ struct Comparison {
         lines += input.unreadFiles.map { Line(id: $0, note: note) }
     }
 
-    /// The id of an order's history.
+    /// The first id that this order had. The repair sells a lost order again under a new id.
     func origin(of id: String) -> String { origins[id] ?? id }
 
     /// The cluster's order with this id, or the one that has repeated it.
@@ -103,8 +113,8 @@ struct Comparison {
         histories[origin(of: id)]?.current ?? books.orders[id]
     }
 
-    /// Orders that exchanges link are a family, because they share their payments. It has the id of
-    /// its first order.
+    /// The id of the first order in this order's family. Orders that exchanges link are a family,
+    /// because they share their payments.
     func family(of id: String) -> String {
         var (first, seen) = (origin(of: id), Set<String>())
         while seen.insert(first).inserted,
@@ -132,8 +142,8 @@ struct Comparison {
         unsettledFamilies.insert(family(of: order))
     }
 
-    /// The beginning of a line that would overwrite what somebody has done since the restore. It is
-    /// empty if nobody has, which the repair's lock guarantees.
+    /// Returns the question to ask before a step overwrites what somebody has done since the
+    /// restore. It is empty if nobody has done anything, which the repair's lock guarantees.
     /// - Parameter editedAt: nil if the order or event hasn't changed since the restore.
     func doubt(about id: String, editedAt: String?) -> String {
         guard let editedAt, !input.lock.covers(id) else { return "" }
@@ -145,8 +155,9 @@ struct Comparison {
         doubt(about: order.id, editedAt: feed.edits[order.id])
     }
 
-    /// No change reports that a seller's payment has failed, and its seats never come free by
-    /// themselves. Without the lock, the seller may be taking the money right now.
+    /// Reports the payments that a seller had begun. No change reports that such a payment has
+    /// failed, and its seats never come free by themselves. Without the lock nothing is reported,
+    /// because the seller may be taking the money right now.
     private mutating func reportOpenPayments() {
         for order in books.ordersByAge
         where order.awaitsSeller && !order.isPayLater && input.lock.covers(order.id)
@@ -160,11 +171,12 @@ struct Comparison {
         }
     }
 
-    /// A wish whose lost offer was taken, or ran out, would get the next seats ahead of the others.
+    /// Ends the wishes (places on the waiting list) whose lost offer was taken or ran out.
+    /// Otherwise they would get the next free seats ahead of the others.
     private mutating func compareWishes() throws {
         let taken = Set(histories.values.map(\.booking.order.hold))
         for (event, offers) in input.shop.offers.sorted(by: { $0.key < $1.key })
-        where ["paused", "on_sale"].contains(books.events[event]?.status) {
+        where books.events[event]?.status.isOnSaleOrPaused == true {
             var waiting = try books.waitingWishes(of: event)
             for offer in offers
             where taken.contains(offer.hold) || offer.expiresAt < input.shop.endsAt {
@@ -189,7 +201,8 @@ struct Comparison {
                     && (people.contains { $0.user == user && $0.details != nil }
                         || order.user == user && order.metadata != nil)
             }
-            // No order shows a former holder's name.
+            // No order shows a former holder's name, although the cluster keeps it. So under the
+            // lock, each user is erased once even if no name is visible.
             guard isShown || input.lock.isHeld && !input.erasedUsers.contains(user) else {
                 continue
             }

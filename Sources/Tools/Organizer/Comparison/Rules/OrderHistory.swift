@@ -1,12 +1,16 @@
-/// An order through its life and through all restores. The repair sells a lost order again under
-/// a new id, and a second restore may lose that order too. So one history can have several ids.
+import CommandSupport
+
+/// Everything that is known about one order, across all restores. The repair sells a lost order
+/// again under a new id, and a second restore may lose that order too. So one history can have
+/// several ids.
 struct OrderHistory {
     typealias Snapshot = ShopRecords.Snapshot
 
     /// The order's first id.
     let id: String
     private(set) var record: ShopRecords.Order
-    /// Its states from the booking on. Each has fewer seats or more refunds, or is a handover.
+    /// The order's states from its booking on. Each state has fewer seats, more refunds or another
+    /// holder than the one before.
     private(set) var course: [Snapshot] = []
     /// The cluster's order, unless that has failed.
     var current: OrderState?
@@ -35,8 +39,9 @@ struct OrderHistory {
         extendCourse(by: other.snapshots)
     }
 
-    /// Leaves out the states that a repair has gone through again. If the order went from A-1 and
-    /// and a repair then did the same, the course has just these two states.
+    /// Adds the new states to `course`, except those that a repair has merely gone through again.
+    /// If the order went from, and a repair then did the same, the course has
+    /// just these two states.
     private mutating func extendCourse(by snapshots: [Snapshot]) {
         for next in snapshots where next.order.isBooked {
             if let last = course.last {
@@ -51,8 +56,9 @@ struct OrderHistory {
         }
     }
 
-    /// Whom the refund belongs to that a change has made due. If another event's payment has the
-    /// money, the refund becomes due there a moment later.
+    /// The person who gets the refund for the change at this time. That is the creditor of the
+    /// first refund from then on, because the refund becomes due a moment later if another event's
+    /// payment has the money.
     func creditor(at: String) -> Holder? {
         record.creditors.filter { $0.at >= at }.min { $0.at < $1.at }?.holder
     }
@@ -66,12 +72,25 @@ struct OrderHistory {
 /// | was paid for | the same seats and the same reference, or the lost order's id as reference |
 /// | was free, or is to be paid later | the same seats and the same user |
 struct OrderMatcher {
+    /// Something that a lost order and its repetition have in common.
+    private enum Fact: Hashable {
+        case exchange(event: String, former: String, seats: [String])
+        case paid(event: String, reference: String, seat: String)
+        case unpaid(event: String, seat: String)
+        /// The lost order's id, or its charge's id, which the repetition has as its reference.
+        case named(String)
+
+        var isPaid: Bool { if case .paid = self { true } else { false } }
+        var isUnpaid: Bool { if case .unpaid = self { true } else { false } }
+    }
+
     private(set) var histories: [String: OrderHistory] = [:]
-    /// The history of each id.
+    /// For each order's id, the first id of its history.
     private(set) var origins: [String: String] = [:]
-    /// The histories that have a fact.
-    private var index: [[String]: [String]] = [:]
-    /// Each history has at most one order between two restores.
+    /// The ids of the histories that have each fact.
+    private var index: [Fact: [String]] = [:]
+    /// For each history, the eras in which it has an order. An era is the period between two
+    /// restores, and a history has at most one order in each.
     private var eras: [String: Set<UInt32>] = [:]
     /// The references that several orders of an event have, such as `box office: cash`.
     private var sharedReferences: Set<[String]> = []
@@ -79,7 +98,8 @@ struct OrderMatcher {
     private var exchangedSeats: [String: [String]] = [:]
     private let books: ClusterBooks
 
-    /// - Parameter chargeIDs: the provider's ids, by payment. A sale by hand has them as reference.
+    /// - Parameter chargeIDs: the provider's charge id for each payment. An order that staff have
+    ///   sold again by hand has that id as its reference.
     init(
         _ shop: ShopRecords, _ books: ClusterBooks, _ feed: ClusterFeed, chargeIDs: [String: String]
     ) {
@@ -94,8 +114,9 @@ struct OrderMatcher {
         findSharedReferences(in: all.map { ($0, nil) })
         findSharedReferences(in: recorded.map { ($0.booking.order, $0.booking.stamp.history) })
         findSharedReferences(amongBookings: recorded.map(\.booking).filter(\.isBooking))
-        // An exchange is known by the order that it replaces, so that order is matched first. The
-        // records may not have it, or only its end, if an earlier repair has made it.
+        // An exchange is identified by the order that it replaces, so that order is matched first.
+        // If an earlier repair has made that order, the records may lack it or have only its last
+        // changes.
         let byID = Dictionary(recorded.map { ($0.id, $0) }) { first, _ in first }
         var seen: Set<String> = []
         for newest in recorded.map(\.id) + all.map(\.id) {
@@ -127,8 +148,8 @@ struct OrderMatcher {
         }
     }
 
-    /// A repair sells the same seats again. So bookings with other seats are other sales, also
-    /// across a restore.
+    /// Finds the references that several sales share. A repair sells the same seats again, so
+    /// bookings with the same reference and other seats are separate sales, even across a restore.
     private mutating func findSharedReferences(amongBookings bookings: [ShopRecords.Snapshot]) {
         var firstSeats: [[String]: Set<String>] = [:]
         for order in bookings.map(\.order) {
@@ -156,7 +177,8 @@ struct OrderMatcher {
         let buyers = (books.paymentsByOrder[new.id] ?? []).map(\.buyer)
         let users = new.record.snapshots.map(\.order.user) + buyers
         let origin = match(order, users: users) { [eras, books] earlier in
-            // The cluster's order was sold before the restore if the same era has both.
+            // An order can't repeat another order of the same era, because no restore lies between
+            // them.
             era.map { eras[earlier.id]?.contains($0) != true } ?? true
                 && (earlier.current == nil || books.orders[new.id] == nil)
         }
@@ -165,7 +187,7 @@ struct OrderMatcher {
         attach(new.id, to: id)
         if let era { eras[id, default: []].insert(era) }
         let names = [new.id, chargeIDs[order.payment?.id ?? ""]].compactMap(\.self)
-        for fact in facts(of: order) + names.map({ ["named", $0] }) {
+        for fact in facts(of: order) + names.map(Fact.named) {
             index[fact, default: []].append(id)
         }
     }
@@ -180,19 +202,19 @@ struct OrderMatcher {
         }
     }
 
-    private func facts(of order: OrderState) -> [[String]] {
+    private func facts(of order: OrderState) -> [Fact] {
         let event = books.replacements[order.event] ?? order.event
         let seats = order.listedSeats + (exchangedSeats[order.id] ?? [])
-        var facts: [[String]] = []
+        var facts: [Fact] = []
         if let exchange = order.exchange, order.isBooked {
             let former = origins[exchange.order] ?? exchange.order
-            facts.append(["exchange", event, former] + exchange.seats.sorted())
+            facts.append(.exchange(event: event, former: former, seats: exchange.seats.sorted()))
         }
         if let reference = order.payment?.reference, order.isBooked {
-            facts += seats.map { ["paid", event, reference, $0] }
+            facts += seats.map { .paid(event: event, reference: reference, seat: $0) }
         }
         if order.exchange == nil, order.payment?.isPayLater ?? true {
-            facts += seats.map { ["unpaid", event, $0] }
+            facts += seats.map { .unpaid(event: event, seat: $0) }
         }
         return facts
     }
@@ -205,15 +227,15 @@ struct OrderMatcher {
         let isShared =
             order.payment?.method == "cash"
             || sharedReferences.contains([order.event, reference ?? ""])
-        for fact in facts(of: order) + [["named", reference ?? ""]] {
+        for fact in facts(of: order) + [.named(reference ?? "")] {
             // A seat or a shared reference identifies an order only together with its user.
-            let isWeak = fact[0] == "unpaid" || fact[0] == "paid" && isShared
+            let isWeak = fact.isUnpaid || fact.isPaid && isShared
             for id in index[fact] ?? [] {
                 guard let lost = histories[id], isPossible(lost) else { continue }
                 if !isWeak { return id }
                 let booking = lost.booking.order
                 let isAlike =
-                    fact[0] == "paid" || booking.isPayLater && order.payment != nil
+                    fact.isPaid || booking.isPayLater && order.payment != nil
                     || booking.isBooked && booking.payment == nil && order.payment == nil
                 if isAlike, lost.current == nil,
                     lost.record.snapshots.contains(where: { users.contains($0.order.user) })

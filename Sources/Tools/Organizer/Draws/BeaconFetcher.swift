@@ -3,24 +3,30 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// `holdfast draw beacon`: brings drand's values to the draws that wait for them.
+/// `holdfast draw beacon`: fetches random values from drand, and passes them to the cluster.
+///
+/// A draw shuffles the buyers who arrived before a sale opened. To show that nobody has rigged it,
+/// the draw names in advance a *round* of drand, a public source of randomness (a *beacon*). Nodes
+/// don't contact drand, so this command waits until that round is published, fetches its value from
+/// a *relay* (one of drand's servers), and sends it to the event's draw.
 struct BeaconCourier {
-    /// A waiting room's draw or a ballot's.
+    /// The draw of an event's waiting room, or of its ballot (a lottery for seats).
     private struct Draw: Hashable {
         var event: String
+        /// The last part of the draw's path: `queue` or `wishes`.
         var list: String
     }
 
-    /// Events are looked at from this long before their sales.
+    /// How long before its sale an event's draws are first polled.
     private static let lead = Milliseconds.seconds(30)
     private static let listingInterval = Milliseconds.seconds(10)
 
     private let cluster: OrganizerClient
-    /// Has no key, so that the organizer's never goes to a relay.
+    /// The client for drand. It has no key, so that the organizer's key never goes to a relay.
     private let drand: ClusterClient
-    /// A relay that fails goes to the end.
+    /// The relays in the order in which they are asked. A relay that fails moves to the end.
     private(set) var relays: [String]
-    /// Many draws may name the same round.
+    /// The values that were fetched, by round, because many draws may name the same round.
     private var fetched: [Int64: String] = [:]
     private var draws: Set<Draw> = []
     /// The `on_sale_at` of each event when its draws were added.
@@ -80,7 +86,7 @@ struct BeaconCourier {
             do { events += try cluster.list("/events", query, in: group) } catch { complain(error) }
         }
         for event in events {
-            let time = (event["on_sale_at"]?.text).flatMap { WallTime(rfc3339: Array($0.utf8)) }
+            let time = event.time("on_sale_at")
             guard let id = event["event_id"]?.text, let time, time <= now + Self.lead,
                 known.updateValue(time, forKey: id) != time
             else { continue }
@@ -116,8 +122,8 @@ struct BeaconCourier {
                     areAllServed = false
                 } else if Drand.time(ofRound: state.round) <= SystemClock.wallNow() {
                     let body = #"{"value": "\#(try value(ofRound: state.round))"}"#
-                    let place = path("/events", draw.event, "/\(draw.list)")
-                    _ = try cluster.sendWrite(.put, place, Array(body.utf8))
+                    let target = path("/events", draw.event, "/\(draw.list)")
+                    _ = try cluster.sendWrite(.put, target, Array(body.utf8))
                     say("\(name): passed in round \(state.round)")
                 } else {
                     continue
@@ -131,8 +137,9 @@ struct BeaconCourier {
         return areAllServed
     }
 
-    /// A round's randomness is the SHA-256 of its signature. The signature itself isn't verified,
-    /// so the relay is trusted until somebody checks the draw with another one.
+    /// Fetches a round's random value, which must be the SHA-256 of the round's signature. The
+    /// signature itself isn't verified, so the relay is trusted until somebody checks the draw with
+    /// another relay.
     private mutating func value(ofRound round: Int64) throws(CommandFailure) -> String {
         if let value = fetched[round] { return value }
         var reasons: [String] = []
@@ -163,5 +170,27 @@ struct BeaconCourier {
         let text = "warning: \(failure); trying again\n"
         if text != lastComplaint { writeToStandardError(text) }
         lastComplaint = text
+    }
+}
+
+/// drand (drand.love) is a public source of randomness. Its chain "quicknet" publishes a value
+/// every three seconds, and numbers these rounds from 1.
+enum Drand {
+    static let quicknet = "drand-quicknet"
+    /// The public relays that drand's documentation lists, run by three organizations.
+    static let relays = [
+        "https://api.drand.sh", "https://drand.cloudflare.com", "https://api2.drand.sh",
+        "https://api3.drand.sh", "https://api.drand.secureweb3.com:6875",
+    ]
+    private static let hash = "52db9ba70e0cc0f6eaf7803dd07447a1f5477735fd3f661792ba94600c84e971"
+    private static let genesis = WallTime(1_692_803_367_000)
+
+    /// When the round is published. Huge rounds are clamped to a time that never comes.
+    static func time(ofRound round: Int64) -> WallTime {
+        genesis + .seconds(3 * (min(max(round, 1), 1 << 40) - 1))
+    }
+
+    static func url(ofRound round: Int64, at relay: String = relays[0]) -> String {
+        "\(relay)/\(hash)/public/\(round)"
     }
 }

@@ -1,3 +1,4 @@
+import API
 import CommandSupport
 import Glibc
 import Primitives
@@ -5,7 +6,8 @@ import Synchronization
 import SystemIO
 import Telemetry
 
-// What the programs that follow a cluster have in common.
+// What the daemons for backups, mail and webhooks have in common: logging, stop signals and
+// options.
 
 /// The node's logger, if a daemon runs inside `holdfast dev`. It never waits for a reader.
 let sharedLogger = Mutex<Logger?>(nil)
@@ -18,7 +20,8 @@ func report(_ text: String, as priority: JournalPriority = .info) {
     writeToStandardError("\(priority.prefix)\(SystemClock.wallNow().text) \(text)\n")
 }
 
-/// A daemon may end at any moment, because it keeps its position on disk.
+/// Makes SIGTERM and SIGINT exit at once. That is safe, because a daemon keeps its position on
+/// disk.
 func exitOnStopSignals() {
     for stop in StopSignal.allCases where stop != .hangUp {
         signal(stop.number) { _ in exitAtOnce(ExitCode.success) }
@@ -30,7 +33,7 @@ private let hasStopSignal = Atomic(false)
 /// For a daemon that finishes its current work first.
 /// - Returns: a function that says whether SIGTERM or SIGINT has arrived.
 func recordStopSignals() -> () -> Bool {
-    // A handler must not be the first to use the variable, because that takes a lock.
+    // Initialize the variable now. Its first use takes a lock, which a signal handler must not do.
     hasStopSignal.store(false, ordering: .relaxed)
     for stop in StopSignal.allCases where stop != .hangUp {
         signal(stop.number) { _ in hasStopSignal.store(true, ordering: .relaxed) }
@@ -47,6 +50,9 @@ extension Parameter {
 }
 
 extension CommandFailure {
+    /// The node's reason for a refusal. Nil if there is none, or if this version doesn't know it.
+    var problem: ProblemCode? { problemCode.flatMap(ProblemCode.init) }
+
     /// Whether the cluster has refused the key, so that no other node would accept it.
-    var isAboutKey: Bool { problemCode == "unauthenticated" || problemCode == "forbidden" }
+    var isAboutKey: Bool { problem == .unauthenticated || problem == .forbidden }
 }

@@ -3,8 +3,24 @@ import Glibc
 import Primitives
 import SystemIO
 
+/// A time as the venue's clocks show it.
+struct LocalTime {
+    let year, day, hour, minute: Int32
+    /// 0 for January, and for Sunday.
+    let month, weekday: Int
+    /// Such as `CET`. Nil if the zone is unknown, and the time is in UTC.
+    let zone: String?
+
+    func readsLike(_ other: LocalTime) -> Bool {
+        (year, month, day, hour, minute)
+            == (other.year, other.month, other.day, other.hour, other.minute)
+    }
+}
+
+/// Converts times to a venue's time zone, with the C library and the machine's zone files.
 extension LocalTime {
-    /// Use it before other threads start. Adding a variable can crash their `getenv`, but changing
+    /// The original value of `TZ`, which is set here if it is missing. Read this before other
+    /// threads start, because adding an environment variable can crash their `getenv`, but changing
     /// one can't.
     static let machineZone = {
         setenv("TZ", ":/etc/localtime", 0)
@@ -38,9 +54,9 @@ extension LocalTime {
         if FileSystem.isFile("\(folder)/\(name)") { return "\(folder)/\(name)" }
         let lines = ((try? readFile("\(folder)/tzdata.zi")) ?? []).split(separator: 0x0A)
         for line in lines where line.first == UInt8(ascii: "L") {
-            let words = String(decoding: line, as: UTF8.self).split(separator: " ")
-            guard words.count == 3, words[2] == name else { continue }
-            if FileSystem.isFile("\(folder)/\(words[1])") { return "\(folder)/\(words[1])" }
+            let fields = String(decoding: line, as: UTF8.self).split(separator: " ")
+            guard fields.count == 3, fields[2] == name else { continue }
+            if FileSystem.isFile("\(folder)/\(fields[1])") { return "\(folder)/\(fields[1])" }
         }
         return nil
     }

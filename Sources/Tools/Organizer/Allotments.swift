@@ -2,7 +2,9 @@ import CommandSupport
 import HTTPProtocol
 import SystemIO
 
-/// Commands for allotments: seats that are reserved for buyers who name the allotment.
+/// `holdfast event allot` and `holdfast event allotments`. An allotment is a named set of seats
+/// that only buyers who name it can hold, for example in a presale. It can have a code and opening
+/// times.
 enum Allotments {
     private static let options: Set = ["--code", "--opens-at", "--closes-at", "--then"]
 
@@ -19,9 +21,7 @@ enum Allotments {
             let client = try OrganizerClient(arguments)
             if seats.isEmpty {
                 let known = try client.read(path("/events", event, "/allotments")).document
-                guard
-                    known?.list("data").contains(where: { $0["allotment"]?.text == name }) == true
-                else {
+                guard AllotmentState.all(in: known).contains(where: { $0.name == name }) else {
                     throw CommandFailure(
                         "there is no allotment \(name); to create it, name its seats")
                 }
@@ -70,5 +70,45 @@ enum Allotments {
         }
         let head = ["ALLOTMENT", "CODE", "OPENS", "CLOSES", "SEATS", "AVAILABLE"]
         writeToStandardOutput(textTable(head, rows))
+    }
+}
+
+/// Takes seats off sale, puts them back, or reserves them for an allotment.
+struct SeatBlocks {
+    var blocked: Bool
+    var allotment: String?
+
+    /// The API's limit for one request.
+    static let seatsMax = 1_000
+
+    func send(_ arguments: ParsedArguments) throws {
+        try send(Array(arguments.words.dropFirst()), arguments)
+    }
+
+    func send(_ seats: [String], _ arguments: ParsedArguments) throws {
+        let client = try OrganizerClient(arguments)
+        var last: ClusterClient.Answer?
+        for start in stride(from: 0, to: seats.count, by: Self.seatsMax) {
+            let part = seats[start..<min(start + Self.seatsMax, seats.count)]
+            let body = jsonBody { object in
+                object.array("seat_ids") { array in for seat in part { array.element(seat) } }
+                object.field("blocked", blocked)
+                if let allotment { object.field("allotment", allotment) }
+            }
+            do throws(CommandFailure) {
+                last = try client.sendWrite(
+                    .post, path("/events", arguments.words[0], "/blocks"), body)
+            } catch {
+                guard start > 0 else { throw error }
+                throw CommandFailure(
+                    "\(error)\n  already done: \(seats[..<start].joined(separator: " "))")
+            }
+        }
+        guard arguments.form == .text else {
+            return writeToStandardOutput(json: last?.bytes ?? [])
+        }
+        let state = allotment.map { "for \($0) only" } ?? (blocked ? "off sale" : "on sale")
+        writeToStandardOutput(
+            "\(seats.count == 1 ? "1 seat is" : "\(seats.count) seats are") \(state)\n")
     }
 }

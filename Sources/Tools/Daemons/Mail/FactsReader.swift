@@ -4,15 +4,17 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// Reads the facts for letters from the cluster.
+/// Reads from the cluster what the mail daemon needs to write a letter: the order, the orders that
+/// exchanges link it to, and their shows. The result is the `Facts` for one job (a letter that is
+/// due).
 final class Lookup {
     /// The document at a path. Nil if the cluster has forgotten it.
     private let read: (String) throws -> JSONValue?
     private let sender: Correspondent
     private let languages: Languages
-    /// By their ids. A stadium's document has megabytes.
+    /// A cache of venues by their ids, because a stadium's document has megabytes.
     private var venues: [String: Show.Venue] = [:]
-    /// By their events' ids.
+    /// A cache of the shop's name, contact and colour, by event.
     private var shops: [String: JSONValue] = [:]
     private var shows: [String: Show] = [:]
 
@@ -25,24 +27,25 @@ final class Lookup {
         (self.read, self.sender, self.languages) = (read, sender, languages)
     }
 
-    /// Venues and shops are read once in an iteration.
+    /// Empties the caches, so that venues and shops are read once in each pass of the daemon's
+    /// loop.
     func beginIteration() { (venues, shops) = ([:], [:]) }
 
-    /// - Parameter unsent: the notices about an order that are still to be sent.
-    func facts(for notice: Notice, starts: [String: KnownStart], unsent: (String) -> [Notice])
+    /// - Parameter unsent: the jobs about an order that are still to be sent.
+    func facts(for job: Notice, starts: [String: KnownStart], unsent: (String) -> [Notice])
         throws -> Facts
     {
         var facts = Facts()
         shows = [:]
-        if notice.kind == .offer {
-            guard let show = try show(notice.event),
-                let wish = try read("/events/\(show.id)/wishes/\(notice.subject)")
+        if job.kind == .offer {
+            guard let show = try show(job.event),
+                let wish = try read("/events/\(show.id)/wishes/\(job.subject)")
             else { return facts }
             facts.wish = (wish, show)
             facts.offerEnd = wish.time("expires_at").map { LocalTime($0, in: show.zone) }
             return facts
         }
-        var left = [notice.subject, notice.otherOrder][...]
+        var left = [job.subject, job.otherOrder][...]
         while let next = left.popFirst() {
             guard let id = next, facts[id] == nil else { continue }
             guard facts.orders.count < Self.linkedOrdersMax,
@@ -58,45 +61,46 @@ final class Lookup {
                 facts.knownStarts[id] = (start, LocalTime(start.time, in: start.zone))
             }
             facts.unsent += unsent(id)
-            left += [order.formerID, order.nextID] + order.removals.map { $0["moved_to"]?.text }
+            left += [order.formerID, order.nextID] + order.removals.map(\.movedTo)
         }
-        guard let order = facts[notice.subject] else { return facts }
-        if notice.kind == .payer {
-            let hold = try read("/reservations/\(order.document["hold_id"]?.text ?? "")")
+        guard let order = facts[job.subject] else { return facts }
+        if job.kind == .payer {
+            let hold = try read("/reservations/\(order.hold ?? "")")
             facts.isHandedOver = hold.map { Holder($0).user != order.holder.user } ?? false
         }
-        if [.payLater, .release, .lostPayLater].contains(notice.kind) {
+        if [.payLater, .release, .lostPayLater].contains(job.kind) {
             try addOtherDates(of: order, to: &facts)
         }
-        let ended = notice.kind == .tickets ? facts[order.formerID] : order
-        if notice.isAboutLostSeats, let ended, !ended.isValid, !ended.show.isCancelled,
-            try !orders(at: ended.show.id, "confirmed", of: ended.holder).isEmpty
+        let ended = job.kind == .tickets ? facts[order.formerID] : order
+        if job.isAboutLostSeats, let ended, !ended.isValid, !ended.show.isCancelled,
+            try !orders(at: ended.show.id, .confirmed, of: ended.holder).isEmpty
         {
             facts.withOtherTickets = [ended.id]
         }
         return facts
     }
 
-    /// A notice about a whole show, for each order that it concerns, in batches.
-    func address(_ notice: Notice, _ take: ([Notice]) throws -> Void) throws {
-        for status in notice.audience {
-            try readOrders(of: notice.event, query: "status=\(status)") {
-                try take($0.compactMap(notice.addressed))
+    /// Turns a job about a whole show into one job for each order that it concerns, and passes
+    /// these to `take` in batches.
+    func address(_ job: Notice, _ take: ([Notice]) throws -> Void) throws {
+        for status in job.audience {
+            try readOrders(of: job.event, query: "status=\(status.rawValue)") {
+                try take($0.compactMap(job.addressed))
             }
         }
     }
 
     private func show(_ id: String) throws -> Show? {
         if let show = shows[id] { return show }
-        guard let event = try read("/events/\(id)"), let place = event["venue_id"]?.text,
+        guard let event = try read("/events/\(id)"), let venueID = event["venue_id"]?.text,
             let start = event.time("starts_at")
         else { return nil }
-        if venues[place] == nil {
-            venues[place] = try read("/venues/\(place)").map(Show.Venue.init)
+        if venues[venueID] == nil {
+            venues[venueID] = try read("/venues/\(venueID)").map(Show.Venue.init)
         }
         if shops[id] == nil { shops[id] = try read("/shop?event_id=\(id)") }
         let zone = event["time_zone"]?.text
-        shows[id] = venues[place].flatMap {
+        shows[id] = venues[venueID].flatMap {
             Show(
                 event, LocalTime(start, in: zone), $0,
                 Seller(shops[id] ?? .null, sender, $0, languages))
@@ -113,12 +117,12 @@ final class Lookup {
     private func addOtherDates(of order: Booking, to facts: inout Facts) throws {
         var isLater = false
         for id in order.subscription {
-            if id.text == order.document["hold_id"]?.text {
+            if id.text == order.hold {
                 isLater = true
             } else if let hold = try read("/reservations/\(id.text)") {
-                if isLater, hold["status"]?.text == "held" { facts.awaitsDates = true }
+                if isLater, hold.holdStatus == .held { facts.awaitsDates = true }
                 guard let event = hold["event_id"]?.text else { continue }
-                let pending = try orders(at: event, "pending", of: order.holder)
+                let pending = try orders(at: event, .pending, of: order.holder)
                 guard let date = try booking(pending.first { $0["hold_id"]?.text == id.text }),
                     date.isReserved, date.subscription == order.subscription,
                     date.show.currency.code == order.show.currency.code
@@ -129,11 +133,14 @@ final class Lookup {
     }
 
     /// The orders with the holder's address.
-    private func orders(at event: String, _ status: String, of holder: Holder) throws -> [JSONValue]
+    private func orders(at event: String, _ status: APIOrderStatus, of holder: Holder) throws
+        -> [JSONValue]
     {
         guard let address = holder.address else { return [] }
         var found: [JSONValue] = []
-        try readOrders(of: event, query: "status=\(status)&q=\(percentEncoded(address.text))") {
+        try readOrders(
+            of: event, query: "status=\(status.rawValue)&q=\(percentEncoded(address.text))"
+        ) {
             found += $0.filter { Holder($0).has(address) }
         }
         return found

@@ -8,9 +8,9 @@ struct DateDoubts {
     private let arguments: ParsedArguments
     private let client: OrganizerClient
 
-    /// How long a show without an end takes its hall, at least.
+    /// How long a show without an end time is assumed to occupy its hall.
     private static let lengthMin = Milliseconds.seconds(3_600)
-    /// A time that passed less long ago is a way to say "now".
+    /// A time up to this far in the past causes no warning, because the user means "now".
     private static let tolerance = Milliseconds.seconds(600)
     /// The default of `archive_after_days`.
     private static let archiveAge = Milliseconds.seconds(30 * 86_400)
@@ -19,7 +19,8 @@ struct DateDoubts {
         (self.arguments, self.client) = (arguments, client)
     }
 
-    /// Such a time opens or closes a sale at once, or starts a draw.
+    /// Warnings about times in the past. Such a time opens or closes a sale at once, or starts a
+    /// draw.
     var pastTimes: [String] {
         ["--starts", "--ends", "--on-sale", "--off-sale", "--closes-at"].compactMap {
             guard let time = typed($0), SystemClock.wallNow() - time > Self.tolerance else {
@@ -29,6 +30,7 @@ struct DateDoubts {
         }
     }
 
+    /// Warnings for `holdfast event add`.
     /// - Parameter id: the new event's, if it already exists.
     func ofNewEvent(_ id: String?) -> [String] {
         guard let start = typed("--starts"), let venue = arguments.value("--venue") else {
@@ -37,6 +39,7 @@ struct DateDoubts {
         return pastTimes + otherShows(in: venue, from: start, to: typed("--ends"), than: id)
     }
 
+    /// Warnings for `holdfast event set`, such as an end that stays although the start moves.
     func ofChange(to id: String) throws(CommandFailure) -> [String] {
         guard arguments.hasAny(["--starts", "--ends"]), let event = try read(id),
             let former = event.time("starts_at"), let venue = event["venue_id"]?.text
@@ -44,21 +47,22 @@ struct DateDoubts {
         let start = typed("--starts") ?? former
         let end = arguments.hasAny(["--ends"]) ? typed("--ends") : event.time("ends_at")
         var doubts = pastTimes
-        for (option, field, words) in [
+        for (option, field, warning) in [
             ("--ends", "ends_at", "the show still ends"),
             ("--off-sale", "off_sale_at", "sales still close"),
         ] where start != former && !arguments.hasAny([option]) {
             guard let time = event.time(field) else { continue }
             doubts.append(
-                "\(words) at \(time.text). To move that, too, use "
+                "\(warning) at \(time.text). To move that, too, use "
                     + "\(option) \((time + (start - former)).text)")
         }
         return doubts + otherShows(in: venue, from: start, to: end, than: id)
     }
 
-    /// Shows of the last days raise no doubt, because they are all resumed after a restore.
+    /// Warns if resuming a long-past show would get it archived. Recent shows cause no warning,
+    /// because they are all resumed after a restore.
     func ofResuming(_ id: String) throws(CommandFailure) -> [String] {
-        guard let event = try read(id), event["status"]?.text == "paused",
+        guard let event = try read(id), event.eventStatus == .paused,
             let end = event.time("ends_at") ?? event.time("starts_at"),
             SystemClock.wallNow() - end >= Self.archiveAge
         else { return [] }
@@ -68,7 +72,8 @@ struct DateDoubts {
         ]
     }
 
-    /// A list that can't be read must not stop the command.
+    /// Warns of other shows in the same venue at the same time. If the list of events can't be
+    /// read, there are no warnings, and the command goes on.
     private func otherShows(
         in venue: String, from start: WallTime, to end: WallTime?, than id: String?
     ) -> [String] {
@@ -82,7 +87,7 @@ struct DateDoubts {
         }
         return ((try? client.list("/events", query)) ?? []).compactMap { show in
             guard let other = show["event_id"]?.text, other != id, show["venue_id"]?.text == venue,
-                show["status"]?.text != "cancelled", let from = show.time("starts_at"),
+                show.eventStatus != .cancelled, let from = show.time("starts_at"),
                 from < end, start < show.time("ends_at") ?? from + Self.lengthMin
             else { return nil }
             return "\"\(show["name"]?.text ?? "")\" (\(other)) is in the same venue at "

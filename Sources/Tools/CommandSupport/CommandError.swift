@@ -1,4 +1,5 @@
-/// Why a command failed, and what to do next.
+/// The error that commands and daemons throw. Its text tells the user why the command failed, and
+/// what to do next.
 package struct CommandFailure: Error, CustomStringConvertible {
     package var reason: String
     /// Whether the command line was invalid.
@@ -7,7 +8,7 @@ package struct CommandFailure: Error, CustomStringConvertible {
     package var problemCode: String?
     /// Whether the node was unable to answer, so that another node may do better.
     package var isOfNode = false
-    /// The id of the call that a node has failed. It isn't part of `reason`, because daemons
+    /// The id of the request that failed at a node. It isn't part of `reason`, because daemons
     /// compare reasons to report each only once.
     var requestID: String?
 

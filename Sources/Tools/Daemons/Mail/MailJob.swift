@@ -3,16 +3,21 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// A message that is still to be sent. It has only ids and numbers. The address and the tickets are
-/// read when it is sent, so an erased address gets nothing.
+/// A mail that is still to be sent, such as "the tickets of this order". `MailDaemon` derives jobs
+/// from the cluster's feed of changes, and keeps them in the outbox. A job has only ids and
+/// numbers. The address and the tickets are read when the mail is sent, so an erased address gets
+/// nothing.
 struct Notice: Hashable {
     enum Kind: String {
+        /// A buyer on the waiting list is offered seats, or an order was confirmed.
         case offer, tickets
         /// Somebody has asked for the tickets again.
         case copy
+        /// The order has lost some seats, or has a new address.
         case newTickets
         /// Money is given back without any seat.
         case refund
+        /// The order was cancelled, its seats were exchanged, or its show has a new start.
         case cancellation, replacement, newDate
         /// The show has another end, or its venue has another name, time zone or address.
         case newDetails
@@ -44,7 +49,8 @@ struct Notice: Hashable {
     var id: String
     var kind: Kind
     var event: String
-    /// An order's id, or a wish's.
+    /// The id of the order or the wish that the mail is about. Empty while the job is about a whole
+    /// show.
     var subject: String
     var at: WallTime
     /// The amount that is due back, or a show's former start in milliseconds.
@@ -53,7 +59,10 @@ struct Notice: Hashable {
     var otherOrder: String?
     var refund: String?
 
-    /// Whether a refund has succeeded, so that nothing is due.
+    /// Whether the job is yet to be copied for each order of its show.
+    var isAboutWholeShow: Bool { subject.isEmpty }
+
+    /// Whether the job reports that a refund has been paid, so that nothing is due.
     var isAboutArrival: Bool { refund != nil && number == 0 }
 
     /// Whether its letter may say that seats were cancelled or exchanged.
@@ -66,7 +75,8 @@ struct Notice: Hashable {
 
     func concerns(_ other: Refund) -> Bool {
         if let refund { return other.id == refund }
-        // Version 6a18edf saved notices of all refunds, with an amount and without an id.
+        // The version of commit 6a18edf saved jobs for all refunds, with an amount and without an
+        // id.
         return other.at == at && !other.isRenewed && (other.reason == .goodwill || number > 0)
     }
 
@@ -75,68 +85,72 @@ struct Notice: Hashable {
 }
 
 extension Notice {
-    /// A notice about a whole show has no subject yet.
+    /// The jobs that a change causes. A job about a whole show has no subject yet, and
+    /// `FactsReader` later copies it for each order.
     static func all(for change: ChangePage.Change) -> [Notice] {
         let (document, order) = (change.document, change.document["order"])
         guard let at = document.time("at"),
             let event = (order ?? document["event"])?["event_id"]?.text
         else { return [] }
-        var notice = Notice(
+        var job = Notice(
             id: change.id, kind: .tickets, event: event,
             subject: (order?["order_id"] ?? document["wish"]?["wish_id"])?.text ?? "", at: at,
             otherOrder: document["moved_to"]?.text)
-        switch change.type {
-        case "order.confirmed" where order?.isImportedWithoutMail == true: return []
-        case "order.confirmed": break
-        case "tickets.requested": notice.kind = .copy
-        case "order.changed" where notice.otherOrder != nil,
-            "order.cancelled" where notice.otherOrder != nil:
-            notice.kind = .replacement
-        case "order.changed" where document["tickets_changed"] != nil: notice.kind = .newTickets
-        case "order.changed" where order?.money("refunded") != 0: notice.kind = .refund
-        case "order.cancelled" where order?.time("confirmed_at") != nil: notice.kind = .cancellation
-        case "order.reserved": notice.kind = .payLater
-        case "order.released": notice.kind = .release
-        case "refund.due", "refund.succeeded", "refund.failed": return notice.forRefund(in: change)
-        case "wish.offered" where document["wish"]?["holder"]?["email"] != nil: notice.kind = .offer
-        case "event.changed" where document["event"]?["status"]?.text == "cancelled":
-            // A late reader sees this status in the show's earlier changes too.
-            (notice.kind, notice.id) = (.lostPayLater, event)
-        case "event.changed" where document["former_starts_at"] == nil:
+        switch ChangeType(rawValue: change.type) {
+        case .orderConfirmed where order?.isImportedWithoutMail == true: return []
+        case .orderConfirmed: break
+        case .ticketsRequested: job.kind = .copy
+        case .orderChanged where job.otherOrder != nil,
+            .orderCancelled where job.otherOrder != nil:
+            job.kind = .replacement
+        case .orderChanged where document["tickets_changed"] != nil: job.kind = .newTickets
+        case .orderChanged where order?.money("refunded") != 0: job.kind = .refund
+        case .orderCancelled where order?.time("confirmed_at") != nil: job.kind = .cancellation
+        case .orderReserved: job.kind = .payLater
+        case .orderReleased: job.kind = .release
+        case .refundDue, .refundSucceeded, .refundFailed: return job.forRefund(in: change)
+        case .wishOffered where document["wish"]?["holder"]?["email"] != nil: job.kind = .offer
+        case .eventChanged where document["event"]?.eventStatus == .cancelled:
+            // The event's id is the job's id, so that there is only one such job. If the daemon is
+            // behind, the show's earlier changes have this status too.
+            (job.kind, job.id) = (.lostPayLater, event)
+        case .eventChanged where document["former_starts_at"] == nil:
             guard document["ends_at_changed"] ?? document["venue_changed"] != nil else { return [] }
-            notice.kind = .newDetails
-        case "event.changed":
+            job.kind = .newDetails
+        case .eventChanged:
             guard let former = document.time("former_starts_at") else { return [] }
-            (notice.kind, notice.number) = (.newDate, former.rawValue)
+            (job.kind, job.number) = (.newDate, former.rawValue)
         default: return []
         }
         // A refund's creditor may have an address although the order has none.
-        if notice.kind == .refund { return [notice] }
-        return order != nil && order?["holder"]?["email"] == nil ? [] : [notice]
+        if job.kind == .refund { return [job] }
+        return order != nil && order?["holder"]?["email"] == nil ? [] : [job]
     }
 
     private func forRefund(in change: ChangePage.Change) -> [Notice] {
-        let (document, isDue) = (change.document, change.type == "refund.due")
+        let (document, type) = (change.document, ChangeType(rawValue: change.type))
+        let isDue = type == .refundDue
         let addresses = ["order", "creditor"].compactMap { document[$0]?["holder"]?["email"] }
         guard let refund = document["refund"], isDue || refund.time("created_at") != at,
             !addresses.isEmpty || document["order"]?["moved_to"] != nil
         else { return [] }
         let other = document["refunded_order_id"]?.text
-        var notice = self
-        notice.refund = refund["refund_id"]?.text
-        notice.number = change.type == "refund.succeeded" ? 0 : refund.money("amount")
-        var toPayer = notice.copy(for: subject)
+        var job = self
+        job.refund = refund["refund_id"]?.text
+        job.number = type == .refundSucceeded ? 0 : refund.money("amount")
+        var toPayer = job.copy(for: subject)
         (toPayer.kind, toPayer.otherOrder) = (.payer, other)
-        notice.kind = !isDue ? .settlement : Refund(refund).isSurplus ? .refund : .debt
-        notice.subject = other ?? subject
-        return other == nil ? [notice] : [notice, toPayer]
+        job.kind = !isDue ? .settlement : Refund(refund).isSurplus ? .refund : .debt
+        job.subject = other ?? subject
+        return other == nil ? [job] : [job, toPayer]
     }
 
-    /// The statuses of the orders that a notice about a whole show may concern. An order can only
+    /// The statuses of the orders that a job about a whole show may concern. An order can only
     /// move from the first to the second, so reading them in turn misses none.
-    var audience: [String] { ["pending", isAboutShowChange ? "confirmed" : "failed"] }
+    var audience: [APIOrderStatus] { [.pending, isAboutShowChange ? .confirmed : .failed] }
 
-    /// A notice about a whole show, for one order. Nil if it has no address, or isn't concerned.
+    /// A copy of this job about a whole show, for one order. Nil if the order has no address, or
+    /// isn't concerned.
     func addressed(to order: JSONValue) -> Notice? {
         guard let id = order["order_id"]?.text, order["holder"]?["email"] != nil else { return nil }
         if kind == .lostPayLater {
@@ -151,13 +165,14 @@ extension Notice {
 
     /// A further message about the same change.
     private func copy(for id: String) -> Notice {
-        var notice = self
-        notice.subject = id
-        notice.id = "msg_\(Hex.encode(SHA256.first128(Array("\(self.id) \(id)".utf8))))"
-        return notice
+        var job = self
+        job.subject = id
+        job.id = "msg_\(Hex.encode(SHA256.first128(Array("\(self.id) \(id)".utf8))))"
+        return job
     }
 
-    /// The whole notice is its file's name, so a crash can't leave half of it.
+    /// The name of the job's empty file in the outbox. It encodes the whole job, so a crash can't
+    /// leave half of it.
     var fileName: String {
         let more = otherOrder ?? refund == nil ? [] : [otherOrder ?? "", refund ?? ""]
         return ([id, kind.rawValue, event, subject, "\(at.rawValue)", "\(number)"] + more)

@@ -34,7 +34,7 @@ import Testing
         $0.admissions[0].ordered = [2]
     }
     #expect(rows.count == 3)
-    for (row, word) in zip(rows, ["waiting room", "place", "admission"]) {
-        #expect(row.contains(word), "\(row)")
+    for (row, kind) in zip(rows, ["waiting room", "place", "admission"]) {
+        #expect(row.contains(kind), "\(row)")
     }
 }
