@@ -1,3 +1,7 @@
+// The output of `Raft`. Raft does no I/O itself, so each call adds what must be sent, written or
+// read to a `RaftEffects`. The host, which is the code around Raft, then carries that out. etcd
+// calls this value `Ready`.
+
 package import Primitives
 
 /// A message and its recipient.
@@ -24,7 +28,7 @@ package struct LogFetch: Hashable, Sendable {
     }
 }
 
-/// The result of a linearizable read's wait.
+/// The read index that a linearizable read has waited for (`Raft+Reads.swift`).
 package struct ReadOutcome: Hashable, Sendable {
     package var id: ReadID
     /// Answer the read once this index is applied. Nil if leadership could not be confirmed: ask
@@ -42,13 +46,14 @@ package struct RaftEffects: Sendable {
     /// May be sent at once. Messages that must wait for the disk stay inside `Raft` until
     /// `durable(_:)`.
     package var messages: [Outbound] = []
-    /// The log must carry these out in order, and report back through `durable(_:)`.
+    /// The host must carry these out in order, and report through `Raft.durable` when they are
+    /// synced.
     package var writes: [LogWrite] = []
     package var reads: [ReadOutcome] = []
     package var fetches: [LogFetch] = []
-    /// A leader whose log no longer has the entries that this node needs next. Install a snapshot
-    /// instead, from this leader or from another member that is at least as far. Repeated until
-    /// then.
+    /// Set to the leader if it has compacted the entries that this node needs next. The host must
+    /// then install a snapshot, from this leader or from another member that is at least as far.
+    /// Raft sets this again and again until the snapshot is installed.
     package var snapshotSource: NodeID?
     /// The leader relies on an entry that this node has acknowledged but no longer has, so the disk
     /// lost data that it had confirmed.

@@ -1,3 +1,7 @@
+// The RPCs between Raft peers, as one-way messages. The Raft paper's RequestVote is `VoteRequest`,
+// its AppendEntries is `AppendRequest`, and `SnapshotOffer` replaces InstallSnapshot. As in etcd,
+// heartbeats are messages of their own. `Wire` turns them all into bytes.
+
 package import Primitives
 
 /// The messages between Raft peers: one payload per kind, each with the sender's term.
@@ -16,14 +20,17 @@ package enum Message: Hashable, Sendable {
 
 /// The round of an election (thesis §9.6). Raw values are the encoding on the wire.
 package enum VoteKind: UInt8, Sendable {
-    /// Asks without raising anybody's term. `term` is the term that the candidate would start.
+    /// A pre-vote asks without raising anybody's term. `term` is the term that the candidate would
+    /// start.
     case preVote = 0
     case vote = 1
-    /// A vote that the leader asked for, so leader stickiness does not apply (thesis §3.10).
+    /// A vote in a leadership transfer. The leader asked for it, so leader stickiness does not
+    /// apply (thesis §3.10).
     case transfer = 2
 }
 
-/// A candidate asks for a vote; `last` is the end of its log (Raft paper, figure 2).
+/// RequestVote: a candidate asks for a vote. `last` is the end of its log, `lastLogTerm` and
+/// `lastLogIndex` in the Raft paper (figure 2).
 package struct VoteRequest: Hashable, Sendable {
     package var kind: VoteKind
     package var term: Term
@@ -55,13 +62,15 @@ package struct VoteResponse: Hashable, Sendable {
     }
 }
 
-/// The leader sends entries, or looks for the point where the logs diverge (Raft paper, figure 2).
+/// AppendEntries: the leader sends entries, or looks for the point where the logs diverge (Raft
+/// paper, figure 2).
 package struct AppendRequest: Hashable, Sendable {
     package var term: Term
-    /// The entry just before `entries`.
+    /// The entry just before `entries`: the paper's `prevLogTerm` and `prevLogIndex`.
     package var previous: LogPosition
     /// Consecutive, from `previous.index + 1`; empty for a probe.
     package var entries: [Entry]
+    /// The leader's commitIndex: the paper's `leaderCommit`.
     package var commit: LogIndex
     package init(term: Term, previous: LogPosition, entries: [Entry], commit: LogIndex) {
         self.term = term
@@ -103,8 +112,8 @@ package struct ReadRound: Hashable, Comparable, Sendable {
 /// Tells one follower that the leader is alive, or only that entries were committed.
 package struct Heartbeat: Hashable, Sendable {
     package var term: Term
-    /// min(the receiver's match, the leader's commit), so never beyond what the receiver is known
-    /// to have.
+    /// The smaller of the receiver's matchIndex and the leader's commitIndex, so never beyond what
+    /// the receiver is known to have.
     package var commit: LogIndex
     /// Zero if no answer is needed.
     package var round: ReadRound

@@ -1,12 +1,15 @@
+// The entry point for messages from other nodes (etcd's `Step`). It drops messages that must not
+// count, adopts a higher term, and passes each message to its handler in `Roles`.
+
 package import Primitives
 
 extension Raft {
     /// Handles a message from another node. Messages from this node itself are ignored.
     ///
-    /// Requests are judged by the sender's term and log, whether it is a member or not. This node
-    /// may lack the entry that added the sender, and a leader that was removed still has to commit
-    /// the entry that removes it (thesis §4.2.2). Responses form quorums, so they count only if
-    /// they come from a member in the incarnation that the membership names.
+    /// Requests are accepted or rejected by the sender's term and log, whether it is a member or
+    /// not. This node may lack the entry that added the sender, and a leader that was removed still
+    /// has to commit the entry that removes it (thesis §4.2.2). Responses form quorums, so they
+    /// count only if they come from a member in the incarnation that the membership names.
     package mutating func receive(
         _ message: Message, from instance: NodeInstance, effects: inout RaftEffects
     ) {
@@ -55,7 +58,7 @@ extension Raft {
             // A pre-vote names a term that no node has started yet.
             guard request.kind != .preVote, !hasLeader(against: request.kind) else { return }
         case .voteResponse(let response):
-            // So does a granted pre-vote.
+            // A granted pre-vote echoes that term, so it doesn't count either.
             guard response.kind != .preVote || response.verdict == .rejected else { return }
         case .appendRequest, .appendResponse, .heartbeat, .heartbeatResponse, .readRequest,
             .readResponse, .timeoutNow, .snapshotOffer:
@@ -64,6 +67,7 @@ extension Raft {
         follow(term: message.term, effects: &effects)
     }
 
+    /// Moves to a later term, as a follower that has not voted and knows no leader yet.
     mutating func follow(term: Term, effects: inout RaftEffects) {
         hardState = HardState(term: term, vote: nil)
         writeTracker.stage(hardState)
@@ -74,7 +78,7 @@ extension Raft {
     /// Gives up this node's role but keeps the term. Candidates keep their timer, so that a stream
     /// of higher terms can't stop a healthy node from campaigning.
     mutating func becomeFollower(of leader: NodeID?, effects: inout RaftEffects) {
-        // Every heartbeat calls this.
+        // Every heartbeat calls this function, so the usual case returns early.
         if role == .follower(leader: leader) { return }
         let former = state
         become(.follower(leader: leader))

@@ -37,7 +37,7 @@ package struct Raft: Sendable {
 
     /// The newest term that this node knows of, and its vote in that term, on disk or not.
     package internal(set) var hardState: HardState
-    /// Only `become` replaces it.
+    /// The role with its data. Only `become` replaces it.
     var state = RoleState.follower(leader: nil)
     /// This node's role in that term. `state` has it, too, but is large, and checking it after
     /// every input would copy it each time.
@@ -45,19 +45,20 @@ package struct Raft: Sendable {
     var timer: ElectionTimer
     var log: LogView
     var memberships: MembershipHistory
-    /// Members last heard from in an incarnation that the membership doesn't name. Until the
-    /// cluster is bootstrapped, that is all of them; afterwards, those that were wiped.
+    /// Members last heard from in an incarnation that the membership doesn't list. Until the
+    /// cluster is bootstrapped, that is all of them. Afterwards, it is those that were wiped.
     var unnamed: [UnnamedInstance] = []
     /// Nil unless the log may have lost entries that this node had acknowledged.
     var doubt: LogDoubt?
-    /// Oldest first. Each is kept until every voter has an entry of its term or a later one.
+    /// Elections whose winner may have lacked committed entries (`LogDoubt.swift`), oldest first.
+    /// Each is kept until every voter has an entry of its term or a later one.
     package internal(set) var forcedElections: [ForcedElection]
     var writeTracker: WriteTracker
     var awaitingSync = MessagesAwaitingSync()
     var random: PRNG
-    /// Read ids are masked when they leave this process. Every process starts with the same id, and
-    /// an answer to a request from the previous process must not be taken for an answer to this
-    /// one's.
+    /// A random number that is XORed into read ids when they leave this process. Every process
+    /// starts with the same id, and an answer to a request from the previous process must not be
+    /// taken for an answer to this one's.
     let readIDMask: UInt64
 
     /// The configuration must be valid. Entries known to be committed before the restart may be
@@ -171,7 +172,7 @@ extension Raft {
         return leader.reads.newest
     }
 
-    /// The node that will take over from this leader, while a transfer is under way.
+    /// The node that will take over from this leader, during a leadership transfer.
     package var transferTarget: NodeID? {
         guard case .leader(let leader) = state else { return nil }
         return leader.transfer?.target
@@ -190,8 +191,8 @@ extension Raft {
             bytesMax: bytesMax ?? configuration.tailBytesMax)
     }
 
-    /// The log's files now begin after `base`, which every part of this node must have applied.
-    /// Members that need older entries are offered a snapshot.
+    /// Log compaction: tells Raft that the log's files now begin after `base`. Every part of this
+    /// node must have applied that entry. Members that need older entries are offered a snapshot.
     package mutating func cut(to base: LogPosition) {
         invariant(
             base.index <= commitIndex && log.matches(base) || base.index < log.base.index,
@@ -230,8 +231,8 @@ extension Raft {
         }
     }
 
-    /// Ends every input that may change the log or the hard state, so that each call makes at most
-    /// one write.
+    /// Passes the staged changes to the host. Every input that may change the log or the hard state
+    /// ends with this call, so that each input causes at most one write.
     mutating func issueWrite(_ effects: inout RaftEffects) {
         if let write = writeTracker.issue() { effects.writes.append(write) }
     }

@@ -1,22 +1,25 @@
+// The settings of one Raft node (etcd's `Config`): heartbeat interval, election timeout and flow
+// control. For the cluster's configuration, which is the list of members, see `ClusterMembership`.
+
 package import Primitives
 
 /// A node's identity and limits. Times are in ticks of the host's clock, sizes in bytes.
 package struct RaftConfiguration: Equatable, Sendable {
     package var id: NodeID
-    /// Drawn when the node's data was created. A node that was wiped and initialised again is
-    /// another member.
+    /// A random number that is chosen when the node's data is created. A node that was wiped and
+    /// initialised again has a new incarnation, and is another member.
     package var incarnation: Incarnation
     /// The initial members. Afterwards, the log's entries name the members.
     package var bootstrap: ClusterMembership
     /// Members' addresses according to this node's own configuration.
     package var contacts: [NodeID: Contact] = [:]
-    /// Ticks between a leader's heartbeats.
+    /// The heartbeat interval: ticks between a leader's heartbeats.
     package var heartbeatTicks = 5
     /// The shortest election timeout. A follower that has heard from its leader more recently than
     /// this does not help to replace it.
     package var electionTicksMin = 30
     /// The longest election timeout. A leader steps down if it has had no quorum for longer than
-    /// this, and a leadership transfer that takes longer is abandoned.
+    /// this (CheckQuorum), and a leadership transfer that takes longer is abandoned.
     package var electionTicksMax = 60
     /// How long a follower waits for a leader whose connection has ended. A leader that is still
     /// running connects again and sends a heartbeat within this time.
@@ -26,7 +29,7 @@ package struct RaftConfiguration: Equatable, Sendable {
     /// The most bytes of entries in one append, headers included. The first entry is always sent,
     /// whatever its size.
     package var appendBytesMax = 128 * 1_024
-    /// Appends sent to one follower and not yet acknowledged.
+    /// The most appends that may be in flight: sent to one follower and not yet acknowledged.
     package var inflightMessagesMax = 256
     /// Bytes sent to one follower and not yet acknowledged. Should be at least the link's bandwidth
     /// times its round-trip time, or the link is idle at times. One append may exceed it.

@@ -26,7 +26,7 @@ struct BorrowedBugTests {
         #expect(bench.sync().to(2) == [.ask(.vote, 3, last: at(2, 3))])
     }
 
-    /// Colibri-DB cut its log wherever an append overlapped it.
+    /// Colibri-DB truncated its log wherever an append overlapped it.
     @Test func anOverlappingAppendKeepsAcknowledgedEntries() throws {
         var bench = try Bench()
         bench.receive(.append(1, after: .zero, [1, 1, 1]), from: 2)

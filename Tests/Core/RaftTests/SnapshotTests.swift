@@ -9,7 +9,7 @@ struct SnapshotTests {
     }
 
     /// A leader of term 2 whose log begins after entry 3.
-    private func cutLeader() throws -> Bench {
+    private func compactedLeader() throws -> Bench {
         var bench = try Bench(terms: [1, 1, 1, 1, 1], committed: 3)
         bench.lead()
         bench.raft.cut(to: at(1, 3))
@@ -17,7 +17,7 @@ struct SnapshotTests {
     }
 
     @Test func aFollowerBehindTheLogIsOfferedASnapshot() throws {
-        var bench = try cutLeader()
+        var bench = try compactedLeader()
         #expect(bench.receive(.rejected(2, 5, hint: at(1, 4)), from: 2).appends(to: 2).count == 1)
         let answer = bench.receive(.rejected(2, 5, hint: at(1, 2)), from: 3)
         #expect(answer == [Outbound(3, Self.offer(2, after: at(1, 3)))])
@@ -27,15 +27,15 @@ struct SnapshotTests {
     }
 
     @Test func aFollowerThatNeedsNoSnapshotContinuesFromItsLog() throws {
-        var bench = try cutLeader()
+        var bench = try compactedLeader()
         bench.receive(.rejected(2, 5, hint: at(1, 2)), from: 3)
         let appends = bench.receive(.accepted(2, 3), from: 3).appends(to: 3)
         #expect(appends.first?.previous == at(1, 3))
         #expect(appends.first?.entries.first?.index == LogIndex(4))
     }
 
-    /// The follower was about to be sent entries that have since been cut.
-    @Test func aFollowerOvertakenByTheCutIsOfferedASnapshot() throws {
+    /// The follower was about to be sent entries that have since been compacted.
+    @Test func aFollowerOvertakenByCompactionIsOfferedASnapshot() throws {
         var bench = try Bench(terms: [1, 1, 1, 1, 1], committed: 3, tailEntriesMax: 2)
         bench.lead()
         #expect(bench.receive(.rejected(2, 5, hint: at(1, 1)), from: 3).isEmpty)
@@ -61,7 +61,7 @@ struct SnapshotTests {
         #expect(effects.messages == [Outbound(2, .accepted(1, 2))])
     }
 
-    /// The follower has everything that was cut, but hasn't heard yet that it is committed.
+    /// The follower has everything that was compacted, but hasn't heard yet that it is committed.
     @Test func aFollowerWhoseLogReachesTheLeadersNeedsNoSnapshot() throws {
         var bench = try Bench(terms: [1, 1, 1], committed: 1)
         let answer = bench.receive(Self.offer(1, after: at(1, 3)), from: 2)

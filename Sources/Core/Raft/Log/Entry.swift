@@ -1,8 +1,12 @@
+// The basic data of Raft's log: an entry, its position (term and index), and the term and vote that
+// are stored with the log.
+
 package import Primitives
 
 /// The meaning of an entry's data. Raw values are the encoding in the log and on the wire.
 package enum EntryKind: UInt8, Sendable {
-    /// The empty entry that opens a term (thesis §6.4). There is nothing to apply.
+    /// The empty entry (no-op) that a new leader appends first (thesis §6.4). There is nothing to
+    /// apply.
     case noop = 0
     /// A batch of commands, opaque to Raft.
     case commands = 1
@@ -57,15 +61,17 @@ package struct LogPosition: Hashable, Comparable, Sendable {
     }
 }
 
-/// The state besides the entries that must survive a crash (Raft paper, figure 2, "persistent
-/// state").
+/// The state besides the entries that must survive a crash: `currentTerm` and `votedFor` in the
+/// Raft paper (figure 2, "persistent state").
 package struct HardState: Hashable, Sendable {
     package var term: Term
-    /// A node's id without its incarnation. That is safe, because no two incarnations of a node can
-    /// win the same term. Let entry E replace incarnation c by d. Before d can stand for election,
-    /// E is committed, and the term is later than E's. So E is on a majority of the voters without
-    /// c. To be elected, c would need votes from half of these voters. At least one of them has E
-    /// and refuses, because c's log ends before E.
+    /// The candidate that this node voted for in `term`.
+    ///
+    /// A node that is wiped returns as a new incarnation, but only the id is stored. That is safe,
+    /// because no two incarnations of a node can win the same term. Let entry E replace incarnation
+    /// c by d. Before d can stand for election, E is committed, and the term is later than E's. So
+    /// E is on a majority of the voters without c. To be elected, c would need votes from half of
+    /// these voters. At least one of them has E and refuses, because c's log ends before E.
     package var vote: NodeID?
 
     package init(term: Term, vote: NodeID?) {

@@ -1,7 +1,7 @@
 // Keeps a node that may have lost its last entries from helping to forget them.
 //
 // Raft relies on a voter to refuse a candidate that lacks an entry which the voter has
-// acknowledged. A node that drops a bad last record at its start can't be sure of that
+// acknowledged. A node that drops a bad last record at startup can't be sure of that
 // (`LogScan.swift`). For example, A and B commit entry 20 while C is down. Then both lose power,
 // and B's copy is damaged. B and C could now elect a leader without entry 20.
 //
@@ -22,8 +22,9 @@ struct LogDoubt: Sendable {
     /// The last entry that each member has reported.
     fileprivate var ends: [NodeID: LogPosition] = [:]
 
-    /// The lost records may include terms. A forced election must not reuse one of them, because
-    /// its entries could then not be told from the lost ones. So the node skips this many.
+    /// The number of terms that a node skips when it stops waiting. The lost records may include
+    /// terms. A forced election must not reuse one of them, because its entries could then not be
+    /// told from the lost ones.
     fileprivate static let skippedTerms: UInt64 = 1_000
 
     init(_ configuration: RaftConfiguration) { ticksLeft = configuration.doubtTicks }
@@ -42,7 +43,7 @@ package struct ForcedElection: Hashable, Sendable {
     package static let countMax = 8
 }
 
-/// What a node stores beside its log.
+/// The part of this file's state that a node stores on disk, beside its log.
 package struct DoubtMarks: Hashable, Sendable {
     /// Whether the log may have lost entries at its end that this node had acknowledged.
     package var isEndInDoubt: Bool
@@ -54,13 +55,13 @@ package struct DoubtMarks: Hashable, Sendable {
 }
 
 extension Raft {
-    /// Whether this node may lack entries that it had acknowledged before its start.
+    /// Whether this node may lack entries that it had acknowledged before it started.
     package var isInDoubt: Bool { doubt != nil }
 
     /// Whether this node is in doubt, and still refuses to vote without having heard all logs.
     package var awaitsAllLogs: Bool { doubt.map { $0.ticksLeft > 0 } ?? false }
 
-    /// Takes a member's report of its `electoralLast`.
+    /// Records where a member says that its log ends (its `lastPositionForVoting`).
     package mutating func record(logEnd: LogPosition, of member: NodeID) {
         doubt?.ends[member] = logEnd
     }
@@ -78,12 +79,14 @@ extension Raft {
         return !awaitsAllLogs || isNewestOfAll(last)
     }
 
-    /// Called when this node votes in the current term, for itself or for another.
+    /// Records a forced election if this node votes for a log that may not be the newest. Called
+    /// when this node votes in the current term, for itself or for another.
     mutating func recordVote(for last: LogPosition) {
         guard isInDoubt, !awaitsAllLogs, !isNewestOfAll(last) else { return }
         store(forcedElections + [ForcedElection(term: term, lastKept: last)])
     }
 
+    /// Whether all other voters have reported their logs, and none of them ends after `last`.
     private func isNewestOfAll(_ last: LogPosition) -> Bool {
         voterSets.members.allSatisfy { member in
             member == id || !voterSets.isVoter(member)
@@ -91,7 +94,7 @@ extension Raft {
         }
     }
 
-    /// Call this once the log has everything that a leader had committed after this node's start.
+    /// Call this once the log has everything that a leader had committed after this node started.
     package mutating func endDoubt(effects: inout RaftEffects) {
         doubt = nil
         writeTracker.stage(doubtMarks)
@@ -116,7 +119,8 @@ extension Raft {
         DoubtMarks(isEndInDoubt: isInDoubt, forcedElections: forcedElections)
     }
 
-    /// The first entry that a forced election may have gone on without. Nil if this node has none.
+    /// The index of this node's first entry that the winner of a forced election may have lacked.
+    /// Nil if this node has no such entry.
     package var firstEntryMissedByElection: LogIndex? {
         forcedElections.first { log.last.term < $0.term && log.last > $0.lastKept }
             .map { log.newest(atMost: $0.lastKept).index.next }

@@ -1,3 +1,9 @@
+// Finds the term of any entry without keeping the entries in memory.
+//
+// For example, entries 1 to 40 of term 2 and entries 41 to 90 of term 5 are two runs: (term 2,
+// first 1) and (term 5, first 41). Compacting the log to entry 50 leaves one run, (term 5, first
+// 51), and the base (term 5, index 50).
+
 package import Primitives
 
 /// Consecutive entries of one term, represented by the first.
@@ -9,7 +15,8 @@ package struct TermRun: Hashable, Sendable {
 /// The term of each entry of a log, without the entries. A term's entries are consecutive, so there
 /// is one run for each term.
 package struct LogTerms: Hashable, Sendable {
-    /// Just before the oldest entry.
+    /// The position just before the oldest entry: the last compacted entry, or zero. The Raft paper
+    /// calls it `lastIncludedIndex` and `lastIncludedTerm`.
     package private(set) var base: LogPosition
     /// The newest entry, or `base` if there is none.
     package private(set) var last: LogPosition
@@ -64,7 +71,7 @@ package struct LogTerms: Hashable, Sendable {
         last = LogPosition(term: term, index: index.previous)
     }
 
-    /// Makes the log begin after one of its entries.
+    /// Log compaction (Raft paper §7): drops the entries up to and including `newBase`.
     package mutating func cut(to newBase: LogPosition) {
         guard newBase.index > base.index else { return }
         if newBase.index == last.index {
@@ -76,7 +83,8 @@ package struct LogTerms: Hashable, Sendable {
         base = newBase
     }
 
-    /// There are few runs, and most lookups are for the newest.
+    /// The offset in `runs` of the run that contains `index`. There are few runs, and most lookups
+    /// are for the newest.
     private func run(of index: LogIndex) -> Int {
         if let newest = runs.last, newest.first <= index { return runs.count - 1 }
         var (low, high) = (0, runs.count - 1)

@@ -1,3 +1,6 @@
+// Raft's log in memory (etcd's `raftLog`). It knows the term of every entry, but keeps only the
+// newest entries themselves, which are called the tail. Older entries are in the log's files.
+
 import Primitives
 
 /// The log as Raft sees it: the term of every entry, and the newest entries themselves. It is ahead
@@ -49,7 +52,7 @@ struct LogView: Sendable {
         tail.truncate(from: index)
     }
 
-    /// Makes the log begin after one of its entries.
+    /// Log compaction: drops the entries up to and including `newBase`.
     mutating func cut(to newBase: LogPosition) {
         terms.cut(to: newBase)
         release(through: base.index, bytesMax: 0)

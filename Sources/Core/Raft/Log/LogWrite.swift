@@ -1,8 +1,11 @@
+// What Raft and the log on disk exchange: the writes that Raft requests, the report that they are
+// synced, and the state that the log returns at startup.
+
 package import Primitives
 
-/// A write's place in one node's ordered stream of writes. Each write of this process gets the next
-/// id, and ids are never reused. So the completion of an entry's old version can't be taken for
-/// that of the entry that replaced it (ABA).
+/// A write's sequence number. Each write of this process gets the next id, and ids are never
+/// reused. So the completion of an entry's old version can't be taken for that of the entry that
+/// replaced it (ABA).
 package struct WriteID: Hashable, Comparable, Sendable {
     package var rawValue: UInt64
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
@@ -11,8 +14,8 @@ package struct WriteID: Hashable, Comparable, Sendable {
     package static func < (a: WriteID, b: WriteID) -> Bool { a.rawValue < b.rawValue }
 }
 
-/// One step of the durable stream: first the term and vote, then the truncation, then the entries.
-/// Writes are carried out in the order of their ids. Term, vote and entries share one stream.
+/// One write to the log: first the term and vote, then the truncation, then the entries. All three
+/// share one sequence of writes, which are carried out in the order of their ids.
 package struct LogWrite: Hashable, Sendable {
     package var id: WriteID
     package var hardState: HardState?
@@ -20,7 +23,7 @@ package struct LogWrite: Hashable, Sendable {
     package var truncateFrom: LogIndex?
     /// Consecutive. The first follows the log's last entry after the truncation.
     package var entries: [Entry]
-    /// Nil if they are unchanged.
+    /// The new marks of `LogDoubt.swift`. Nil if they are unchanged.
     package var marks: DoubtMarks?
 
     package init(
@@ -43,7 +46,7 @@ package struct DurabilityReport: Hashable, Sendable {
 /// The state that a node finds on disk when it starts.
 package struct RestoredLog: Sendable {
     package var hardState: HardState
-    /// The terms of all entries on disk. The base is zero if the log was never cut.
+    /// The terms of all entries on disk. The base is zero if the log was never compacted.
     package var terms: LogTerms
     /// The newest entries, consecutive, up to the last. Older entries are fetched when needed.
     package var tail: [Entry]

@@ -19,7 +19,7 @@ struct MessagesAwaitingSync: Sendable {
         let outbound: Outbound
         let write: WriteID
     }
-    /// By rising write.
+    /// Sorted by the write that each message waits for.
     private var waiting: [Waiting] = []
 
     /// - Parameter write: the message may leave once this write is synced.
@@ -30,8 +30,8 @@ struct MessagesAwaitingSync: Sendable {
     /// Called when a new term begins, because promises made in the previous term no longer matter.
     mutating func removeAll() { waiting.removeAll(keepingCapacity: true) }
 
-    /// If several acceptances in a row go to one leader, only the last is sent, because it includes
-    /// the others.
+    /// Sends the messages whose writes are now synced. If several acceptances in a row go to one
+    /// leader, only the last is sent, because it includes the others.
     mutating func release(_ report: DurabilityReport, effects: inout RaftEffects) {
         let due = waiting.prefix { $0.write <= report.upTo }
         for (slot, message) in due.enumerated() {
@@ -66,19 +66,23 @@ extension Message {
 
     var prerequisite: Prerequisite {
         switch self {
-        case .voteRequest(let request): request.kind == .preVote ? .nothing : .hardState
-        case .voteResponse where Mutant.voteBeforeSync.isPlanted: .nothing
+        case .voteRequest(let request): return request.kind == .preVote ? .nothing : .hardState
         case .voteResponse(let response):
-            response.kind == .preVote && response.verdict == .granted ? .nothing : .hardState
+            let isGrantedPreVote = response.kind == .preVote && response.verdict == .granted
+            var prerequisite: Prerequisite = isGrantedPreVote ? .nothing : .hardState
+            plant(.voteBeforeSync) { prerequisite = .nothing }
+            return prerequisite
         case .appendResponse(let response):
             switch response.result {
-            case .accepted where Mutant.acceptBeforeSync.isPlanted: .nothing
-            case .accepted: .log
-            case .rejected: .hardState
+            case .accepted:
+                var prerequisite = Prerequisite.log
+                plant(.acceptBeforeSync) { prerequisite = .nothing }
+                return prerequisite
+            case .rejected: return .hardState
             }
         case .appendRequest, .heartbeat, .heartbeatResponse, .readRequest, .readResponse,
             .timeoutNow, .snapshotOffer:
-            .hardState
+            return .hardState
         }
     }
 

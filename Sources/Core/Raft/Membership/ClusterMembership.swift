@@ -1,3 +1,10 @@
+// The cluster's configuration, as the Raft thesis calls it: who the members are, where they can be
+// reached, and which of them vote.
+//
+// A member is a node in one incarnation. A node gets a new incarnation whenever its data directory
+// is created, so a node that was wiped is no longer a member. A cluster is bootstrapped once its
+// first entry has recorded the incarnations of the first members.
+
 package import Primitives
 
 /// Where a member can be reached.
@@ -14,9 +21,9 @@ package struct Contact: Hashable, Sendable {
 
 /// A member, as recorded in the log.
 package struct Member: Hashable, Sendable {
-    /// A member's planned role.
+    /// Whether the leader should promote a learner to a voter once it has caught up.
     package enum Prospect: Hashable, Sendable {
-        /// It stays as it is.
+        /// The member keeps its role.
         case none
         /// A learner that becomes a voter as soon as it keeps up.
         case voter
@@ -121,8 +128,8 @@ package struct ClusterMembership: Hashable, Sendable {
         voterSets.isVoter(instance.node) && names(instance)
     }
 
-    /// The members with the incarnations that have voted for their first leader. Nil if one of them
-    /// is missing.
+    /// The first membership of a new cluster: these members, each with the incarnation that has
+    /// voted for the first leader. Nil if `instances` lacks a member.
     func bootstrapped(by instances: [NodeInstance]) -> ClusterMembership? {
         var members = members
         for slot in members.indices {
@@ -178,5 +185,48 @@ extension ClusterMembership {
             .readResponse:
             true
         }
+    }
+}
+
+/// A membership, and the index of the entry that set it or of a later one.
+package struct PlacedMembership: Sendable {
+    package let index: LogIndex
+    package let membership: ClusterMembership
+}
+
+/// The members according to this node's log. The newest membership is in force, committed or not
+/// (thesis §4.1). If its entry is truncated, the previous membership applies again.
+struct MembershipHistory: Sendable {
+    /// The membership in force.
+    private(set) var newest: PlacedMembership
+    /// Earlier memberships, from the newest committed one on, oldest first. There are few.
+    private var earlier: [PlacedMembership] = []
+    /// The number of times that the membership has changed.
+    private(set) var changes = 0
+
+    init(_ first: PlacedMembership) { newest = first }
+
+    /// The newest membership that no truncation can remove.
+    var committed: PlacedMembership { earlier.first ?? newest }
+
+    mutating func append(_ membership: PlacedMembership) {
+        earlier.append(newest)
+        newest = membership
+        changes += 1
+    }
+
+    /// Called when the entries from `index` on are removed.
+    mutating func truncate(from index: LogIndex) {
+        while newest.index >= index, let former = earlier.popLast() {
+            newest = former
+            changes += 1
+        }
+    }
+
+    /// Forgets memberships before the newest committed one, because they can't apply again.
+    mutating func commit(through commit: LogIndex) {
+        guard !earlier.isEmpty else { return }
+        if newest.index <= commit { return earlier.removeAll() }
+        while earlier.count > 1, earlier[1].index <= commit { earlier.removeFirst() }
     }
 }

@@ -1,11 +1,18 @@
+// Computes the membership that results from a configuration change, and the steps that lead there.
+// `Raft+Members.swift` decides when each step is appended to the log.
+//
+// For example, node 4 is added to the voters {1, 2, 3} as the successor of node 3. First it becomes
+// a learner. Once it has caught up, a joint configuration has the voters {1, 2, 4} and the outgoing
+// voters {1, 2, 3}. The last step leaves {1, 2, 4}.
+
 package import Primitives
 
 /// A change of the members that a leader can be asked for.
 package enum MembershipChange: Hashable, Sendable {
-    /// Adds a node as a learner, with a prospect. If this incarnation of the node is already a
-    /// member, only its contact changes and, if it is a learner, its prospect. If another
-    /// incarnation is a member, the node starts again as a learner, because it has forgotten what
-    /// the old incarnation promised.
+    /// Adds a node as a learner, which may have a pending promotion. If this incarnation of the
+    /// node is already a member, only its contact changes and, if it is a learner, its pending
+    /// promotion. If another incarnation is a member, the node starts again as a learner, because
+    /// it has forgotten what the old incarnation promised.
     case add(Member)
     case remove(NodeID)
 }
@@ -116,16 +123,16 @@ extension ClusterMembership {
     /// consensus, §4.3).
     func step(to target: ClusterMembership) -> ClusterMembership {
         let (old, new) = (voterSets.voters, target.voterSets.voters)
-        let coming = new.count { !old.contains($0) }
-        let going = old.filter { !new.contains($0) }
-        guard coming + going.count > 1 else { return target }
-        let staying = members.filter { going.contains($0.id) }
+        let addedCount = new.count { !old.contains($0) }
+        let removed = old.filter { !new.contains($0) }
+        guard addedCount + removed.count > 1 else { return target }
+        let staying = members.filter { removed.contains($0.id) }
         let joint = try? with(target.members + staying, voters: new, outgoingVoters: old)
         guard let joint else { invariantFailure("INV-13: no step from \(self) to \(target)") }
         return joint
     }
 
-    /// The membership after the joint phase.
+    /// The membership after leaving joint consensus (C-new in the thesis).
     var withoutOutgoingVoters: ClusterMembership {
         let staying = members.filter {
             voterSets.voters.contains($0.id) || voterSets.learners.contains($0.id)

@@ -1,9 +1,13 @@
-import Primitives
+// Encodes and decodes the membership in a configuration entry. The bytes are:
+//
+// - the format (u8)
+// - the bootstrap node's id (u16) and incarnation (u64), which the first format lacks
+// - the number of members (u8)
+// - for each member: its id (u16), voting status (u8), incarnation (u64), pending promotion (u8),
+//   the id of the voter that it will replace or 0 (u16), and its two addresses, which are empty
+//   strings if it has no contact
 
-// The data of a configuration entry: format u8, the bootstrap node's id u16 and incarnation u64,
-// count u8, and for each member id u16, part u8, incarnation u64, prospect u8, its predecessor's id
-// u16 or 0, and two strings, both empty if there is no contact. The first format has no bootstrap
-// node.
+import Primitives
 
 extension ClusterMembership {
     private enum Format: UInt8 {
@@ -14,6 +18,7 @@ extension ClusterMembership {
     /// Limit for an address or a URL.
     package static let textBytesMax = 300
 
+    /// Which sets of voters a member is in. Only joint consensus has two sets.
     private enum Part: UInt8 {
         case learner = 0
         case voter = 1
@@ -34,13 +39,13 @@ extension ClusterMembership {
             writer.u16(member.id.rawValue)
             writer.u8(part(of: member.id).rawValue)
             writer.u64((member.incarnation ?? .zero).rawValue)
-            let (prospect, predecessor): (UInt8, UInt16) =
+            let (promotion, predecessor): (UInt8, UInt16) =
                 switch member.prospect {
                 case .none: (0, 0)
                 case .voter: (1, 0)
                 case .successor(let other): (2, other.rawValue)
                 }
-            writer.u8(prospect)
+            writer.u8(promotion)
             writer.u16(predecessor)
             writer.string(member.contact?.raftAddress ?? "")
             writer.string(member.contact?.httpURL ?? "")
@@ -82,10 +87,10 @@ extension ClusterMembership {
             if part == .voter || part == .bothVoters { voters.append(id) }
             if part == .outgoingVoter || part == .bothVoters { outgoingVoters.append(id) }
             var member = Member(id: id, incarnation: Incarnation(try reader.u64()))
-            let (prospect, predecessor) = (try reader.u8(), NodeID(try reader.u16()))
-            guard prospect <= 2 else { return nil }
-            if prospect == 1 { member.prospect = .voter }
-            if prospect == 2 { member.prospect = .successor(of: predecessor) }
+            let (promotion, predecessor) = (try reader.u8(), NodeID(try reader.u16()))
+            guard promotion <= 2 else { return nil }
+            if promotion == 1 { member.prospect = .voter }
+            if promotion == 2 { member.prospect = .successor(of: predecessor) }
             let contact = Contact(
                 raftAddress: try reader.string(max: textBytesMax),
                 httpURL: try reader.string(max: textBytesMax))

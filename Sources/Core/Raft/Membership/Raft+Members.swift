@@ -3,7 +3,7 @@
 // Nodes learn of a change at different times, so the danger is that the old and the new members
 // each elect a leader. If only one voter is added or removed, every old majority overlaps every new
 // one, and a single entry is enough. Larger changes go through joint consensus, a stage in which
-// decisions need both majorities. Only one change is under way at a time.
+// decisions need both majorities. Only one change is in progress at a time.
 //
 // An entry of the kind `configuration` carries the whole `ClusterMembership`. It takes effect as
 // soon as it is appended, and is undone if it is truncated. On each tick, the leader derives the
@@ -58,6 +58,8 @@ extension Raft {
         return position
     }
 
+    /// Whether the previous change is committed and complete, and this leader has committed an
+    /// entry of its own term.
     private var mayChangeMembers: Bool {
         hasCommittedInTerm && memberships.newest.index <= commitIndex
             && voterSets.outgoingVoters.isEmpty
@@ -75,15 +77,17 @@ extension Raft {
             } ?? false
     }
 
-    /// Appends the next step toward `target`. Hands over instead if that step would remove this
-    /// leader's own vote.
+    /// Appends the next configuration entry on the way to `target`. If that entry would remove this
+    /// leader's own vote, starts a leadership transfer instead, and returns nil.
     @discardableResult
     private mutating func appendStep(
         toward target: ClusterMembership, effects: inout RaftEffects
     ) -> LogPosition? {
         let former = membership
         let next = former.step(to: target)
-        guard next.hasVoter(configuration.instance) || Mutant.leaderRemovesItself.isPlanted else {
+        var staysVoter = next.hasVoter(configuration.instance)
+        plant(.leaderRemovesItself) { staysVoter = true }
+        guard staysVoter else {
             handOver(to: target.voterSets.voters, effects: &effects)
             return nil
         }
@@ -97,8 +101,8 @@ extension Raft {
         return entry.position
     }
 
-    /// If a successor has not taken over, this leader continues for a while before it tries
-    /// another.
+    /// Starts a leadership transfer to one of `voters`. After a failed transfer, this leader
+    /// continues for a while before it tries another successor.
     private mutating func handOver(to voters: [NodeID], effects: inout RaftEffects) {
         guard state.leading.transferPauseTicks == 0,
             let successor = bestSuccessor(where: voters.contains)
@@ -136,8 +140,8 @@ extension Raft {
         }
     }
 
-    /// Whether this node is meant to bootstrap a cluster from a backup and its log has no other
-    /// entries yet. Its committed entries then come from another cluster's log. If a node was
+    /// Whether this node was restored from a backup for a new cluster, and has no entries of that
+    /// cluster yet. Its committed entries then come from another cluster's log. If a node was
     /// restored by mistake for a cluster that already exists, it must not count as up to date.
     var hasOnlyRestoredEntries: Bool {
         !membership.isBootstrapped && !membership.members.isEmpty && log.base.index > .zero
@@ -178,15 +182,18 @@ extension Raft {
     }
 }
 
-/// An incarnation of a member that the membership doesn't name.
+/// An incarnation of a member's node that the membership doesn't list. Either the cluster isn't
+/// bootstrapped yet, or the node was wiped and initialised again.
 struct UnnamedInstance: Sendable {
     var instance: NodeInstance
-    /// If true, this may be a replaced machine that is running again.
+    /// Whether the node already has a log. If so, it may be a replaced machine that is running
+    /// again.
     var hasLog = false
 }
 
 // Steps that a leader takes on its own, one at a time.
 extension Raft {
+    /// Leaves joint consensus, or promotes a learner, or adds a wiped member again.
     mutating func proceedWithMembers(_ effects: inout RaftEffects) {
         if !voterSets.learners.isEmpty { watchLearners() }
         guard hasCommittedInTerm, memberships.newest.index <= commitIndex,
@@ -226,12 +233,12 @@ extension Raft {
         return nil
     }
 
-    /// A new incarnation that may take its node's place in the membership.
+    /// An unknown incarnation that may now replace its node's old incarnation in the membership.
     private var nextReturn: NodeInstance? { unnamed.first { mayReplace($0) }?.instance }
 
-    /// Whether the incarnation that the membership names is silent. If the new one already has a
-    /// log, it may be a replaced machine that is running again, so the current member gets enough
-    /// time to restart.
+    /// Whether the member's old incarnation has been silent for long enough to be replaced. If the
+    /// newcomer already has a log, it may be a replaced machine that is running again, so the
+    /// current member gets enough time to restart.
     private func mayReplace(_ newcomer: UnnamedInstance) -> Bool {
         guard let slot = state.leading.slot(of: newcomer.instance.node) else { return false }
         let timeout = newcomer.hasLog ? Self.restartFactor : 1

@@ -1,3 +1,7 @@
+// Quorum arithmetic (etcd's `quorum` package): who votes, whether a set of nodes is a quorum, and
+// which index a quorum has reached. For example, if the matchIndex of three voters is 9, 7 and 4, a
+// quorum has reached index 7.
+
 package import Primitives
 
 /// The members' ids, and which of them vote. During a change (joint consensus, thesis §4.3), there
@@ -5,7 +9,7 @@ package import Primitives
 package struct VoterSets: Hashable, Sendable {
     /// Sorted. Never empty, except in `none`.
     package let voters: [NodeID]
-    /// The voters that are being replaced, sorted. Empty unless a change is under way.
+    /// The voters that are being replaced (C-old), sorted. Empty except during joint consensus.
     package let outgoingVoters: [NodeID]
     /// Members that receive the log but don't vote (thesis §4.2.1), sorted.
     package let learners: [NodeID]

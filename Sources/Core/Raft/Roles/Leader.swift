@@ -1,3 +1,6 @@
+// The leader's volatile state (Raft paper, figure 2): its view of each other member, the reads that
+// wait for a read index, and any leadership transfer. `Raft+Leader.swift` has the rules.
+
 import Primitives
 
 /// State that only a leader has, from its election to the end of its leadership.
@@ -7,8 +10,8 @@ struct Leader: Sendable {
     var peers: [Progress]
     /// Former members. They get the entry that removed them once it is committed.
     var removedPeers: [Progress] = []
-    /// The first entry of the term. Until it is committed, the leader doesn't know which other
-    /// entries are (thesis §6.4), so it answers no reads.
+    /// The index of the term's first entry. Until that entry is committed, the leader doesn't know
+    /// which other entries are (thesis §6.4), so it answers no reads.
     let opening: LogIndex
     /// Ticks since its election.
     var ticks = 0
@@ -18,7 +21,7 @@ struct Leader: Sendable {
     /// Members that did not take over in time, the latest last. Other members are tried before
     /// them.
     var failedSuccessors: [NodeID] = []
-    /// Ticks until this leader may start another handover on its own.
+    /// Ticks until this leader may start another leadership transfer on its own.
     var transferPauseTicks = 0
     /// Bytes of this term's proposals above the commit index.
     var uncommittedBytes = 0
@@ -57,7 +60,8 @@ struct Leader: Sendable {
     // These methods change a leader in place, in one step. Reading it part by part through
     // `RoleState.leading` would copy it each time.
 
-    /// Abandons a transfer that takes longer than the longest election timeout.
+    /// Advances the leader's timers, and checks that a quorum still responds (CheckQuorum, thesis
+    /// §6.2). Abandons a leadership transfer that takes longer than the longest election timeout.
     mutating func tick(_ voterSets: VoterSets, _ configuration: RaftConfiguration) -> Tick {
         ticks += 1
         for slot in peers.indices { peers[slot].silentTicks += 1 }
@@ -99,11 +103,11 @@ struct Leader: Sendable {
     }
 }
 
-/// A leader that is handing over (thesis §3.10). It accepts no proposals until the transfer is
+/// A leadership transfer in progress (thesis §3.10). The leader accepts no proposals until it is
 /// over.
 struct LeadershipTransfer: Sendable {
     enum Stage {
-        /// The target still lacks entries. → asked
+        /// The target still lacks entries. Once it has them all, the stage becomes `asked`.
         case catchingUp
         /// The target was asked to campaign. Its vote request, or the time limit, ends the
         /// transfer.

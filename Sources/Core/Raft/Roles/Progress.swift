@@ -1,15 +1,25 @@
+// Replication and flow control for one follower or learner, like etcd's `tracker.Progress`.
+//
+// Suppose that a new leader's log ends at index 20, and a follower's matches it up to 17. The
+// leader probes, one append at a time, until the follower accepts. Now matchIndex is known, and
+// further appends are pipelined: nextIndex runs ahead of matchIndex by as much as the window of
+// appends in flight allows.
+
 package import Primitives
 
 /// A leader's view of one other member's log, and of the appends on their way there.
 struct Progress: Sendable {
     /// How freely appends are sent.
     enum Phase {
-        /// The last entry that both logs share isn't known yet. One append may be sent. → probed
+        /// The last entry that both logs share isn't known yet (etcd's `StateProbe`). One append
+        /// may be sent, and then the phase is `probed`.
         case probing
-        /// That append was sent. → replicating when it is accepted. → probing when it is rejected,
-        /// or at the next heartbeat answer in case it was lost.
+        /// The probe was sent. If it is accepted, the phase becomes `replicating`. If it is
+        /// rejected, the phase returns to `probing`. It also does so at the next heartbeat
+        /// response, in case the probe was lost.
         case probed
-        /// Appends are sent without waiting for answers, within the window. → probing when rejected
+        /// Appends are pipelined within the window (etcd's `StateReplicate`). A rejection returns
+        /// the phase to `probing`.
         case replicating
     }
 
@@ -22,23 +32,26 @@ struct Progress: Sendable {
         case probe
     }
 
+    /// What the leader should do next for this member.
     enum Step {
         case append(AppendRequest)
         /// The member has all entries up to here, but doesn't know that they are committed.
         case commitIndex(LogIndex)
         /// The entries are only in the log's files.
         case fetch(LogFetch)
-        /// The log no longer has the entries. It begins after this position.
+        /// The entries were compacted, so the member is offered a snapshot. The log begins after
+        /// this position.
         case offer(LogPosition)
         case wait
     }
 
     let id: NodeID
-    /// The member's log is known to match durably up to here. INV-05: match < next.
+    /// The member's log is known to match durably up to here. INV-05: matchIndex < nextIndex.
     private(set) var match = LogIndex.zero
     /// The next entry to send.
     private(set) var next: LogIndex
     private(set) var phase = Phase.probing
+    /// The first index of a `LogFetch` that the host has not answered yet.
     private(set) var fetching: LogIndex?
     private var inflights: Inflights
     private var commitSent = LogIndex.zero
@@ -46,7 +59,7 @@ struct Progress: Sendable {
     private(set) var answeredRound = ReadRound.zero
     /// Ticks since the last message from the member in this term.
     var silentTicks = 0
-    /// Only used for learners.
+    /// Decides when a learner may be promoted. Unused for voters.
     var catchUp = CatchUp()
 
     init(id: NodeID, next: LogIndex, configuration: RaftConfiguration) {

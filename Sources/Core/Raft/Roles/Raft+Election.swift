@@ -14,7 +14,7 @@
 //   unless the leader itself has asked them to take over.
 //
 // Timers decide only how soon an election begins. Nothing relies on a leader's lease, so it is safe
-// to begin early when the leader's connection closes (`noteDisconnection`). A machine that loses
+// to begin early when the leader's connection closes (`peerDidDisconnect`). A machine that loses
 // power closes nothing, so its followers wait for the whole timeout.
 
 package import Primitives
@@ -27,9 +27,8 @@ extension Raft {
         campaign(effects: &effects)
     }
 
-    /// Behaves as if the election timer had run out: this node no longer follows a leader, and asks
-    /// the others whether it could win, unless it is a learner or not eligible. A leader stays
-    /// leader.
+    /// Behaves as if the election timeout had passed: this node no longer follows a leader, and
+    /// starts a pre-vote, unless it is a learner or not eligible. A leader stays leader.
     package mutating func campaign(effects: inout RaftEffects) {
         if case .leader = state { return }
         defer { issueWrite(&effects) }
@@ -78,7 +77,8 @@ extension Raft {
         }
     }
 
-    /// The end of the log, as elections compare it. A log that only has a backup counts as empty.
+    /// The end of the log, as elections compare it (`lastLogTerm` and `lastLogIndex`). If the log
+    /// has only the entries of a restored backup, it counts as empty.
     package var electoralLast: LogPosition { hasOnlyRestoredEntries ? .zero : log.last }
 
     mutating func countOwnVote(_ effects: inout RaftEffects) {
@@ -145,10 +145,12 @@ extension Raft {
     mutating func handle(
         _ request: VoteRequest, from candidate: NodeID, effects: inout RaftEffects
     ) {
+        // The election restriction (Raft paper §5.4.1).
+        var isUpToDate = request.last >= electoralLast
+        plant(.staleLogElected) { isUpToDate = true }
+        let mayStartSecondCluster = request.last == .zero && membership.members.isEmpty
         let mayGrant =
-            !hasLeader(against: request.kind)
-            && (request.last >= electoralLast || Mutant.staleLogElected.isPlanted)
-            && (request.last > .zero || !membership.members.isEmpty)
+            !hasLeader(against: request.kind) && isUpToDate && !mayStartSecondCluster
             && doubtAllowsVote(for: request.last)
         switch request.kind {
         case .preVote:
@@ -158,10 +160,9 @@ extension Raft {
                 verdict: granted ? .granted : .rejected)
             send(.voteResponse(answer), to: candidate, effects: &effects)
         case .vote, .transfer:
-            let granted =
-                mayGrant && request.term == term
-                && (hardState.vote == candidate || (hardState.vote == nil && leader == nil)
-                    || Mutant.voteTwice.isPlanted)
+            var isVoteFree = hardState.vote == candidate || (hardState.vote == nil && leader == nil)
+            plant(.voteTwice) { isVoteFree = true }
+            let granted = mayGrant && request.term == term && isVoteFree
             if granted {
                 if hardState.vote == nil { castVote(for: candidate) }
                 recordVote(for: request.last)
@@ -181,9 +182,9 @@ extension Raft {
     }
 }
 
-/// Ticks since this node heard from a leader, granted a vote or started a campaign (Raft paper
-/// §5.2). Nothing else restarts the timer, so that a node campaigns if it only hears from
-/// candidates that it rejects.
+/// The election timeout. It counts the ticks since this node heard from a leader, granted a vote or
+/// started a campaign (Raft paper §5.2). Nothing else restarts the timer, so that a node campaigns
+/// if it only hears from candidates that it rejects.
 struct ElectionTimer: Sendable {
     private(set) var elapsed = 0
     private var timeout: Int

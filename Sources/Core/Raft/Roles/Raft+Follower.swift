@@ -41,20 +41,24 @@ extension Raft {
             return
         }
         guard previous.index >= log.base.index else {
-            // The entries that were cut off here were committed, so the leader has them, too.
+            // This node has compacted the entry before the new ones. Compacted entries were
+            // committed, so the leader has them, too.
             if !hasOnlyRestoredEntries { accept(commitIndex, from: sender, effects: &effects) }
             return
         }
-        let reaches = Mutant.previousNotCompared.isPlanted && previous.index <= log.last.index
-        guard log.matches(previous) || reaches else {
+        // The consistency check (Raft paper §5.3).
+        var hasPrevious = log.matches(previous)
+        plant(.previousNotCompared) { hasPrevious = previous.index <= log.last.index }
+        guard hasPrevious else {
             reject(
                 previous.index, hint: log.newest(atMost: previous), to: sender, effects: &effects)
             return
         }
         guard store(request.entries, effects: &effects) else { return }
         let verified = request.entries.last?.index ?? previous.index
-        let limit = Mutant.commitBeyondVerified.isPlanted ? log.last.index : verified
-        commit(through: min(request.commit, limit))
+        var newCommit = min(request.commit, verified)
+        plant(.commitBeyondVerified) { newCommit = min(request.commit, log.last.index) }
+        commit(through: newCommit)
         accept(verified, from: sender, effects: &effects)
     }
 
@@ -76,10 +80,10 @@ extension Raft {
     /// newer one brought. Removes entries only from the first conflict on.
     /// - Returns: false if the leader lacks an entry that this node knows to be committed.
     private mutating func store(_ entries: [Entry], effects: inout RaftEffects) -> Bool {
-        // No copy of the log may outlive this line, or the append below would copy all of it.
-        let firstNew = entries.firstIndex {
-            !log.matches($0.position)
-                || Mutant.truncateOnOverlap.isPlanted && $0.index > commitIndex
+        // No copy of the log may outlive this statement, or the append below would copy all of it.
+        var firstNew = entries.firstIndex { !log.matches($0.position) }
+        plant(.truncateOnOverlap) {
+            firstNew = entries.firstIndex { !log.matches($0.position) || $0.index > commitIndex }
         }
         guard let firstNew else { return true }
         let index = entries[firstNew].index
@@ -123,9 +127,11 @@ extension Raft {
         _ heartbeat: Heartbeat, from sender: NodeID, effects: inout RaftEffects
     ) {
         if follows(sender, leaderOf: heartbeat.term, effects: &effects) {
-            let isUnbounded = Mutant.heartbeatCommitUnbounded.isPlanted
-            // A leader's heartbeat never names an entry that this node has not acknowledged.
-            guard heartbeat.commit <= log.last.index || isUnbounded else {
+            // A heartbeat never names an entry that this node has not acknowledged. If it seems to,
+            // this node has lost the entry.
+            var hasEntry = heartbeat.commit <= log.last.index
+            plant(.heartbeatCommitUnbounded) { hasEntry = true }
+            guard hasEntry else {
                 effects.lostEntry = heartbeat.commit
                 return
             }

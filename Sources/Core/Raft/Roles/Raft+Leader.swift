@@ -30,7 +30,7 @@ package enum TransferError: Error, Hashable, Sendable {
     case notLeader(leader: NodeID?)
     /// The target is this node, or not a voter.
     case unfitTarget
-    /// Another transfer is under way.
+    /// Another transfer is in progress.
     case transferring(to: NodeID)
 }
 
@@ -55,8 +55,9 @@ extension Raft {
         return entry.position
     }
 
-    /// Makes a leader a follower without a leader, and makes a candidate give up, because its disk
-    /// stalls or its clock differs. Set `eligibility` as well, or it may soon campaign again.
+    /// Makes a leader a follower without a leader, and makes a candidate give up. The host calls
+    /// this if the node's disk stalls or its clock differs. Set `eligibility` as well, or the node
+    /// may soon campaign again.
     package mutating func stepDown(effects: inout RaftEffects) {
         defer { issueWrite(&effects) }
         switch state {
@@ -78,20 +79,23 @@ extension Raft {
             return
         }
         let tick = state.leading.tick(voterSets, configuration)
-        // A leader without a quorum can't commit, and only keeps others from leading (thesis §6.2).
+        // CheckQuorum: a leader without a quorum can't commit, and only keeps others from leading
+        // (thesis §6.2).
         guard tick != .lostQuorum else { return becomeFollower(of: nil, effects: &effects) }
         proceedWithMembers(&effects)
         if tick == .heartbeat { sendHeartbeats(&effects) }
     }
 
     mutating func becomeLeader(_ effects: inout RaftEffects) {
-        guard let opening = openingEntry else { return becomeFollower(of: nil, effects: &effects) }
-        appendToLog([opening])
+        guard let firstEntry = openingEntry else {
+            return becomeFollower(of: nil, effects: &effects)
+        }
+        appendToLog([firstEntry])
         let peers = voterSets.members.filter { $0 != id }.map {
-            Progress(id: $0, next: opening.index, configuration: configuration)
+            Progress(id: $0, next: firstEntry.index, configuration: configuration)
         }
         let reads = ReadQueue(waitingMax: configuration.waitingReadsMax)
-        become(.leader(Leader(id: id, peers: peers, opening: opening.index, reads: reads)))
+        become(.leader(Leader(id: id, peers: peers, opening: firstEntry.index, reads: reads)))
         replicateToAll(&effects)
     }
 
@@ -100,19 +104,21 @@ extension Raft {
     /// committed together with a newer one, never by counting copies (figure 8). The leader counts
     /// like any other voter, once the entry is on its own disk.
     mutating func advanceCommit(_ effects: inout RaftEffects) {
-        let own = Mutant.ownCopyUnsynced.isPlanted ? log.last.index : writeTracker.durableIndex
-        let agreed = state.leading.indexReachedByQuorum(voterSets, own: own)
-        guard agreed > commitIndex,
-            log.term(at: agreed) == term || Mutant.oldTermsCounted.isPlanted
-        else { return }
-        state.leading.uncommittedBytes -= proposedBytes(after: commitIndex, through: agreed)
-        let knewCommitted = hasCommittedInTerm
-        commitIndex = agreed
-        memberships.commit(through: agreed)
+        var own = writeTracker.durableIndex
+        plant(.ownCopyUnsynced) { own = log.last.index }
+        let quorumIndex = state.leading.indexReachedByQuorum(voterSets, own: own)
+        guard quorumIndex > commitIndex else { return }
+        var isOfCurrentTerm = log.term(at: quorumIndex) == term
+        plant(.oldTermsCounted) { isOfCurrentTerm = true }
+        guard isOfCurrentTerm else { return }
+        state.leading.uncommittedBytes -= proposedBytes(after: commitIndex, through: quorumIndex)
+        let hadCommittedInTerm = hasCommittedInTerm
+        commitIndex = quorumIndex
+        memberships.commit(through: quorumIndex)
         invariant(
             commitIndex <= log.last.index && state.leading.uncommittedBytes >= 0,
             "INV-03: commit \(commitIndex), log ends at \(log.last), \(state.leading) bytes")
-        if !knewCommitted { confirmReads(&effects) }
+        if !hadCommittedInTerm { confirmReads(&effects) }
         replicateToAll(&effects)
         notifyRemovedMembers(&effects)
     }
@@ -141,8 +147,9 @@ extension Raft {
         proceedWithTransfer(&effects)
     }
 
-    /// Among the voters that respond and are fit, the one whose log is furthest. Voters that did
-    /// not take over when asked are the last choice.
+    /// The best target for a leadership transfer: among the voters that respond and are fit, the
+    /// one with the highest matchIndex. Voters that did not take over when asked are the last
+    /// choice.
     package func bestSuccessor(where isFit: (NodeID) -> Bool = { _ in true }) -> NodeID? {
         guard case .leader(let leader) = state else { return nil }
         let voters = peers.filter {

@@ -4,7 +4,7 @@
 // leader can't simply answer from its own state, because it may have been deposed without knowing
 // it. So a read takes three steps:
 //
-// 1. The leader notes its commit index. This is the read index.
+// 1. The leader records its commit index. This is the read index.
 // 2. It sends heartbeats, and waits until a majority has answered them in its term. That proves
 //    that no newer leader had committed anything when the read began.
 // 3. The host answers the read once it has applied the log up to the read index.
@@ -55,9 +55,9 @@ extension Raft {
 
     /// A round starts as soon as the previous one ends, without waiting for a tick.
     private mutating func beginRound(_ effects: inout RaftEffects) {
-        guard hasCommittedInTerm || Mutant.readBeforeFirstCommit.isPlanted,
-            state.leading.reads.begin(at: commitIndex)
-        else { return }
+        var knowsCommitIndex = hasCommittedInTerm
+        plant(.readBeforeFirstCommit) { knowsCommitIndex = true }
+        guard knowsCommitIndex, state.leading.reads.begin(at: commitIndex) else { return }
         sendHeartbeats(&effects)
         confirmReads(&effects)
     }
@@ -65,12 +65,11 @@ extension Raft {
     /// If a quorum has answered the current round, ends it and starts the next.
     mutating func confirmReads(_ effects: inout RaftEffects) {
         if let number = state.leading.reads.underWay?.number {
-            let isConfirmed = state.leading.hasQuorum(voterSets) {
-                $0.answeredRound >= number || Mutant.readWithoutQuorum.isPlanted
+            var isConfirmed = state.leading.hasQuorum(voterSets) { $0.answeredRound >= number }
+            plant(.readWithoutQuorum) {
+                isConfirmed = state.leading.hasQuorum(voterSets) { _ in true }
             }
-            guard isConfirmed,
-                let round = state.leading.reads.finish()
-            else { return }
+            guard isConfirmed, let round = state.leading.reads.finish() else { return }
             for reader in round.readers { answer(reader, round.index, effects: &effects) }
         }
         beginRound(&effects)
@@ -122,16 +121,17 @@ struct ReadQueue: Sendable {
     /// Returns false, and changes nothing, if too many reads are waiting.
     mutating func add(_ reader: Reader) -> Bool {
         guard waiting.count < waitingMax else { return false }
-        if Mutant.readJoinsRound.isPlanted, let round = underWay {
+        waiting.append(reader)
+        plant(.readJoinsRound) {
+            guard let round = underWay else { return }
+            waiting.removeLast()
             underWay = Round(
                 number: round.number, index: round.index, readers: round.readers + [reader])
-            return true
         }
-        waiting.append(reader)
         return true
     }
 
-    /// Starts a round for all waiting reads, unless there are none or a round is under way.
+    /// Starts a round for all waiting reads, unless there are none or a round is in flight.
     mutating func begin(at commit: LogIndex) -> Bool {
         guard underWay == nil, !waiting.isEmpty else { return false }
         newest = newest.next

@@ -36,7 +36,8 @@ extension Raft {
             switch step {
             case .append(let request): send(.appendRequest(request), to: peer, effects: &effects)
             case .commitIndex(let commit):
-                // An empty append would need an answer.
+                // A heartbeat carries the commit index, because an empty append would need an
+                // answer.
                 let heartbeat = Heartbeat(term: term, commit: commit, round: .zero)
                 return send(.heartbeat(heartbeat), to: peer, effects: &effects)
             case .fetch(let fetch): return effects.fetches.append(fetch)
@@ -50,7 +51,7 @@ extension Raft {
     }
 
     /// Takes the entries that a `LogFetch` asked for. The host answers each fetch once. If the
-    /// entries have been cut off in the meantime, it passes none.
+    /// entries have been compacted in the meantime, it passes none.
     package mutating func fetched(
         _ fetch: LogFetch, entries: [Entry], effects: inout RaftEffects
     ) {
@@ -108,9 +109,9 @@ extension Raft {
     private mutating func sendHeartbeat(to slot: Int, effects: inout RaftEffects) {
         let peer = state.leading.peers[slot]
         // A follower may only commit entries that it is known to have (scylladb #10578).
-        let known = Mutant.heartbeatCommitUnbounded.isPlanted ? commitIndex : peer.match
-        let heartbeat = Heartbeat(
-            term: term, commit: min(known, commitIndex), round: state.leading.reads.newest)
+        var commit = min(peer.match, commitIndex)
+        plant(.heartbeatCommitUnbounded) { commit = commitIndex }
+        let heartbeat = Heartbeat(term: term, commit: commit, round: state.leading.reads.newest)
         send(.heartbeat(heartbeat), to: peer.id, effects: &effects)
     }
 
@@ -123,10 +124,9 @@ extension Raft {
         state.leading.peers[slot].answer(response.round)
         confirmReads(&effects)
         if state.leading.peers[slot].match < log.last.index {
-            replicate(
-                to: slot,
-                withoutEntries: Mutant.lostWindowNotProbed.isPlanted ? .commitIndex : .probe,
-                effects: &effects)
+            var withoutEntries = Progress.WithoutEntries.probe
+            plant(.lostWindowNotProbed) { withoutEntries = .commitIndex }
+            replicate(to: slot, withoutEntries: withoutEntries, effects: &effects)
         }
     }
 }

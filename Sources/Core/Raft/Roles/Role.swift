@@ -1,3 +1,6 @@
+// The roles of a Raft node (the paper's server states), and the transitions between them. A learner
+// is a follower that isn't a voter.
+
 package import Primitives
 
 /// A node's current role, as visible to others.
@@ -18,15 +21,16 @@ package enum Eligibility: Sendable {
 
 /// A node's role, with the state that the role needs.
 enum RoleState: Sendable {
-    /// → preCandidate when the timer runs out. → candidate when the leader asks it to take over.
+    /// Becomes a pre-candidate after the election timeout. Becomes a candidate if the leader asks
+    /// it to take over.
     case follower(leader: NodeID?)
-    /// Asks whether it could win. → candidate with a majority. → follower of any leader it hears
-    /// from.
+    /// Holds a pre-vote, which asks whether it could win. Becomes a candidate with a quorum of
+    /// votes, and a follower if it hears from a leader.
     case preCandidate(Tally)
-    /// → leader with a majority that includes its own durable vote. → preCandidate when the timer
-    /// runs out.
+    /// Becomes leader with a quorum of votes, which includes its own durable vote. Becomes a
+    /// pre-candidate again after the election timeout.
     case candidate(Tally, VoteKind)
-    /// → follower when it sees a higher term, when no quorum responds, or when the host says so.
+    /// Becomes a follower if it sees a higher term, if no quorum responds, or if the host says so.
     case leader(Leader)
 
     /// The leader's state, changed in place. Must not be used in another role.
