@@ -11,7 +11,7 @@
 // never be applied, and the requests can safely go to the new leader.
 //
 // `Inventory.replay` applies entries outside a running node, for example to bring the shards up to
-// date at a start. It must change the state exactly as `NodeCore.apply` does.
+// date at startup. It must change the state exactly as `NodeCore.apply` does.
 
 package import Inventory
 import Primitives
@@ -21,8 +21,8 @@ import Wire
 extension Inventory {
     /// Applies a committed entry whose outcomes nobody waits for. Shards that are already past the
     /// entry skip it.
-    /// - Parameter files: asked for the shelved orders that the entry needs. If they return nil,
-    ///   the entry is not applied.
+    /// - Parameter files: asked for the cold orders that the entry needs, which are orders of
+    ///   archived events that have left memory. If they return nil, the entry is not applied.
     package mutating func replay(
         _ entry: Entry, asking files: (PastQuery) -> PastAnswer? = { _ in nil }
     ) throws(CommandCodecError) {
@@ -77,7 +77,8 @@ extension NodeCore {
             upTo: appliedIndex, bytesMax: buggify.takes(.releaseEntriesEarly) ? 0 : nil)
     }
 
-    /// If this were inlined, the optimiser would drop the store, because no code seems to read it.
+    /// Records which command is being applied, for the report after a crash. If this were inlined,
+    /// the optimiser would drop the store, because no code seems to read it.
     @inline(never) private mutating func note(applying: (LogIndex, Int)?) {
         self.applying = applying
     }
@@ -126,18 +127,22 @@ extension NodeCore {
         )
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
         let isOwn = isLeading && entry.term == raft.term
-        // A leader has just looked up the same entries, to judge its requests.
+        // A leader has just looked up the same rows in its dry runs, so only other nodes prefetch.
         if !isOwn, batch.commands.count > 1 { inventory.prefetch(for: batch.commands) }
-        for (place, command) in batch.commands.enumerated() {
-            note(applying: (entry.index, place))
+        for (offset, command) in batch.commands.enumerated() {
+            note(applying: (entry.index, offset))
             let isKnown = isKnown(command)
-            let outcome = inventory.apply(
-                Mutant.ownReplayWindow.isPlanted ? withOwnReplayWindow(command) : command)
+            let outcome = applyToInventory(command)
             if !isKnown { follow(command, outcome, isOwn: isOwn, &effects) }
-            if let waiters { deliver(outcome, to: waiters[place], &effects) }
+            if let waiters { deliver(outcome, to: waiters[offset], &effects) }
         }
         inventory.endEntry()
         return true
+    }
+
+    @inline(__always) private mutating func applyToInventory(_ command: Command) -> Outcome {
+        if Mutant.ownReplayWindow.isPlanted { return inventory.apply(withOwnReplayWindow(command)) }
+        return inventory.apply(command)
     }
 
     /// For the planted bug.

@@ -18,8 +18,9 @@ package import Primitives
 package import Raft
 import Wire
 
-/// Each part of its state has one owner, which alone can change it: the part's own type, or the
-/// extension next to which the type is declared (`MembersState` and `NodeCore+Members`).
+/// The whole state of one node. Each part of it has one owner, which alone can change it: the
+/// part's own type, or the extension next to which the type is declared (`MembersState` and
+/// `NodeCore+Members`).
 ///
 /// The struct has 2 KB, and Swift may copy it for calls that don't change it. So it stays in place
 /// (`InPlace`), and the checks made at every step are inlined, or are `mutating` without changing
@@ -31,7 +32,8 @@ package struct NodeCore: Sendable {
     package internal(set) var inventory: Inventory
     /// The last entry whose commands are in `inventory`.
     package internal(set) var appliedIndex: LogIndex
-    /// The entry that is being applied, and its command's place. The host reads it after a trap.
+    /// The entry that is being applied, and the offset of the command in it. The host reads this
+    /// after a trap.
     package internal(set) var applying: (index: LogIndex, command: Int)?
     /// Raft's effects, until `emitRaftEffects` passes them on.
     var raftEffects = RaftEffects()
@@ -61,7 +63,7 @@ package struct NodeCore: Sendable {
     var expiry = ExpirySchedule()
     var retirement = RetirementSchedule()
     var features = FeatureSchedules()
-    /// For each `Waiter.step`.
+    /// How each request that takes several commands continues (`Waiter.step`).
     var continuations: [RequestID: Continuation] = [:]
 
     /// The time of the current input.
@@ -274,8 +276,8 @@ extension NodeCore {
         }
     }
 
-    /// If the process was paused, this must not look like a hundred ticks without a word from the
-    /// others.
+    /// The most ticks that one iteration passes to Raft. If the process was paused, this must not
+    /// look like a hundred ticks without a message from the others.
     private static let ticksPerIterationMax = 3
 
     private mutating func tick(_ effects: inout Effects) {

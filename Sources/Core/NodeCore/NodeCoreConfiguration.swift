@@ -1,3 +1,6 @@
+// The settings of a node's core, with their defaults. The server fills them in from its
+// configuration file, and the simulator from its scenario.
+
 package import Inventory
 package import Primitives
 package import Raft
@@ -8,19 +11,20 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// If this node's log began with the state of another cluster's log, the index of that state's
     /// last entry. Zero otherwise.
     package var bootstrapIndex = LogIndex.zero
-    /// Whether this node was there when the cluster began, without any data. If so, no other
-    /// history has ever had its revisions.
+    /// Whether this node was there when the cluster began, and the cluster began without any data.
+    /// If so, no other cluster has ever used the revisions of its events.
     package var beganEmpty = true
     /// Whether this node was restored. The state doesn't show that if its backup is very old.
     package var beganWithBackup = false
-    /// Ids of other groups name nothing here.
+    /// This cluster's group, if several clusters share an address. Ids of other groups name nothing
+    /// here.
     package var group = GroupID.first
     /// One Raft tick.
     package static let tick = Milliseconds(10)
     /// Requests that may be in progress at once. Further requests are answered with a 503
     /// immediately.
     package var queueDepthMax: Int = 16_384
-    /// Answers that a leader keeps for further attempts of their calls.
+    /// How many answers a leader keeps for repeated attempts of the same calls.
     package var recentCallsMax = 32_768
     /// Entries proposed and not yet committed. At this limit, new requests wait, so that batches
     /// grow with the load.
@@ -34,7 +38,8 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     package var purchaseTimeout: Milliseconds = Milliseconds(2_000)
     /// The time from a payment's start until it is cancelled.
     package var paymentDeadline: Milliseconds = .seconds(120)
-    /// The same if the buyer has to act, counted from when they were asked to.
+    /// The time until a payment is cancelled if the buyer has to act, counted from when they were
+    /// asked to.
     package var paymentActionTimeout: Milliseconds = .seconds(600)
     /// How long a seller may take to collect money before the feed reports the payment as overdue.
     package var sellerPaymentTimeout: Milliseconds = .seconds(86_400)
@@ -75,15 +80,15 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     package var writeBehindRowsEarly: Int = 262_144
     /// How often the applied index and its digest are sent to peers.
     package var gossipInterval: Milliseconds = Milliseconds(250)
-    /// How often the leader looks for holds and other things that are due.
+    /// How often the leader checks for holds and other things that are due.
     package var expiryInterval: Milliseconds = Milliseconds(100)
-    /// The command that this node proposes for them while it leads.
+    /// The command that this node proposes for whatever is due, while it leads.
     package var expiryStep = ExpireDue(limit: 1_024)
     /// When past events are removed, and in steps of which size.
     package var retirement = Retirement(
         archiveAge: .seconds(30 * 86_400), purgeAge: .seconds(400 * 86_400), stepMax: 256)
     package var past = PastLimits()
-    /// For the peers, which compare them with their own.
+    /// Hashes of the settings that all members should share. Peers compare them with their own.
     package var settingDigests: [UInt64] = []
 
     /// The feature level that this node may use. Set it lower than the program's own if a return to
@@ -95,5 +100,46 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
 
     package init(raft: RaftConfiguration) {
         self.raft = raft
+    }
+}
+
+/// Legal choices that are rarely made, to reveal code that depends on the usual ones. This is the
+/// BUGGIFY of FoundationDB (Zhou et al., SIGMOD 2021, §4.2). A simulator makes a node take some of
+/// these choices. A server never does.
+package struct Buggify: Equatable, Sendable {
+    /// Something that may be done differently than usual.
+    enum Choice {
+        /// Waiting commands are proposed in a later iteration.
+        case proposeLater
+        /// An entry has only one command.
+        case batchOfOne
+        /// A step applies only one entry.
+        case applyOne
+        /// Changed rows are handed to the storage thread before they are due.
+        case takeRowsEarly
+        /// Entries leave memory as soon as they may, and have to be fetched.
+        case releaseEntriesEarly
+        /// Cold orders leave memory as soon as they may.
+        case evictEarly
+    }
+
+    /// Always makes the usual choices.
+    package static let off = Buggify(permille: 0, seed: 0)
+
+    private let permille: UInt64
+    private var random: PRNG
+
+    /// - Parameter permille: how many choices in a thousand are the rare ones.
+    package init(permille: Int, seed: UInt64) {
+        self.permille = UInt64(permille)
+        random = PRNG(seed: seed)
+    }
+
+    /// Whether any rare choices are made.
+    var isOn: Bool { permille > 0 }
+
+    /// Whether the rare choice is made this time.
+    mutating func takes(_ choice: Choice) -> Bool {
+        permille > 0 && random.next(below: 1_000) < permille
     }
 }

@@ -33,7 +33,7 @@ import Testing
             cluster.run(for: .seconds(6))
         }
         let sale = cluster.openSale()
-        #expect(cluster.answer(to: Self.pick(sale, 1)).word == "held")
+        #expect(cluster.answer(to: Self.pick(sale, 1)).summary == "held")
         #expect(cluster.safety.violations == [])
     }
 
@@ -49,7 +49,7 @@ import Testing
             cluster.run(for: Milliseconds(100))
             _ = cluster.answer(to: .administer(.transferLeadership(to: next)), at: former)
             cluster.run(atMost: .seconds(5)) { $0.leader == next }
-            #expect(cluster.answer(to: Self.pick(sale, round)).word == "held")
+            #expect(cluster.answer(to: Self.pick(sale, round)).summary == "held")
         }
         #expect(cluster.safety.violations == [])
     }
@@ -60,8 +60,8 @@ import Testing
         }
         let sale = cluster.openSale()
         cluster.run(for: .seconds(6))
-        #expect(cluster.answer(to: Self.pick(sale, 1)).word == "membersAreOlder")
+        #expect(cluster.answer(to: Self.pick(sale, 1)).summary == "membersAreOlder")
         Self.restartWithoutTheThird(&cluster)
-        #expect(cluster.answer(to: Self.pick(sale, 2)).word == "membersAreOlder")
+        #expect(cluster.answer(to: Self.pick(sale, 2)).summary == "membersAreOlder")
     }
 }

@@ -12,7 +12,7 @@ import Testing
 
         init(configure: (inout NodeCoreConfiguration) -> Void = { _ in }) {
             checkout = Checkout(configure: configure)
-            #expect(checkout.commit().word == "order confirmed")
+            #expect(checkout.commit().summary == "order confirmed")
         }
 
         var holder: String? { checkout.inventory.order(checkout.sale.orderID(2))?.user }

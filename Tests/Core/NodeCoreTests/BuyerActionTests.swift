@@ -26,11 +26,11 @@ import Testing
 
     @Test func returningBuyerCompletesThePaymentWithTheSameKey() {
         var checkout = Checkout()
-        #expect(checkout.commit(token: "tok_3ds_1000").word == "buyer must act")
-        #expect(checkout.commit(token: "tok_3ds_1000").word == "buyer must act")
+        #expect(checkout.commit(token: "tok_3ds_1000").summary == "buyer must act")
+        #expect(checkout.commit(token: "tok_3ds_1000").summary == "buyer must act")
         checkout.cluster.run(for: .seconds(1))
         let before = checkout.cluster.milliseconds
-        #expect(checkout.commit(token: "tok_3ds_1000").word == "order confirmed again")
+        #expect(checkout.commit(token: "tok_3ds_1000").summary == "order confirmed again")
         #expect(checkout.cluster.milliseconds - before < 1_000)
         #expect(checkout.cluster.provider.charges.count == 1)
     }
@@ -38,14 +38,14 @@ import Testing
     /// The buyer closes the shop's page after paying.
     @Test func orderIsConfirmedEvenIfTheBuyerNeverReturns() {
         var checkout = Checkout()
-        #expect(checkout.commit(token: "tok_3ds_1000").word == "buyer must act")
+        #expect(checkout.commit(token: "tok_3ds_1000").summary == "buyer must act")
         checkout.cluster.run(for: .seconds(25))
         #expect(checkout.order() == .confirmed)
     }
 
     @Test func inactiveBuyerLosesTheSeatsOnceTheProviderCancels() {
         var checkout = Checkout { $0.paymentActionTimeout = .seconds(20) }
-        #expect(checkout.commit(token: "tok_3ds_").word == "buyer must act")
+        #expect(checkout.commit(token: "tok_3ds_").summary == "buyer must act")
         checkout.cluster.run(for: .seconds(15))
         checkout.cluster.provider.isDown = true
         checkout.cluster.run(for: .seconds(15))
@@ -69,12 +69,12 @@ import Testing
     /// The next leader looks the payment up, and never creates it again.
     @Test func nextLeaderContinuesWithTheProvidersID() throws {
         var checkout = Checkout()
-        #expect(checkout.commit(token: "tok_3ds_2000").word == "buyer must act")
+        #expect(checkout.commit(token: "tok_3ds_2000").summary == "buyer must act")
         let calls = checkout.cluster.provider.log.count
         checkout.changeLeader()
         checkout.cluster.run(for: .seconds(15))
         #expect(checkout.order() == .confirmed)
-        let later = checkout.cluster.provider.log.dropFirst(calls).map(\.word)
+        let later = checkout.cluster.provider.log.dropFirst(calls).map(\.summary)
         #expect(!later.contains("create"))
         #expect(later.contains("confirm"))
     }
@@ -82,14 +82,14 @@ import Testing
     /// Hundreds act at once, and the provider allows few calls. A returning buyer needn't wait.
     @Test func providerIsPolledLessOftenUntilTheBuyerReturns() {
         var checkout = Checkout { $0.paymentActionTimeout = .seconds(600) }
-        #expect(checkout.commit(token: "tok_3ds_").word == "buyer must act")
+        #expect(checkout.commit(token: "tok_3ds_").summary == "buyer must act")
         let begun = checkout.cluster.provider.log.count
         checkout.cluster.run(for: .seconds(120))
-        let looks = checkout.cluster.provider.log.count - begun
-        #expect(looks == 4)
+        let polls = checkout.cluster.provider.log.count - begun
+        #expect(polls == 4)
         checkout.commit(token: "tok_3ds_")
         checkout.cluster.run(for: .seconds(1))
-        #expect(checkout.cluster.provider.log.count == begun + looks + 1)
+        #expect(checkout.cluster.provider.log.count == begun + polls + 1)
     }
 
     @Test func paymentTokenIsNotSentAgain() throws {
@@ -110,10 +110,10 @@ import Testing
         checkout.cluster.run(for: .seconds(5))
         let refund = try #require(checkout.inventory.dueRefunds().first)
         #expect(refund.isByHand)
-        #expect(checkout.cluster.provider.log.filter { $0.word == "refund" }.count == 1)
+        #expect(checkout.cluster.provider.log.filter { $0.summary == "refund" }.count == 1)
         let payout = WriteOperation.payOutRefund(refund.id, reference: "bank transfer 7")
-        #expect(checkout.cluster.answer(to: payout).word == "done")
+        #expect(checkout.cluster.answer(to: payout).summary == "done")
         #expect(checkout.inventory.dueRefunds().isEmpty)
-        #expect(checkout.cluster.answer(to: payout).word == "done")
+        #expect(checkout.cluster.answer(to: payout).summary == "done")
     }
 }

@@ -73,7 +73,7 @@ import Testing
             cluster.run(for: .seconds(3))
             cluster.elect()
             #expect(cluster.leader != old)
-            #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+            #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
             let clock = cluster.core(old).inventory.clock - NodeCluster.epoch
             #expect(clock < .seconds(30))
             cluster[old].skew = .zero
@@ -140,7 +140,7 @@ import Testing
             checkout.cluster.start(id)
         }
         checkout.cluster.run(for: .seconds(15))
-        #expect(checkout.commit().word == "order confirmed", "the hold has 45 s left")
+        #expect(checkout.commit().summary == "order confirmed", "the hold has 45 s left")
         for id in left {
             #expect(checkout.cluster.core(id).impairments.contains(.clockDiffers))
         }
@@ -168,7 +168,7 @@ import Testing
         checkout.cluster[old].advanceMonotonic(by: .seconds(3_600))
         checkout.cluster[old].skew = wallJump
         checkout.cluster.run(for: .seconds(5))
-        #expect(checkout.commit().word == "order confirmed")
+        #expect(checkout.commit().summary == "order confirmed")
         #expect(checkout.inventory.clock - NodeCluster.epoch < .seconds(30))
     }
 
@@ -209,7 +209,7 @@ import Testing
         #expect(entries > cluster.core(new).appliedIndex.next)
         let request = cluster.submit(sale.hold([1], key: "b", number: 2), to: new)
         cluster.run(for: .seconds(1))
-        #expect(cluster.replies[request]?.answer.word == "held")
+        #expect(cluster.replies[request]?.answer.summary == "held")
         #expect(cluster.safety.violations == [])
     }
 
@@ -220,7 +220,7 @@ import Testing
         let sale = cluster.openSale()
         for number in 1...6 {
             #expect(
-                cluster.answer(to: sale.hold([number], key: "\(number)", number: number)).word
+                cluster.answer(to: sale.hold([number], key: "\(number)", number: number)).summary
                     == "held")
             let leader = try #require(cluster.leader)
             cluster.crash(leader)
@@ -239,7 +239,7 @@ import Testing
         cluster.pause(old)
         cluster.run(for: .seconds(20))
         let answer = cluster.answer(to: sale.hold([0], key: "k", number: 1))
-        #expect(answer.word == "held")
+        #expect(answer.summary == "held")
         cluster.resume(old)
         cluster.run(for: .seconds(2))
         #expect(!cluster.core(old).isLeading)
@@ -260,11 +260,11 @@ import Testing
         for id in cluster.ids { cluster.crash(id) }
         for id in cluster.ids { cluster.start(id) }
         cluster.run(for: .seconds(2))
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).summary == "held")
         #expect(cluster.ids.allSatisfy { cluster.core($0).logClockLead < .seconds(1) })
         for id in cluster.ids { cluster[id].skew = .zero }
         cluster.run(for: .seconds(3))
-        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).word == "held")
+        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).summary == "held")
         cluster.run(for: Milliseconds(200))
         for id in cluster.ids {
             #expect(cluster.core(id).logClockLead > LogClock.leadMax)
@@ -286,12 +286,12 @@ import Testing
             Self.saw(cluster, id) {
                 if case .clockStepped(let step) = $0 { step >= .seconds(90) } else { false }
             })
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).summary == "held")
         let ahead = cluster.core(id).inventory.clock
         #expect(ahead - NodeCluster.epoch >= .seconds(100))
         cluster[id].skew = .zero
         cluster.run(for: .seconds(1))
-        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).word == "held")
+        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).summary == "held")
         #expect(cluster.core(id).inventory.clock > ahead)
         #expect(cluster.safety.violations == [])
     }
@@ -307,9 +307,9 @@ import Testing
         cluster.run(for: .seconds(3))
         cluster.elect()
         #expect(
-            cluster.answer(to: sale.hold([0], key: "b", number: 2)).word == "seats unavailable")
+            cluster.answer(to: sale.hold([0], key: "b", number: 2)).summary == "seats unavailable")
         cluster.run(for: .seconds(3))
-        #expect(cluster.answer(to: sale.hold([0], key: "b", number: 2)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "b", number: 2)).summary == "held")
         #expect(hold.expiresAt - hold.createdAt == .seconds(5))
     }
 }

@@ -24,7 +24,7 @@ import Testing
         cluster.run(for: .seconds(2))
         #expect(cluster.leader == leader)
         #expect(Set(Self.terms(cluster)) == [term])
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
     }
 
     /// A leader that can send but not receive must step down (Cloudflare's switch failure, 2020).
@@ -40,7 +40,7 @@ import Testing
             return
         }
         let answer = cluster.answer(to: .write(sale.hold([0], key: "k", number: 1)), at: new)
-        #expect(answer.word == "held")
+        #expect(answer.summary == "held")
     }
 
     /// openraft #2080: two nodes that see each other only through the third.
@@ -55,7 +55,7 @@ import Testing
             cluster.run(for: .seconds(4))
             #expect(cluster.elect() != nil)
             let answer = cluster.answer(to: sale.hold([0], key: "k", number: 1))
-            #expect(answer.word == "held")
+            #expect(answer.summary == "held")
             #expect(cluster.safety.violations == [])
         }
     }
@@ -89,7 +89,7 @@ import Testing
             cluster.run(for: .seconds(2))
             cluster.elect()
             let answer = cluster.answer(to: sale.hold([number], key: "k\(number)", number: number))
-            #expect(answer.word == "held")
+            #expect(answer.summary == "held")
         }
         let leader = try #require(cluster.leader)
         cluster.crash(leader)
@@ -101,13 +101,13 @@ import Testing
         var cluster = NodeCluster(nodes: 3)
         cluster.timings.repeatedPermille = 200
         let sale = cluster.openSale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         let leader = try #require(cluster.leader)
         cluster.crash(leader)
         cluster.run(for: .seconds(2))
         cluster.start(leader)
         cluster.elect()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 2)).word == "held again")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 2)).summary == "held again")
         cluster.run(for: .seconds(1))
         #expect(Set(cluster.ids.map { cluster.core($0).inventory.digest }).count == 1)
         #expect(cluster.safety.violations == [])

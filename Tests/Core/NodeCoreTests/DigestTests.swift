@@ -47,7 +47,7 @@ import Wire
         Self.lie(&cluster, to: leader, from: [odd])
         cluster.run(for: .seconds(1))
         #expect(cluster.leader == leader)
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
     }
 
     /// With one against one, nobody can tell which is right, so neither sells.

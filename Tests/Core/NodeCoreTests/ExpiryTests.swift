@@ -107,7 +107,7 @@ import Wire
             cluster.run(for: hold.expiresAt - cluster.wall(leader) + wait)
             #expect(Self.status(cluster, hold.id) == .held)
             let answer = cluster.answer(to: sale.purchase(hold.id, key: "c", number: 2))
-            #expect(answer.word == commit)
+            #expect(answer.summary == commit)
         }
     }
 
@@ -117,16 +117,16 @@ import Wire
         let sale = cluster.openSale()
         let again = sale.hold([0], key: "k", ttlSeconds: 2, number: 1)
         let hold = try #require(cluster.answer(to: again)?.hold)
-        #expect(cluster.answer(to: sale.hold([1], key: "m", number: 3)).word == "held")
+        #expect(cluster.answer(to: sale.hold([1], key: "m", number: 3)).summary == "held")
         let leader = try #require(cluster.leader)
         cluster.run(for: hold.expiresAt - cluster.wall(leader) + Milliseconds(30))
         let refused = cluster.answer(to: sale.hold([0, 1], key: "l", number: 2))
         guard case .outcome(.refused(.seatsUnavailable(let conflicts, in: _)))? = refused else {
-            Issue.record("\(refused.word)")
+            Issue.record("\(refused.summary)")
             return
         }
         #expect(conflicts.map(\.seat) == [SeatIndex(1)])
-        #expect(cluster.answer(to: again).word == "hold expired")
+        #expect(cluster.answer(to: again).summary == "hold expired")
     }
 
     @Test func aLapsedSeatIsSoldBeforeItsExpiryIsWritten() throws {
@@ -136,7 +136,7 @@ import Wire
             cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 2, number: 1))?.hold)
         let leader = try #require(cluster.leader)
         cluster.run(for: hold.expiresAt - cluster.wall(leader) + Milliseconds(30))
-        #expect(cluster.answer(to: sale.hold([0], key: "l", number: 2)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "l", number: 2)).summary == "held")
         #expect(Self.status(cluster, hold.id) == .expired)
     }
 }

@@ -14,7 +14,7 @@ import Testing
     @Test func aFlushIsAnsweredOnceTheFilesHoldWhatWasApplied() {
         var cluster = NodeCluster(nodes: 3) { $0.writeBehindInterval = .seconds(3_600) }
         let sale = cluster.openSale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         for id in cluster.ids {
             cluster.run(for: Milliseconds(200))
             let applied = cluster.core(id).appliedIndex
@@ -24,7 +24,7 @@ import Testing
             #expect(cluster.replies[flush] == nil)
             cluster[id].isStoreStalled = false
             cluster.run(for: Milliseconds(200))
-            #expect(cluster.replies[flush]?.answer.word == "done")
+            #expect(cluster.replies[flush]?.answer.summary == "done")
             #expect(Self.indexes(cluster, id).allSatisfy { $0 >= applied })
         }
     }
@@ -35,7 +35,7 @@ import Testing
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         let follower = cluster.ids.first { $0 != cluster.leader } ?? NodeID(1)
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         cluster.run(for: Milliseconds(1_200))
         cluster.crash(follower, .killed)
         #expect(Set(Self.indexes(cluster, follower)).count > 1)
@@ -51,13 +51,13 @@ import Testing
         let sale = cluster.openSale()
         let leader = try #require(cluster.leader)
         cluster[leader].logSyncing = .manual
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         let flush = cluster.submit(.administer(.flush), to: leader)
         cluster.run(for: Milliseconds(300))
         #expect(cluster.replies[flush] == nil)
         cluster.syncAutomatically(leader)
         cluster.run(for: Milliseconds(300))
-        #expect(cluster.replies[flush]?.answer.word == "done")
+        #expect(cluster.replies[flush]?.answer.summary == "done")
     }
 
     /// Under load a slow disk is always a little behind what its node has applied.
@@ -106,13 +106,13 @@ import Testing
             _ = cluster.openSale()
             for sale in sales {
                 #expect(
-                    cluster.answer(to: NodeSale.newEvent(sale.event, ttlSeconds: 60)).word
+                    cluster.answer(to: NodeSale.newEvent(sale.event, ttlSeconds: 60)).summary
                         == "event")
             }
             for number in 0..<20 {
                 let held = cluster.answer(
                     to: sales[number % 4].hold([number], key: "k", number: number))
-                #expect(["held", "key reused"].contains(held.word))
+                #expect(["held", "key reused"].contains(held.summary))
                 cluster.checkpoint(NodeID(2), shardAt: number % 5)
             }
             let digest = cluster.core(cluster.leader ?? NodeID(1)).inventory.digest
@@ -130,7 +130,7 @@ import Testing
     @Test func aLoneNodeOfThreeAppliesNothingNew() {
         var cluster = NodeCluster(nodes: 3) { $0.writeBehindInterval = .seconds(3_600) }
         let sale = cluster.openSale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         let id = NodeID(1)
         for id in cluster.ids { cluster.crash(id) }
         // Messages in flight are lost too.
@@ -141,7 +141,7 @@ import Testing
         #expect(cluster.core(id).appliedIndex == applied)
         #expect(cluster.core(id).raft.lastPosition.index > applied)
         let read = cluster.answer(to: .read(.event(sale.event), .local), at: id)
-        #expect(read.word == "stale")
+        #expect(read.summary == "stale")
         cluster.start(NodeID(2))
         cluster.elect()
         cluster.run(for: .seconds(1))

@@ -28,10 +28,10 @@ import Testing
         }
         cluster.run(for: .seconds(2))
         #expect(
-            requests.map { (cluster.replies[$0]?.answer).word }
+            requests.map { (cluster.replies[$0]?.answer).summary }
                 == Array(repeating: "held", count: 15))
         let last = Self.hold(sale, key: "late") { $0.pick = SeatPick(quantity: 1) }
-        #expect(cluster.answer(to: last).word == "too few seats")
+        #expect(cluster.answer(to: last).summary == "too few seats")
         #expect(cluster.safety.violations == [])
     }
 
@@ -42,15 +42,15 @@ import Testing
             $0.pick = SeatPick(quantity: 1)
             $0.sections = ["", "PIT"]
         }
-        #expect(cluster.answer(to: section).word == "wish unknownSection(1)")
+        #expect(cluster.answer(to: section).summary == "wish unknownSection(1)")
         let order = OrderID(beside: sale.event, bits: 7)
         let seat = Self.hold(sale, key: "b") { $0.exchange = (order, ["A-1", "Z-9"]) }
-        #expect(cluster.answer(to: seat).word == "unknown seats [1], exchanged")
+        #expect(cluster.answer(to: seat).summary == "unknown seats [1], exchanged")
         let missing = Self.hold(sale, key: "c") {
             $0.pick = SeatPick(quantity: 1)
             $0.exchange = (order, ["A-1"])
         }
-        #expect(cluster.answer(to: missing).word == "wish orderNotExchangeable")
+        #expect(cluster.answer(to: missing).summary == "wish orderNotExchangeable")
     }
 
     /// A seller may set prices, but can't name seats that haven't been picked yet.
@@ -62,7 +62,7 @@ import Testing
             options: NewHoldOptions(), holdBits: 1)
         hold.options?.pick = SeatPick(quantity: 2)
         #expect(cluster.answer(to: .hold(hold))?.hold?.amount == 5_000)
-        #expect(cluster.answer(to: .hold(hold)).word == "held again")
+        #expect(cluster.answer(to: .hold(hold)).summary == "held again")
     }
 
     @Test func onlyTheHoldersSeatsAreExchangedUnlessAnOrganizerAsks() throws {
@@ -72,9 +72,9 @@ import Testing
             event: checkout.sale.event, user: "v", key: "x", seats: ["B-1"], ttlSeconds: nil,
             options: NewHoldOptions(), holdBits: 9)
         hold.options?.exchange = (checkout.sale.orderID(2), ["A-1"])
-        #expect(checkout.cluster.answer(to: .hold(hold)).word == "wish seatsOfAnother")
+        #expect(checkout.cluster.answer(to: .hold(hold)).summary == "wish seatsOfAnother")
         hold.options?.mayChangeHands = true
-        #expect(checkout.cluster.answer(to: .hold(hold)).word == "held")
+        #expect(checkout.cluster.answer(to: .hold(hold)).summary == "held")
         #expect(checkout.cluster.safety.violations == [])
     }
 
@@ -87,7 +87,7 @@ import Testing
             options: NewHoldOptions(), holdBits: 9)
         hold.options?.exchange = (checkout.sale.orderID(2), ["A-1"])
         hold.options?.mayChangeHands = true
-        #expect(checkout.cluster.answer(to: .hold(hold)).word == "held")
+        #expect(checkout.cluster.answer(to: .hold(hold)).summary == "held")
     }
 
     /// Shops may always have sent a reference, and must keep selling during an upgrade.
@@ -102,11 +102,11 @@ import Testing
             hold.annotations = Annotations(reference: "Order 17")
             let answer = cluster.answer(to: .hold(hold))
             #expect(
-                answer.word == "held" && answer?.hold?.terms?.annotations.reference == reference)
-            #expect(cluster.answer(to: .hold(hold)).word == "held again")
+                answer.summary == "held" && answer?.hold?.terms?.annotations.reference == reference)
+            #expect(cluster.answer(to: .hold(hold)).summary == "held again")
             hold.annotations = nil
-            let word = reference == nil ? "held again" : "key reused"
-            #expect(cluster.answer(to: .hold(hold)).word == word)
+            let summary = reference == nil ? "held again" : "key reused"
+            #expect(cluster.answer(to: .hold(hold)).summary == summary)
         }
     }
 
@@ -114,12 +114,12 @@ import Testing
         var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .eighth }
         let sale = cluster.openSale()
         let pick = Self.hold(sale, key: "k") { $0.pick = SeatPick(quantity: 2, accessibleCount: 1) }
-        #expect(cluster.answer(to: pick).word == "membersAreOlder")
+        #expect(cluster.answer(to: pick).summary == "membersAreOlder")
         var change = AmendEvent(event: sale.event)
         (change.name, change.endsAt, change.ticketTypes) = ("Sent back", .some(nil), [])
-        #expect(cluster.answer(to: .amendEvent(change)).word == "event")
+        #expect(cluster.answer(to: .amendEvent(change)).summary == "event")
         change.ticketTypes = [TicketType(id: "adult", name: "Adult")]
-        #expect(cluster.answer(to: .amendEvent(change)).word == "membersAreOlder")
+        #expect(cluster.answer(to: .amendEvent(change)).summary == "membersAreOlder")
     }
 
     /// A member that is not updated yet could not read these commands.
@@ -127,7 +127,7 @@ import Testing
         var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .seventh }
         let sale = cluster.openSale()
         let pick = Self.hold(sale, key: "k") { $0.pick = SeatPick(quantity: 2) }
-        #expect(cluster.answer(to: pick).word == "membersAreOlder")
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")
+        #expect(cluster.answer(to: pick).summary == "membersAreOlder")
+        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).summary == "held")
     }
 }

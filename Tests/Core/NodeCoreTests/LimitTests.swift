@@ -16,14 +16,14 @@ import Testing
         let requests = (0..<6).map { number in
             cluster.submit(sale.hold([number], key: "\(number)", number: number), to: leader)
         }
-        let words = requests.map { (cluster.replies[$0]?.answer).word }
-        #expect(words == ["none", "none", "none", "none", "overloaded", "overloaded"])
+        let summaries = requests.map { (cluster.replies[$0]?.answer).summary }
+        #expect(summaries == ["none", "none", "none", "none", "overloaded", "overloaded"])
         #expect(cluster.core(leader).requestsUnderWay == 4)
         // Operators and local readers are not kept out.
         let status = cluster.submit(.administer(.status), to: leader)
-        #expect(cluster.replies[status]?.answer.word == "status")
+        #expect(cluster.replies[status]?.answer.summary == "status")
         let map = cluster.submit(Operation.read(.seatMap(sale.event), .local), to: leader)
-        #expect(cluster.replies[map]?.answer.word == "seat map")
+        #expect(cluster.replies[map]?.answer.summary == "seat map")
     }
 
     /// Payments have the highest priority, and the back office the lowest.
@@ -31,12 +31,12 @@ import Testing
         var cluster = NodeCluster(nodes: 3) { $0.queueDepthMax = 8 }
         let sale = cluster.openSale()
         let leader = try #require(cluster.leader)
-        #expect(cluster.answer(to: sale.hold([0], key: "paid", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "paid", number: 1)).summary == "held")
         cluster.run(for: .seconds(1))
         cluster.isolate(leader)
         func submit(_ operation: WriteOperation) -> String {
             let request = cluster.submit(operation, to: leader)
-            return (cluster.replies[request]?.answer).word
+            return (cluster.replies[request]?.answer).summary
         }
         func hold(_ number: Int) -> WriteOperation {
             sale.hold([number], key: "\(number)", number: number)
@@ -47,7 +47,7 @@ import Testing
         let list = ReadOperation.eventOrders(
             EventOrderQuery(event: sale.event, skipped: 0, status: nil, limit: 1))
         let read = cluster.submit(Operation.read(list, .local), to: leader)
-        #expect((cluster.replies[read]?.answer).word == "overloaded")
+        #expect((cluster.replies[read]?.answer).summary == "overloaded")
         for number in 8...9 { #expect(submit(hold(number)) == "none") }
         #expect(submit(hold(10)) == "overloaded")
         #expect(submit(sale.purchase(sale.holdID(1), key: "p", number: 98)) == "none")
@@ -63,25 +63,26 @@ import Testing
         }
         let sale = cluster.openSale()
         cluster.run(for: .seconds(1))
-        #expect(cluster.answer(to: sale.hold([0], key: "kept", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "kept", number: 1)).summary == "held")
         var number = 2
         func next() -> WriteOperation { sale.hold([1], key: "\(number)", number: number) }
-        while number < 20, cluster.answer(to: next()).word == "held" {
-            #expect(cluster.answer(to: .releaseHold(sale.holdID(number))).word == "released")
+        while number < 20, cluster.answer(to: next()).summary == "held" {
+            #expect(cluster.answer(to: .releaseHold(sale.holdID(number))).summary == "released")
             cluster.run(for: Milliseconds(20))
             number += 1
         }
         #expect(5..<20 ~= number)
-        #expect(cluster.answer(to: next()).word == "overloaded")
+        #expect(cluster.answer(to: next()).summary == "overloaded")
         // Existing holds are still served, and refusals keep their usual reasons.
-        #expect(cluster.answer(to: sale.hold([0], key: "kept", number: 1)).word == "held again")
+        #expect(cluster.answer(to: sale.hold([0], key: "kept", number: 1)).summary == "held again")
         #expect(
-            cluster.answer(to: sale.hold([0], key: "late", number: 99)).word == "seats unavailable")
+            cluster.answer(to: sale.hold([0], key: "late", number: 99)).summary
+                == "seats unavailable")
         #expect(
-            cluster.answer(to: sale.purchase(sale.holdID(1), key: "p", number: 98)).word
+            cluster.answer(to: sale.purchase(sale.holdID(1), key: "p", number: 98)).summary
                 == "order confirmed")
         cluster.run(for: .seconds(6))
-        #expect(cluster.answer(to: next()).word == "held")
+        #expect(cluster.answer(to: next()).summary == "held")
     }
 
     /// A majority whose disks hang goes on answering heartbeats.
@@ -93,10 +94,10 @@ import Testing
         let others = cluster.ids.filter { $0 != leader }
         for id in others { cluster[id].logSyncing = .manual }
         let hold = sale.hold([0], key: "k", number: 1)
-        #expect(cluster.answer(to: .write(hold), at: leader).word == "unknown outcome")
+        #expect(cluster.answer(to: .write(hold), at: leader).summary == "unknown outcome")
         for id in others { cluster.syncAutomatically(id) }
         cluster.run(for: .seconds(2))
-        #expect(cluster.answer(to: hold).word == "held again")
+        #expect(cluster.answer(to: hold).summary == "held again")
     }
 
     @Test func aLeaderWhoseFilesAreBehindShedsWrites() throws {
@@ -107,18 +108,18 @@ import Testing
         cluster[leader].isStoreStalled = true
         for number in 1...3 {
             #expect(
-                cluster.answer(to: sale.hold([number], key: "\(number)", number: number)).word
+                cluster.answer(to: sale.hold([number], key: "\(number)", number: number)).summary
                     == "held")
         }
         cluster.run(for: Milliseconds(1_200))
         let shed = cluster.submit(sale.hold([9], key: "9", number: 9), to: leader)
-        #expect(cluster.replies[shed]?.answer.word == "overloaded")
+        #expect(cluster.replies[shed]?.answer.summary == "overloaded")
         let read = cluster.answer(
             to: .read(.hold(sale.holdID(1)), .linearizable), at: leader)
-        #expect(read.word == "held")
+        #expect(read.summary == "held")
         cluster[leader].isStoreStalled = false
         cluster.run(for: .seconds(1))
-        #expect(cluster.answer(to: sale.hold([9], key: "9", number: 9)).word == "held")
+        #expect(cluster.answer(to: sale.hold([9], key: "9", number: 9)).summary == "held")
     }
 
     @Test func followerWithLaggingFilesStopsApplyingButAcknowledges() throws {
@@ -130,7 +131,7 @@ import Testing
         for id in followers { cluster[id].isStoreStalled = true }
         for number in 0..<12 {
             #expect(
-                cluster.answer(to: sale.hold([number], key: "\(number)", number: number)).word
+                cluster.answer(to: sale.hold([number], key: "\(number)", number: number)).summary
                     == "held")
             cluster.run(for: Milliseconds(200))
         }
@@ -171,7 +172,7 @@ import Testing
         #expect(cluster.leader == leader)
     }
 
-    /// Commands that gathered while entries were under way go out as full entries.
+    /// Commands that gathered while entries were in flight go out as full entries.
     @Test func manyCommandsMakeFewEntriesAndEachIsAnswered() throws {
         var cluster = NodeCluster(nodes: 3)
         _ = cluster.openSale()
@@ -179,7 +180,7 @@ import Testing
         let before = cluster.core(leader).raft.lastPosition.index
         let requests = (0..<1_500).map { cluster.submitEvent($0, to: leader) }
         cluster.run(for: .seconds(1))
-        #expect(requests.allSatisfy { cluster.replies[$0]?.answer.word == "event" })
+        #expect(requests.allSatisfy { cluster.replies[$0]?.answer.summary == "event" })
         let entries = cluster.core(leader).raft.lastPosition.index.distance(from: before)
         #expect(2...10 ~= entries)
         #expect(cluster.core(leader).requestsUnderWay == 0)
@@ -194,8 +195,8 @@ import Testing
         }
         event.event = NodeSale(shardCount: 2, key: "huge").event
         event.name = String(repeating: "x", count: 300_000)
-        #expect(cluster.answer(to: .createEvent(event)).word == "overloaded")
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: .createEvent(event)).summary == "overloaded")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
     }
 
     @Test func aLongCatchUpIsTakenInSteps() throws {
@@ -247,7 +248,7 @@ import Testing
         #expect(cluster.replies[request] == nil)
         #expect(cluster.leader == leader)
         cluster.run(atMost: .seconds(60)) { $0.replies[request] != nil }
-        #expect((cluster.replies[request]?.answer).word == "held")
+        #expect((cluster.replies[request]?.answer).summary == "held")
         #expect(cluster.leader == leader)
     }
 
@@ -257,12 +258,12 @@ import Testing
         let sale = cluster.openSale()
         let old = try #require(cluster.leader)
         cluster[old].logSyncing = .manual
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).summary == "held")
         cluster.run(for: .seconds(3))
         cluster.elect()
         #expect(cluster.leader != old)
         #expect(cluster[old].events.contains { if case .logStalled = $0 { true } else { false } })
-        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).word == "held")
+        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).summary == "held")
         cluster.syncAutomatically(old)
         cluster.run(for: .seconds(1))
         #expect(cluster[old].events.contains(.logRecovered))
@@ -274,14 +275,14 @@ import Testing
         let sale = cluster.openSale()
         let old = try #require(cluster.leader)
         let transfer = Operation.administer(.transferLeadership(to: nil))
-        #expect(cluster.answer(to: transfer, at: old).word == "done")
+        #expect(cluster.answer(to: transfer, at: old).summary == "done")
         cluster.run(for: Milliseconds(300))
         #expect(cluster.leader != old)
-        #expect(cluster.answer(to: transfer, at: old).word == "not leader")
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: transfer, at: old).summary == "not leader")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         var single = NodeCluster(nodes: 1)
         single.elect()
-        #expect(single.answer(to: transfer, at: NodeID(1)).word == "transfer failed")
+        #expect(single.answer(to: transfer, at: NodeID(1)).summary == "transfer failed")
     }
 }
 

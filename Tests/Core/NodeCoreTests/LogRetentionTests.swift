@@ -15,18 +15,18 @@ struct LogRetentionTests {
         return retention
     }
 
-    @Test func storedEntriesMayBeCutAndOldOnesShouldBe() throws {
+    @Test func storedEntriesMayBeCompactedAndOldOnesShouldBe() throws {
         var retention = retention(after: 250)
-        let cut = retention.cut(safeThrough: LogIndex(200), snapshot: nil, at: time(250))
-        #expect(cut?.mayGo == LogIndex(200))
+        let compaction = retention.cut(safeThrough: LogIndex(200), snapshot: nil, at: time(250))
+        #expect(compaction?.mayGo == LogIndex(200))
         // A hundred seconds ago, to within a sixteenth of that.
-        #expect((LogIndex(143)...LogIndex(150)).contains(try #require(cut).shouldGo))
+        #expect((LogIndex(143)...LogIndex(150)).contains(try #require(compaction).shouldGo))
     }
 
     @Test func entriesThatAShardNeedsAreKept() throws {
         var retention = retention(after: 250)
-        let cut = retention.cut(safeThrough: LogIndex(20), snapshot: nil, at: time(250))
-        #expect(cut == LogCut(mayGo: LogIndex(20), shouldGo: LogIndex(20)))
+        let compaction = retention.cut(safeThrough: LogIndex(20), snapshot: nil, at: time(250))
+        #expect(compaction == LogCut(mayGo: LogIndex(20), shouldGo: LogIndex(20)))
         let again = retention.cut(safeThrough: LogIndex(20), snapshot: nil, at: time(251))
         #expect(again == nil)
     }
@@ -34,15 +34,16 @@ struct LogRetentionTests {
     /// A node that receives a snapshot continues from its index.
     @Test func entriesAfterASnapshotInTransferAreKept() throws {
         var retention = retention(after: 250)
-        let cut = retention.cut(safeThrough: LogIndex(200), snapshot: LogIndex(120), at: time(250))
-        #expect(cut == LogCut(mayGo: LogIndex(120), shouldGo: LogIndex(120)))
+        let compaction = retention.cut(
+            safeThrough: LogIndex(200), snapshot: LogIndex(120), at: time(250))
+        #expect(compaction == LogCut(mayGo: LogIndex(120), shouldGo: LogIndex(120)))
         let rest = retention.cut(safeThrough: LogIndex(200), snapshot: nil, at: time(251))
         #expect(rest?.mayGo == LogIndex(200))
     }
 
     @Test func recentEntriesAreKeptWhileThereIsSpace() throws {
         var retention = retention(after: 50)
-        let cut = retention.cut(safeThrough: LogIndex(40), snapshot: nil, at: time(50))
-        #expect(cut == LogCut(mayGo: LogIndex(40), shouldGo: .zero))
+        let compaction = retention.cut(safeThrough: LogIndex(40), snapshot: nil, at: time(50))
+        #expect(compaction == LogCut(mayGo: LogIndex(40), shouldGo: .zero))
     }
 }

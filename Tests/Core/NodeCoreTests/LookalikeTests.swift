@@ -30,7 +30,7 @@ private struct OldVenue {
                     NewVenue(
                         venue: NodeSale.venue, owner: "organizer", name: "Hall", layout: layout,
                         layoutHash: LayoutCodec.hash(ofEncoded: layout), bodyHash: 1))
-            ).word == "venue")
+            ).summary == "venue")
         #expect(
             cluster.answer(
                 to: .createEvent(
@@ -41,7 +41,7 @@ private struct OldVenue {
                         prices: prices.map { SectionPrice(section: $0, amount: 100) },
                         ttl: HoldTTL(minSeconds: 1, defaultSeconds: 60, maxSeconds: 900),
                         maxSeatsPerUser: nil))
-            ).word == "event", "\(prices)")
+            ).summary == "event", "\(prices)")
     }
 
     mutating func hold(_ seats: String...) -> String {
@@ -51,7 +51,7 @@ private struct OldVenue {
                 NewHold(
                     event: event, user: "u", key: "\(holds)", seats: seats, ttlSeconds: nil,
                     holdBits: holds))
-        ).word
+        ).summary
     }
 }
 

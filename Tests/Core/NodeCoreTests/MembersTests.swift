@@ -18,12 +18,12 @@ import Testing
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         let odd = try #require(cluster.ids.first { $0 != cluster.leader })
-        #expect(try Self.change(.remove(odd), &cluster)?.word == "done")
+        #expect(try Self.change(.remove(odd), &cluster)?.summary == "done")
         #expect(cluster.core(try #require(cluster.leader)).raft.voterSets.voters.count == 2)
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1))?.word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1))?.summary == "held")
         let contact = Contact(raftAddress: "a:1", httpURL: "http://a:2")
         let back = Member(id: odd, incarnation: .zero, contact: contact, prospect: .voter)
-        #expect(try Self.change(.add(back), &cluster)?.word == "done")
+        #expect(try Self.change(.add(back), &cluster)?.summary == "done")
         let hasVoted = cluster.run(atMost: .seconds(10)) { $0.core(odd).raft.isVoter }
         #expect(hasVoted)
         // A restarted node finds the membership in its files, not only in the log.
@@ -42,7 +42,7 @@ import Testing
         _ = cluster.openSale()
         let odd = try #require(cluster.ids.first { $0 != cluster.leader })
         if wasDown { cluster.crash(odd) }
-        #expect(try Self.change(.remove(odd), &cluster)?.word == "done")
+        #expect(try Self.change(.remove(odd), &cluster)?.summary == "done")
         if wasDown { cluster.start(odd) }
         let hasSaidSo = cluster.run(atMost: .seconds(10)) { $0[odd].events.contains(.removed) }
         #expect(hasSaidSo)
@@ -75,7 +75,7 @@ import Testing
             return
         }
         #expect(cluster.leader == hint.leader && hint.leader != leader)
-        #expect(try Self.change(.remove(leader), &cluster)?.word == "done")
+        #expect(try Self.change(.remove(leader), &cluster)?.summary == "done")
         #expect(!cluster.core(hint.leader).raft.voterSets.contains(leader))
         #expect(cluster.safety.violations == [])
     }
@@ -116,7 +116,7 @@ import Testing
         for seed in 1...10 as ClosedRange<UInt64> {
             var cluster = NodeCluster(nodes: 3, seed: seed)
             let sale = cluster.openSale()
-            #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1))?.word == "held")
+            #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1))?.summary == "held")
             cluster.run(for: .seconds(1))
             let victim = try #require(cluster.ids.first { $0 != cluster.leader })
             #expect(cluster.canSpare(victim))

@@ -23,63 +23,64 @@ import Testing
 
     @Test(arguments: [1, 2, 3] as [UInt16]) func theFullestMemberStopsNewHolds(full: UInt16) {
         var (cluster, sale) = Self.cluster()
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).summary == "held")
         Self.use(1_200_000, at: NodeID(full), &cluster)
         #expect(cluster.ids.allSatisfy { cluster.core($0).isMemoryFull })
-        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).word == "memoryFull")
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held again")
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).word == "released")
+        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).summary == "memoryFull")
+        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).summary == "held again")
+        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).summary == "released")
         Self.use(1_150_000, at: NodeID(full), &cluster)
-        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).word == "memoryFull")
+        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).summary == "memoryFull")
         Self.use(1_000_000, at: NodeID(full), &cluster)
-        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).word == "held")
+        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).summary == "held")
     }
 
     @Test func exhaustedMemoryAllowsOnlyAFewPaymentAttemptsPerHold() {
         var (cluster, sale) = Self.cluster()
         for seat in 0...1 {
             let hold = sale.hold([seat], key: "\(seat)", number: 1 + seat)
-            #expect(cluster.answer(to: hold).word == "held")
+            #expect(cluster.answer(to: hold).summary == "held")
         }
         Self.use(1_400_000, at: NodeID(1), &cluster)
         let paid = cluster.answer(to: sale.purchase(sale.holdID(1), key: "p", number: 3))
-        #expect(paid.word == "order confirmed")
+        #expect(paid.summary == "order confirmed")
         let refused = (4...6).map {
             let attempt = sale.purchase(
                 sale.holdID(2), key: "\($0)", token: "tok_declined", number: $0)
-            return cluster.answer(to: attempt).word == "memoryFull"
+            return cluster.answer(to: attempt).summary == "memoryFull"
         }
         #expect(refused == [false, false, true])
     }
 
     @Test(arguments: [1, 2, 3] as [UInt16]) func aMemberAtItsLimitStopsNewPayments(full: UInt16) {
         var (cluster, sale) = Self.cluster()
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).summary == "held")
         let purchase = sale.purchase(sale.holdID(1), key: "p", number: 2)
         Self.use(1_500_000, at: NodeID(full), &cluster)
-        #expect(cluster.answer(to: purchase).word == "memoryFull")
+        #expect(cluster.answer(to: purchase).summary == "memoryFull")
         Self.use(1_499_999, at: NodeID(full), &cluster)
-        #expect(cluster.answer(to: purchase).word == "order confirmed")
+        #expect(cluster.answer(to: purchase).summary == "order confirmed")
     }
 
     @Test func fullMemoryAllowsACancellationToBeScheduledAndTakenBack() {
         var (cluster, sale) = Self.cluster()
         Self.use(1_500_000, at: NodeID(1), &cluster)
         var change = AmendEvent(event: sale.event)
-        let words = [NodeCluster.epoch + .seconds(600), nil, nil].enumerated().map { step, time in
+        let summaries = [NodeCluster.epoch + .seconds(600), nil, nil].enumerated().map {
+            step, time in
             (change.cancelAt, change.name) = (.some(time), "Show \(step)")
-            return cluster.answer(to: .amendEvent(change)).word
+            return cluster.answer(to: .amendEvent(change)).summary
         }
-        #expect(words == ["event", "event", "memoryFull"])
+        #expect(summaries == ["event", "event", "memoryFull"])
     }
 
     @Test func openHoldsKeepSpaceForTheirOrders() {
         var (cluster, sale) = Self.cluster()
         Self.use(1_199_999, at: NodeID(1), &cluster)
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).summary == "held")
         cluster.run(for: Milliseconds(100))
         Self.use(1_199_999, at: NodeID(1), &cluster)
-        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).word == "memoryFull")
+        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).summary == "memoryFull")
     }
 
     @Test func aMemberThatIsDownDoesNotStopTheSale() throws {
@@ -88,6 +89,6 @@ import Testing
         Self.use(Self.bytesMax, at: follower, &cluster)
         cluster.crash(follower)
         cluster.run(for: .seconds(11))
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).summary == "held")
     }
 }

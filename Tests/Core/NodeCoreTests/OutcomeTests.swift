@@ -21,7 +21,7 @@ import Testing
         let follower = try #require(cluster.ids.first { $0 != leader })
         cluster.sync(follower)
         cluster.run(for: Milliseconds(100))
-        #expect(cluster.replies[request]?.answer.word == "held")
+        #expect(cluster.replies[request]?.answer.summary == "held")
     }
 
     @Test func theLeadersOwnDiskIsNotNeededForACommit() throws {
@@ -31,7 +31,7 @@ import Testing
         cluster[leader].logSyncing = .manual
         let request = cluster.submit(sale.hold([0], key: "k", number: 1), to: leader)
         cluster.run(for: Milliseconds(100))
-        #expect(cluster.replies[request]?.answer.word == "held")
+        #expect(cluster.replies[request]?.answer.summary == "held")
     }
 
     /// The entry is only in the old leader's log. When another entry replaces it, the client may be
@@ -53,7 +53,7 @@ import Testing
         cluster.run(for: .seconds(3))
         #expect(
             ["unknown outcome", "not leader", "noLeader"].contains(
-                cluster.replies[lost]?.answer.word))
+                cluster.replies[lost]?.answer.summary))
         #expect(cluster.safety.violations == [])
     }
 
@@ -68,7 +68,7 @@ import Testing
         #expect(cluster.replies[request] == nil)
         cluster.healNetwork()
         cluster.run(for: .seconds(1))
-        #expect(cluster.replies[request]?.answer.word == "held")
+        #expect(cluster.replies[request]?.answer.summary == "held")
         #expect(cluster.safety.violations == [])
     }
 
@@ -79,7 +79,7 @@ import Testing
         cluster.isolate(old)
         let request = cluster.submit(sale.hold([0], key: "k", number: 1), to: old)
         cluster.run(for: .seconds(5))
-        #expect(cluster.replies[request]?.answer.word == "unknown outcome")
+        #expect(cluster.replies[request]?.answer.summary == "unknown outcome")
     }
 
     /// Nothing is proposed during a transfer. Clients with queued commands go to the next leader.
@@ -90,10 +90,10 @@ import Testing
         let transfer = cluster.submit(.administer(.transferLeadership(to: nil)), to: old)
         let request = cluster.submit(sale.hold([0], key: "k", number: 1), to: old)
         cluster.run(for: .seconds(1))
-        #expect(cluster.replies[transfer]?.answer.word == "done")
+        #expect(cluster.replies[transfer]?.answer.summary == "done")
         #expect(cluster.leader != old)
         #expect(
-            ["not leader", "noLeader"].contains(cluster.replies[request]?.answer.word))
+            ["not leader", "noLeader"].contains(cluster.replies[request]?.answer.summary))
         #expect(
             cluster.answer(to: sale.hold([0], key: "k", number: 2))?.hold?.id
                 == sale.holdID(2))
@@ -107,7 +107,7 @@ import Testing
         let answer = cluster.answer(
             to: .write(sale.hold([0], key: "k", number: 1)), at: follower)
         guard case .notLeader(let hint)? = answer else {
-            Issue.record("\(answer.word)")
+            Issue.record("\(answer.summary)")
             return
         }
         #expect(hint == LeaderHint(leader: leader, term: cluster.core(leader).raft.term))
@@ -120,7 +120,7 @@ import Testing
         cluster.isolate(old)
         cluster.run(for: .seconds(2))
         let answer = cluster.answer(to: .write(sale.hold([0], key: "k", number: 1)), at: old)
-        #expect(answer.word == "noLeader")
+        #expect(answer.summary == "noLeader")
     }
 
     /// The entry was replaced, and the node leads again by the time it learns that.
@@ -150,7 +150,7 @@ import Testing
         #expect(cluster.core(old).isLeading)
         #expect(cluster.replies[lost] == nil)
         cluster.run(for: Milliseconds(300))
-        #expect(cluster.replies[lost]?.answer.word == "noLeader")
+        #expect(cluster.replies[lost]?.answer.summary == "noLeader")
         #expect(cluster.safety.violations == [])
     }
 
@@ -163,7 +163,7 @@ import Testing
         cluster.run(atMost: .seconds(3)) { $0.leader != nil }
         cluster.elect()
         let again = cluster.answer(to: sale.hold([0, 1], key: "k", number: 2))
-        #expect(again.word == "held again")
+        #expect(again.summary == "held again")
         #expect(again?.hold?.id == first?.hold?.id)
     }
 }

@@ -44,15 +44,15 @@ import Testing
         }
 
         /// The names of the calls that are made while the provider gives `answers`.
-        mutating func words(_ answers: [ProviderResult]) -> [String] {
-            var words: [String] = []
+        mutating func summaries(_ answers: [ProviderResult]) -> [String] {
+            var summaries: [String] = []
             for answer in answers {
                 guard let call = call(after: .seconds(2)) else { break }
-                words.append(call.word)
+                summaries.append(call.summary)
                 _ = driver.resolve(call.id, answer, in: inventory, at: now)
             }
-            if let call = call(after: .seconds(2)) { words.append(call.word) }
-            return words
+            if let call = call(after: .seconds(2)) { summaries.append(call.summary) }
+            return summaries
         }
     }
 
@@ -68,7 +68,7 @@ import Testing
     @Test func paymentIsCreatedThenConfirmedThenPolled() {
         var drive = Drive()
         #expect(
-            drive.words([
+            drive.summaries([
                 Self.shown(.requiresConfirmation), Self.shown(.processing),
                 Self.shown(.processing),
             ]) == ["create", "confirm", "fetch", "fetch"])
@@ -79,7 +79,7 @@ import Testing
         var permissions: [Bool] = []
         for answer in [.notTaken(reason: "busy"), Self.silence, .absent, Self.silence] {
             let call = try drive.nextCall()
-            if call.word == "create" { permissions.append(call.confirmsAtOnce) }
+            if call.summary == "create" { permissions.append(call.confirmsAtOnce) }
             _ = drive.driver.resolve(call.id, answer, in: drive.inventory, at: drive.now)
         }
         #expect(permissions == [true, true, false])
@@ -106,7 +106,9 @@ import Testing
     @Test func aLostAnswerIsFetchedAndAnAbsentPaymentCreatedAgain() {
         var drive = Drive()
         #expect(
-            drive.words([Self.silence, .absent, Self.shown(.requiresConfirmation), Self.silence])
+            drive.summaries([
+                Self.silence, .absent, Self.shown(.requiresConfirmation), Self.silence,
+            ])
                 == ["create", "fetch", "create", "confirm", "fetch"])
     }
 
@@ -114,7 +116,7 @@ import Testing
         var drive = Drive(cancelling: true)
         #expect(drive.inventory.payment(drive.id)?.status == .cancelling)
         #expect(
-            drive.words([
+            drive.summaries([
                 Self.silence, .absent, Self.shown(.requiresConfirmation),
                 Self.shown(.processing), Self.shown(.processing), Self.silence, .absent,
                 Self.shown(.requiresConfirmation),
@@ -129,7 +131,7 @@ import Testing
         var drive = Drive()
         let busy = ProviderResult.notTaken(reason: "too many")
         #expect(
-            drive.words([busy, Self.shown(.requiresConfirmation), busy, busy])
+            drive.summaries([busy, Self.shown(.requiresConfirmation), busy, busy])
                 == ["create", "create", "confirm", "confirm", "confirm"])
     }
 
@@ -150,7 +152,7 @@ import Testing
                 let call = try drive.nextCall()
                 let verdict = drive.driver.resolve(
                     call.id, answer, in: drive.inventory, at: drive.now)
-                if case .observed(let word) = verdict { causes.append(word.cause) }
+                if case .observed(let summary) = verdict { causes.append(summary.cause) }
             }
             #expect(causes == (isDeclined ? [.tryAgain] : []))
         }
@@ -160,7 +162,7 @@ import Testing
     @Test func knownPaymentIsNotRecreatedWhenTheSearchMissesIt() {
         var drive = Drive()
         #expect(
-            drive.words([
+            drive.summaries([
                 Self.shown(.requiresConfirmation), Self.silence, .absent, .absent, Self.silence,
             ]) == ["create", "confirm", "fetch", "confirm", "create", "fetch"])
     }
@@ -170,7 +172,7 @@ import Testing
         var drive = Drive()
         let other = Self.shown(.requiresConfirmation, amount: 70)
         #expect(
-            drive.words([other, .absent, .absent, other]) == [
+            drive.summaries([other, .absent, .absent, other]) == [
                 "create", "fetch", "fetch", "fetch", "fetch",
             ])
     }
@@ -186,7 +188,7 @@ import Testing
         #expect(confirm.count == 1)
         #expect(
             confirm.first.flatMap {
-                drive.driver.request(of: $0, in: drive.inventory)?.word
+                drive.driver.request(of: $0, in: drive.inventory)?.summary
             } == "cancel")
     }
 
@@ -234,7 +236,7 @@ import Testing
         var drive = Drive()
         let refused = ProviderResult.refused(reason: "no such token")
         #expect(
-            drive.words([refused, Self.shown(.requiresConfirmation), Self.silence, .absent])
+            drive.summaries([refused, Self.shown(.requiresConfirmation), Self.silence, .absent])
                 == ["create", "fetch", "confirm", "fetch", "confirm"])
         drive = Drive()
         let create = try drive.nextCall()
@@ -281,7 +283,7 @@ import Testing
         let create = try #require(drive.driver.dueCalls(at: drive.now).first)
         drive.driver.withdraw(create, at: drive.now)
         #expect(drive.call(after: Milliseconds(249)) == nil)
-        #expect(drive.call(after: Milliseconds(1))?.word == "create")
+        #expect(drive.call(after: Milliseconds(1))?.summary == "create")
     }
 
     @Test func answersToAnEarlierLeadershipAreIgnored() throws {
@@ -296,7 +298,7 @@ import Testing
             return
         }
         let next = drive.call()
-        #expect(next?.word == "create")
+        #expect(next?.summary == "create")
         #expect(next?.id != create.id)
     }
 
@@ -304,7 +306,7 @@ import Testing
     @Test func answerOfTheWrongKindCountsAsNoAnswer() {
         var drive = Drive()
         #expect(
-            drive.words([.refunded(reference: "r"), .refunded(reference: "r")])
+            drive.summaries([.refunded(reference: "r"), .refunded(reference: "r")])
                 == ["create", "fetch", "fetch"])
     }
 

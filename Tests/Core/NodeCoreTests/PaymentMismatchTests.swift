@@ -8,7 +8,7 @@ import Testing
 /// The provider has a payment with our payment's id but another amount. Either the key was used
 /// before, or one side's books are wrong. The payments here are for 50.00 EUR.
 @Suite struct PaymentMismatchTests {
-    /// A commit under way, whose payment's key was used before.
+    /// A commit in progress, whose payment's key was used before.
     private static func checkout(
         amount: Int64 = 7_000, currency: String = "EUR",
         status: ProviderPayment.Status = .requiresConfirmation,
@@ -26,7 +26,7 @@ import Testing
         _ checkout: inout Checkout, sourceLocation: SourceLocation = #_sourceLocation
     ) {
         let rival = checkout.cluster.answer(to: checkout.sale.hold([0], key: "r", number: 9))
-        #expect(rival.word == "seats unavailable", sourceLocation: sourceLocation)
+        #expect(rival.summary == "seats unavailable", sourceLocation: sourceLocation)
         #expect(checkout.order() == .pending, sourceLocation: sourceLocation)
         #expect(checkout.hold == .paymentPending, sourceLocation: sourceLocation)
         #expect(checkout.cluster.provider.charges.isEmpty, sourceLocation: sourceLocation)
@@ -43,7 +43,7 @@ import Testing
         var checkout = Self.checkout(amount: amount, currency: currency)
         checkout.cluster.run(for: .seconds(30))
         Self.expectLocked(&checkout)
-        #expect(!checkout.cluster.provider.log.contains { $0.word == "confirm" })
+        #expect(!checkout.cluster.provider.log.contains { $0.summary == "confirm" })
         #expect(Self.alerts(checkout) == 1)
     }
 
@@ -54,7 +54,7 @@ import Testing
         checkout.changeLeader()
         checkout.cluster.run(for: .seconds(10))
         Self.expectLocked(&checkout)
-        #expect(!checkout.cluster.provider.log.contains { $0.word == "confirm" })
+        #expect(!checkout.cluster.provider.log.contains { $0.summary == "confirm" })
         #expect(Self.alerts(checkout) == 1)
     }
 
@@ -85,7 +85,7 @@ import Testing
         checkout.cluster.provider.isDown = true
         checkout.cluster.run(for: .seconds(1))
         #expect(checkout.payment() == .pending)
-        #expect(checkout.cluster.answer(to: .webhook(checkout.webhook())).word == "done")
+        #expect(checkout.cluster.answer(to: .webhook(checkout.webhook())).summary == "done")
         Self.expectLocked(&checkout)
         #expect(checkout.inventory.unmatchedWebhooks == 1)
     }
@@ -95,7 +95,7 @@ import Testing
         var checkout = Self.checkout(status: .succeeded)
         checkout.cluster.provider.isDown = true
         checkout.cluster.run(for: .seconds(1))
-        #expect(checkout.cluster.answer(to: .webhook(checkout.webhook())).word == "done")
+        #expect(checkout.cluster.answer(to: .webhook(checkout.webhook())).summary == "done")
         #expect(checkout.payment() == .pending)
         #expect(checkout.hold == .paymentPending)
         #expect(checkout.inventory.unmatchedWebhooks == 1)
@@ -113,9 +113,9 @@ import Testing
         #expect(checkout.payment() == .cancelled)
         #expect(checkout.hold == .expired)
         #expect(checkout.cluster.provider.charges.isEmpty)
-        #expect(!checkout.cluster.provider.log.contains { $0.word == "confirm" })
+        #expect(!checkout.cluster.provider.log.contains { $0.summary == "confirm" })
         let rival = checkout.cluster.answer(to: checkout.sale.hold([0], key: "r", number: 9))
-        #expect(rival.word == "held")
+        #expect(rival.summary == "held")
     }
 
     @Test func whileTheProviderCannotBeAskedToCancelTheSeatsStayLocked() {

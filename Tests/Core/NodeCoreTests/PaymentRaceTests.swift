@@ -17,9 +17,9 @@ import Testing
         checkout.cluster.healNetwork()
         checkout.cluster.elect()
         checkout.cluster.run(for: .seconds(3))
-        #expect(checkout.word(lost) == "none")
+        #expect(checkout.summary(lost) == "none")
         #expect(checkout.cluster.provider.log.isEmpty)
-        #expect(checkout.commit().word == "order confirmed")
+        #expect(checkout.commit().summary == "order confirmed")
     }
 
     @Test func aCrashAfterTheSeatsAreLockedIsResumedWithTheSameKeys() {
@@ -55,15 +55,15 @@ import Testing
     /// The buyer may have bought other seats since, so the released ones must not be booked.
     @Test func lateSuccessOfAReleasedHoldIsRefunded() {
         var checkout = Checkout()
-        #expect(checkout.commit(token: "tok_declined").word == "payment declined")
+        #expect(checkout.commit(token: "tok_declined").summary == "payment declined")
         let release = WriteOperation.releaseHold(checkout.sale.holdID(1))
-        #expect(checkout.cluster.answer(to: release).word == "released")
+        #expect(checkout.cluster.answer(to: release).summary == "released")
         checkout.cluster.provider.reverse(checkout.sale.paymentID(2))
-        #expect(checkout.cluster.answer(to: .webhook(checkout.webhook())).word == "done")
+        #expect(checkout.cluster.answer(to: .webhook(checkout.webhook())).summary == "done")
         checkout.cluster.run(for: .seconds(3))
         #expect(checkout.hold == .released)
         #expect(checkout.charged() == 0)
-        #expect(checkout.cluster.answer(to: release).word == "released")
+        #expect(checkout.cluster.answer(to: release).summary == "released")
     }
 
     /// The payment is purged while the provider's webhook about it is being handled.
@@ -84,8 +84,8 @@ import Testing
         let notice = ProviderNotice(
             provider: "simulated", subject: .payment(id, late), body: [1], bodyHash: 1,
             refundBits: 1)
-        if cluster.answer(to: .webhook(notice)).word != "done" {
-            #expect(cluster.answer(to: .webhook(notice)).word == "done")
+        if cluster.answer(to: .webhook(notice)).summary != "done" {
+            #expect(cluster.answer(to: .webhook(notice)).summary == "done")
         }
         let inventory = cluster.core(cluster.leader ?? NodeID(1)).inventory
         #expect(inventory.unmatchedWebhooks == 1 || inventory.payment(id) != nil)
@@ -114,13 +114,13 @@ import Testing
         var checkout = Checkout()
         checkout.cluster.timings.providerMicroseconds = 5_000...5_000
         _ = checkout.beginPurchase()
-        checkout.cluster.run(atMost: .seconds(2)) { $0.provider.log.last?.word == "create" }
+        checkout.cluster.run(atMost: .seconds(2)) { $0.provider.log.last?.summary == "create" }
         checkout.cluster.timings.answersLostPermille = 1_000
         checkout.cluster.run(atMost: .seconds(20)) { !$0.provider.charges.isEmpty }
         checkout.cluster.timings.answersLostPermille = 0
         checkout.cluster.run(for: .seconds(10))
         #expect(checkout.order() == .confirmed)
-        #expect(checkout.cluster.provider.log.contains { $0.word == "fetch" })
+        #expect(checkout.cluster.provider.log.contains { $0.summary == "fetch" })
         #expect(checkout.cluster.provider.charges.count == 1)
     }
 
@@ -135,7 +135,7 @@ import Testing
         checkout.cluster.run(for: Milliseconds(4_000))
         #expect(checkout.leader != old)
         #expect(checkout.order() == .confirmed)
-        #expect(["under way", "unknown outcome"].contains(checkout.word(request)))
+        #expect(["under way", "unknown outcome"].contains(checkout.summary(request)))
         #expect(checkout.cluster.provider.charges.count == 1)
         checkout.cluster.healNetwork()
         checkout.cluster.run(for: .seconds(3))
@@ -183,10 +183,10 @@ import Testing
         let request = checkout.beginPurchase()
         checkout.cluster.run(atMost: .seconds(5)) { !$0.provider.charges.isEmpty }
         let webhook = checkout.webhook()
-        #expect(checkout.cluster.answer(to: .webhook(webhook)).word == "done")
-        #expect(checkout.word(request) == "order confirmed")
+        #expect(checkout.cluster.answer(to: .webhook(webhook)).summary == "done")
+        #expect(checkout.summary(request) == "order confirmed")
         checkout.cluster.run(for: .seconds(3))
-        #expect(checkout.cluster.answer(to: .webhook(webhook)).word == "done")
+        #expect(checkout.cluster.answer(to: .webhook(webhook)).summary == "done")
         #expect(checkout.cluster.provider.charges.count == 1)
         let told = checkout.cluster[checkout.leader].events.count {
             $0 == .paymentSettled(checkout.sale.paymentID(2), .succeeded)
@@ -203,8 +203,8 @@ import Testing
             let notice = ProviderNotice(
                 provider: "simulated", subject: .payment(id, payment),
                 body: [UInt8](repeating: 7, count: 300_000), bodyHash: id.bits, refundBits: 1)
-            #expect(checkout.cluster.answer(to: .webhook(notice)).word == "done")
-            #expect(checkout.cluster.answer(to: .webhook(notice)).word == "done")
+            #expect(checkout.cluster.answer(to: .webhook(notice)).summary == "done")
+            #expect(checkout.cluster.answer(to: .webhook(notice)).summary == "done")
         }
         #expect(checkout.inventory.unmatchedWebhooks == 2)
     }
@@ -218,20 +218,20 @@ import Testing
         #expect(checkout.payment() == .cancelling)
         #expect(checkout.hold == .paymentPending)
         let rival = checkout.cluster.answer(to: checkout.sale.hold([0], key: "r", number: 9))
-        #expect(rival.word == "seats unavailable")
+        #expect(rival.summary == "seats unavailable")
         checkout.cluster.provider.isDown = false
         checkout.cluster.run(for: .seconds(10))
         #expect(checkout.payment() == .cancelled)
         #expect(checkout.hold == .expired)
         #expect(checkout.cluster.provider.charges.isEmpty)
         #expect(
-            checkout.cluster.answer(to: checkout.sale.hold([0], key: "r", number: 9)).word
+            checkout.cluster.answer(to: checkout.sale.hold([0], key: "r", number: 9)).summary
                 == "held")
     }
 
-    @Test func afterTheDeadlineAPaymentUnderWayIsCancelled() {
+    @Test func afterTheDeadlineAPendingPaymentIsCancelled() {
         var checkout = Checkout { $0.paymentDeadline = .seconds(5) }
-        #expect(checkout.commit(token: "tok_never").word == "under way")
+        #expect(checkout.commit(token: "tok_never").summary == "under way")
         checkout.cluster.run(for: .seconds(8))
         #expect(checkout.payment() == .cancelled)
         #expect(checkout.hold == .expired)
@@ -242,7 +242,7 @@ import Testing
         var checkout = Checkout { $0.paymentDeadline = .seconds(5) }
         checkout.cluster.timings.providerMicroseconds = 5_000...5_000
         _ = checkout.beginPurchase()
-        checkout.cluster.run(atMost: .seconds(2)) { $0.provider.log.last?.word == "create" }
+        checkout.cluster.run(atMost: .seconds(2)) { $0.provider.log.last?.summary == "create" }
         checkout.cluster.timings.answersLostPermille = 1_000
         checkout.cluster.timings.providerTimeout = .seconds(8)
         checkout.cluster.run(atMost: .seconds(30)) { !$0.provider.charges.isEmpty }
@@ -258,15 +258,15 @@ import Testing
     /// A declined payment succeeds late while another is in progress. Only one of them is kept.
     @Test func onlyOneOfTwoPaymentsForAnOrderIsKept() {
         var checkout = Checkout()
-        #expect(checkout.commit(token: "tok_declined").word == "payment declined")
-        #expect(checkout.commit(token: "tok_never", key: "d", number: 3).word == "under way")
+        #expect(checkout.commit(token: "tok_declined").summary == "payment declined")
+        #expect(checkout.commit(token: "tok_never", key: "d", number: 3).summary == "under way")
         let id = checkout.sale.paymentID(2)
         let late = ProviderPayment(
             id: id.text, reference: "late", status: .succeeded, amount: 5_000, currency: "EUR")
         let notice = ProviderNotice(
             provider: "simulated", subject: .payment(id, late), body: [1], bodyHash: 1,
             refundBits: 1)
-        #expect(checkout.cluster.answer(to: .webhook(notice)).word == "done")
+        #expect(checkout.cluster.answer(to: .webhook(notice)).summary == "done")
         #expect(checkout.order() == .confirmed)
         // The other payment is to be cancelled at once, not at its deadline.
         checkout.cluster.run(for: .seconds(5))
@@ -283,14 +283,14 @@ import Testing
         checkout.cluster.provider.reverse(checkout.sale.paymentID(2))
         let late = checkout.webhook()
         checkout.cluster.provider.isDown = true
-        #expect(checkout.cluster.answer(to: .webhook(late)).word == "done")
+        #expect(checkout.cluster.answer(to: .webhook(late)).summary == "done")
         #expect(checkout.order() == .confirmed)
         let cancellation = WriteOperation.cancelOrder(checkout.sale.orderID(2), refundBits: 9)
-        #expect(checkout.cluster.answer(to: cancellation).word == "order cancelled")
+        #expect(checkout.cluster.answer(to: cancellation).summary == "order cancelled")
         #expect(checkout.payment(3) == .cancelling)
-        #expect(checkout.commit(key: "d", number: 5).word == "hold released")
+        #expect(checkout.commit(key: "d", number: 5).summary == "hold released")
         checkout.cluster.run(for: .seconds(5))
-        #expect(checkout.word(waiting) == "hold released")
+        #expect(checkout.summary(waiting) == "hold released")
     }
 
     /// A webhook says "declined" during a call to the provider, whose answer says "succeeded".
@@ -298,7 +298,7 @@ import Testing
         var checkout = Checkout { $0.purchaseTimeout = .seconds(10) }
         checkout.cluster.timings.providerMicroseconds = 300_000...300_000
         let request = checkout.beginPurchase(token: "tok_slow_500")
-        checkout.cluster.run(atMost: .seconds(5)) { $0.provider.log.last?.word == "fetch" }
+        checkout.cluster.run(atMost: .seconds(5)) { $0.provider.log.last?.summary == "fetch" }
         var refusal = checkout.webhook()
         guard case .payment(let id, var payment) = refusal.subject else {
             Issue.record("the refusal names no payment")
@@ -307,8 +307,8 @@ import Testing
         #expect(payment.status == .succeeded)
         payment.status = .declined
         refusal.subject = .payment(id, payment)
-        #expect(checkout.cluster.answer(to: .webhook(refusal)).word == "done")
-        #expect(checkout.word(request) == "payment declined")
+        #expect(checkout.cluster.answer(to: .webhook(refusal)).summary == "done")
+        #expect(checkout.summary(request) == "payment declined")
         checkout.cluster.run(for: .seconds(5))
         #expect(checkout.order() == .confirmed)
         #expect(checkout.charged() == 5_000)
@@ -317,9 +317,9 @@ import Testing
     /// Neither the buyer nor the seats have to wait for the deadline.
     @Test func paymentThatTheProviderRejectsIsDeclined() {
         var checkout = Checkout()
-        #expect(checkout.commit(token: "tok_invalid").word == "payment declined")
+        #expect(checkout.commit(token: "tok_invalid").summary == "payment declined")
         #expect(checkout.hold == .held)
-        #expect(checkout.commit(key: "d", number: 3).word == "order confirmed")
+        #expect(checkout.commit(key: "d", number: 3).summary == "order confirmed")
     }
 
     @Test func aNoticeOfAPartialRefundOrOfASecondChargeIsKept() {
@@ -328,7 +328,7 @@ import Testing
         checkout.cluster.provider.isDown = true
         let id = checkout.sale.paymentID(2)
         let cancellation = WriteOperation.cancelOrder(checkout.sale.orderID(2), refundBits: 9)
-        #expect(checkout.cluster.answer(to: cancellation).word == "order cancelled")
+        #expect(checkout.cluster.answer(to: cancellation).summary == "order cancelled")
         let second = ProviderPayment(
             id: id.text, reference: "another", status: .succeeded, amount: 5_000, currency: "EUR")
         let subjects: [ProviderNotice.Subject] = [
@@ -340,7 +340,7 @@ import Testing
                 provider: "simulated", subject: subject, body: [1], bodyHash: UInt128(number),
                 refundBits: 1)
             #expect(checkout.inventory.dueRefunds().count == 1)
-            #expect(checkout.cluster.answer(to: .webhook(notice)).word == "done")
+            #expect(checkout.cluster.answer(to: .webhook(notice)).summary == "done")
             #expect(checkout.inventory.unmatchedWebhooks == min(number + 1, 2))
         }
         #expect(checkout.inventory.dueRefunds().isEmpty)

@@ -17,7 +17,7 @@ struct Checkout {
         cluster = NodeCluster(nodes: 3, seed: seed, configure: configure)
         sale = cluster.openSale(ttlSeconds: ttlSeconds)
         let hold = cluster.answer(to: sale.hold([0, 1], key: "k", number: 1))
-        precondition(hold.word == "held", hold.word)
+        precondition(hold.summary == "held", hold.summary)
     }
 
     var leader: NodeID { cluster.leader ?? NodeID(1) }
@@ -38,7 +38,7 @@ struct Checkout {
             sale.purchase(sale.holdID(1), key: key, token: token, number: number), to: leader)
     }
 
-    func word(_ request: RequestID) -> String { (cluster.replies[request]?.answer).word }
+    func summary(_ request: RequestID) -> String { (cluster.replies[request]?.answer).summary }
 
     var hold: HoldStatus? { inventory.hold(sale.holdID(1), at: .zero)?.status }
     func order(_ number: Int = 2) -> OrderStatus? { inventory.order(sale.orderID(number))?.status }
@@ -67,7 +67,7 @@ struct Checkout {
     @Test func aCommitThatIsPaidConfirmsTheOrder() {
         var checkout = Checkout()
         let answer = checkout.commit()
-        #expect(answer.word == "order confirmed")
+        #expect(answer.summary == "order confirmed")
         #expect(answer?.order?.amount == 5_000)
         #expect(checkout.charged() == 5_000)
         #expect(checkout.hold == .booked)
@@ -77,24 +77,24 @@ struct Checkout {
     @Test func thePaymentIsCreatedThenConfirmed() {
         var checkout = Checkout()
         checkout.commit()
-        let calls = checkout.cluster.provider.log.map(\.word)
+        let calls = checkout.cluster.provider.log.map(\.summary)
         #expect(calls == ["create", "confirm"])
     }
 
     @Test func aDeclinedPaymentLeavesTheHold() {
         var checkout = Checkout()
-        #expect(checkout.commit(token: "tok_declined").word == "payment declined")
+        #expect(checkout.commit(token: "tok_declined").summary == "payment declined")
         #expect(checkout.hold == .held)
-        #expect(checkout.commit(token: "tok_declined").word == "payment declined")
+        #expect(checkout.commit(token: "tok_declined").summary == "payment declined")
         #expect(checkout.cluster.provider.payments.count == 1)
-        #expect(checkout.commit(key: "d", number: 3).word == "order confirmed")
+        #expect(checkout.commit(key: "d", number: 3).summary == "order confirmed")
         #expect(checkout.charged(3) == 5_000)
     }
 
     @Test func aSlowProviderIsAnswered202AndSettlesLater() {
         var checkout = Checkout()
         let before = checkout.cluster.milliseconds
-        #expect(checkout.commit(token: "tok_slow_6000").word == "under way")
+        #expect(checkout.commit(token: "tok_slow_6000").summary == "under way")
         let waited = checkout.cluster.milliseconds - before
         #expect(2_000...2_200 ~= waited)
         #expect(checkout.order() == .pending)
@@ -111,7 +111,7 @@ struct Checkout {
         }
         #expect(checkout.cluster.core(checkout.leader).requestsUnderWay == 4)
         let hold = checkout.sale.hold([2], key: "other", number: 9)
-        #expect(checkout.cluster.answer(to: hold).word == "held")
+        #expect(checkout.cluster.answer(to: hold).summary == "held")
     }
 
     @Test func theSameKeyWaitsForItsPayment() {
@@ -120,20 +120,20 @@ struct Checkout {
         checkout.cluster.run(for: Milliseconds(500))
         let second = checkout.beginPurchase(token: "tok_slow_1000")
         checkout.cluster.run(for: .seconds(3))
-        #expect(checkout.word(first) == "order confirmed")
-        #expect(checkout.word(second) == "order confirmed again")
+        #expect(checkout.summary(first) == "order confirmed")
+        #expect(checkout.summary(second) == "order confirmed again")
         #expect(checkout.cluster.provider.charges.count == 1)
-        #expect(checkout.commit().word == "order confirmed again")
+        #expect(checkout.commit().summary == "order confirmed again")
     }
 
     @Test func secondCommitKeyIsRefusedInProgressThenGetsTheSameOrder() {
         var checkout = Checkout()
         let first = checkout.beginPurchase(token: "tok_slow_1000")
         checkout.cluster.run(for: Milliseconds(500))
-        #expect(checkout.commit(key: "d", number: 3).word == "key in progress")
+        #expect(checkout.commit(key: "d", number: 3).summary == "key in progress")
         checkout.cluster.run(for: .seconds(3))
-        #expect(checkout.word(first) == "order confirmed")
-        #expect(checkout.commit(key: "d", number: 3).word == "order confirmed again")
+        #expect(checkout.summary(first) == "order confirmed")
+        #expect(checkout.commit(key: "d", number: 3).summary == "order confirmed again")
         #expect(checkout.cluster.provider.charges.count == 1)
     }
 
@@ -143,9 +143,9 @@ struct Checkout {
         checkout.cluster.run(for: .seconds(4))
         #expect(checkout.hold == .paymentPending)
         let release = checkout.cluster.answer(to: .releaseHold(checkout.sale.holdID(1)))
-        #expect(release.word == "payment pending")
+        #expect(release.summary == "payment pending")
         let rival = checkout.cluster.answer(to: checkout.sale.hold([0], key: "r", number: 9))
-        #expect(rival.word == "seats unavailable")
+        #expect(rival.summary == "seats unavailable")
         checkout.cluster.run(for: .seconds(6))
         #expect(checkout.hold == .booked)
     }
@@ -155,8 +155,8 @@ struct Checkout {
         checkout.commit()
         let order = checkout.sale.orderID(2)
         let cancel = WriteOperation.cancelOrder(order, refundBits: 77)
-        #expect(checkout.cluster.answer(to: cancel).word == "order cancelled")
-        #expect(checkout.cluster.answer(to: cancel).word == "order cancelled again")
+        #expect(checkout.cluster.answer(to: cancel).summary == "order cancelled")
+        #expect(checkout.cluster.answer(to: cancel).summary == "order cancelled again")
         checkout.cluster.run(for: .seconds(2))
         #expect(checkout.charged() == 0)
         // The refund has the payment's id, so a restored cluster that cancels again pays nothing.
@@ -164,9 +164,9 @@ struct Checkout {
             checkout.cluster.provider.refunds.keys.map(\.bits)
                 == checkout.inventory.order(order)?.payments.map(\.id.bits))
         #expect(checkout.inventory.dueRefunds().isEmpty)
-        #expect(checkout.commit().word == "hold released")
+        #expect(checkout.commit().summary == "hold released")
         let again = checkout.cluster.answer(to: checkout.sale.hold([0], key: "n", number: 9))
-        #expect(again.word == "held")
+        #expect(again.summary == "held")
     }
 
     @Test func aRefundIsTriedUntilTheProviderConfirmsIt() {
@@ -175,7 +175,7 @@ struct Checkout {
         checkout.cluster.provider.isDown = true
         let order = checkout.sale.orderID(2)
         #expect(
-            checkout.cluster.answer(to: .cancelOrder(order, refundBits: 7)).word
+            checkout.cluster.answer(to: .cancelOrder(order, refundBits: 7)).summary
                 == "order cancelled")
         checkout.cluster.run(for: .seconds(30))
         #expect(checkout.inventory.dueRefunds().count == 1)
@@ -265,7 +265,7 @@ struct Checkout {
 }
 
 extension ProviderCall {
-    var word: String {
+    var summary: String {
         switch request {
         case .create: "create"
         case .confirm: "confirm"

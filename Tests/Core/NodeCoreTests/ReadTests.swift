@@ -18,9 +18,9 @@ import Testing
         for number in 1...20 {
             let written = cluster.answer(
                 to: sale.hold([number], key: "k\(number)", number: number))
-            #expect(written.word == "held")
+            #expect(written.summary == "held")
             for id in cluster.ids {
-                #expect(cluster.answer(to: Self.hold(sale, number), at: id).word == "held")
+                #expect(cluster.answer(to: Self.hold(sale, number), at: id).summary == "held")
             }
         }
     }
@@ -35,7 +35,7 @@ import Testing
             _ = cluster.answer(to: NodeSale.newEvent(sale.event, ttlSeconds: 60))
             for id in cluster.ids {
                 let read = cluster.answer(to: .read(.event(sale.event), .local), at: id)
-                #expect(read.word == "event")
+                #expect(read.summary == "event")
             }
         }
     }
@@ -44,7 +44,7 @@ import Testing
     @Test func aNewLeaderAnswersNoReadBeforeItsFirstEntryIsCommitted() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         let old = try #require(cluster.leader)
         cluster.crash(old)
         cluster.run(atMost: .seconds(3)) { cluster in cluster.leader != nil }
@@ -59,7 +59,7 @@ import Testing
         #expect(cluster.replies[read] == nil)
         for id in cluster.ids { cluster.syncAutomatically(id) }
         cluster.run(for: Milliseconds(200))
-        #expect(cluster.replies[read]?.answer.word == "held")
+        #expect(cluster.replies[read]?.answer.summary == "held")
     }
 
     /// It may have been deposed long ago, so its memory can't be trusted.
@@ -70,14 +70,14 @@ import Testing
         cluster.isolate(old)
         let read = cluster.submit(Self.hold(sale), to: old)
         cluster.run(for: .seconds(3))
-        #expect(cluster.replies[read]?.answer.word == "noLeader")
+        #expect(cluster.replies[read]?.answer.summary == "noLeader")
     }
 
     /// SIGSTOP between the leader's last message and the read (etcd #20418).
     @Test func aLeaderThatWasPausedDoesNotReadFromMemory() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         let old = try #require(cluster.leader)
         cluster.run(for: .seconds(1))
         cluster.pause(old)
@@ -88,7 +88,7 @@ import Testing
             return
         }
         let release = cluster.answer(to: .write(.releaseHold(sale.holdID(1))), at: new)
-        #expect(release.word == "released")
+        #expect(release.summary == "released")
         cluster.resume(old)
         let linearizable = cluster.submit(Self.hold(sale), to: old)
         let local = cluster.submit(
@@ -97,19 +97,19 @@ import Testing
             Issue.record("a local read waits")
             return
         }
-        #expect(stale.answer.word == "held")
+        #expect(stale.answer.summary == "held")
         #expect(cluster.age(of: stale, at: old).map { $0 >= .seconds(3) } == true)
         cluster.run(for: .seconds(3))
         #expect(
             ["released", "noLeader"].contains(
                 cluster.replies[linearizable]?.answer.hold.map { "\($0.status)" }
-                    ?? cluster.replies[linearizable]?.answer.word))
+                    ?? cluster.replies[linearizable]?.answer.summary))
     }
 
     @Test func localReadReportsItsStalenessAndIsRefusedAboveTheBound() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         cluster.run(for: .seconds(1))
         let follower = try #require(cluster.ids.first { $0 != cluster.leader })
         let local = Operation.read(.hold(sale.holdID(1)), .local)
@@ -120,37 +120,37 @@ import Testing
         cluster.isolate(follower)
         cluster.run(for: .seconds(4))
         let stale = cluster.submit(local, to: follower)
-        #expect(cluster.replies[stale]?.answer.word == "held")
+        #expect(cluster.replies[stale]?.answer.summary == "held")
         #expect(
             cluster.age(of: cluster.replies[stale], at: follower).map { $0 >= .seconds(3) } == true)
         cluster.run(for: .seconds(2))
-        #expect(cluster.answer(to: local, at: follower).word == "stale")
+        #expect(cluster.answer(to: local, at: follower).summary == "stale")
     }
 
     @Test func aNodeThatHasJustStartedReadsNothingUntilItHasCaughtUp() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         let follower = try #require(cluster.ids.first { $0 != cluster.leader })
         cluster.crash(follower)
         cluster.run(for: .seconds(1))
         cluster.start(follower)
         let local = Operation.read(.hold(sale.holdID(1)), .local)
-        #expect(cluster.answer(to: local, at: follower).word == "stale")
+        #expect(cluster.answer(to: local, at: follower).summary == "stale")
         cluster.run(for: .seconds(2))
-        #expect(cluster.answer(to: local, at: follower).word == "held")
+        #expect(cluster.answer(to: local, at: follower).summary == "held")
     }
 
     @Test func readIsRetriedWithTheNextLeader() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         let leader = try #require(cluster.leader)
         let follower = try #require(cluster.ids.first { $0 != leader })
         cluster.crash(leader)
         let read = cluster.submit(Self.hold(sale), to: follower)
         cluster.run(for: Milliseconds(1_900))
-        #expect(cluster.replies[read]?.answer.word == "held")
+        #expect(cluster.replies[read]?.answer.summary == "held")
     }
 
     @Test func aReadTimesOutIfItsIndexIsNeverApplied() throws {
@@ -159,14 +159,14 @@ import Testing
         let follower = try #require(cluster.ids.first { $0 != cluster.leader })
         cluster.run(for: .seconds(1))
         cluster[follower].isStoreStalled = true
-        #expect(cluster.answer(to: sale.hold([1], key: "j", number: 2)).word == "held")
+        #expect(cluster.answer(to: sale.hold([1], key: "j", number: 2)).summary == "held")
         cluster.run(for: .seconds(1))
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         let read = cluster.submit(Self.hold(sale), to: follower)
         cluster.run(for: Milliseconds(1_500))
         #expect(cluster.replies[read] == nil)
         cluster.run(for: .seconds(1))
-        #expect(cluster.replies[read]?.answer.word == "noLeader")
+        #expect(cluster.replies[read]?.answer.summary == "noLeader")
         #expect(cluster.core(follower).requestsUnderWay == 0)
     }
 
@@ -176,7 +176,7 @@ import Testing
         for number in 1...4 {
             let event = NodeSale(shardCount: 2, key: "more\(number)").event
             #expect(
-                cluster.answer(to: NodeSale.newEvent(event, ttlSeconds: 60)).word == "event")
+                cluster.answer(to: NodeSale.newEvent(event, ttlSeconds: 60)).summary == "event")
         }
         var seen: [EventID] = []
         var after: EventPosition?

@@ -62,7 +62,7 @@ import Testing
         #expect(season.dueCount == 90)
         #expect(1...16 ~= season.leader.callsUnderWay)
         let sale = NodeSale(shardCount: season.cluster.shardCount)
-        #expect(season.buy([0], of: sale).word == "under way")
+        #expect(season.buy([0], of: sale).summary == "under way")
         #expect(season.leader.callsUnderWay <= 17)
         season.cluster.run(for: .seconds(30))
         #expect(season.dueCount == 0)
@@ -77,10 +77,10 @@ import Testing
         season.cluster.run(for: Milliseconds(500))
         let (sale, number) = (season.sales[2], 2 * NodeSale.seatCount + 1)
         let cancellation = WriteOperation.cancelOrder(sale.orderID(number), refundBits: 1)
-        #expect(season.cluster.answer(to: cancellation).word == "order cancelled")
+        #expect(season.cluster.answer(to: cancellation).summary == "order cancelled")
         season.cluster.run(for: .seconds(30))
-        let place = season.asked.firstIndex(of: sale.paymentID(number).refund)
-        #expect(season.asked.count == 61 && place.map { $0 <= 17 } == true)
+        let index = season.asked.firstIndex(of: sale.paymentID(number).refund)
+        #expect(season.asked.count == 61 && index.map { $0 <= 17 } == true)
     }
 
     /// After ten minutes without an answer, every refund is requested, and none is made twice.
@@ -147,11 +147,11 @@ import Testing
         season.cancelAll()
         let payout = WriteOperation.payOutRefund(sale.paymentID(1).refund, reference: "dp_1")
         // The provider may still make the refund.
-        #expect(season.cluster.answer(to: payout).word == "no refund")
+        #expect(season.cluster.answer(to: payout).summary == "no refund")
         season.cluster.provider.isDown = false
         season.cluster.run(for: .seconds(60))
         #expect(season.dueCount == 1)
-        for _ in 1...2 { #expect(season.cluster.answer(to: payout).word == "done") }
+        for _ in 1...2 { #expect(season.cluster.answer(to: payout).summary == "done") }
         #expect(season.dueCount == 0)
         let before = season.asked.count
         season.cluster.run(for: .seconds(600))
@@ -185,7 +185,7 @@ import Testing
                 provider: "simulated",
                 subject: .refund(refund, reference: "r", amount: 4_500, hasFailed: true), body: [1],
                 bodyHash: number, refundBits: 1)
-            #expect(checkout.cluster.answer(to: .webhook(notice)).word == "done")
+            #expect(checkout.cluster.answer(to: .webhook(notice)).summary == "done")
         }
         #expect(checkout.inventory.dueRefunds().first?.isByHand == true)
         let told = checkout.cluster[checkout.leader].events.count { $0 == .refundFailed(refund) }

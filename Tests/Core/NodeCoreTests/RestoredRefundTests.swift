@@ -35,7 +35,7 @@ struct RestoredRefundTests {
             provider: "simulated",
             subject: .refund(refund.id, reference: "re_1", amount: refund.amount), body: [1],
             bodyHash: 1, refundBits: 2)
-        #expect(checkout.cluster.answer(to: .webhook(notice)).word == "done")
+        #expect(checkout.cluster.answer(to: .webhook(notice)).summary == "done")
         #expect(checkout.inventory.dueRefunds() == [refund])
     }
 }

@@ -31,7 +31,7 @@ import Testing
             cluster.run(for: .seconds(1))
             #expect(cluster.leader.map { !short.contains($0) } == true)
             // The hold succeeds only if a majority still has space.
-            let answer = cluster.answer(to: sale.hold([0], key: "k", number: 1)).word
+            let answer = cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary
             #expect(answer == (Set(short).count == 1 ? "held" : "storageFull"))
         }
     }
@@ -63,20 +63,20 @@ import Testing
     func lowDiskSpaceRefusesNewHoldsButFinishesOpenOnes(_ nodes: Int) {
         var (cluster, sale) = Self.cluster(nodes)
         let hold = sale.hold([0], key: "k", number: 1)
-        #expect(cluster.answer(to: hold).word == "held")
-        #expect(cluster.answer(to: sale.hold([1], key: "l", number: 2)).word == "held")
+        #expect(cluster.answer(to: hold).summary == "held")
+        #expect(cluster.answer(to: sale.hold([1], key: "l", number: 2)).summary == "held")
         Self.leave(5_000, to: cluster.ids, &cluster)
-        #expect(cluster.answer(to: sale.hold([2], key: "m", number: 3)).word == "storageFull")
+        #expect(cluster.answer(to: sale.hold([2], key: "m", number: 3)).summary == "storageFull")
         // Requests that need no write are still answered.
-        #expect(cluster.answer(to: hold).word == "held again")
+        #expect(cluster.answer(to: hold).summary == "held again")
         let taken = sale.hold([0], key: "n", number: 4)
-        #expect(cluster.answer(to: taken).word == "seats unavailable")
+        #expect(cluster.answer(to: taken).summary == "seats unavailable")
         #expect(
-            cluster.answer(to: sale.purchase(sale.holdID(1), key: "p", number: 5)).word
+            cluster.answer(to: sale.purchase(sale.holdID(1), key: "p", number: 5)).summary
                 == "order confirmed")
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(2))).word == "released")
+        #expect(cluster.answer(to: .releaseHold(sale.holdID(2))).summary == "released")
         Self.leave(.max, to: cluster.ids, &cluster)
-        #expect(cluster.answer(to: sale.hold([2], key: "m", number: 3)).word == "held")
+        #expect(cluster.answer(to: sale.hold([2], key: "m", number: 3)).summary == "held")
     }
 
     @Test func membersWithFullDisksAcceptNoEntriesAndRecover() throws {
@@ -85,14 +85,14 @@ import Testing
         let others = cluster.ids.filter { $0 != leader }
         Self.leave(500, to: [others[0]], &cluster)
         let before = cluster.core(others[0]).raft.lastPosition
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         #expect(cluster.core(others[0]).raft.lastPosition == before)
         #expect(cluster.leader == leader)
         Self.leave(500, to: [others[1]], &cluster)
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).word == "storageFull")
+        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).summary == "storageFull")
         Self.leave(.max, to: others, &cluster)
         cluster.run(for: .seconds(2))
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).word == "released")
+        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).summary == "released")
         cluster.run(for: .seconds(1))
         #expect(Set(cluster.ids.map { cluster.core($0).inventory.digest }).count == 1)
         #expect(cluster.safety.violations == [])
@@ -111,8 +111,8 @@ import Testing
         let late = cluster.submit(sale.hold([1], key: "l", number: 2), to: id)
         cluster.handle(.freeSpace(bytes: 500), at: id)
         cluster.run(for: .seconds(1))
-        #expect(cluster.replies[hold]?.answer.word == "held")
-        #expect(cluster.replies[late]?.answer.word == "storageFull")
+        #expect(cluster.replies[hold]?.answer.summary == "held")
+        #expect(cluster.replies[late]?.answer.summary == "storageFull")
     }
 
     /// Otherwise each retry would write a layout of several megabytes.
@@ -125,7 +125,7 @@ import Testing
         }
         venue.content.venue = VenueID.derived(owner: "organizer", key: "another", in: .first)
         let before = cluster.core(leader).raft.lastPosition
-        #expect(cluster.answer(to: .createVenue(venue)).word == "storageFull")
+        #expect(cluster.answer(to: .createVenue(venue)).summary == "storageFull")
         cluster.run(for: .seconds(1))
         #expect(cluster.core(leader).raft.lastPosition == before)
     }
@@ -162,27 +162,27 @@ import Testing
         var cluster = NodeCluster(nodes: 1)
         let sale = cluster.openSale()
         cluster.handle(.freeSpace(bytes: 0), at: NodeID(1))
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "storageFull")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "storageFull")
         cluster.handle(.freeSpace(bytes: 1), at: NodeID(1))
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
     }
 
     /// Another leader could do no better, and this one answers reads.
     @Test func withoutSpaceAnywhereTheLeaderStays() {
         var (cluster, sale) = Self.cluster(1)
         let id = NodeID(1)
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
         cluster[id].logSyncing = .manual
         let late = cluster.submit(sale.hold([1], key: "l", number: 2), to: id)
         cluster.run(for: .zero)
         cluster.handle(.freeSpace(bytes: 0), at: id)
         cluster.run(for: .seconds(8))
         #expect(cluster.leader == id)
-        #expect(cluster.replies[late]?.answer.word == "unknown outcome")
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held again")
+        #expect(cluster.replies[late]?.answer.summary == "unknown outcome")
+        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held again")
         cluster.syncAutomatically(id)
         cluster.handle(.freeSpace(bytes: .max), at: id)
-        #expect(cluster.answer(to: sale.hold([1], key: "l", number: 2)).word == "held again")
+        #expect(cluster.answer(to: sale.hold([1], key: "l", number: 2)).summary == "held again")
     }
 
     /// A disk at its limit must not flap with every file.

@@ -1,8 +1,10 @@
+// Connects the optional features to the node: it lists their reads and answers, and starts the work
+// that a leader does for them on its own. A feature's writes need no code here, because they all
+// arrive as a `FeatureCommand`.
+
 package import Inventory
 
-// The features' part of a node: reads, and work that they start themselves. They write by
-// `FeatureCommand`.
-
+/// The reads that belong to features.
 package enum FeatureRead: Sendable {
     case allotments(EventID)
     case seatHistory(seat: String, of: EventID)
@@ -16,7 +18,7 @@ package enum FeatureRead: Sendable {
     case shop(EventID?)
     case door(EventID, DoorRead)
     case wishes(EventID, WishRead)
-    /// Starting at a place among the event's orders.
+    /// A page of a certificate, starting at an offset in the event's orders.
     case certificate(CertificateID, of: EventID, from: Int)
     indirect case ledger(LedgerPage)
     case openRefunds(OpenRefundQuery)
@@ -55,32 +57,33 @@ extension NodeCore {
         case .shop(let event): read(shopOf: event, in: organization)
         case .door(let event, let operation): read(operation, at: event)
         case .wishes(let event, let operation): read(operation, at: event)
-        case .certificate(let id, let event, let place): read(id, of: event, from: place)
+        case .certificate(let id, let event, let offset): read(id, of: event, from: offset)
         case .ledger(let page): fill(page, in: organization)
         case .openRefunds(let query):
             .feature(.openRefunds(inventory.openRefunds(query, in: organization)))
         }
     }
 
+    /// Adds more rows to a page of the ledger. If the page isn't complete, the caller asks again.
     private func fill(_ page: LedgerPage, in organization: String?) -> Answer {
         var page = page
         inventory.fill(&page, in: organization)
         return page.isComplete ? .feature(.ledger(page)) : .unfinished(.feature(.ledger(page)))
     }
 
-    /// Whether the log may have entries that affect the hold and aren't applied yet.
+    /// Whether entries that aren't applied yet may affect how the hold is planned.
     func mayLackState(for hold: NewHold) -> Bool {
         if mayLackQueue(of: hold) { return true }
         return false
     }
 
-    /// Adds the buyer's right to be served to the hold's command.
+    /// Adds what lets the hold pass a waiting room: that a seller asks, or the buyer's ticket.
     func addClaims(of hold: NewHold, to command: inout HoldSeats) {
         command.isBySeller = isExempt(seller: hold.isBySeller)
         command.ticketBits = ticketBits(of: hold)
     }
 
-    /// The event's seats as the public sees them, or somebody with this key.
+    /// The event's seat map as the public sees it, or as the holder of an allotment's key does.
     func seatMap(ofLive event: EventID, for key: AllotmentKey?) -> Answer? {
         if let key { return seatMap(of: event, named: key) }
         return inventory.seatMap(event).map { .seatMap($0) }
@@ -107,10 +110,17 @@ extension NodeCore {
         isBySeller && members.featureLevel.hasSellerExemptions
     }
 
-    /// Whether commands that crowds send have to wait, which leaves most of the queue and of the
-    /// files' capacity to buyers.
+    /// Whether the node is too busy for commands that crowds send, such as joining a waiting room.
+    /// They are then rejected, which leaves most of the queue and of the storage thread to buyers.
     var isCrowded: Bool {
         proposals.backgroundCount >= configuration.queueDepthMax / 4
             || writeBehind.backlogRows > configuration.writeBehindRowsMax / 2
     }
+}
+
+/// One page of a public list that is sent as lines of text.
+package struct ListPage: Sendable {
+    package var lines: [UInt8]
+    /// Reads the next page. Nil at the end of the list.
+    package var next: ReadOperation?
 }

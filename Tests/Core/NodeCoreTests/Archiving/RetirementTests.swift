@@ -37,14 +37,14 @@ import Wire
         cluster.run(for: .seconds(12))
         #expect(Self.stages(cluster, sale.event) == [.archived])
         let leader = try #require(cluster.leader)
-        for (operation, word) in [
+        for (operation, summary) in [
             (Operation.write(sale.hold([9], key: "late", number: 9)), "event archived"),
             (.write(sale.purchase(sale.holdID(1), key: "again", number: 10)), "event archived"),
             (.read(.seatMap(sale.event), .local), "event archived"),
             (.read(.hold(sale.holdID(1)), .linearizable), "event archived"),
         ] {
             let answer = cluster.answer(to: operation, at: leader)
-            #expect(answer.word == word, "\(operation)")
+            #expect(answer.summary == summary, "\(operation)")
         }
         let read = cluster.answer(to: .read(.order(orders[0]), .linearizable), at: leader)
         #expect(read?.order?.status == .confirmed)
@@ -155,11 +155,11 @@ import Wire
         for round in 0..<60 {
             let sale = NodeSale(shardCount: cluster.shardCount, key: "event \(round)")
             _ = cluster.answer(to: NodeSale.newEvent(sale.event, ttlSeconds: 1))
-            for place in 0..<3 {
-                let number = 10 * round + place
+            for offset in 0..<3 {
+                let number = 10 * round + offset
                 let hold = try #require(
                     cluster.answer(
-                        to: sale.hold([place], key: "\(number)", number: number))?.hold)
+                        to: sale.hold([offset], key: "\(number)", number: number))?.hold)
                 _ = cluster.answer(
                     to: sale.purchase(hold.id, key: "\(number)", number: number))
             }

@@ -27,17 +27,17 @@ import Testing
     @Test(arguments: ["tok_visa", ""])
     func withOwnACommitThatNeedsAProviderLeavesTheHoldAndItsKey(_ token: String) {
         var checkout = Checkout { $0.paymentProvider = PaymentRow.own }
-        #expect(checkout.commit(token: token).word == "no provider")
+        #expect(checkout.commit(token: token).summary == "no provider")
         #expect(checkout.hold == .held)
         let paying = purchase(checkout.sale.holdID(1), .paying(seconds: nil))
-        #expect(checkout.cluster.answer(to: paying).word == "seller takes money")
+        #expect(checkout.cluster.answer(to: paying).summary == "seller takes money")
         #expect(checkout.cluster.provider.log.isEmpty)
     }
 
     @Test func withOwnAFreeHoldIsBookedWhateverItsToken() throws {
         var checkout = Checkout { $0.paymentProvider = PaymentRow.own }
         let commit = purchase(try freeHold(in: &checkout), .token("x"))
-        #expect(checkout.cluster.answer(to: commit).word == "order confirmed")
+        #expect(checkout.cluster.answer(to: commit).summary == "order confirmed")
     }
 
     @Test(arguments: [FeatureLevel.eleventh, .current])
@@ -49,7 +49,7 @@ import Testing
         (change.addSeats, change.seatsMax) = ([NodeSale.seat(6)], 10)
         checkout.cluster.submit(.amendHold(change), to: checkout.leader)
         #expect(
-            checkout.cluster.answer(to: purchase(hold, .token("x"))).word
+            checkout.cluster.answer(to: purchase(hold, .token("x"))).summary
                 == (level == .current ? "no provider" : "payment declined"))
         #expect(checkout.inventory.hold(hold)?.status == .held)
         #expect(checkout.cluster.provider.log.isEmpty)
@@ -61,19 +61,19 @@ import Testing
     ])
     func aCommitThatExpectsAnotherAmountChargesNothingAndKeepsItsKey(_ form: PurchaseForm) {
         var checkout = Checkout()
-        func word(expecting amount: Int64) -> String {
+        func summary(expecting amount: Int64) -> String {
             checkout.cluster.answer(to: purchase(checkout.sale.holdID(1), form, expecting: amount))
-                .word
+                .summary
         }
-        #expect(word(expecting: 2_500) == "amount changed to 5000")
-        #expect(word(expecting: 0) == "amount changed to 5000")
-        #expect(["order confirmed", "seller takes money"].contains(word(expecting: 5_000)))
-        #expect(["order confirmed again", "seller takes money"].contains(word(expecting: 1)))
+        #expect(summary(expecting: 2_500) == "amount changed to 5000")
+        #expect(summary(expecting: 0) == "amount changed to 5000")
+        #expect(["order confirmed", "seller takes money"].contains(summary(expecting: 5_000)))
+        #expect(["order confirmed again", "seller takes money"].contains(summary(expecting: 1)))
     }
 
     @Test func anExpectedAmountIsNotLoggedUntilAllMembersKnowIt() {
         var checkout = Checkout { $0.featureLevel = .eleventh }
         let commit = purchase(checkout.sale.holdID(1), .token("tok_visa"), expecting: 1)
-        #expect(checkout.cluster.answer(to: commit).word == "membersAreOlder")
+        #expect(checkout.cluster.answer(to: commit).summary == "membersAreOlder")
     }
 }

@@ -20,9 +20,10 @@ import Testing
 
     @Test func cashNeverReachesTheProvider() {
         var checkout = Checkout()
-        #expect(checkout.cluster.answer(to: purchase(checkout, cash)).word == "order confirmed")
+        #expect(checkout.cluster.answer(to: purchase(checkout, cash)).summary == "order confirmed")
         #expect(
-            checkout.cluster.answer(to: purchase(checkout, cash)).word == "order confirmed again")
+            checkout.cluster.answer(to: purchase(checkout, cash)).summary == "order confirmed again"
+        )
         #expect(checkout.cluster.provider.log.isEmpty)
         #expect(checkout.cluster.safety.violations == [])
     }
@@ -40,47 +41,47 @@ import Testing
         #expect(cluster.answer(to: hold(["A-1": 100]))?.hold?.amount == 2_600)
         var change = AmendEvent(event: sale.event)
         change.prices = [SectionPrice(section: "*", amount: 9_000)]
-        #expect(cluster.answer(to: .amendEvent(change)).word == "event")
-        #expect(cluster.answer(to: hold(["A-1": 100])).word == "held again")
-        #expect(cluster.answer(to: hold(["A-1": 100, "A-2": 2_500])).word == "held again")
+        #expect(cluster.answer(to: .amendEvent(change)).summary == "event")
+        #expect(cluster.answer(to: hold(["A-1": 100])).summary == "held again")
+        #expect(cluster.answer(to: hold(["A-1": 100, "A-2": 2_500])).summary == "held again")
         let others: [[String: Int64]] = [["A-1": 101], [:], ["A-1": 100, "A-2": 9_000]]
         for other in others {
-            #expect(cluster.answer(to: hold(other)).word == "key reused", "\(other)")
+            #expect(cluster.answer(to: hold(other)).summary == "key reused", "\(other)")
         }
     }
 
     @Test func sellersOwnCheckoutHasTwoSteps() throws {
         var checkout = Checkout()
         let begin = purchase(checkout, .paying(seconds: 600))
-        #expect(checkout.cluster.answer(to: begin).word == "seller takes money")
+        #expect(checkout.cluster.answer(to: begin).summary == "seller takes money")
         #expect(checkout.hold == .paymentPending)
         checkout.changeLeader()
-        #expect(checkout.cluster.answer(to: begin).word == "seller takes money")
+        #expect(checkout.cluster.answer(to: begin).summary == "seller takes money")
         let settlement = SettlePayment(
             payment: checkout.sale.paymentID(2), isPaid: true, reference: "own-1")
         #expect(
-            checkout.cluster.answer(to: .settlePayment(settlement)).word == "order confirmed")
-        #expect(checkout.cluster.answer(to: begin).word == "order confirmed again")
+            checkout.cluster.answer(to: .settlePayment(settlement)).summary == "order confirmed")
+        #expect(checkout.cluster.answer(to: begin).summary == "order confirmed again")
         #expect(checkout.cluster.provider.log.isEmpty)
     }
 
     @Test func purchaseWithoutATokenIsRefusedUnlessTheProviderHasAWindow() {
         var checkout = Checkout()
         #expect(
-            checkout.cluster.answer(to: purchase(checkout, .token(""))).word == "token missing")
+            checkout.cluster.answer(to: purchase(checkout, .token(""))).summary == "token missing")
         #expect(checkout.hold == .held)
         var window = Checkout { $0.paysInWindow = true }
-        #expect(window.cluster.answer(to: purchase(window, .token(""))).word == "buyer must act")
+        #expect(window.cluster.answer(to: purchase(window, .token(""))).summary == "buyer must act")
     }
 
     /// A member that is not updated yet could not read these commands.
     @Test func sellerCommandsWaitForOlderMembers() {
         var checkout = Checkout { $0.featureLevel = .fourth }
-        #expect(checkout.cluster.answer(to: purchase(checkout, cash)).word == "membersAreOlder")
+        #expect(checkout.cluster.answer(to: purchase(checkout, cash)).summary == "membersAreOlder")
         let part = WriteOperation.cancelOrder(
             checkout.sale.orderID(2), seats: [NodeSale.seat(0)], refundBits: 1)
-        #expect(checkout.commit().word == "order confirmed")
-        #expect(checkout.cluster.answer(to: part).word == "membersAreOlder")
+        #expect(checkout.commit().summary == "order confirmed")
+        #expect(checkout.cluster.answer(to: part).summary == "membersAreOlder")
     }
 
     // MARK: the feed
@@ -115,8 +116,8 @@ import Testing
     @Test func feedCursorOfAnotherClusterIsRejected() throws {
         var checkout = Checkout()
         checkout.commit()
-        var place = try #require(feed(&checkout, .oldest)).next
-        place.history.rawValue &+= 1
-        #expect(feed(&checkout, .after(place)) == nil)
+        var cursor = try #require(feed(&checkout, .oldest)).next
+        cursor.history.rawValue &+= 1
+        #expect(feed(&checkout, .after(cursor)) == nil)
     }
 }

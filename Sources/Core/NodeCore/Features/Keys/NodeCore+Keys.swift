@@ -1,3 +1,7 @@
+// Handles API keys in the core: lists, issues and revokes them, checks each write against the key
+// that it came with, and records that key in the event's log. `NodeCore+Rights.swift` has the rules
+// for what a key may touch.
+
 package import Inventory
 package import Primitives
 
@@ -71,7 +75,7 @@ extension NodeCore {
         return .propose(.system(.keys(command)))
     }
 
-    /// Plans a write if the requester may make it, and signs its command.
+    /// Plans a write if the requester may make it, and attributes its command to the requester.
     mutating func plan(_ operation: WriteOperation, by requester: Requester) -> Plan {
         let traits = operation.traits
         if let refusal = refusal(of: traits, to: requester) { return .refuse(refusal) }
@@ -86,5 +90,28 @@ extension NodeCore {
         return signed(
             planPayout(of: id, reference, method: method, expecting: amount, by: requester.owner),
             by: requester)
+    }
+}
+
+extension NodeCore {
+    func read(logOf event: EventID, after number: UInt64, limit: Int) -> Answer {
+        found(event, .event) {
+            inventory.log(of: event, after: number, limit: limit).map { .feature(.eventLog($0)) }
+        }
+    }
+
+    /// Attributes the plan's command to the requester's key, so that the event's log can say who
+    /// asked for it. While a member's version can't read attributed commands, the plan stays as it
+    /// is. Requests then still work, but aren't recorded.
+    func signed(_ plan: Plan, by requester: Requester) -> Plan {
+        if requester.maySell, case .step(.shard(let shard, let command)) = plan, command.isSigned {
+            return .step(.signed(by: requester.owner, shard, command))
+        }
+        guard members.featureLevel.hasSignedCommands,
+            case .propose(.shard(let shard, let command)) = plan, command.isSigned
+        else { return plan }
+        // A buyer's key is never recorded as the seller of a payment.
+        if case .beginPayment = command, !requester.maySell { return plan }
+        return .propose(.signed(by: requester.owner, shard, command))
     }
 }

@@ -1,8 +1,13 @@
+// Keeps each API key to its own organization, event and sales.
+//
+// A route in `API` says which roles may make its call. The rules here check the thing that the call
+// names, which is the operation's subject (`OperationTraits`). So they apply to a new operation
+// without further code. For example, if a key of the organization "opera" asks for an order of
+// "circus", it is told that there is no such order.
+
 import Inventory
 import Primitives
 
-/// A route in `API` says which keys may make its call. The rules here keep those keys to what is
-/// theirs. They go by an operation's subject, so they apply to a new operation by themselves.
 extension NodeCore {
     typealias Subject = OperationTraits.Subject
 
@@ -10,36 +15,38 @@ extension NodeCore {
     func refusal(of traits: OperationTraits, to requester: Requester) -> Refusal? {
         // The request handler has checked the key, too. But a request may wait for a long time, and
         // the handler's copy of the keys may be older than the state that decides the request.
-        if let key = requester.issuedKey, inventory.keyring[key]?.isValid(at: now.wall) != true,
-            !Mutant.revokedKeyWorks.isPlanted
-        {
-            return .feature(.keys(.invalid))
+        if let key = requester.issuedKey {
+            var isValid = inventory.keyring[key]?.isValid(at: now.wall) == true
+            plant(.revokedKeyWorks) { isValid = true }
+            guard isValid else { return .feature(.keys(.invalid)) }
         }
-        if let organization = requester.organization, !Mutant.organizationIgnored.isPlanted,
-            let refusal = refusal(of: traits.subject, outside: organization)
-        {
-            return refusal
+        if let organization = requester.organization {
+            var foreign = refusal(of: traits.subject, outside: organization)
+            plant(.organizationIgnored) { foreign = nil }
+            if let foreign { return foreign }
         }
         guard let event = requester.event, !isPart(traits.subject, of: event) else { return nil }
         return .feature(.keys(.otherEvent))
     }
 
-    /// Whether a key below the role `organizer` may make this write only for a sale of its own.
-    /// With payments and holds, keys from the configuration may act on any sale, and the event's
-    /// log names them. This is only `mutating` because Swift might otherwise copy the core.
+    /// Whether a key below the role `organizer` may make this write only for a sale that it made
+    /// itself. Keys from the configuration, unlike issued keys, may act on the payments and holds
+    /// of any sale, and the event's log names them. This is only `mutating` because Swift might
+    /// otherwise copy the core.
     mutating func needsOwnSale(
         _ operation: WriteOperation, about subject: Subject, _ requester: Requester
     ) -> Bool {
         switch subject {
         case .order(let id):
-            // A pay-later order belongs to all tills until it is paid.
+            // Any till may hand over a pay-later order until that order is paid.
             guard case .giveOrder = operation else { return true }
             return !(isOurs(id) && inventory.isReserved(id))
         case .refund: return true
         case .payment:
             if case .settlePayment(let report) = operation, report.isPaid { return false }
             return requester.issuedKey != nil
-        // With prices of its own, an exchange could refund any order in full.
+        // If the seller sets the prices of an exchange, that exchange could refund any order in
+        // full.
         case .exchange, .hold, .changingHold:
             return requester.issuedKey != nil
                 && (operation.setsPrices || namesSellersType(operation))
@@ -47,7 +54,8 @@ extension NodeCore {
         }
     }
 
-    /// Anything that isn't the organization's gets the same refusal, whether it exists or not.
+    /// The refusal for a subject that isn't the organization's. It is the same whether the subject
+    /// exists or not.
     private func refusal(of subject: Subject, outside organization: String) -> Refusal? {
         func unlessOwn(_ owner: String?, _ refusal: @autoclosure () -> Refusal) -> Refusal? {
             Owner.isVisible(owner, to: organization) ? nil : refusal()
@@ -73,12 +81,13 @@ extension NodeCore {
         case .key(.revoke(let revocation)):
             inventory.keyring[revocation.key]?.content.isVisible(to: organization) == true
                 ? nil : .feature(.keys(.notFound))
-        // Providers send no key.
+        // A provider's webhook has no key, so no key may send one.
         case .notice: .notFound(.payment)
         }
     }
 
-    /// Also true for a hold or an order that doesn't exist, so that it gets its usual refusal.
+    /// Whether the subject belongs to the event. Also true for a hold or an order that doesn't
+    /// exist, so that it gets its usual refusal.
     private func isPart(_ subject: Subject, of event: EventID) -> Bool {
         switch subject {
         case .event(let named), .exchange(_, let named): named == event

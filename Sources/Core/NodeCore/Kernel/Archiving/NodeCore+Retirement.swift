@@ -1,11 +1,18 @@
+// Lets the leader retire events that are over. Retiring has two stages. Archiving removes an
+// event's seats and holds, and purging removes the event and its orders entirely.
+//
+// With the default settings, a show is archived after 30 days and purged after 400. If one member
+// is set to keep events for 500 days, the leader waits for 500, because nothing can be brought
+// back. Each stage takes many small commands, called steps.
+
 import Inventory
 import Primitives
 import Raft
 import Wire
 
 extension NodeCore {
-    /// Waits while there is a backlog of rows, because archiving a large event changes tens of
-    /// thousands.
+    /// Proposes the next step of archiving or purging, if one is due. Waits while many rows are
+    /// still to be written, because archiving a large event changes tens of thousands more.
     mutating func proposeRetirement(_ effects: inout Effects) {
         let isIdle = requestsUnderWay == 0
         guard let time = clocks.retirementTime(at: now.monotonic), raft.hasCommittedInTerm,
@@ -19,7 +26,8 @@ extension NodeCore {
         enqueue(command, &effects)
     }
 
-    /// Nil while a member's settings are unknown.
+    /// The longest ages that any member's settings ask for. Nil while a member's settings are
+    /// unknown.
     private var agreedRetirement: Retirement? {
         let (times, areComplete) = keepingTimes
         guard areComplete else { return nil }
@@ -34,12 +42,12 @@ extension NodeCore {
 /// events again and again, and proposes one step at a time. So even a thousand events on the same
 /// evening never slow down the sale of others.
 struct RetirementSchedule: Sendable {
-    /// Nil: look immediately.
-    private var lookedAt: MonotonicTime?
-    private var isUnderWay = false
-    /// The position in the catalog where the search continues.
-    private var place = 0
-    /// Whether the last look has found a step.
+    /// Nil if the leader should check immediately.
+    private var checkedAt: MonotonicTime?
+    private var isInFlight = false
+    /// The index in the catalog of events where the search continues.
+    private var catalogIndex = 0
+    /// Whether the last check has found a step.
     private var hasFound = false
 
     /// The next step that is due by `time`. Nil if a step is already in progress.
@@ -48,19 +56,19 @@ struct RetirementSchedule: Sendable {
         in inventory: inout Inventory, _ retirement: Retirement, by time: WallTime,
         now: MonotonicTime, every interval: Milliseconds, isIdle: Bool
     ) -> Command? {
-        if isUnderWay { return nil }
-        if let lookedAt, now.milliseconds(since: lookedAt) < interval, !(isIdle && hasFound) {
+        if isInFlight { return nil }
+        if let checkedAt, now.milliseconds(since: checkedAt) < interval, !(isIdle && hasFound) {
             return nil
         }
-        lookedAt = now
-        let command = inventory.nextRetirement(retirement, from: &place, at: time)
-        (isUnderWay, hasFound) = (command != nil, command != nil)
+        checkedAt = now
+        let command = inventory.nextRetirement(retirement, from: &catalogIndex, at: time)
+        (isInFlight, hasFound) = (command != nil, command != nil)
         return command
     }
 
     /// Called when the step has been applied.
-    mutating func stepped() { isUnderWay = false }
+    mutating func stepped() { isInFlight = false }
 
     /// Called when the step can't be proposed. Its event has to wait for the next pass.
-    mutating func skip() { (isUnderWay, hasFound, place) = (false, false, place + 1) }
+    mutating func skip() { (isInFlight, hasFound, catalogIndex) = (false, false, catalogIndex + 1) }
 }

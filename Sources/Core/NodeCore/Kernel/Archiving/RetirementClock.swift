@@ -1,3 +1,9 @@
+// A cautious clock for deleting old data.
+//
+// Suppose that a faulty time server moves all machines from 2027 to 2030. By the log's clock, every
+// past event is now old enough to be purged. This clock stays in 2027 for another hour. If the
+// machines are corrected by then, nothing is lost.
+
 package import Primitives
 
 /// The time that decides when past events and old changes are removed, which can't be undone. All
@@ -5,12 +11,12 @@ package import Primitives
 /// forward. So if that clock suddenly jumps far ahead, this one follows it only after an hour. The
 /// same applies when a node starts, because the log's last time may be wrong, too.
 package struct RetirementClock: Sendable {
-    /// Nil if the next time is trusted immediately.
+    /// The last trusted time, as of `readAt`. Nil if the next time is trusted immediately.
     private var time: WallTime?
     private var readAt: MonotonicTime
-    private var ahead: Step?
+    private var pendingJump: Step?
 
-    /// The quorum's clock when it was suddenly far ahead, and when that was.
+    /// A jump: the quorum's clock when it was suddenly far ahead, and when that was.
     private struct Step: Sendable {
         var time: WallTime
         var since: MonotonicTime
@@ -28,7 +34,7 @@ package struct RetirementClock: Sendable {
 
     /// - Parameters:
     ///   - age: the age at which things are removed. If that is shorter than the time until
-    ///     a jump is trusted, this clock continues from the log's last time after a start.
+    ///     a jump is trusted, this clock continues from the log's last time after a restart.
     ///   - last: the log's last time; zero in a new cluster.
     package init(age: Milliseconds, last: WallTime, at now: MonotonicTime) {
         if age >= Self.trustedAfter {
@@ -48,14 +54,14 @@ package struct RetirementClock: Sendable {
     /// Takes the current time of the quorum's clock.
     package mutating func follow(_ wall: WallTime, at now: MonotonicTime) {
         if time != nil, wall - time(at: now) > Self.stepMax {
-            guard let ahead, ahead.isFollowed(by: wall, at: now) else {
+            guard let pendingJump, pendingJump.isFollowed(by: wall, at: now) else {
                 // After another jump, the hour starts again.
-                ahead = Step(time: wall, since: now)
+                pendingJump = Step(time: wall, since: now)
                 return
             }
-            guard now.milliseconds(since: ahead.since) >= Self.trustedAfter else { return }
+            guard now.milliseconds(since: pendingJump.since) >= Self.trustedAfter else { return }
         }
-        ahead = nil
+        pendingJump = nil
         time = wall
         readAt = now
     }

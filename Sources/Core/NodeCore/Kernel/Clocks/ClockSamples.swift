@@ -1,3 +1,10 @@
+// Measures clock skew: how far each peer's wall clock is from this node's, and whether a quorum
+// agrees on the time. Every frame from a peer carries the peer's clock.
+//
+// For example, a peer's frames arrive 300 ms after the time that they carry. Its clock may be 300
+// ms behind, or the network may be slow. If a round trip takes 280 ms, at least 20 ms of the
+// difference is skew, and only that part counts.
+
 package import Primitives
 package import Raft
 package import Wire
@@ -35,7 +42,7 @@ package struct ClockSamples: Sendable {
         var roundTrip = RoundTrip()
         /// The peer's last member list: when it was sent, by the peer's clock, and when it arrived.
         var list: (sentAt: MonotonicTime, at: MonotonicTime)?
-        /// Like a sample's origin, but never less than the true difference.
+        /// An upper bound for the peer's `origin`, from a round trip. Samples are lower bounds.
         var ceiling: (origin: WallTime, measuredAt: MonotonicTime)?
     }
 
@@ -44,8 +51,8 @@ package struct ClockSamples: Sendable {
     /// arrive at once, and must not replace the older samples.
     private static let sampleSpan = Milliseconds(100)
     private static let freshFor = Milliseconds.seconds(10)
-    /// Longer, because there is no second round until a leadership's first entry is committed, and
-    /// a follower may have to catch up first.
+    /// Longer than `freshFor`, because there is no second round of heartbeats until a leadership's
+    /// first entry is committed, and a follower may have to catch up first.
     private static let roundTripFreshFor = Milliseconds.seconds(60)
 
     private let own: NodeID
@@ -135,7 +142,8 @@ package struct ClockSamples: Sendable {
     /// majority of each set of voters, like every decision.
     package func agreement(at now: Instant) -> Agreement {
         guard !voterSets.voters.isEmpty else { return .agreed(offset: .zero) }
-        // On the stack, because this runs at every tick.
+        // The peers' offsets. They are on the stack, because this runs at every tick. A cluster has
+        // at most 22 members: two sets of 7 voters, and 8 learners.
         var known = InlineArray<22, Milliseconds?>(repeating: nil)
         for slot in peers.indices { known[slot] = offset(of: slot, at: now) }
         let isHeard = voterSets.hasMajority { id in
@@ -151,7 +159,7 @@ package struct ClockSamples: Sendable {
         let (median, all) = spread(of: known)
         if hasMajority(near: .zero) { return .agreed(offset: median) }
         var isOutvoted = peers.indices.contains { known[$0].map(hasMajority) ?? false }
-        if Mutant.twoClocksStopSales.isPlanted { isOutvoted = true }
+        plant(.twoClocksStopSales) { isOutvoted = true }
         return isOutvoted ? .disagreed(offset: median) : .undecided(offset: median, all: all)
     }
 
@@ -172,16 +180,16 @@ package struct ClockSamples: Sendable {
         var count = 1
         for slot in peers.indices where voterSets.voters.contains(peers[slot].id) {
             guard let offset = known[slot] else { continue }
-            var place = count
-            while place > 0, offsets[place - 1] > offset {
-                offsets[place] = offsets[place - 1]
-                place -= 1
+            var index = count
+            while index > 0, offsets[index - 1] > offset {
+                offsets[index] = offsets[index - 1]
+                index -= 1
             }
-            offsets[place] = offset
+            offsets[index] = offset
             count += 1
         }
         var median = offsets[(count - 1) / 2]
-        if Mutant.fastestClockFollowed.isPlanted { median = offsets[count - 1] }
+        plant(.fastestClockFollowed) { median = offsets[count - 1] }
         return (median, offsets[0]...offsets[count - 1])
     }
 
@@ -207,10 +215,12 @@ package struct ClockSamples: Sendable {
         return max(floor, min(.zero, ceiling.origin - origin))
     }
 
+    /// The largest `origin` among the peer's fresh samples, which has the least network delay in
+    /// it.
     private func best(of slot: Int, at now: MonotonicTime) -> WallTime? {
         var best: WallTime?
-        for place in peers[slot].samples.indices {
-            let sample = peers[slot].samples[place]
+        for index in peers[slot].samples.indices {
+            let sample = peers[slot].samples[index]
             guard now.milliseconds(since: sample.receivedAt) <= Self.freshFor else { continue }
             best = max(best ?? sample.origin, sample.origin)
         }
@@ -230,7 +240,8 @@ private struct RoundTrip: Sendable {
     /// would only measure the outage.
     private static let timeout = Milliseconds.seconds(5)
 
-    /// A round's heartbeats are repeated. Only the first was sent before every answer.
+    /// Starts to time the heartbeat, if it is the first of its round. A round's heartbeats are
+    /// repeated, and only the first is known to have been sent before every response.
     mutating func begin(_ heartbeat: Heartbeat, at now: MonotonicTime) {
         let round: Round = (heartbeat.term, heartbeat.round)
         guard round > newest else { return }

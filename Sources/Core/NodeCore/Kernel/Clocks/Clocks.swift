@@ -1,3 +1,10 @@
+// Works out the cluster's time from this node's clocks and its peers'.
+//
+// At each tick, the node compares its wall clock with the others' (`ClockSamples`). The result
+// decides whether it may lead, and steers the clock that stamps log entries (`LogClock`). Nodes
+// also hear each other's clocks through gossip, the status report that they send four times a
+// second.
+
 import Inventory
 import Primitives
 import Raft
@@ -101,7 +108,8 @@ struct Clocks: Sendable {
         log?.pause(for: gain, toward: earliest, at: now.monotonic)
     }
 
-    /// After a pause, the first frames are old, and make the peers' clocks seem to be behind.
+    /// The comparison with the peers' clocks, or `unknown` if they seem to differ right after a
+    /// pause. The first frames are then old, and make the peers' clocks seem to be behind.
     private func settledAgreement(at now: Instant) -> ClockSamples.Agreement {
         let found = peers.agreement(at: now)
         if case .agreed = found { return found }
@@ -144,6 +152,8 @@ struct Clocks: Sendable {
         if case .undecided = agreement { [] } else { peers.skewedMembers(at: now) }
     }
 
+    /// Measures how far the log's clock is ahead of the quorum's, and reports it if that is too
+    /// far.
     /// - Parameter logTime: the stamp of the last applied entry, which is all that a follower has.
     mutating func watchLead(ofLog logTime: WallTime, at now: Instant, _ effects: inout Effects) {
         guard case .agreed(let offset) = agreement else { return }
@@ -170,8 +180,8 @@ struct Clocks: Sendable {
         log.map { min($0.stamp(at: now), retirement.time(at: now)) }
     }
 
-    /// How much longer the feed keeps its changes, because the log's clock may be wrong by so much.
-    /// Mail and webhooks can't deliver a change that is forgotten.
+    /// How much longer the feed of changes must keep them, because the log's clock may be ahead by
+    /// that much. Mail and webhooks can't deliver a change that is forgotten.
     mutating func feedDelay(at now: MonotonicTime) -> Milliseconds {
         log.map { max(.zero, $0.stamp(at: now) - feed.time(at: now)) } ?? .zero
     }

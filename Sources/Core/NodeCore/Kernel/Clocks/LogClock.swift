@@ -23,7 +23,8 @@ package struct LogClock: Sendable {
     private var nanoseconds: Int64
     private var readAt: MonotonicTime
     private var slewPerMille: Int64 = 0
-    /// Monotonic time that may not have passed.
+    /// Time by which the monotonic clock has jumped, and which the quorum's clocks have not
+    /// confirmed yet.
     private var gap = Milliseconds.zero
     /// Measures this machine's monotonic clock against its wall clock.
     private var rate = ClockRate()
@@ -41,7 +42,8 @@ package struct LogClock: Sendable {
     /// Starts a leadership. The clock begins no earlier than the last stamp in the log and the
     /// quorum's median.
     package init(lastStamp: WallTime, median: WallTime, at now: MonotonicTime) {
-        let start = Mutant.stampGoesBack.isPlanted ? median : max(lastStamp, median)
+        var start = max(lastStamp, median)
+        plant(.stampGoesBack) { start = median }
         nanoseconds = start.rawValue * 1_000_000
         readAt = now
     }
@@ -86,7 +88,7 @@ package struct LogClock: Sendable {
         pause(for: rate.gain(on: now.wall, at: now.monotonic), toward: time, at: now.monotonic)
     }
 
-    /// Stands still for the span, but doesn't fall behind `time` through that.
+    /// Stands still for `span`, or for less if this clock would otherwise fall behind `time`.
     mutating func pause(for span: Milliseconds, toward time: WallTime, at now: MonotonicTime) {
         let pause = min(span, stamp(at: now) - time)
         guard pause > .zero else { return }
@@ -94,7 +96,8 @@ package struct LogClock: Sendable {
         readAt = max(readAt, now) + pause
     }
 
-    /// Steps forward, as a new leader would. Slewing would take a hundred times as long as the lag.
+    /// Jumps forward to `time`, as a new leader would. Slewing would take a hundred times as long
+    /// as the lag.
     mutating func catchUp(with time: WallTime, at now: MonotonicTime) {
         nanoseconds = max(advanced(to: now), time.rawValue * 1_000_000)
         readAt = max(readAt, now)

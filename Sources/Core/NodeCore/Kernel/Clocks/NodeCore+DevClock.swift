@@ -3,9 +3,10 @@ import Inventory
 import Raft
 import Wire
 
-// What `holdfast dev` needs from the core after it has set the wall clock forward.
+// Lets `holdfast dev` skip time: after it has set the wall clock forward, everything that has
+// become due is done at once.
 //
-// A leader looks for each kind of due work at its own interval, and archives nothing for an hour
+// A leader checks for each kind of due work at its own interval, and archives nothing for an hour
 // after its clock has jumped. A test can't wait for either, so the same commands are proposed here
 // without delay. If the leader's own schedule proposes one of them too, the second has no effect.
 extension NodeCore {
@@ -35,7 +36,7 @@ extension NodeCore {
         var commands: [Command] = []
         for shard in inventory.shards {
             let next = inventory.nextDue(shard, for: step, by: members.featureLevel)
-            // Reads know only the time of the last entry, so there must be one.
+            // Reads know only the time of the last entry, so an entry must carry the new time.
             guard next.map({ $0 <= time }) == true || shard.isSystem && inventory.clock < time
             else { continue }
             commands.append(
@@ -61,7 +62,7 @@ extension NodeCore {
         inventory.dueAdmissions(at: time, percent: 100, by: members.featureLevel)
     }
 
-    /// How far the clock may jump from `start` toward `end`.
+    /// How far the clock may jump from `start` toward `end` without skipping an admission.
     ///
     /// A waiting room saves only one second's admissions. So if it admits two buyers a second, a
     /// minute must pass in sixty jumps to admit 120. The search doubles its stride while nobody

@@ -1,5 +1,8 @@
-// Carries what Raft needs to protect sales from a damaged log (`LogDoubt.swift`): where each
-// member's log ends, and the news of a forced election.
+// Protects sales when a node's log may have lost its last entries. Such a node is "in doubt", and
+// votes only for the newest of all logs (`LogDoubt.swift`). If it stops waiting for a silent voter,
+// the election is "forced", and its winner may lack committed entries. This file passes two things
+// between Raft and the gossip, the nodes' regular status reports: where each member's log ends, and
+// which elections were forced.
 //
 // A node may have the only copy of a sale without knowing it, because it learns late what is
 // committed, and only its SQLite files record that. So the node drops no entries until it has
@@ -11,7 +14,7 @@ import Raft
 import Wire
 
 struct DoubtState: Sendable {
-    /// The latest gossip of every node that was heard since this node's start.
+    /// The latest gossip of every node that was heard since this node started.
     fileprivate var reports: [NodeID: LogReport?] = [:]
     /// Whether the node was in doubt and waited for the others at the last tick.
     fileprivate var wasWaiting = false
@@ -27,6 +30,7 @@ extension NodeCore {
             forcedElections: raft.forcedElections)
     }
 
+    /// Takes what a peer's gossip says about its log.
     /// - Parameter report: nil from an earlier version. Nobody waits for such a member's log.
     mutating func receive(_ report: LogReport?, from peer: NodeID) {
         doubt.reports.updateValue(report, forKey: peer)
@@ -37,7 +41,8 @@ extension NodeCore {
         raft.remember(raft.forcedElections + news, effects: &raftEffects)
     }
 
-    /// Passes the message to Raft, unless it may drop the only copy of a sale, or doesn't fit.
+    /// Passes the message to Raft. It is withheld if it may make this node drop the only copy of a
+    /// sale, and dropped if there is no space for it.
     @inline(__always) mutating func deliver(
         _ message: Message, from peer: NodeInstance, _ effects: inout Effects
     ) {
@@ -73,6 +78,7 @@ extension NodeCore {
         raft.forcedElections.contains { lastTerm(of: member) < $0.term }
     }
 
+    /// Whether any voter has no entry yet from the election's term or a later one.
     private func concernsAnyVoter(_ election: ForcedElection) -> Bool {
         ([raft.id] + raft.otherVoters).contains { lastTerm(of: $0) < election.term }
     }
@@ -92,7 +98,8 @@ extension NodeCore {
         }
     }
 
-    /// Call this before Raft's writes and messages are passed on.
+    /// Reports a new forced election to the operator and the peers. Call this before Raft's writes
+    /// and messages are passed on.
     @inline(__always) mutating func announceForcedElection(_ effects: inout Effects) {
         guard raft.forcedElections.last != doubt.announcedElection else { return }
         doubt.announcedElection = raft.forcedElections.last
@@ -111,7 +118,8 @@ extension NodeCore {
             doubt.wasWaiting.toggle()
             effects.events.append(.logInDoubt(doubt.wasWaiting ? .waiting : .waitingEnded))
         }
-        // A read index has been applied, so the log has all that was committed before the start.
+        // A read index has been applied, so the log has everything that was committed before
+        // startup.
         guard reads.freshAsOf != nil else { return }
         raft.endDoubt(effects: &raftEffects)
         effects.events.append(.logInDoubt(.resolved))

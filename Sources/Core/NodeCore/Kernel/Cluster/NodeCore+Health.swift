@@ -36,6 +36,7 @@ struct HealthState: Sendable {
 }
 
 extension NodeCore {
+    /// Checks whether this node's log takes too long to sync.
     mutating func watchLog(_ effects: inout Effects) {
         let delay = health.log.delay(at: now.monotonic)
         let isStalled = delay >= configuration.logStallMax && headroomOfMajority != .exhausted
@@ -45,6 +46,8 @@ extension NodeCore {
         health.isLogStalled = isStalled
     }
 
+    /// Steps down if nothing has been committed for too long. If a majority's disks are full, this
+    /// leader stays, and tells the waiting requests that their outcome is unknown.
     mutating func watchCommits(_ effects: inout Effects) {
         guard isLeading else { return }
         let stall = health.commits.stall(of: raft, now: now.monotonic)
@@ -56,6 +59,7 @@ extension NodeCore {
         calls.unknownThrough = raft.lastPosition.index
     }
 
+    /// Compares this node's state digest with its peers', and halts if a majority differs.
     mutating func watchState(_ effects: inout Effects) {
         switch health.digests.judge() {
         case .nothing:
@@ -75,9 +79,11 @@ extension NodeCore {
         var mustStepDown = health.isLogStalled || health.isStateDisputed
         var knowsTime = clocks.mayBeginLeadership(at: now.monotonic)
         if case .disagreed = clocks.agreement {
-            // It leads by the majority's time, until the member in doubt has its entries.
+            // This node's clock is wrong, but a member in doubt may be waiting for its log
+            // (`LogDoubt.swift`). It then leads by the majority's time, until that member has its
+            // entries.
             knowsTime = isLogAwaited
-            if Mutant.wrongClockBarsOnlyCopy.isPlanted { knowsTime = false }
+            plant(.wrongClockBarsOnlyCopy) { knowsTime = false }
             if !knowsTime { mustStepDown = true }
         }
         let mayCampaign = !mustStepDown && knowsTime
@@ -134,6 +140,7 @@ struct CommitWatch: Sendable {
             since = nil
             return .zero
         }
+        // This sum grows whenever the commit index rises or a voter catches up with it.
         let reached = raft.peers.reduce(commit.rawValue) { sum, peer in
             raft.voterSets.isVoter(peer.id) ? sum + min(peer.match, commit).rawValue : sum
         }

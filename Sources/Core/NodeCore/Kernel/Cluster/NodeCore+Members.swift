@@ -1,3 +1,12 @@
+// What a node knows about the other members, and how it changes the membership.
+//
+// Four times a second, each node sends the others gossip: a report of its state digest, free space,
+// settings and feature level. The feature level says which commands its version can apply. A leader
+// writes entries at the lowest level of all members, so if they report 13, 13 and 12, it uses 12.
+//
+// The gossip also tells a node that it was removed. The last part of this file passes an operator's
+// request to add or remove a member on to Raft.
+
 package import Inventory
 package import Primitives
 package import Raft
@@ -12,6 +21,7 @@ struct MembersState: Sendable {
     /// would write.
     fileprivate(set) var featureLevel = FeatureLevel.first
     /// The level of the log's last entry when this node began to lead, or last proposed an entry.
+    /// Later entries must not have a lower level.
     fileprivate var levelInLog = FeatureLevel.first
     /// Nil if nothing has been sent yet.
     fileprivate var lastGossipAt: MonotonicTime?
@@ -31,13 +41,15 @@ struct MembersState: Sendable {
 
     init(changes: Int) { followedChanges = changes }
 
-    /// The entry may not be applied for a while, and no later one may have a lower level.
+    /// Remembers the level of an entry that was just proposed. The entry may not be applied for a
+    /// while, and no later one may have a lower level.
     mutating func noteProposal() {
         if featureLevel.isStored { levelInLog = featureLevel }
     }
 
-    /// Uses each member's last report. A member that is down may return with its old program,
-    /// unless that program can't read the log.
+    /// Sets `featureLevel` to the lowest level in the members' last reports. A member that is down
+    /// still counts, because it may return with its old version, unless that version can't read the
+    /// log.
     /// - Parameter appliedLevel: the highest level of any applied entry, which every member could
     ///   read.
     fileprivate mutating func agreeOnFeatureLevel(
@@ -99,7 +111,8 @@ extension Inventory {
         members.flatMap { ClusterMembership(decoding: $0) }
     }
 
-    /// Gives a state that was read from files the history that its cluster had.
+    /// Sets the history id of a state that was read from files. A history is all states since a
+    /// cluster was founded or restored, and its id follows from the founder in the membership.
     package mutating func adoptHistoryOfMembers() {
         history = membership.flatMap { HistoryID($0) } ?? history
     }
@@ -109,7 +122,8 @@ extension Inventory {
         shares(.zero, with: HistoryID(founder: founder))
     }
 
-    /// If a cluster begins with a backup, its first membership ends the backup's history.
+    /// Applies a configuration entry. If a cluster begins with a backup, its first membership ends
+    /// the backup's history.
     mutating func applyMembership(_ entry: Entry) {
         let former = membership.flatMap { HistoryID($0) }
         let present = ClusterMembership(decoding: entry.data).flatMap { HistoryID($0) }
@@ -119,8 +133,8 @@ extension Inventory {
 }
 
 extension HistoryID {
-    /// Two clusters that begin with the same backup have different founders. Nil before the cluster
-    /// is bootstrapped.
+    /// The id of the history that the membership's founder began. Two clusters that begin with the
+    /// same backup have different founders. Nil before the cluster is bootstrapped.
     init?(_ membership: ClusterMembership) {
         guard let founder = membership.bootstrapNode else { return nil }
         self.init(founder: founder)
@@ -156,8 +170,8 @@ extension NodeCore {
         }
     }
 
-    /// The first gossip is sent immediately after the start, because nobody can be elected before
-    /// clocks have been compared.
+    /// Sends this node's gossip if it is due. The first is sent immediately after startup, because
+    /// nobody can be elected before clocks have been compared.
     mutating func gossip(_ effects: inout Effects) {
         if let last = members.lastGossipAt,
             now.monotonic.milliseconds(since: last) < configuration.gossipInterval
@@ -172,7 +186,7 @@ extension NodeCore {
             settings: sharedSettings, log: logReport)
     }
 
-    /// A peer may be waiting for news of this node's log.
+    /// Makes the next tick send gossip, because a peer may be waiting for news of this node's log.
     mutating func gossipSoon() { members.lastGossipAt = nil }
 
     /// - Parameter level: the level of the log's last entry when this node began to lead. That
@@ -251,8 +265,10 @@ extension NodeCore {
         effects.events.append(.membersChanged(raft.voterSets))
     }
 
-    /// Whether the remaining members could still decide anything depends on which of them respond
-    /// after the request. Earlier responses don't count, because a node may have failed since.
+    /// Queues an operator's change, to be started once the members have had time to answer a
+    /// heartbeat. Whether the remaining members still form a quorum depends on which of them
+    /// respond after the request. Earlier responses don't count, because a node may have failed
+    /// since.
     mutating func requestChange(
         _ change: MembershipChange, for request: RequestID, _ effects: inout Effects
     ) {
@@ -269,8 +285,9 @@ extension NodeCore {
         members.requestedChanges = changes.filter { !begin($0, &effects) }
     }
 
-    /// A leader that would be removed hands over first. The request is then sent on to the
-    /// successor, which has yet to hear from the others.
+    /// Starts the change, or answers why it can't be made. A leader that would be removed transfers
+    /// leadership first. The request is then sent on to the successor, which has yet to hear from
+    /// the others.
     /// - Returns: false if the change has to wait.
     private mutating func begin(_ requested: RequestedChange, _ effects: inout Effects) -> Bool {
         guard requested.dueAt <= now.monotonic else { return false }

@@ -1,3 +1,7 @@
+// Reacts when this node becomes leader, loses its leadership, or follows a new leader. A new leader
+// starts its clock and schedules. A former leader stops calling the payment provider and answers
+// the requests that it can no longer serve.
+
 import Inventory
 import Primitives
 import Raft
@@ -32,7 +36,7 @@ extension NodeCore {
             return
         }
         if leader != raft.id { effects.events.append(.follows(leader, raft.term)) }
-        // The previous leader may never answer.
+        // Asks the new leader for the read indexes, because the previous leader may never answer.
         for read in reads.unanswered { raft.requestRead(read, effects: &raftEffects) }
         reads.measureSoon()
     }
@@ -41,7 +45,7 @@ extension NodeCore {
         effects.events.append(.becameLeader(raft.term))
         let last = lastHeadInLog
         clocks.beginLeadership(logTime: last.stamp, at: now)
-        if !Mutant.levelGoesBack.isPlanted { agreeOnFeatureLevel(inLog: last.level) }
+        adoptLevelOfLog(last.level)
         health.beginLeadership()
         space.beginLeadership(at: now.monotonic)
         expiry = ExpirySchedule()
@@ -49,8 +53,15 @@ extension NodeCore {
         features = FeatureSchedules()
     }
 
-    /// The log may have entries from earlier leaderships that are not applied yet. Stamps and
-    /// levels never fall from one entry to the next, so the last entry has the highest.
+    /// Keeps this leader from writing entries of a lower level than the log's last entry has.
+    private mutating func adoptLevelOfLog(_ level: FeatureLevel) {
+        if Mutant.levelGoesBack.isPlanted { return }
+        agreeOnFeatureLevel(inLog: level)
+    }
+
+    /// The feature level and stamp of the log's last entry with commands. The log may have entries
+    /// from earlier leaderships that are not applied yet. Stamps and levels never fall from one
+    /// entry to the next, so the last entry has the highest.
     private var lastHeadInLog: (level: FeatureLevel, stamp: WallTime) {
         let last = raft.lastPosition.index
         let applied = (level: inventory.appliedLevel, stamp: inventory.clock)

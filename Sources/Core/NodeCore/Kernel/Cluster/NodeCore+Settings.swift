@@ -1,3 +1,10 @@
+// Agrees on how long data is kept, although each node has its own settings.
+//
+// Deleting can't be undone, and any member may become the leader. So a leader deletes only what
+// every member's settings would delete. If two members keep the feed's changes for 7 days and the
+// third for 30, they are kept for 30. Members report their settings in their gossip. Members of
+// earlier versions don't, and count as agreeing.
+
 import Inventory
 package import Primitives
 import Raft
@@ -6,13 +13,13 @@ package import Wire
 /// What a node has last heard from a member, or knows about itself.
 package struct MemberNews: Hashable, Sendable {
     package let id: NodeID
-    /// Nil if the member has been silent since this node's start.
+    /// Nil if the member has been silent since this node started.
     package let heardAt: MonotonicTime?
     /// Nil also if the member runs an earlier version.
     package let settings: SharedSettings?
     /// Whether a leader was elected without the member, although it may have newer entries.
     package var mayHaveOnlyCopy = false
-    /// How long ago any other member is known to have heard from it. Nil if none is.
+    /// How long ago any other member last heard from this member. Nil if none is known to have.
     package var silenceAtOthers: Milliseconds?
 
     package init(id: NodeID, heardAt: MonotonicTime?, settings: SharedSettings?) {
@@ -20,10 +27,8 @@ package struct MemberNews: Hashable, Sendable {
     }
 }
 
-// Deleting can't be undone, and any member may become the leader. So a leader deletes only what
-// every member's settings would delete. Members of earlier versions count as agreeing.
 extension NodeCore {
-    /// Empty until the cluster is bootstrapped.
+    /// What this node knows about each member. Empty until the cluster is bootstrapped.
     package var memberNews: [MemberNews] {
         guard raft.membership.isBootstrapped else { return [] }
         return raft.membership.members.map { member in
@@ -43,7 +48,8 @@ extension NodeCore {
             digests: configuration.settingDigests)
     }
 
-    /// The longest times of the members that this node has heard from, and whether those are all.
+    /// The longest retention times among this node and the members that it has heard from, and
+    /// whether it has heard from all.
     var keepingTimes: (longest: KeepingTimes, areComplete: Bool) {
         var (longest, areComplete) = (ownTimes, true)
         if Mutant.ownAgesUsed.isPlanted { return (longest, true) }
@@ -64,8 +70,8 @@ extension NodeCore {
             endedHoldSeconds: configuration.expiryStep.replayWindowSeconds)
     }
 
-    /// The step of expiry that this node proposes. Holds end and are forgotten without waiting for
-    /// a silent member, because they would fill the memory.
+    /// The command with which this leader expires holds, and forgets those that ended long ago. It
+    /// doesn't wait for a silent member's settings, because the holds would fill the memory.
     var expiryStep: ExpireDue {
         var step = configuration.expiryStep
         step.replayWindowSeconds = keepingTimes.longest.endedHoldSeconds

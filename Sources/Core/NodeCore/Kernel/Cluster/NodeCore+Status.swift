@@ -1,8 +1,10 @@
+// What a node reports about itself to operators and health probes: its role, how fresh its state
+// is, the members, and what doesn't work.
+
 package import Inventory
 package import Primitives
 import Raft
 
-// Information for operators and probes.
 extension NodeCore {
     /// This node's role, in the terms of the HTTP contract.
     package var roleName: RoleName {
@@ -55,6 +57,7 @@ extension NodeCore {
     }
 
     /// The due refunds that the provider has refused to this leader, or lacks the money for.
+    /// Refunds that wait for a dispute are left out.
     package var blockedRefunds: Set<RefundID> {
         guard isLeading else { return [] }
         return payments.blockedRefunds.filter {
@@ -89,4 +92,31 @@ extension NodeCore {
         case .filesDamaged: return false
         }
     }
+}
+
+/// Something that doesn't work although the node answers. Probes, the status and the log report it.
+package enum Impairment: CaseIterable, Sendable {
+    // Impairments of the cluster, as far as this node knows.
+
+    /// Too many members are short of disk space, so new business is refused.
+    case storageFull
+    /// A member is short of memory, with the same effect.
+    case memoryFull
+    /// This leader can't commit anything.
+    case writesStalled
+    /// This leader's files are too far behind for more writes.
+    case overloaded
+    /// Members' states differ, so there is no leader.
+    case stateDisputed
+    /// The log has stamps from the future, so sales open and close too early.
+    case logClockAhead
+
+    // Impairments of this node.
+
+    /// Its disk is short of space, or rejects writes.
+    case diskFull
+    /// Its log takes too long to sync writes.
+    case logStalled
+    case clockDiffers
+    case filesDamaged
 }

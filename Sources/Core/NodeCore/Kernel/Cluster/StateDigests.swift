@@ -1,3 +1,10 @@
+// Detects replicas whose states have diverged. A digest is a sum of hashes over all rows, so it
+// must be the same on every node at the same log index.
+//
+// Each node remembers its digests of the last 8,192 entries, and peers report theirs. If a peer
+// reports its digest at index 500 while this node has applied 490, the comparison waits until this
+// node has applied 500, too.
+
 package import Primitives
 package import Wire
 
@@ -49,8 +56,8 @@ package struct StateDigests: Sendable {
         _ = own.offer(StateDigest(index: index, digest: digest))
     }
 
-    /// Takes a peer's digest of its own state. An older digest that was not compared yet is kept
-    /// instead.
+    /// Takes a peer's digest of its own state. If an older digest of that peer still waits to be
+    /// compared, the older one is kept.
     package mutating func claim(_ digest: StateDigest, by peer: NodeID) {
         guard let slot = peers.firstIndex(where: { $0.id == peer }) else { return }
         peers[slot].claim = peers[slot].claim ?? digest

@@ -1,3 +1,9 @@
+// Decides how far the log may be compacted (Raft paper §7).
+//
+// Suppose that every shard's file has the entries up to 9,000, and that this node had applied 6,000
+// ten minutes ago, which is the retention time. The log should then be compacted up to 6,000
+// (`targetIndex`). If it is still too large, it may be compacted up to 9,000 (`safeIndex`).
+
 package import Primitives
 
 /// Which entries may be removed from the front of a node's log: those whose changes are durable in
@@ -14,7 +20,7 @@ package struct LogRetention: Sendable {
     private static let momentsPerSpan = 16
 
     private let span: Milliseconds
-    /// For the last span and a little more, by rising time.
+    /// Oldest first. They cover the retention time and a little more.
     private var moments = Ring<Moment>(capacity: momentsPerSpan + 2)
     private var safeIndex = LogIndex.zero
 
@@ -36,15 +42,16 @@ package struct LogRetention: Sendable {
     package mutating func cut(
         safeThrough index: LogIndex, snapshot: LogIndex?, at now: MonotonicTime
     ) -> LogCut? {
-        let mayGo = min(index, snapshot ?? index)
-        guard mayGo > safeIndex else { return nil }
-        safeIndex = mayGo
+        let safe = min(index, snapshot ?? index)
+        guard safe > safeIndex else { return nil }
+        safeIndex = safe
         let old = moments.last { now.milliseconds(since: $0.time) >= span }
-        return LogCut(mayGo: mayGo, shouldGo: min(mayGo, old?.appliedIndex ?? .zero))
+        return LogCut(mayGo: safe, shouldGo: min(safe, old?.appliedIndex ?? .zero))
     }
 }
 
-/// A request to remove entries from the front of the log. The log only removes whole files.
+/// A request to compact the log, which removes entries from its front. The log only removes whole
+/// files.
 package struct LogCut: Hashable, Sendable {
     /// Entries up to here may be removed. The log removes them if it is larger than it should be.
     package var mayGo: LogIndex

@@ -1,9 +1,13 @@
+// Lets the leader propose work that is due although no request asks for it. Ten times a second it
+// checks each shard for holds that have expired and for old data, and proposes an `ExpireDue`
+// command, called a step, for each shard that has any. It also records a new feature level in the
+// log.
+
 import Inventory
 import Primitives
 import Raft
 import Wire
 
-// Work that a leader proposes on its own when it is due.
 extension NodeCore {
     mutating func proposeExpiries(_ effects: inout Effects) {
         guard let clock = clocks.log, raft.hasCommittedInTerm, space.ofCluster != .exhausted
@@ -15,14 +19,16 @@ extension NodeCore {
         if members.featureLevel.keepsFeed {
             let (times, areComplete) = keepingTimes
             let delay = clocks.feedDelay(at: now.monotonic).rawValue / 1_000
-            // The limit on the number of changes applies meanwhile, too.
+            // While a member's settings are unknown, no change is forgotten for its age. The limit
+            // on the number of changes still applies.
             step.feedSeconds =
                 areComplete ? UInt32(clamping: Int64(times.changeSeconds) + delay) : .max
         }
         let due = expiry.due(
             in: &inventory, for: step, by: clock.stamp(at: now.monotonic), members.featureLevel,
             now: now.monotonic)
-        // All these steps are in one entry, and buyers have to wait for it.
+        // The shards share the limit, because all these steps are in one entry, and buyers have to
+        // wait for it.
         step.limit = max(1, step.limit / UInt32(max(1, due.count)))
         for shard in due {
             let command: Command =
@@ -31,8 +37,9 @@ extension NodeCore {
         }
     }
 
-    /// The level that all members support is stored with the first entry that uses it. If nothing
-    /// is being sold, this proposes an entry without an effect.
+    /// Proposes an entry without an effect if all members support a newer feature level than the
+    /// log has. The level is stored with the first entry that uses it, and an idle cluster would
+    /// have no such entry.
     mutating func proposeLevel(_ effects: inout Effects) {
         guard members.featureLevel > inventory.appliedLevel, members.featureLevel.isStored,
             raft.hasCommittedInTerm, proposals.count == 0
@@ -41,16 +48,16 @@ extension NodeCore {
     }
 }
 
-/// When the leader looks for due work, and which shards already have a proposed step.
+/// When the leader checks for due work, and which shards already have a proposed step.
 struct ExpirySchedule: Sendable {
-    /// Nil: look immediately.
-    private var lookedAt: MonotonicTime?
-    private var underWay: [ShardID] = []
+    /// Nil if the leader should check immediately.
+    private var checkedAt: MonotonicTime?
+    private var inFlight: [ShardID] = []
     /// The log's last entry when `catchUp` last proposed commands.
     var catchUpIndex = LogIndex.zero
 
     func isLookDue(at now: MonotonicTime, every interval: Milliseconds) -> Bool {
-        lookedAt.map { now.milliseconds(since: $0) >= interval } ?? true
+        checkedAt.map { now.milliseconds(since: $0) >= interval } ?? true
     }
 
     /// The shards that have work due by `time` and no step in progress.
@@ -58,22 +65,22 @@ struct ExpirySchedule: Sendable {
         in inventory: inout Inventory, for step: ExpireDue, by time: WallTime,
         _ level: FeatureLevel, now: MonotonicTime
     ) -> [ShardID] {
-        lookedAt = now
+        checkedAt = now
         var due: [ShardID] = []
-        for shard in inventory.shards where !underWay.contains(shard) {
+        for shard in inventory.shards where !inFlight.contains(shard) {
             if let next = inventory.nextDue(shard, for: step, by: level), next <= time {
                 due.append(shard)
             }
         }
-        underWay += due
+        inFlight += due
         return due
     }
 
     /// Called when the shard's step has been applied. If thousands of holds end together, one step
-    /// is not enough, so the leader looks again immediately.
+    /// is not enough, so the leader checks again immediately.
     mutating func stepped(_ shard: ShardID) {
-        guard let place = underWay.firstIndex(of: shard) else { return }
-        underWay.remove(at: place)
-        lookedAt = nil
+        guard let slot = inFlight.firstIndex(of: shard) else { return }
+        inFlight.remove(at: slot)
+        checkedAt = nil
     }
 }

@@ -1,3 +1,13 @@
+// Refuses new commands before the members run out of memory.
+//
+// Every member has the same state, so their memories fill up together, and the fullest member
+// counts. With a limit of 8 GB, memory is scarce from 6 GB, and new holds are refused. It is
+// exhausted from 7 GB, and only commands that end something are accepted, such as payments
+// (`SpaceNeed`).
+//
+// The leader refuses before it proposes. Applying an entry never depends on memory, because all
+// members must apply it alike.
+
 import Inventory
 import Primitives
 import Raft
@@ -15,8 +25,8 @@ struct MemoryState: Sendable {
     /// may not include them yet.
     fileprivate var promised = (bytes: 0, until: MonotonicTime.zero)
 
-    /// To recover, a node needs a sixteenth of its limit more. Otherwise, its state would change
-    /// with every buffer that is freed.
+    /// Updates this node's report. To count as recovered, a node must be below the threshold by a
+    /// sixteenth of its limit. Otherwise, its state would change with every buffer that is freed.
     fileprivate mutating func note(_ use: MemoryUse, neededBytes: Int) {
         let (before, margin) = (own?.headroom ?? .ample, use.bytesMax / 16)
         let headroom: Headroom =
@@ -33,17 +43,17 @@ struct MemoryState: Sendable {
     }
 }
 
-// Every member has the same state, so their memories fill up together. The leader refuses before it
-// proposes. Applying an entry never depends on memory, because all members must apply it alike.
 extension NodeCore {
-    /// A member that is down doesn't stop the sale with its last report.
+    /// Older reports are ignored, so that a member that is down doesn't stop the sale with its last
+    /// one.
     private static let reportAgeMax = Milliseconds.seconds(10)
-    /// By then every member has measured and reported what it has applied.
+    /// Within this time, every member has measured and reported what it has applied.
     private static let reportDelayMax = Milliseconds.seconds(1)
     private static let endedHoldBytesTypical = 84
-    /// A seat's state, version and claim, and its share of the tables and maps that are made later.
+    /// The memory for one seat of a new event: its state, version and claim, and its share of the
+    /// tables and maps that are made later.
     private static let bytesPerSeat = 16
-    /// A layout's tables, for each byte of its encoding.
+    /// The memory for a layout's tables, for each byte of its encoding.
     private static let bytesPerImportedByte = 16
 
     /// Whether any member is short of memory.
@@ -58,6 +68,7 @@ extension NodeCore {
         effects.events.append(.memory(headroom, neededBytes: neededBytes, use))
     }
 
+    /// Finds the fullest member. Called with each tick.
     mutating func watchMemory() {
         // All current holds may end without an order, and are then remembered for a while.
         let live = inventory.activeHolds * Self.endedHoldBytesTypical
@@ -98,7 +109,8 @@ extension NodeCore {
         guard memory.promised.bytes + bytes <= memory.ofCluster.spareBytes else {
             return .memoryFull
         }
-        // Promises that follow each other closely end together, or they would add up for ever.
+        // A small promise doesn't extend the deadline of earlier ones, or a stream of promises
+        // would add up for ever.
         if memory.promised.bytes == 0 || bytes >= memory.ofCluster.spareBytes / 64 {
             memory.promised.until = now.monotonic + Self.reportDelayMax
         }

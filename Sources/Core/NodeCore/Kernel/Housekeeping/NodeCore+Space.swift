@@ -1,3 +1,9 @@
+// Keeps a node running when disks fill up.
+//
+// Each disk's headroom is ample, scarce or exhausted. While it is scarce on a majority, new holds
+// are refused, but payments and releases still finish. A follower whose disk is exhausted ignores
+// new entries, and a leader that is short of space transfers leadership to a member that has more.
+
 import Inventory
 import Primitives
 import Raft
@@ -9,15 +15,16 @@ struct SpaceState: Sendable {
     private(set) var own = Headroom.ample
     /// The space that the leader can count on, as of the last tick.
     fileprivate(set) var ofCluster = Headroom.ample
-    /// The time from which a leader that is short of space may hand over.
+    /// The earliest time at which a leader that is short of space may transfer leadership.
     fileprivate var mayHandOverAt = MonotonicTime.zero
 
     /// - Parameter freeBytesMin: below this, space is scarce; below a quarter of it, exhausted. 0:
     ///   only a full disk is short of space.
     init(freeBytesMin: Int) { self.freeBytesMin = freeBytesMin }
 
-    /// To recover, a disk that is short of space needs an eighth more than the limit. Otherwise, a
-    /// disk near its limit would change its state with every file that is written or deleted.
+    /// Updates `own`. To count as recovered, a disk that is short of space needs an eighth more
+    /// than the limit. Otherwise, a disk near its limit would change its state with every file that
+    /// is written or deleted.
     fileprivate mutating func note(freeBytes: Int) {
         let enough = freeBytesMin + freeBytesMin / 8
         if freeBytes == 0 || freeBytes < (own == .exhausted ? enough : freeBytesMin) / 4 {
@@ -34,10 +41,9 @@ struct SpaceState: Sendable {
     }
 }
 
-// When a disk fills up, new business is refused while there is still space to finish the rest. The
-// node itself keeps running.
 extension NodeCore {
-    /// How many times its usual limit a follower may keep in memory while it can't apply entries.
+    /// While a follower can't apply entries, it may keep this many times `tailBytesMax` of them in
+    /// memory.
     private static let unappliedTailsMax = 8
 
     /// How long a leader that could not hand over waits before it tries again.
@@ -71,7 +77,8 @@ extension NodeCore {
             && raft.cachedBytes > Self.unappliedTailsMax * configuration.raft.tailBytesMax
     }
 
-    /// If a leader's own disk fills up, it hands over to a member with more space.
+    /// Called with each tick. If a leader's own disk fills up, it transfers leadership to a member
+    /// with more space.
     mutating func watchSpace(_ effects: inout Effects) {
         guard isLeading else { return }
         space.ofCluster = headroomOfCluster
@@ -91,7 +98,8 @@ extension NodeCore {
         try? raft.transferLeadership(to: successor, effects: &raftEffects)
     }
 
-    /// A majority must be able to store each entry, and so must the leader.
+    /// The headroom that the leader can count on. A majority must be able to store each entry, and
+    /// so must the leader.
     @inline(__always) private var headroomOfCluster: Headroom {
         space.own == .exhausted ? .exhausted : headroomOfMajority
     }

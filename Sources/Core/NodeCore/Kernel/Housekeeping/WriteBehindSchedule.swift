@@ -1,13 +1,14 @@
 // Decides when changed rows go to the storage thread, which writes them to SQLite.
 //
 // No buyer waits for this, because the log has already made their change durable. The rows are
-// written so that the log can be cut, and so that a start has little to replay. Waiting even saves
-// work, because a row that changes twice in the meantime is written only once.
+// written so that the log can be compacted, and so that a restart has little to replay. Waiting
+// even saves work, because a row that changes twice in the meantime is written only once.
 //
 // Shards are written one at a time, so that no step takes long. The one furthest behind comes
-// first, even if it hasn't changed, because the log can only be cut up to the oldest file's index.
+// first, even if it hasn't changed, because the log can only be compacted up to the oldest file's
+// index.
 //
-// A file must never be ahead of this node's log, or a start after a power failure would find rows
+// A file must never be ahead of this node's log, or a restart after a power failure would find rows
 // without their entries. Yet a node can apply an entry before its own disk has it, because other
 // members may form the majority. So rows are taken from the inventory when they are due, and handed
 // over later, once their entries are on this node's disk. Waiting for both conditions at once would
@@ -18,7 +19,7 @@ package import Primitives
 
 /// The rows on their way to the files, and the requests that wait until they are there.
 package struct WriteBehindSchedule: Sendable {
-    /// Rows taken at the same time.
+    /// The changed rows that were taken from the inventory at one applied index.
     private struct Batch {
         var appliedIndex: LogIndex
         var deltas: [ShardDelta]
@@ -36,6 +37,7 @@ package struct WriteBehindSchedule: Sendable {
     private struct Pace {
         /// The time between the writes of two shards.
         var interval: Milliseconds
+        /// With this many changed rows, the next shard is written without waiting.
         var rowsEarly: Int
     }
 
@@ -43,7 +45,7 @@ package struct WriteBehindSchedule: Sendable {
     package var rowsBeingWritten = 0
     private var flushes: [RequestID] = []
     private var snapshot = Snapshot.none
-    /// The position of a shard whose rows are taken ahead of the others'.
+    /// The index of a shard whose rows are taken ahead of the others'.
     private var hurried: Int?
     private var staged = Ring<Batch>()
     private var rowsStaged = 0
@@ -55,7 +57,7 @@ package struct WriteBehindSchedule: Sendable {
     /// counted. Only new entries add rows.
     private var waiting: (rows: Int, index: LogIndex)?
 
-    /// Begins with the inventory as it is after a start. If a shard's file was behind the others,
+    /// Begins with the inventory as it is after startup. If a shard's file was behind the others,
     /// the shard may already have changed rows. If it has none, its file is still at its old index.
     package init(
         _ inventory: Inventory, _ configuration: NodeCoreConfiguration, at now: MonotonicTime
@@ -78,7 +80,7 @@ package struct WriteBehindSchedule: Sendable {
     package mutating func beginSnapshot() { snapshot = .begins }
 
     /// Takes the shard's rows next, even if no entry has been applied since they were last taken.
-    mutating func hurry(shardAt place: Int) { hurried = place }
+    mutating func hurry(shardAt shardIndex: Int) { hurried = shardIndex }
 
     /// Makes the next iteration take all rows there are.
     package mutating func scheduleImmediately() { takenAt = .zero }
@@ -92,18 +94,19 @@ package struct WriteBehindSchedule: Sendable {
         }
         guard let due = due(appliedIndex, now) else { return }
         waiting = nil
-        // Otherwise the other shards would never be written.
+        // A hurried shard doesn't restart the interval, or the other shards would never be written.
         if hurried.take() == nil { takenAt = now }
         var batch = Batch(
             appliedIndex: appliedIndex, deltas: [], rows: 0, flushes: flushes, snapshot: snapshot)
         flushes = []
         snapshot = .none
-        for place in due {
+        for shardIndex in due {
             guard
-                let delta = inventory.takeDelta(of: inventory.shards[place], idle: .writePosition),
-                delta.changes.count > 0 || delta.appliedIndex > takenIndexes[place]
+                let delta = inventory.takeDelta(
+                    of: inventory.shards[shardIndex], idle: .writePosition),
+                delta.changes.count > 0 || delta.appliedIndex > takenIndexes[shardIndex]
             else { continue }
-            takenIndexes[place] = delta.appliedIndex
+            takenIndexes[shardIndex] = delta.appliedIndex
             batch.rows += delta.changes.count
             batch.deltas.append(delta)
         }
@@ -111,7 +114,7 @@ package struct WriteBehindSchedule: Sendable {
         staged.append(batch)
     }
 
-    /// The positions of the shards whose rows are due now. Nil if none are.
+    /// The indexes of the shards whose rows are due now. Nil if none are.
     private func due(_ appliedIndex: LogIndex, _ now: MonotonicTime) -> Range<Int>? {
         if !flushes.isEmpty || snapshot == .begins { return takenIndexes.indices }
         if let hurried { return hurried..<hurried + 1 }
@@ -139,9 +142,10 @@ package struct WriteBehindSchedule: Sendable {
     package mutating func handOver(
         durableIndex: LogIndex, _ effects: inout Effects
     ) -> LogIndex? {
-        while let first = staged.first,
-            first.appliedIndex <= durableIndex || Mutant.rowsBeforeLog.isPlanted
-        {
+        while let first = staged.first {
+            var isInLog = first.appliedIndex <= durableIndex
+            plant(.rowsBeforeLog) { isInLog = true }
+            guard isInLog else { break }
             _ = staged.popFirst()
             rowsStaged -= first.rows
             rowsBeingWritten += first.rows

@@ -1,3 +1,5 @@
+// The answers that the core gives to clients' requests. `API` turns them into HTTP responses.
+
 package import Inventory
 package import PaymentProtocol
 package import Primitives
@@ -27,7 +29,7 @@ package enum Answer: Sendable {
     case outcome(Outcome)
     /// The payment is still in progress after the request's timeout: 202.
     indirect case paymentUnderWay(OrderView)
-    /// The same, but the buyer or the seller has to act first.
+    /// The payment is still in progress, and the buyer or the seller has to act first.
     indirect case paymentAwaits(OrderView, PaymentStep)
     /// The purchase has no token, but the provider needs one.
     case tokenMissing
@@ -60,7 +62,7 @@ package enum Answer: Sendable {
     case outcomeUnknown
 }
 
-/// The places where a request can name seats.
+/// The parts of a request that can name seats.
 package enum SeatList: Sendable {
     /// The request's usual list.
     case main
@@ -100,7 +102,7 @@ package enum Unavailability: Hashable, Sendable {
     case membersAreOlder
 }
 
-/// The step that a payment waits for.
+/// Who has to act before a payment can go on.
 package enum PaymentStep: Sendable {
     /// The buyer has to act at the provider, and keeps their seats until then.
     case buyer(PaymentAction, until: WallTime)

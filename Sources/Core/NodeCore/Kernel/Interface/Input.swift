@@ -1,3 +1,10 @@
+// The interface between the core and its host, which is the server or the simulator. The host
+// passes each `Input` to `NodeCore.handle`, and carries out the `Effects`.
+//
+// Gossip is the status report that nodes send each other. A delta is a shard's changed rows on
+// their way to its SQLite file. Cold orders are orders of archived events that are kept only in
+// those files.
+
 package import Inventory
 package import PaymentProtocol
 package import Primitives
@@ -19,13 +26,13 @@ package enum Input: Sendable {
     case durable(DurabilityReport)
     case fetched(LogFetch, entries: [Entry])
     case provider(ProviderCallID, ProviderResult)
-    /// Rows handed over and not yet written.
+    /// The number of rows that the storage thread has received and not yet written.
     case writeBehindBacklog(rows: Int)
-    /// A delta that shelves orders is in this shard's file.
+    /// A delta that makes orders cold is now in this shard's file.
     case shelved(ShardID)
-    /// Answers to the first of `Effects.pastQueries`, or to all of them.
+    /// Answers to some or all of `Effects.coldOrderQueries`, starting with the first.
     case past([PastAnswer], failed: [PastQuery])
-    /// Some shelved orders are not what was written.
+    /// Some cold orders in the files are not what was written.
     case pastDamaged
     /// The free space on the disk that the node writes to.
     case freeSpace(bytes: Int)
@@ -37,7 +44,7 @@ package enum Input: Sendable {
     /// Everything up to here is durable in every shard's file. `snapshot` is the oldest snapshot
     /// that a member may still be taking from this node.
     case checkpointed(LogIndex, snapshot: LogIndex?)
-    /// The log's files now begin after this entry.
+    /// The log was compacted, and its files now begin after this entry.
     case logCut(LogPosition)
     /// A snapshot of the cluster's state at this entry is on this node's disk, complete and
     /// verified.
@@ -60,14 +67,14 @@ package struct Effects: Sendable {
     package var fetches: [LogFetch] = []
     package var replies: [Reply] = []
     package var deltas: [ShardDelta] = []
-    /// Marks in the write-behind queue, after `deltas`.
+    /// Requests to report with `Input.flushed` once `deltas` and all earlier rows are written.
     package var flushMarks: [RequestID] = []
-    /// The host must answer them with one `Input.past`.
+    /// The host must read these from the files, and answer with one `Input.coldOrdersLoaded`.
     package var pastQueries: [PastQuery] = []
     /// Once `deltas` are written, every shard's file is at this entry, and a snapshot begins there.
     package var snapshot: LogPosition?
-    /// A leader whose log no longer has the entries that this node needs, or any member if this
-    /// node's shelved orders are damaged. This node needs its snapshot. Repeated until
+    /// The member whose snapshot this node needs. That is a leader that has compacted the entries
+    /// which this node lacks, or any member if this node's cold orders are damaged. Repeated until
     /// `snapshotArrived`.
     package var snapshotSource: NodeID?
     package var logCut: LogCut?
@@ -104,7 +111,7 @@ package enum NodeEvent: Hashable, Sendable {
     case lostLeadership(Term)
     case follows(NodeID, Term)
     case leaderUnknown(Term)
-    /// According to the log, which another leader may still correct.
+    /// The members have changed according to the log, which another leader may still correct.
     case membersChanged(VoterSets)
     /// This node was removed from the cluster, according to its own log or to another node.
     case removed
@@ -124,7 +131,7 @@ package enum NodeEvent: Hashable, Sendable {
     case commitStalled(Milliseconds)
     /// This node's disk is filling up, or has space again.
     case diskSpace(Headroom, freeBytes: Int)
-    /// The same for its memory.
+    /// This node's memory is filling up, or has space again.
     case memory(Headroom, neededBytes: Int, MemoryUse)
     /// Members' states differ at this index, and no majority is known to agree, so there is no
     /// leader.
@@ -148,7 +155,7 @@ package enum NodeEvent: Hashable, Sendable {
     case providerUnreachable(PaymentDriver.Subject, reason: String)
 }
 
-/// What has become of a node's doubt about the end of its log.
+/// The stages of a node that may have lost the last entries of its log (`LogDoubt.swift`).
 package enum DoubtStage: Hashable, Sendable {
     /// It votes only for the newest log of all voters.
     case waiting

@@ -1,16 +1,19 @@
+// The requests that a client can make to the core: writes, reads and an operator's commands. `API`
+// builds them from HTTP requests.
+
 package import Inventory
 package import PaymentProtocol
 package import Primitives
 package import Raft
 
-/// Identifies a request between the shell that received it and the core that answers it. The shell
+/// Identifies a request between the host that received it and the core that answers it. The host
 /// chooses the id and maps it back to a connection.
 package struct RequestID: Hashable, Sendable {
     package var rawValue: UInt64
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
     // swift-format-ignore: NoLeadingUnderscores
-    /// `Dictionary` calls this in place of SipHash, which only numbers from outside need.
+    /// `Dictionary` calls this instead of SipHash. Clients don't choose these ids, so that is safe.
     package func _rawHashValue(seed: Int) -> Int {
         Int(truncatingIfNeeded: mix64(rawValue ^ UInt64(truncatingIfNeeded: seed)))
     }
@@ -69,8 +72,8 @@ package indirect enum WriteOperation: Sendable {
     case payOutRefund(
         RefundID, reference: String, method: String? = nil, expectedAmount: Int64? = nil)
     case webhook(ProviderNotice)
-    /// One request under two keys. If applied state remembers the first operation's key, use that
-    /// operation, otherwise the second.
+    /// One request in two forms, with different idempotency keys. If applied state remembers the
+    /// first operation's key, that operation is used, otherwise the second.
     case remembered(WriteOperation, otherwise: WriteOperation)
     case keys(KeyCommand)
     case setShop(Shop)
@@ -81,8 +84,8 @@ package indirect enum WriteOperation: Sendable {
 /// A venue whose layout has already been validated and encoded.
 package struct NewVenue: Sendable {
     package var content: PublishVenue
-    /// Already split into the pieces that its parts will have, because the node's thread has no
-    /// time to split a large layout.
+    /// The encoded layout, already split into the pieces that its parts will have, because the
+    /// node's thread has no time to split a large layout.
     package let layout: [[UInt8]]
     /// Whether the layout can only be read at feature level 8 or above.
     package let hasMarks: Bool
@@ -193,7 +196,8 @@ package struct NewPayment: Sendable {
     package var paymentBits: UInt128
     package var orderBits: UInt128
     @Rare package var annotations: Annotations?
-    /// Whether the new holder's address was ignored. The hold's then stays, for the same name.
+    /// Whether the request's email address was ignored. If the holder's name is unchanged, the
+    /// order then keeps the hold's address.
     package var keepsAddress = false
     /// The price that the buyer was shown.
     package var expectedAmount: Int64?
@@ -245,7 +249,8 @@ package struct ProviderNotice: Sendable {
     }
 }
 
-/// The history in which an organizer saw the event that they are changing.
+/// The history in which an organizer saw the event that they are changing. A history is all states
+/// since a cluster was founded or restored, so a revision means something else in another one.
 package enum SeenHistory: Hashable, Sendable {
     /// They don't say what they have seen.
     case any
@@ -298,7 +303,7 @@ package struct EventOrderQuery: Sendable {
     }
 }
 
-/// A reader's position in the feed, and the history that it belongs to.
+/// A reader's cursor: its position in the feed, and the history that the position belongs to.
 package struct FeedPlace: Hashable, Sendable {
     package var history: HistoryID
     package var position: FeedPosition
@@ -317,7 +322,8 @@ package struct FeedQuery: Sendable {
         /// At the next change.
         case latest
         case after(FeedPlace)
-        /// Where a restore left the reader's history. The page is empty, and only names the place.
+        /// Where a restore left the reader's history. The page is empty, and only carries the
+        /// cursor.
         case restored(from: FeedPlace?)
     }
     /// Where the page starts.
@@ -341,7 +347,8 @@ package struct EventQuery: Sendable {
     /// 1…200.
     package var limit: Int
     package var hasUnlisted = false
-    /// The event of a key that has one. The list is then that event, whatever else is asked.
+    /// Set if the requester's key is limited to one event. The list is then that event, whatever
+    /// else is asked.
     package var only: EventID?
     /// Events already found for this page, if `after` is a position within it.
     var found: [EventView] = []

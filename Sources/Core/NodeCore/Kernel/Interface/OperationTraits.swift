@@ -1,3 +1,8 @@
+// Classifies each operation, so that the general checks needn't list operations themselves. The
+// subject is the thing that an operation names, which decides who may make it. The priority decides
+// how early it is rejected under overload. A command's `SpaceNeed` decides whether it is accepted
+// when disks or memory are nearly full.
+
 import Inventory
 
 /// What the node must know about an operation before it looks at the details.
@@ -28,8 +33,8 @@ struct OperationTraits {
     let subject: Subject
     let precedence: Precedence
 
-    fileprivate init(_ subject: Subject, _ precedence: Precedence) {
-        (self.subject, self.precedence) = (subject, precedence)
+    fileprivate init(_ subject: Subject, _ priority: Precedence) {
+        (self.subject, self.precedence) = (subject, priority)
     }
 }
 
@@ -57,7 +62,7 @@ extension WriteOperation {
         case .giveOrder(let change): .init(.order(change.order), .backOffice)
         case .correctOrder(let change): .init(.order(change.order), .backOffice)
         case .erasePersonalData(let erasure): .init(.personalData(erasure), .backOffice)
-        case .settlePayment(let word): .init(.payment(word.payment), .payment)
+        case .settlePayment(let report): .init(.payment(report.payment), .payment)
         case .payOutRefund(let refund, _, _, _): .init(.refund(refund), .payment)
         case .webhook(let notice): .init(.notice(notice.subject), .payment)
         case .keys(.issue(let key)): .init(.key(.issue(key)), .backOffice)
@@ -111,11 +116,12 @@ enum SpaceNeed {
 }
 
 extension Command {
-    /// The attempts to pay for a hold that are accepted even when memory is exhausted.
+    /// This many attempts to pay for one hold are accepted even when memory is exhausted.
     private static let lastAttemptsMax = 2
 
-    /// The need belongs to the command, because an operation's commands depend on the state. For
-    /// example, a webhook either ends a payment or is kept as a new row.
+    /// How much space the command needs. This belongs to the command rather than the operation,
+    /// because an operation's commands depend on the state. For example, a webhook either ends a
+    /// payment or is kept as a new row.
     func spaceNeed(in inventory: borrowing Inventory) -> SpaceNeed {
         switch self {
         case .system(.importVenuePart), .system(.publishVenue), .system(.feature(.drawingPart)),
@@ -146,6 +152,40 @@ extension Command {
             .shard(_, .erasePersonalData):
             return .reserved
         case .signed: return unsigned.spaceNeed(in: inventory)
+        }
+    }
+}
+
+/// Which requests come first under overload. If a payment can't continue, the sale loses the seats
+/// that are being paid for. Organizers, on the other hand, can wait until a rush is over.
+package enum Precedence: Sendable {
+    /// Requests from organizers, accountants and shops' databases. Also places in a waiting room,
+    /// because nobody should lose a seat for them.
+    case backOffice
+    /// New holds, and what buyers look at.
+    case sale
+    /// Everything that ends a hold: its payment, its release, or news from the provider. Also
+    /// requests that can end a rush.
+    case payment
+
+    /// The queue depth from which requests of this priority are rejected. With a `limit` of 1,000,
+    /// that is 750 for the back office, 1,000 for the sale and 1,250 for payments.
+    package func share(of limit: Int) -> Int {
+        switch self {
+        case .backOffice: limit - limit / 4
+        case .sale: limit
+        case .payment: limit + limit / 4
+        }
+    }
+}
+
+extension Operation {
+    /// How early the request is rejected under overload.
+    package var precedence: Precedence {
+        switch self {
+        case .write(let operation): operation.traits.precedence
+        case .read(let operation, _): operation.traits.precedence
+        case .administer: .payment
         }
     }
 }

@@ -1,3 +1,15 @@
+// Connects the log to `PaymentDriver`, which calls the payment provider. To drive a payment is to
+// keep calling until the provider's answer is final.
+//
+// A purchase of 90 EUR passes through this file three times:
+//
+// - `BeginPayment` is applied, and `follow` tells the driver to start.
+// - The provider answers that it has taken 90 EUR, and `receiveProviderResult` proposes
+//   `ObservePayment`.
+// - That command is applied, and `follow` answers the waiting request with the order.
+//
+// Refunds take the same path, but no request waits for them.
+
 import Inventory
 import PaymentProtocol
 import Primitives
@@ -81,7 +93,8 @@ extension NodeCore {
         }
     }
 
-    /// If seats were exchanged, more refunds may be due than the one that the command names.
+    /// Handles the other refunds that a command has made due. If seats were exchanged, there may be
+    /// more than the one that the command names.
     private mutating func noteFurtherRefunds(of shard: ShardID, _ effects: inout Effects) {
         for refund in inventory.takeFurtherRefunds(of: shard) { noteRefund(refund, &effects) }
     }
@@ -104,9 +117,9 @@ extension NodeCore {
             return
         }
         effects.events.append(.paymentSettled(payment.id, payment.status))
-        let isAsked =
+        let matchesPayment =
             observation.amount == payment.amount && observation.currency == payment.currency
-        if !isAsked, let found = observation.captured {
+        if !matchesPayment, let found = observation.captured {
             effects.events.append(.paymentMismatched(payment.id, found: found))
         }
         noteRefund(observation.refund, &effects)
@@ -146,7 +159,7 @@ extension NodeCore {
         return payments.action(for: payment.id).map { .buyer($0, until: payment.deadline) }
     }
 
-    /// Called when a command may have made this refund due.
+    /// Reports the refund and starts to drive it, if a command has just made it due.
     private mutating func noteRefund(_ id: RefundID, _ effects: inout Effects) {
         guard let refund = inventory.refund(id), refund.status == .due, !refund.isPassedOn else {
             return
@@ -155,7 +168,8 @@ extension NodeCore {
         drive(refund)
     }
 
-    /// Money that sellers collect themselves is not driven, because only the seller knows about it.
+    /// Starts to drive the payment, unless a seller collects the money, because then only the
+    /// seller knows about it.
     private mutating func drive(_ payment: PaymentDetails, isNew: Bool = false) {
         guard isLeading, payment.provider != PaymentRow.external else { return }
         payments.drive(
@@ -166,8 +180,8 @@ extension NodeCore {
         if isLeading, !refund.isByHand { payments.drive(.refund(refund.id), at: now.monotonic) }
     }
 
-    /// If the buyer is back, or the provider has sent news, asks the payment's provider
-    /// immediately.
+    /// Asks the provider about a payment soon, if the operation shows that something has happened:
+    /// the buyer has repeated their purchase, or the provider has sent a webhook.
     mutating func heed(_ operation: WriteOperation) {
         if case .webhook(let notice) = operation {
             if isRestored, case .refund(let id, _, _, false) = notice.subject, isOurs(id),
@@ -200,8 +214,8 @@ extension NodeCore {
         case .mismatched(let payment, let found):
             effects.events.append(.paymentMismatched(payment, found: found))
         case .observed(let observation):
-            let word = observation.withReadableCause(at: members.featureLevel)
-            enqueue(.shard(word.payment.shard, .observePayment(word)), &effects)
+            let report = observation.withReadableCause(at: members.featureLevel)
+            enqueue(.shard(report.payment.shard, .observePayment(report)), &effects)
         case .refunded(let report):
             let observation = report.readable(at: members.featureLevel)
             // Older members don't know that refunds can fail, so the provider is asked again later.
@@ -215,7 +229,7 @@ extension NodeCore {
         }
     }
 
-    /// The log gets the reason, because any node may be asked why the refund waits.
+    /// Records in the log why a refund is delayed, because any node may be asked for the reason.
     private mutating func noteDelay(
         of id: RefundID, _ result: ProviderResult, _ effects: inout Effects
     ) {
@@ -253,9 +267,10 @@ extension NodeCore {
         for purchase in paymentWaiters.removeAll(for: id) { answer(purchase, of: id, &effects) }
     }
 
-    /// Money has arrived late for a hold that the buyer has released. If the seats are free, the
-    /// rules would book them, as they do for a hold that expired. So the order is cancelled first,
-    /// and then the rules refund the money.
+    /// The cancellation that must be proposed before this command. Nil unless money has arrived
+    /// late for a hold that the buyer has released. If the seats are free, the rules would book
+    /// them, as they do for a hold that expired. So the order is cancelled first, and then the
+    /// rules refund the money.
     func cancellation(before command: Command) -> Command? {
         guard case .shard(let shard, .observePayment(let observation)) = command,
             observation.status == .succeeded, !observation.isPledged,
@@ -267,8 +282,8 @@ extension NodeCore {
         return .shard(shard, .cancelOrder(cancellation))
     }
 
-    /// If the provider is slow, the purchase is answered with a 202, and its order is settled
-    /// later.
+    /// Answers purchases that have waited too long for a slow provider. They get a 202, and their
+    /// orders are settled later.
     mutating func expireTimeouts(_ effects: inout Effects) {
         for (purchase, payment) in paymentWaiters.expire(at: now.monotonic) {
             answer(purchase, of: payment, &effects)

@@ -1,7 +1,13 @@
+// Turns a purchase (`POST …/commit`) into the command that pays for a hold.
+//
+// The request's form decides which. A buyer's card token becomes `BeginPayment`, and the leader
+// then calls the provider. A till that already has 45 EUR in cash gets `BookPaid`, which books the
+// seats at once. A till that is still collecting gets `BeginPayment` for the provider `external`,
+// which nobody calls.
+
 import Inventory
 import Primitives
 
-/// Turns a commit into the command that begins its payment.
 extension NodeCore {
     mutating func plan(_ payment: NewPayment) -> Plan {
         let command = command(of: payment)
@@ -15,12 +21,14 @@ extension NodeCore {
         {
             return .refuse(.limitExceeded(.payments(max: UInt32(Self.paymentsMax))))
         }
+        // An offer to a wish that a restore has kept can't be bought while its sale is paused.
         if isRestored, isOurs(payment.hold), inventory.isUncheckedOffer(payment.hold),
             judge(.shard(shard, command)) == nil
         {
             return .refuse(.saleClosed(.paused))
         }
-        // The old seats would have to stay as they are for as long as the pay-later order lasts.
+        // An exchange can't be a pay-later order, because the old seats would have to stay as they
+        // are for as long as that order lasts.
         if case .paying(_, isPayLater: true) = payment.form, isOurs(payment.hold),
             let terms = inventory.hold(payment.hold)?.terms,
             terms.exchange != nil || terms.move != nil
@@ -34,6 +42,7 @@ extension NodeCore {
         case .token(let token) where !token.isEmpty && !takesOwnPayments: return plan
         case .token where configuration.paysInWindow: return requiringLevel(plan)
         case .token:
+            // Without a token, only a free hold can be bought.
             let hold = isOurs(payment.hold) ? inventory.hold(payment.hold) : nil
             guard hold?.amount ?? 0 > 0, judge(.shard(shard, command)) == nil else {
                 return requiringLevel(plan)
@@ -78,7 +87,7 @@ extension NodeCore {
         return .beginPayment(command)
     }
 
-    /// The limit for one hold. Each payment is kept as long as its order, and needs several calls
-    /// to the provider.
+    /// The most payments that one hold may have. Each payment is kept as long as its order, and
+    /// needs several calls to the provider.
     private static let paymentsMax = 50
 }

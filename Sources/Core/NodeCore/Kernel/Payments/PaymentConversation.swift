@@ -1,18 +1,23 @@
+// What `PaymentDriver` remembers about one open payment. The series of calls to the provider for
+// one payment is called a conversation. Usually it has two steps, create and confirm. If an answer
+// is lost, the driver pauses and then polls to find out what has happened.
+
 import Inventory
 import PaymentProtocol
 import Primitives
 
-/// How far the calls for one payment have come.
 extension PaymentDriver {
     enum State {
-        /// The next call is due at this time. → `due`
+        /// The next call is made at this time, when the state becomes `due`.
         case resting(until: MonotonicTime, next: Step)
-        /// The call is made once leadership is confirmed. → `calling`, or `resting` if it is not
+        /// The call waits until leadership is confirmed, and the state becomes `calling`. If that
+        /// fails, it returns to `resting`.
         case due(Step)
-        /// Waits for the provider's answer. → `reported` if it is final, otherwise `resting`
+        /// Waits for the provider's answer. A final answer leads to `reported`, any other to
+        /// `resting`.
         case calling(ProviderCall.Request)
-        /// The final answer is on its way into the log, which ends the conversation. → `resting` if
-        /// the payment is still open afterwards
+        /// The final answer is on its way into the log, which ends the conversation. If the payment
+        /// is still open afterwards, the state returns to `resting`.
         case reported(next: Step)
     }
 
@@ -59,7 +64,8 @@ extension PaymentDriver {
         var actionLooks = 0
         /// The proof that the buyer has brought from the provider's window since the last call.
         @Rare var proof: PaymentProof?
-        /// Whether no call about the payment has reached the provider, under any leader.
+        /// Whether it is certain that no call about the payment has reached the provider, under any
+        /// leader.
         var isUnheardOf = false
     }
 }
@@ -82,5 +88,35 @@ extension ProviderCall.Request {
         case .create, .confirm, .fetch, .refund: .poll
         case .cancel: .fetch
         }
+    }
+}
+
+/// Limits how many payments are retried while the provider doesn't answer any calls. Otherwise,
+/// each of thousands of open payments would be retried every other second. That would take the
+/// leader's time, and the connections of buyers who start to pay now. After the provider's first
+/// answer, there is no limit.
+struct RetryLimit: Sendable {
+    /// Consecutive calls without an answer, for any payments.
+    private var failures = 0
+    private var windowEndsAt = MonotonicTime.zero
+    private var remaining = 0
+
+    private static let failuresMin = 64
+    private static let retriesMax = 4
+    private static let window = Milliseconds(100)
+    /// How long a payment waits if it may not be retried now.
+    static let pause = Milliseconds(1_000)
+
+    mutating func note(_ result: ProviderResult) {
+        failures = result.isUsable ? 0 : failures + 1
+    }
+
+    /// Whether a payment may be retried now. If so, the retry is counted.
+    mutating func takesRetry(at now: MonotonicTime) -> Bool {
+        guard failures >= Self.failuresMin else { return true }
+        if windowEndsAt <= now { (windowEndsAt, remaining) = (now + Self.window, Self.retriesMax) }
+        guard remaining > 0 else { return false }
+        remaining -= 1
+        return true
     }
 }

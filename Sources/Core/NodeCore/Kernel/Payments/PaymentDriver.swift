@@ -49,10 +49,11 @@ package struct PaymentDriver: Sendable {
     }
 
     private static let pollInterval = Milliseconds(1_000)
-    /// The first interval while the buyer has to act. It doubles twice.
+    /// The first interval between polls while the buyer has to act. It doubles twice.
     private static let actionPollInterval = Milliseconds(10_000)
     private static let backoffMin = Milliseconds(250)
-    /// At most 2 s, so a lost call's result is known 10 s after the provider answers again.
+    /// The backoff grows to 2 s at most, so a lost call's result is known 10 s after the provider
+    /// answers again.
     private static let backoffDoublingsMax = 3
 
     private var conversations: [PaymentID: Conversation] = [:]
@@ -88,8 +89,8 @@ package struct PaymentDriver: Sendable {
         guard !resumption.isOver else { return }
         for _ in 0..<Self.resumedMax {
             guard let payment = inventory.nextOpenPayment(&resumption) else { return }
-            guard conversations[payment.id] == nil, !Mutant.paymentsNotResumed.isPlanted
-            else { continue }
+            guard conversations[payment.id] == nil else { continue }
+            if Mutant.paymentsNotResumed.isPlanted { continue }
             drive(.payment(payment.id), reference: payment.reference, at: now)
         }
     }
@@ -258,7 +259,8 @@ package struct PaymentDriver: Sendable {
         conversation.state = .calling(request)
         conversations[id] = conversation
         if case .create(let payment) = request {
-            // After a lost answer or another leader's call, we first want to see what exists.
+            // Only the first call may confirm at once. After a lost answer or another leader's
+            // call, we first want to see what exists.
             asked.confirmsAtOnce = conversation.isUnheardOf && payment.status != .cancelling
         }
         return asked
@@ -272,7 +274,7 @@ package struct PaymentDriver: Sendable {
             return nil
         }
         payment.reference = finding.reference
-        // The provider has had the token since the buyer was asked to act.
+        // The provider has had the token since the buyer was asked to act, so it isn't sent again.
         if payment.deadlineRule == .cancelOnceMoved, step == .confirm { payment.token = "" }
         let isOverdue = payment.status == .cancelling
         return switch step {
@@ -315,7 +317,8 @@ package struct PaymentDriver: Sendable {
         case .absent:
             return miss(id, request, at: now)
         case .notTaken(let reason):
-            // It is too late to ask for money, and nobody has. So the buyer gets the hold back.
+            // The deadline has passed, and no call has reached the provider. So nothing was
+            // charged, and the buyer gets the hold back.
             let isUnheardOf = conversations[id]?.isUnheardOf ?? false
             if isUnheardOf, inventory.payment(id)?.status == .cancelling {
                 return report(.nothingPaid(for: id, .tryAgain), request)
@@ -325,31 +328,30 @@ package struct PaymentDriver: Sendable {
             // The provider may have the payment with different terms.
             conversations[id]?.finding = .refusal(cause)
             return fail(id, then: request.look, reason, at: now)
-        case .unknown where Mutant.lostAnswerDeclines.isPlanted:
-            return report(.nothingPaid(for: id), request)
         case .unknown(let reason):
+            if Mutant.lostAnswerDeclines.isPlanted { return report(.nothingPaid(for: id), request) }
             return fail(id, then: request.look, reason, at: now)
         case .refunded, .refundPending, .refundFailed:
             return fail(id, then: request.look, "received a refund instead of a payment", at: now)
         }
     }
 
-    /// The effect of an answer if a notice settled the payment during the call. A report that a
-    /// payment took money always counts.
+    /// Handles an answer that arrives after a webhook has already settled the payment. A report
+    /// that a payment took money always counts.
     private func lateAnswer(
         _ result: ProviderResult, for id: PaymentID, _ inventory: Inventory
     ) -> Verdict {
         guard case .payment(let found) = result, found.status == .succeeded,
             let observation = ObservePayment(payment: id, found: found)
         else { return .goesOn }
-        // By now, the payment may be only in the file.
+        // By now, the payment may have left memory with its order.
         guard let payment = inventory.payment(id), payment.status == .succeeded else {
             return .observed(observation)
         }
         return payment.reference == found.reference ? .goesOn : .mismatched(id, found: found)
     }
 
-    /// The provider shows a payment under our payment's id.
+    /// Handles the answer that the provider has a payment under our payment's id.
     private mutating func take(
         _ found: ProviderPayment, for id: PaymentID, _ request: ProviderCall.Request,
         in inventory: Inventory, at now: MonotonicTime
@@ -376,8 +378,8 @@ package struct PaymentDriver: Sendable {
             if case .mismatch = before { return .goesOn }
             return found.status == .succeeded ? .goesOn : .mismatched(id, found: found)
         }
-        if Mutant.cancelNotAsked.isPlanted, payment?.status == .cancelling {
-            return report(.nothingPaid(for: id), request)
+        if payment?.status == .cancelling {
+            if Mutant.cancelNotAsked.isPlanted { return report(.nothingPaid(for: id), request) }
         }
         conversations[id]?.failures = 0
         if found.status == .requiresAction {
@@ -399,7 +401,7 @@ package struct PaymentDriver: Sendable {
         return .goesOn
     }
 
-    /// The provider says that it has no such payment.
+    /// Handles the answer that the provider has no such payment.
     private mutating func miss(
         _ id: PaymentID, _ request: ProviderCall.Request, at now: MonotonicTime
     ) -> Verdict {
@@ -436,8 +438,8 @@ package struct PaymentDriver: Sendable {
         conversations[id]?.failures = failures + 1
         let doublings = min(failures, Self.backoffDoublingsMax)
         let span = Self.backoffMin.rawValue << Int64(doublings)
-        let early = span * Int64(id.bits & 63) / 128
-        rest(id, for: Milliseconds(span - early), then: step, at: now)
+        let jitter = span * Int64(id.bits & 63) / 128
+        rest(id, for: Milliseconds(span - jitter), then: step, at: now)
         return failures == 0 ? .unreachable(.payment(id), reason: reason) : .goesOn
     }
 

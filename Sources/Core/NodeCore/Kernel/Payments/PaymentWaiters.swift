@@ -1,3 +1,6 @@
+// Keeps the purchase requests that wait for the payment provider. Each is answered when its payment
+// ends, or with a 202 after its timeout.
+
 package import Inventory
 package import Primitives
 
@@ -18,8 +21,8 @@ package struct PaymentWaiters: Sendable {
     private var requests: [PaymentID: [Purchase]] = [:]
     package private(set) var count = 0
 
-    /// Buyers repeat a purchase a few times. Somebody who repeats it thousands of times must not
-    /// take the others' places.
+    /// The most requests that may wait for one payment. Buyers repeat a purchase a few times.
+    /// Somebody who repeats it thousands of times must not crowd out the others.
     private static let perPaymentMax = 16
 
     package init() {}
@@ -50,12 +53,12 @@ package struct PaymentWaiters: Sendable {
         while let first = queue.first, first.until <= now {
             _ = queue.popFirst()
             guard let waiting = requests[first.payment],
-                let place = waiting.firstIndex(where: { $0.request == first.request })
+                let index = waiting.firstIndex(where: { $0.request == first.request })
             else { continue }
-            requests[first.payment]?.remove(at: place)
+            requests[first.payment]?.remove(at: index)
             if waiting.count == 1 { requests[first.payment] = nil }
             count -= 1
-            expired.append((waiting[place], first.payment))
+            expired.append((waiting[index], first.payment))
         }
         return expired
     }

@@ -1,3 +1,6 @@
+// The calls that the core asks its host to make to the payment provider, their results, and how a
+// result becomes a command for the log.
+
 package import Inventory
 package import PaymentProtocol
 package import Primitives
@@ -11,8 +14,9 @@ package struct ProviderCallID: Hashable, Comparable, Sendable {
     }
 }
 
-/// A call that the shell makes for the core. The keys that we give the provider are derived from
-/// our own ids. So if this leader or a later one repeats a call, it finds the result of the first.
+/// A call that the host makes for the core. The idempotency keys that we give the provider are
+/// derived from our own ids. So if this leader or a later one repeats a call, it finds the result
+/// of the first.
 package struct ProviderCall: Sendable {
     /// A request to the provider.
     package indirect enum Request: Sendable {
@@ -144,8 +148,8 @@ extension ObservePayment {
 }
 
 extension DeclineCause {
-    /// Both enumerations use the same words. There are two of them because the state machine knows
-    /// no protocol.
+    /// Both enumerations have the same raw values. There are two of them because the state machine
+    /// knows no protocol.
     package init(_ reason: DeclineReason?) {
         self = reason.flatMap { DeclineCause(rawValue: $0.rawValue) } ?? .declined
     }
@@ -165,4 +169,39 @@ extension Dispute {
             reference: found.reference, status: status,
             amount: found.currency == payment.currency ? found.amount : payment.amount)
     }
+}
+
+extension NodeCore {
+    /// Whether this cluster was restored from a backup. The provider may then have made refunds
+    /// that this cluster has forgotten.
+    var isRestored: Bool { inventory.continuesBackup || configuration.beganWithBackup }
+}
+
+extension ProviderCall {
+    /// The call for a refund. Nil if the provider shouldn't be asked for it now.
+    ///
+    /// Suppose that 20 EUR of a payment were refunded after the backup was made. The restored
+    /// cluster doesn't know that. So it sends the refunds that it does know with each call, and the
+    /// payment program can tell that 20 EUR have already gone back. It asks for a payment's refunds
+    /// one after the other. Otherwise two of them could count the same forgotten money, or one
+    /// could mistake the other for such money.
+    init?(_ call: ProviderCallID, for id: RefundID, in inventory: Inventory, isRestored: Bool) {
+        guard let refund = inventory.refund(id), refund.awaitsProvider else { return nil }
+        self.init(id: call, request: .refund(refund))
+        guard isRestored else { return }
+        if Mutant.earlierRefundsIgnored.isPlanted { return }
+        let all = inventory.refunds(ofPayment: refund.payment)
+        guard all.first(where: \.awaitsProvider)?.id == id else { return nil }
+        let settled = all.filter { $0.status == .confirmed && !$0.isByHand }
+        // If the list is too long, none is sent, because any refund that it left out would count as
+        // forgotten.
+        guard settled.count <= SettledRefund.countMax else { return }
+        settledRefunds = settled.map {
+            SettledRefund(id: $0.id.text, reference: $0.reference, amount: $0.amount)
+        }
+    }
+}
+
+extension RefundView {
+    var awaitsProvider: Bool { status == .due && !isByHand }
 }

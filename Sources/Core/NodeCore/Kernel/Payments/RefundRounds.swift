@@ -1,9 +1,12 @@
+// Paces the refund calls to the payment provider. If a cancelled show owes 20,000 refunds, the
+// leader makes at most 16 calls at once, and 200 a second, until all are settled.
+
 import Inventory
 import Primitives
 
 /// The refunds' share of the provider's capacity.
 package enum RefundShare {
-    /// Refund calls in progress at once. All other calls are for payments.
+    /// The most refund calls that may be in flight at once. All other calls are for payments.
     package static let callsMax = 16
 }
 
@@ -24,7 +27,7 @@ struct RefundRounds: Sendable {
     private static let urgentMax = 1_024
 
     /// Refunds in progress, and when each was requested.
-    private var underWay: [RefundID: MonotonicTime] = [:]
+    private var inFlight: [RefundID: MonotonicTime] = [:]
     /// Refunds that the provider refused when it was last asked. It may change its mind, or a
     /// person may return the money.
     private(set) var refused: Set<RefundID> = []
@@ -34,6 +37,7 @@ struct RefundRounds: Sendable {
     /// Thousands of refunds may wait for the same balance. Only the first ones are reported.
     private static let refusalsReportedMax = 16
     /// Refunds that became due one at a time, because somebody cancelled an order or paid too late.
+    /// They go ahead of the round.
     private var urgent = Ring<RefundID>()
 
     private var round = ShardWalk()
@@ -42,8 +46,8 @@ struct RefundRounds: Sendable {
     /// Consecutive rounds that settled nothing.
     private var unproductiveRounds = 0
 
-    /// How many calls may be in progress: one after a failure, and one more after each answer.
-    private var width = RefundShare.callsMax
+    /// How many calls may be in flight: one after a failure, and one more after each answer.
+    private var concurrency = RefundShare.callsMax
     /// Consecutive calls without an answer.
     private var failures = 0
     private var failedAt = MonotonicTime.zero
@@ -51,9 +55,9 @@ struct RefundRounds: Sendable {
     /// When the next call would be due if no call had been made early.
     private var dueAt = MonotonicTime.zero
 
-    /// Whether a call may begin.
+    /// Whether a call may begin. The rate limit allows a burst of `callsMax` calls.
     private func isOpen(at now: MonotonicTime) -> Bool {
-        underWay.count < width && pausedUntil <= now
+        inFlight.count < concurrency && pausedUntil <= now
             && dueAt <= now + Milliseconds(Self.interval.rawValue * Int64(RefundShare.callsMax))
     }
 
@@ -61,7 +65,7 @@ struct RefundRounds: Sendable {
         isOpen(at: now) && (!urgent.isEmpty || !round.isOver || nextRoundAt <= now)
     }
 
-    var isResting: Bool { underWay.isEmpty && urgent.isEmpty && round.isOver }
+    var isResting: Bool { inFlight.isEmpty && urgent.isEmpty && round.isOver }
 
     // MARK: what is due
 
@@ -73,7 +77,7 @@ struct RefundRounds: Sendable {
         noteMore(at: now)
     }
 
-    /// The inventory has more due refunds.
+    /// Called when the inventory has more due refunds.
     mutating func noteMore(at now: MonotonicTime) {
         round.goOn()
         unproductiveRounds = 0
@@ -86,8 +90,8 @@ struct RefundRounds: Sendable {
         if round.isOver, nextRoundAt <= now { round = ShardWalk() }
         let wasOver = round.isOver
         while let refund = urgent.popFirst() ?? inventory.nextDueRefund(&round) {
-            guard underWay[refund] == nil else { continue }
-            underWay[refund] = now
+            guard inFlight[refund] == nil else { continue }
+            inFlight[refund] = now
             dueAt = max(dueAt, now) + Self.interval
             return refund
         }
@@ -106,7 +110,7 @@ struct RefundRounds: Sendable {
     mutating func resolve(
         _ refund: RefundID, _ result: ProviderResult, at now: MonotonicTime
     ) -> PaymentDriver.Verdict {
-        guard underWay[refund] != nil else { return .goesOn }
+        guard inFlight[refund] != nil else { return .goesOn }
         let reason: String
         switch result {
         // The refund counts as in progress until the log has the result.
@@ -125,8 +129,8 @@ struct RefundRounds: Sendable {
         case .refused(let text, _): return refuse(refund, text)
         case .absent, .payment: return refuse(refund, "the provider can't refund this")
         }
-        let isNews = failed(refund, at: now)
-        return isNews ? .unreachable(.refund(refund), reason: reason) : .goesOn
+        let isFirstFailure = failed(refund, at: now)
+        return isFirstFailure ? .unreachable(.refund(refund), reason: reason) : .goesOn
     }
 
     /// A refusal says nothing about other refunds, so their rounds continue as before.
@@ -145,41 +149,42 @@ struct RefundRounds: Sendable {
     }
 
     /// The refund's call was not made, because it was settled in the meantime.
-    mutating func drop(_ refund: RefundID) { underWay[refund] = nil }
+    mutating func drop(_ refund: RefundID) { inFlight[refund] = nil }
 
     /// The provider has answered the refund's call.
     mutating func answered(_ refund: RefundID) {
-        underWay[refund] = nil
+        inFlight[refund] = nil
         refused.remove(refund)
         unfunded.remove(refund)
         failures = 0
         pausedUntil = .zero
-        width = min(RefundShare.callsMax, width + 1)
+        concurrency = min(RefundShare.callsMax, concurrency + 1)
     }
 
     /// The call was not made.
     mutating func withdraw(_ refund: RefundID, at now: MonotonicTime) {
-        guard underWay.removeValue(forKey: refund) != nil else { return }
+        guard inFlight.removeValue(forKey: refund) != nil else { return }
         urgent.append(refund)
         pausedUntil = max(pausedUntil, now + Self.pauseMin)
     }
 
-    /// It is unknown whether the call had an effect.
+    /// Handles a call that may or may not have had an effect.
     /// - Returns: whether it is the first of several failures in a row.
     private mutating func failed(_ refund: RefundID, at now: MonotonicTime) -> Bool {
         refused.remove(refund)
         // Calls that began before the first failure say nothing new.
-        guard let askedAt = underWay.removeValue(forKey: refund), askedAt >= failedAt else {
+        guard let askedAt = inFlight.removeValue(forKey: refund), askedAt >= failedAt else {
             return false
         }
-        width = 1
+        concurrency = 1
         failedAt = now
         pausedUntil = now + Self.pause(after: failures, share: Int64(refund.bits & 63))
         failures += 1
         return failures == 1
     }
 
-    /// - Parameter share: a number from 0 to 63 that decides how much the pause is shortened.
+    /// An exponential backoff.
+    /// - Parameter jitter: a number from 0 to 63 that shortens the pause by up to half.
     private static func pause(after failures: Int, share: Int64) -> Milliseconds {
         let span = pauseMin.rawValue << Int64(min(failures, doublingsMax))
         return Milliseconds(span - span * share / 128)

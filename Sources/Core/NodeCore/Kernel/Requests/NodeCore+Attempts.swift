@@ -1,4 +1,5 @@
-// Makes a call's answer final, although its client or edge may have made several attempts.
+// Makes a call's answer final, although its client or the edge proxy may have made several
+// attempts.
 //
 // Suppose that a shop hands an order to Bob. The first attempt is stuck in a follower, so the edge
 // makes a second one, which succeeds. Then the shop hands the order to Cy. If the first attempt
@@ -75,7 +76,7 @@ struct RecentCalls: Sendable {
     fileprivate var heard = LeadershipStamp.none
 
     fileprivate static let lifetime = Milliseconds.seconds(60)
-    /// An edge makes seven attempts at most.
+    /// The most attempts that may wait for one call. An edge proxy makes seven attempts at most.
     fileprivate static let waitingMax = 16
 
     mutating func record(_ heartbeat: Heartbeat) {
@@ -113,7 +114,7 @@ extension NodeCore {
             return false
         }
         var state = calls.states[attempt.call]
-        if Mutant.answeredCallRepeated.isPlanted, case .answered? = state { state = nil }
+        plant(.answeredCallRepeated) { if case .answered? = state { state = nil } }
         switch state {
         case .open(let waiting)? where waiting.count < RecentCalls.waitingMax:
             calls.states[attempt.call] = .open(waiting: waiting + [request])
@@ -138,9 +139,9 @@ extension NodeCore {
 
     private func isCurrent(_ stamp: LeadershipStamp) -> Bool {
         var isOfThisTerm = stamp.term == raft.term
-        if Mutant.oldTermAttemptServed.isPlanted { isOfThisTerm = true }
+        plant(.oldTermAttemptServed) { isOfThisTerm = true }
         var isRemembered = calls.forgottenRound.map { stamp.round > $0 } ?? true
-        if Mutant.forgottenAttemptServed.isPlanted { isRemembered = true }
+        plant(.forgottenAttemptServed) { isRemembered = true }
         return isOfThisTerm && isRemembered
     }
 

@@ -1,9 +1,16 @@
+// Resolves the names in a request for a hold against the event's layout. Clients name seats and
+// sections, such as "STALLS-A-1", and commands number them.
+//
+// Besides naming seats, a request may let the cluster pick them, take them from an allotment,
+// choose ticket types, or exchange the seats of an order. An exchange for seats of another event is
+// called a move.
+
 package import Inventory
 import Primitives
 
 /// A hold request's options besides named seats, before their names are resolved.
 package struct NewHoldOptions: Sendable {
-    /// Its sections have not been looked up yet.
+    /// Asks the cluster to choose the seats. Its sections are still the names in `sections`.
     package var pick: SeatPick?
     package var sections: [String] = []
     package var allotment: AllotmentKey?
@@ -43,12 +50,15 @@ extension NodeCore {
         }
         switch seats(exchange.seats, in: former?.layout ?? layout) {
         case .success(let seats):
-            // Older members don't check who has the seats, and could not read it.
+            // `changesHands` is left out while members are older, because they don't check who has
+            // the seats, and could not read the field.
             let wanted = SeatExchange(
                 order: exchange.order, seats: seats,
                 changesHands: options.mayChangeHands
                     && (isMove || members.featureLevel.keepsHolders))
-            if members.featureLevel.inheritsTicketTypes, !Mutant.typeNotInherited.isPlanted {
+            var inheritsTypes = members.featureLevel.inheritsTicketTypes
+            plant(.typeNotInherited) { inheritsTypes = false }
+            if inheritsTypes {
                 resolved.exchangedTypes = inventory.ticketTypes(of: wanted)
             }
             guard isMove else {
@@ -67,14 +77,15 @@ extension NodeCore {
         return resolved
     }
 
-    /// The change in the venue's spelling, and in a form that older members can read if it has one.
+    /// The change with its names spelled as in the venue's layout, and in a form that older members
+    /// can read if it has one.
     func resolve(_ change: AmendEvent) -> AmendEvent {
         let change =
             knowsAllCommitted ? change.withoutIdleRemovals(at: members.featureLevel) : change
         return inventory.event(change.event).map { change.spelled(as: $0.content.layout) } ?? change
     }
 
-    /// The seller's prices, and the event's prices for other seats. If the request is repeated,
+    /// The price of each seat: the seller's price, or else the event's. If the request is repeated,
     /// these are the event's prices when the hold was made. Nil if the seller gave no prices, and
     /// if the seats are still to be chosen.
     func amounts(of details: HoldDetails, in hold: NewHold) -> [Int64]? {
@@ -94,12 +105,12 @@ extension NewHold {
         let names = $seats
         return withUnsafeTemporaryAllocation(of: SeatIndex.self, capacity: names.count) { buffer in
             var unknown: [Int] = []
-            for place in 0..<names.count {
-                let seat = names.withText(at: place) { name in
+            for index in 0..<names.count {
+                let seat = names.withText(at: index) { name in
                     layout.index(ofSeat: name)
                         ?? layout.seat(lookingLike: String(decoding: name, as: UTF8.self))
                 }
-                if let seat { buffer[place] = seat } else { unknown.append(place) }
+                if let seat { buffer[index] = seat } else { unknown.append(index) }
             }
             guard unknown.isEmpty else { return .failure(.init(positions: unknown)) }
             let seats = UnsafeBufferPointer(rebasing: buffer[..<names.count])

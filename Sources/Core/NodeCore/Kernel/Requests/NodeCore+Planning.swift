@@ -1,3 +1,10 @@
+// Plans a write: turns a client's request into the command that the leader will propose.
+//
+// A request for the seat "STALLS-A-1" becomes a `HoldSeats` command with that seat's number. A
+// request for an unknown seat becomes an answer instead, and needs no entry. So does a command that
+// a member with an older feature level couldn't read. Planning only reads the applied state. The
+// rules decide the outcome later, when the entry is applied.
+
 import Inventory
 import PaymentProtocol
 import Primitives
@@ -11,7 +18,8 @@ enum Plan {
     case importVenue([Command])
     /// The write names something that applied state doesn't have, or asks for nothing new.
     case answer(Answer)
-    /// Applied state doesn't have the subject of a provider's notice, so the notice is kept.
+    /// A provider's webhook names nothing in applied state, so this command stores it for
+    /// operators.
     case keep(Command)
     /// Apply this command first, and then plan the write again.
     case step(Command)
@@ -124,14 +132,15 @@ extension NodeCore {
                 return .refuse(refusal)
             }
             if members.featureLevel == .current { return plan }
-            // A ticket proves that the members can read tickets.
+            // The ticket doesn't count toward the command's level, because its waiting room proves
+            // that the members can read tickets.
             command.ticketBits = nil
             return requiringLevel(plan, command.featureLevel)
         case .failure(let unknown): return .answer(.unknownSeats(unknown.positions))
         }
     }
 
-    /// Whether a request with the same key has been answered before.
+    /// Whether a request with the same idempotency key has been answered before.
     private mutating func remembers(_ operation: WriteOperation) -> Bool {
         switch plan(operation) {
         case .propose(let command): judge(command)?.isKeyReplay == true
@@ -152,21 +161,23 @@ extension NodeCore {
         case .any: true
         case .named(let history): history == inventory.history
         case .unnamed:
-            // During an upgrade, other members still create such tags.
+            // Versions that name no history still create such revision tags during an upgrade.
             !inventory.continuesBackup
                 && (configuration.beganEmpty || !members.featureLevel.hasHistoriesInTags)
         }
     }
 
-    /// The refund's id, if the order's payment were returned. The provider may know that id
-    /// already, if this cluster was restored from another cluster's backup.
+    /// The id for a refund of the order's last successful payment. It is derived from the payment,
+    /// so the provider may know it already, if this cluster was restored from another cluster's
+    /// backup.
     private func refund(of order: OrderID) -> RefundID? {
         inventory.order(order)?.payments.last { payment in
             payment.status == .succeeded && inventory.refund(payment.id.refund) == nil
         }?.id.refund
     }
 
-    /// The command, if the id can exist here and every member can read the command.
+    /// The plan to propose the command, if the id can exist here and every member can read the
+    /// command.
     mutating func proposal<Kind>(
         _ command: ShardCommand, of id: ResourceID<Kind>, _ subject: Missing
     ) -> Plan {
@@ -188,6 +199,8 @@ extension NodeCore {
         return requiringLevel(.propose(command), command.featureLevel)
     }
 
+    /// A dry run: the command's outcome at `time` if it would change nothing, and nil if it would
+    /// change the state.
     mutating func judge(_ command: Command, at time: WallTime = .zero) -> Outcome? {
         inventory.judge(command, at: time, by: members.featureLevel)
     }
@@ -205,7 +218,7 @@ extension NodeCore {
         return outcome
     }
 
-    /// Seat names only have a meaning in the event's layout.
+    /// Plans a command about named seats. The names only have a meaning in the event's layout.
     private mutating func plan(
         _ event: EventID, _ names: [String], _ command: ([SeatIndex]) -> ShardCommand
     ) -> Plan {
@@ -259,7 +272,7 @@ extension NodeCore {
         let commands = ImportVenuePart.parts(venue.layout, of: content.venue).map {
             SystemCommand.importVenuePart($0)
         }
-        // There are too many imports at once, so the first part would be refused.
+        // If there are too many imports at once, the first part would be refused.
         if let first = commands.first,
             case .refused(let refusal)? = judge(.system(first))
         {
@@ -268,10 +281,11 @@ extension NodeCore {
         return .importVenue((commands + [publish]).map { .system($0) })
     }
 
-    /// If a notice is about one of our payments, it becomes an observation. If it says nothing new,
-    /// or arrives while the payment is in progress, it is only acknowledged. All others are kept.
-    /// If the notice is about another amount, the provider itself is asked as long as the payment
-    /// is open, because it may still take our payment.
+    /// Plans a provider's webhook. If it is about one of our payments, it becomes a command that
+    /// records the result. If it says nothing new, or the payment is still in progress, it is only
+    /// acknowledged. All others are stored for operators. If the notice is about another amount,
+    /// the provider itself is asked as long as the payment is open, because it may still take our
+    /// payment.
     private mutating func plan(_ notice: ProviderNotice) -> Plan {
         switch notice.subject {
         case .payment(let id, let found):
@@ -283,15 +297,16 @@ extension NodeCore {
             guard let observation = ObservePayment(payment: id, found: found) else {
                 return .answer(.outcome(.done))
             }
-            let word = observation.withReadableCause(at: members.featureLevel)
-            // A buyer who has released the hold gets the money back.
-            if word.status == .succeeded, found.isAsked(by: payment),
+            let report = observation.withReadableCause(at: members.featureLevel)
+            // A late payment for a move needs a new pledge, unless the buyer has released the hold.
+            // They then get the money back.
+            if report.status == .succeeded, found.isAsked(by: payment),
                 inventory.hold(payment.hold)?.status != .released,
-                let step = pledge(forLate: id, word.reference)
+                let step = pledge(forLate: id, report.reference)
             {
                 return step
             }
-            return proposal(.observePayment(word), of: id, .payment)
+            return proposal(.observePayment(report), of: id, .payment)
         case .refund(let refund, let reference, let amount, let hasFailed):
             guard isOurs(refund), let due = inventory.refund(refund) else { return keep(notice) }
             let observation = ObserveRefund(
@@ -299,20 +314,22 @@ extension NodeCore {
                 wait: notice.isDisputed ? .dispute : nil
             ).readable(at: members.featureLevel)
             let command = Command.shard(refund.shard, .observeRefund(observation))
-            let isNews = inventory.judge(command, at: .zero, by: .current) == nil
+            let hasChanged = inventory.judge(command, at: .zero, by: .current) == nil
             // After a restore, a refund with this id may have paid only a part, so the provider is
-            // asked (`heed`). Nobody asks about a refund that a person or a bank has settled.
-            if isRestored, !hasFailed, due.status == .due || !isNews {
+            // asked (`pollProviderIfNeeded`). Nobody asks about a refund that a person or a bank
+            // has settled.
+            if isRestored, !hasFailed, due.status == .due || !hasChanged {
                 return .answer(.outcome(.done))
             }
             // If part of a refund failed, it is treated like a failure of the whole refund, because
             // a person has to look at it.
             guard hasFailed || due.amount == amount else { return keep(notice) }
-            // Only a later feature level could record it.
-            if isNews, judge(command) != nil { return keep(notice) }
+            // The notice is new, but only a later feature level could record it.
+            if hasChanged, judge(command) != nil { return keep(notice) }
             return proposal(.observeRefund(observation), of: refund, .refund)
         case .dispute(let id, let found):
-            // Providers disable an endpoint that doesn't accept their webhooks for a day.
+            // A dispute that can't be recorded is stored rather than refused, because providers
+            // disable an endpoint that doesn't accept their webhooks for a day.
             guard members.featureLevel.hasDisputes, isOurs(id),
                 let payment = inventory.payment(id)
             else { return keep(notice) }
@@ -356,7 +373,8 @@ extension NodeCore {
 
 // Further requests from sellers.
 extension NodeCore {
-    /// The plan, if every member can read its command.
+    /// The plan, if every member has this feature level. Otherwise the answer that members are
+    /// older.
     func requiringLevel(_ plan: Plan, _ level: FeatureLevel = .fifth) -> Plan {
         guard case .propose = plan, members.featureLevel < level else { return plan }
         return .answer(.unavailable(.membersAreOlder))

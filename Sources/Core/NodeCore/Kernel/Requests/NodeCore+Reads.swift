@@ -50,8 +50,11 @@ extension NodeCore {
             prepare(operation)
             answer(request, read(operation), &effects)
         case .answer(let waiter, let outcome, let term):
-            // In a later term, another leader may have confirmed the read.
-            if isLeading && raft.term == term || Mutant.refusalOutlivesTerm.isPlanted {
+            // The refusal only counts in the term in which it was found. In a later term, another
+            // leader may have confirmed the read.
+            var leadsSameTerm = isLeading && raft.term == term
+            plant(.refusalOutlivesTerm) { leadsSameTerm = true }
+            if leadsSameTerm {
                 deliver(outcome, to: waiter, &effects)
             } else {
                 answer(waiter, notLeading, &effects)
@@ -91,8 +94,8 @@ extension NodeCore {
         giveUp(reads.expire(askedBefore: oldest), &effects)
     }
 
-    /// Users' holds are requested for only a few events, so only those events keep an index of
-    /// them.
+    /// Builds the index of an event's holds by user, if the read needs it. Users' holds are
+    /// requested for only a few events, so only those events keep such an index.
     private mutating func prepare(_ operation: ReadOperation) {
         if case .userHolds(_, let event) = operation, isOurs(event) {
             inventory.findHolds(ofEvent: event)
@@ -215,7 +218,8 @@ extension NodeCore {
                 next: last.map { EventPosition(startsAt: $0.startsAt, event: $0.event) }))
     }
 
-    /// Comparing this many names takes a few milliseconds.
+    /// The most events that one step of a search examines. Comparing this many names takes a few
+    /// milliseconds.
     private static let eventsScannedMax = 1_000
 
     /// The first elements, at most `limit`. There are fewer if they have many parts, because all

@@ -12,7 +12,7 @@
 // that fails only because of the time, such as the purchase of a hold that is due to expire, goes
 // into the log anyway, because only the log says what time it is.
 //
-// Batches need no timer. While four entries are under way, new commands gather for the next one. So
+// Batches need no timer. While four entries are in flight, new commands gather for the next one. So
 // batches grow with the load, and a hold that arrives alone leaves at once.
 //
 // `unavailable` (503) promises that the request had no effect. The node can't promise that while
@@ -25,13 +25,15 @@ import Raft
 import Wire
 
 extension NodeCore {
-    /// Buyers' local reads and operators' requests are accepted however long the queue is.
-    /// - Parameter isConfirmed: whether this node's leadership was confirmed after it arrived.
+    /// Takes a client's request, and rejects it if the node is overloaded. Buyers' local reads and
+    /// operators' requests are accepted however long the queue is.
+    /// - Parameter isConfirmed: whether this node's leadership was confirmed after the request
+    ///   arrived.
     mutating func submit(
         _ request: ClientRequest, isConfirmed: Bool = false, _ effects: inout Effects
     ) {
         let depth = queueDepth
-        // Below the smallest share, nothing is rejected, so the request's precedence isn't needed.
+        // Below the smallest share, nothing is rejected, so the request's priority isn't needed.
         let isFull =
             depth >= Precedence.backOffice.share(of: configuration.queueDepthMax)
             && depth >= request.operation.precedence.share(of: configuration.queueDepthMax)
@@ -49,9 +51,10 @@ extension NodeCore {
                 return
             }
             submit(operation, from: request.id, &effects)
-        case .read(let operation, .linearizable) where Mutant.readNotConfirmed.isPlanted:
-            readLocally(operation, for: request.id, &effects)
         case .read(let operation, .linearizable):
+            if Mutant.readNotConfirmed.isPlanted {
+                return readLocally(operation, for: request.id, &effects)
+            }
             reads.append(.read(request.id, operation))
         case .read(let operation, .local):
             readLocally(operation, for: request.id, &effects)
@@ -89,7 +92,7 @@ extension NodeCore {
             return reads.append(.plan(request, operation))
         }
         switch plan(operation) {
-        // A former leader may have corrected the old order.
+        // This is a move's payment, and a former leader may have corrected the old order.
         case .propose(let command) where !knowsAllCommitted && inheritance(of: command) != nil:
             reads.append(.plan(request, operation))
         case .propose(let command):
@@ -196,9 +199,9 @@ extension NodeCore {
         proposals.append(command, waiter, bytes: bytes)
     }
 
-    /// Parts are small enough to fit into entries. The client's answer is the outcome of the last
-    /// command, which publishes the venue. The commands go into the log one by one, and other
-    /// commands may overtake them.
+    /// Queues the commands of a new venue or drawing. Each part is small enough to fit into an
+    /// entry. The client's answer is the outcome of the last command, which publishes the venue.
+    /// The commands go into the log one by one, and other commands may overtake them.
     private mutating func importVenue(
         _ commands: [Command], for request: RequestID, _ effects: inout Effects
     ) {
@@ -222,7 +225,7 @@ extension NodeCore {
             && proposals.entriesInFlight < configuration.proposalsInFlightMax
     }
 
-    /// Makes entries from the waiting commands, unless enough entries are already under way.
+    /// Makes entries from the waiting commands, unless enough entries are already in flight.
     mutating func propose() {
         guard let clock = clocks.log else { return }
         let stamp = clock.stamp(at: now.monotonic)

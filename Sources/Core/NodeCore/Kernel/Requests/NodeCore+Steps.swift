@@ -1,3 +1,9 @@
+// Carries a request through several commands, called steps.
+//
+// A command changes only one shard, so a request that concerns several shards takes several
+// commands. Examples are an exchange between events and the erasure of a user's personal data. Each
+// step follows from applied state, so a retry or the next leader can go on.
+
 import Inventory
 
 /// How a request continues once a command that it waits for is applied.
@@ -8,8 +14,6 @@ enum Continuation: Sendable {
     case conclude(Outcome)
 }
 
-/// A command changes only one shard, so a request that concerns several shards takes several
-/// commands. Each step follows from applied state, so a retry or the next leader can go on.
 extension NodeCore {
     mutating func enqueue(
         _ command: Command, for request: RequestID, then next: Continuation,

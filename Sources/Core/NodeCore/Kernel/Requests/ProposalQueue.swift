@@ -1,3 +1,10 @@
+// The leader's commands between a request and its commit.
+//
+// Commands gather here until they are proposed together as one entry. The queue then remembers who
+// waits for each command, until that entry is applied. Two kinds of commands wait in lines of their
+// own, so that they can't delay the sale: the parts of a new venue (imports), and commands that
+// crowds send (background).
+
 package import Inventory
 package import Primitives
 package import Raft
@@ -40,8 +47,8 @@ package struct ProposalQueue: Sendable {
     }
 
     /// Where the last part taken from `imports` is now.
-    private enum ImportPlace: Sendable {
-        /// At this position in `commands`. → proposed
+    private enum ImportStage: Sendable {
+        /// At this index in `commands`, until it is proposed.
         case gathered(Int)
         /// In this entry, until it is applied.
         case proposed(LogPosition)
@@ -55,14 +62,14 @@ package struct ProposalQueue: Sendable {
     /// Parts of venues and the commands that publish them, in order. Only a few go into each entry,
     /// so that no request has to wait for a whole venue.
     private var imports = Ring<(command: Command, waiter: Waiter, bytes: Int)>()
-    private var importUnderWay: ImportPlace?
+    private var importInFlight: ImportStage?
     /// Commands that only use the capacity that the sale leaves, such as those for places in a
     /// waiting room.
     private var background = Ring<(command: Command, waiter: Waiter, bytes: Int)>()
     /// Whether commands from `background` were already moved to the next entry.
     private var hasGatheredBackground = false
     private var proposals = Ring<Proposal>()
-    /// By the end of their leadership.
+    /// Sorted by the end of their leadership.
     private var orphans: [Orphan] = []
     private var waitersInFlight = 0
 
@@ -70,7 +77,7 @@ package struct ProposalQueue: Sendable {
 
     /// Whether there are no commands for the next entry.
     package var isEmpty: Bool {
-        commands.isEmpty && background.isEmpty && (imports.isEmpty || importUnderWay != nil)
+        commands.isEmpty && background.isEmpty && (imports.isEmpty || importInFlight != nil)
     }
     /// Entries that this leadership has proposed and that are not applied yet.
     package var entriesInFlight: Int { proposals.count }
@@ -82,7 +89,8 @@ package struct ProposalQueue: Sendable {
     /// Commands that have to let the sale go first.
     package var backgroundCount: Int { background.count }
 
-    /// The corrections and erasures that aren't applied yet, in the order of the log.
+    /// The corrections and erasures that aren't applied yet, in the order of the log. An exchange
+    /// between events must see them, because its new order inherits the old order's annotations.
     var changesOfInheritance: [Command] {
         var proposals = proposals
         return proposals.popAll().flatMap(\.changesOfInheritance)
@@ -127,10 +135,10 @@ package struct ProposalQueue: Sendable {
     /// Once the previous imports are applied, moves the next ones to the next entry: one, or
     /// several small ones if they take no more space.
     package mutating func takeNextImports() {
-        guard importUnderWay == nil else { return }
+        guard importInFlight == nil else { return }
         var bytesLeft = Self.importBytesMax
-        while let next = imports.first, importUnderWay == nil || next.bytes <= bytesLeft {
-            importUnderWay = .gathered(commands.count)
+        while let next = imports.first, importInFlight == nil || next.bytes <= bytesLeft {
+            importInFlight = .gathered(commands.count)
             append(next.command, next.waiter, bytes: next.bytes)
             bytesLeft -= next.bytes
             _ = imports.popFirst()
@@ -161,8 +169,8 @@ package struct ProposalQueue: Sendable {
         waitersInFlight += count
         hasGatheredBackground = false
         bytesGathered -= bytes[..<count].reduce(0, +)
-        if case .gathered(let place)? = importUnderWay {
-            importUnderWay = place < count ? .proposed(position) : .gathered(place - count)
+        if case .gathered(let index)? = importInFlight {
+            importInFlight = index < count ? .proposed(position) : .gathered(index - count)
         }
         if count == commands.count {
             commands.removeAll(keepingCapacity: true)
@@ -183,7 +191,7 @@ package struct ProposalQueue: Sendable {
         let withdrawn = waiting.filter { $0 != .nobody }
         guard !withdrawn.isEmpty else { return [] }
         hasGatheredBackground = false
-        if case .gathered? = importUnderWay { importUnderWay = nil }
+        if case .gathered? = importInFlight { importInFlight = nil }
         let own = commands.indices.filter { waiters[$0] == .nobody && !commands[$0].isPart }
         commands = own.map { commands[$0] }
         bytes = own.map { bytes[$0] }
@@ -201,7 +209,7 @@ package struct ProposalQueue: Sendable {
     /// Called when the entry at `position` is applied. Removes and returns its waiters.
     package mutating func takeWaiters(at position: LogPosition) -> EntryWaiters {
         var waiters = EntryWaiters()
-        if case .proposed(position)? = importUnderWay { importUnderWay = nil }
+        if case .proposed(position)? = importInFlight { importInFlight = nil }
         if proposals.first?.position == position {
             waiters.committed = proposals.popFirst()?.waiters
         }
@@ -230,14 +238,14 @@ package struct ProposalQueue: Sendable {
         hasGatheredBackground = false
         var neverAppended =
             waiters + imports.popAll().map(\.waiter) + background.popAll().map(\.waiter)
-        importUnderWay = nil
+        importInFlight = nil
         for proposal in proposals.popAll() {
-            if Mutant.unknownToldAsRefused.isPlanted {
+            orphans.append(Orphan(proposal: proposal, until: deadline))
+            plant(.unknownToldAsRefused) {
+                orphans.removeLast()
                 neverAppended += proposal.waiters
                 waitersInFlight -= proposal.waiters.count
-                continue
             }
-            orphans.append(Orphan(proposal: proposal, until: deadline))
         }
         commands = []
         waiters = []

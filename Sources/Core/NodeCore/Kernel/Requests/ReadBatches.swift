@@ -1,3 +1,7 @@
+// Queues the work that waits for a read index (`Raft+Reads.swift`). Raft returns a read index once
+// it has confirmed the leadership. When this node has applied that index, its state has everything
+// that was committed when the work arrived.
+
 package import Inventory
 package import Primitives
 package import Raft
@@ -11,7 +15,7 @@ package enum ConfirmedWork: Sendable {
     case answer(Waiter, Outcome, Term)
     /// A write that applied state could not decide yet, so it is planned again.
     case plan(RequestID, WriteOperation)
-    /// An attempt whose call may have an answer already.
+    /// An attempt of a call that may have been answered already (`NodeCore+Attempts.swift`).
     indirect case attempt(ClientRequest)
     /// A call that only a leader may make.
     case providerCall(ProviderCallID)
@@ -29,7 +33,7 @@ package struct ReadBatches: Sendable {
     }
 
     private var gathered: [ConfirmedWork] = []
-    /// By rising time.
+    /// Batches whose read index was requested, oldest first.
     private var asked: [Batch] = []
     /// Confirmed batches, by rising time, and so by rising index.
     private var confirmed: [Batch] = []
@@ -65,14 +69,16 @@ package struct ReadBatches: Sendable {
         !gathered.isEmpty || lastAskedAt.map { now.milliseconds(since: $0) >= interval } ?? true
     }
 
-    /// There is a new leader, so this node soon checks again how fresh it is.
+    /// Makes the next iteration start a read. Called when there is a new leader, to check how fresh
+    /// this node is.
     package mutating func measureSoon() { lastAskedAt = nil }
 
     /// Reads that have no index yet. If the leader changes, the new leader must be asked again.
     package var unanswered: [ReadID] { asked.map(\.id) }
 
-    /// A confirmed read also confirms earlier reads, because the node that was leader after the
-    /// later request was leader after the earlier ones, too. So a lost answer delays no work.
+    /// Takes Raft's answer for one read. A confirmed read also confirms earlier reads, because the
+    /// node that was leader after the later request was leader after the earlier ones, too. So a
+    /// lost answer delays no work.
     /// - Returns: the work of a read that could not be confirmed.
     package mutating func resolve(_ outcome: ReadOutcome) -> [ConfirmedWork] {
         guard let slot = asked.firstIndex(where: { $0.id == outcome.id }) else { return [] }

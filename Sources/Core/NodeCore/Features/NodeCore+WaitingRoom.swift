@@ -1,0 +1,128 @@
+// The node's part of waiting rooms, which the API calls queues. A buyer who joins one gets a place,
+// and a ticket that proves it. This file answers reads about them, passes the ticket on with a
+// hold, and lets the leader admit more buyers four times a second.
+
+package import Inventory
+import Primitives
+import Raft
+
+package enum WaitingRoomRead: Sendable {
+    case queue(EventID)
+    case ticket(TicketID, of: EventID)
+    /// A page of the entries in the draw that orders the early arrivals, starting at a place.
+    case drawEntries(EventID, from: UInt32)
+
+}
+
+extension ReadOperation {
+    package static func queue(_ event: EventID) -> Self { .feature(.waitingRoom(.queue(event))) }
+    package static func ticket(_ ticket: TicketID, of event: EventID) -> Self {
+        .feature(.waitingRoom(.ticket(ticket, of: event)))
+    }
+    package static func drawEntries(_ event: EventID, from place: UInt32) -> Self {
+        .feature(.waitingRoom(.drawEntries(event, from: place)))
+    }
+}
+
+extension WriteOperation {
+    package static func setQueue(_ command: SetQueue) -> Self {
+        .feature(.waitingRoom(.set(command)))
+    }
+    package static func joinQueue(_ command: JoinQueue) -> Self {
+        .feature(.waitingRoom(.join(command)))
+    }
+}
+
+extension NodeCore {
+    func read(_ operation: WaitingRoomRead) -> Answer {
+        switch operation {
+        case .queue(let event): read(queueOf: event)
+        case .ticket(let ticket, let event): read(ticket, of: event)
+        case .drawEntries(let event, let place): read(drawEntriesOf: event, from: place)
+        }
+    }
+
+    private func read(queueOf event: EventID) -> Answer {
+        found(event, .event) {
+            inventory.event(event).map { _ in
+                found(inventory.queue(of: event).map { .outcome(.queue($0)) }, .queue)
+            }
+        }
+    }
+
+    private func read(_ ticket: TicketID, of event: EventID) -> Answer {
+        found(event, .ticket) {
+            inventory.ticket(ticket, of: event).map { .outcome(.ticket($0, .first)) }
+        }
+    }
+
+    private func read(drawEntriesOf event: EventID, from place: UInt32) -> Answer {
+        found(event, .event) {
+            guard let entries = inventory.drawEntries(of: event, from: place) else {
+                return .outcome(.refused(inventory.refusal(ofMissingEntries: event)))
+            }
+            let next = entries.next.map { ReadOperation.drawEntries(event, from: $0) }
+            return .feature(.listPage(ListPage(lines: entries.lines, next: next)))
+        }
+    }
+}
+
+// The ticket that a hold is made with.
+extension NodeCore {
+    /// Whether the hold has a ticket for a waiting room that may be in the log but isn't applied
+    /// yet.
+    func mayLackQueue(of hold: NewHold) -> Bool {
+        hold.ticket != nil && !members.featureLevel.hasWaitingRooms && !knowsAllCommitted
+    }
+
+    /// The hold's ticket as the command stores it. Nil if there is none, or if the members can't
+    /// read tickets. In that case no event has a waiting room that would require one, so the ticket
+    /// can be dropped. A new leader may not know the other members' feature levels yet, so an
+    /// existing waiting room also counts as proof that they can.
+    func ticketBits(of hold: NewHold) -> UInt128? {
+        guard let ticket = hold.ticket else { return nil }
+        let isKnown =
+            members.featureLevel.hasWaitingRooms || inventory.queue(of: hold.event) != nil
+        return isKnown ? ticket.bits : nil
+    }
+}
+
+// How the leader admits people from waiting rooms.
+extension NodeCore {
+    /// Proposes a command for each waiting room that may admit buyers now. The command only says
+    /// how much load the cluster can bear. How many buyers are admitted is decided when it is
+    /// applied.
+    mutating func proposeAdmissions(_ effects: inout Effects) {
+        guard isLeading, features.admission.isDue(at: now.monotonic), let clock = clocks.log,
+            raft.hasCommittedInTerm, members.featureLevel.hasWaitingRooms,
+            space.ofCluster != .exhausted
+        else { return }
+        let due = inventory.dueAdmissions(
+            at: clock.stamp(at: now.monotonic), percent: sparePercent, by: members.featureLevel)
+        for command in due { enqueue(command, &effects) }
+    }
+
+    /// The percentage of the usual admission rate that the cluster can serve. It falls as more
+    /// requests wait, so fewer people are admitted before any request has to be refused. At a
+    /// constant rate, the number of waiting requests is proportional to their latency (Little's
+    /// law), so this also reacts to slow disks and networks.
+    private var sparePercent: UInt32 {
+        let waiting = queueDepth - proposals.backgroundCount
+        let requests = waiting * 100 / max(1, configuration.queueDepthMax / 4)
+        let rows = writeBehind.backlogRows * 100 / max(1, configuration.writeBehindRowsMax)
+        return UInt32(100 - min(100, max(requests, rows)))
+    }
+}
+
+/// When the leader checks whom to admit next.
+struct AdmissionSchedule: Sendable {
+    static let interval = Milliseconds(250)
+    /// Nil if the leader should check immediately.
+    private var checkedAt: MonotonicTime?
+
+    mutating func isDue(at now: MonotonicTime) -> Bool {
+        if let checkedAt, now.milliseconds(since: checkedAt) < Self.interval { return false }
+        checkedAt = now
+        return true
+    }
+}

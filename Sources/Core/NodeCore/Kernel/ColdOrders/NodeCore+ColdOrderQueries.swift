@@ -1,0 +1,84 @@
+// Says which cold orders a request needs. A cold order is an order of an archived event that may be
+// only in a shard's file. Each function returns the queries that the host must run on the files
+// before the request can be decided. An empty list means that everything is in memory.
+
+import Inventory
+import Primitives
+
+extension NodeCore {
+    mutating func queries(for operation: WriteOperation) -> [PastQuery] {
+        switch operation.traits.subject {
+        case .venue, .layout, .event, .shop, .key, .own, .notice(.unmatched): []
+        case .hold(let id): inventory.queries(for: id)
+        case .changingHold(let id): inventory.queries(forChanging: id)
+        case .order(let id), .exchange(let id, _): inventory.queries(for: id)
+        case .payment(let id), .notice(.payment(let id, _)), .notice(.dispute(let id, _)):
+            inventory.queries(for: id)
+        case .refund(let id), .notice(.refund(let id, _, _, _)): inventory.queries(for: id)
+        case .personalData(let erasure): inventory.queries(for: erasure)
+        }
+    }
+
+    /// - Parameter organization: the requester's.
+    mutating func queries(
+        for operation: ReadOperation, in organization: String? = nil
+    ) -> [PastQuery] {
+        switch operation {
+        case .by(let requester, let inner):
+            // An event's owner is known without its orders, so a requester who will be refused
+            // can't make the node load them.
+            if case .eventOrders = inner, refusal(of: inner.traits, to: requester) != nil {
+                return []
+            }
+            return queries(for: inner, in: requester.organization)
+        case .hold(let id): return inventory.queries(for: id)
+        case .order(let id): return inventory.queries(forReading: id)
+        case .orders(let query):
+            return inventory.queries(
+                forOrdersOf: query.user, in: organization, after: query.after,
+                limit: query.limit + 1)
+        case .eventOrders(let query):
+            return inventory.queries(
+                forOrdersOf: query.event, skipping: query.skipped, status: query.status,
+                limit: query.search == nil ? query.limit : OrderSearch.ordersMax)
+        case .changes(let query):
+            let position: FeedPosition?
+            switch query.start {
+            case .latest, .restored: return []
+            case .oldest: position = nil
+            case .after(let cursor): position = cursor.position
+            }
+            return inventory.queries(
+                forChangesAfter: position, limit: query.limit, in: organization)
+        case .feature(.certificate(_, let event, let offset)):
+            return inventory.queries(
+                forOrdersOf: event, skipping: offset, limit: CertificatePage.ordersMax,
+                mayEndEarly: false)
+        case .feature(.ledger(let page)): return inventory.queries(for: page, in: organization)
+        case .feature(.openRefunds(let query)):
+            return inventory.queries(for: query, in: organization)
+        case .feature(.seatHistory(let name, let event)):
+            return seat(named: name, at: event).map {
+                inventory.queries(forHistoryOf: $0, at: event)
+            } ?? []
+        case .venue, .event, .events, .layout, .seatMap, .followedSeats, .userHolds, .liveHolds,
+            .feature(.allotments), .feature(.venues), .feature(.waitingRoom), .feature(.eventLog),
+            .feature(.keys), .feature(.drawing), .feature(.shop), .feature(.door),
+            .feature(.wishes):
+            return []
+        }
+    }
+
+    /// The queries for a command that the leader is about to propose. An `ExpireDue` command may
+    /// join the same entry, so its orders are loaded, too. Otherwise the leader would have to wait
+    /// for its file when it applies the entry, and the sale with it.
+    mutating func queries(forProposing command: Command) -> [PastQuery] {
+        switch command.unsigned {
+        case .shard(let shard, .purgeEvent), .shard(let shard, .erasePersonalData):
+            let expiry = Command.shard(shard, .expireDue(configuration.expiryStep))
+            return inventory.queries(for: [command, expiry], at: appliedIndex.next)
+        case .shard, .system, .signed:
+            return inventory.queries(for: [command], at: appliedIndex.next)
+        }
+    }
+}

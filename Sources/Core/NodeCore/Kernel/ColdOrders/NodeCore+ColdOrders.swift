@@ -1,0 +1,264 @@
+// Moves cold orders between memory and the shards' files.
+//
+// An order of an archived event becomes cold: the node writes it to its file, and may then evict it
+// from memory. Suppose that a client asks for such an order. The request is put aside while others
+// go on, the host reads the order from the file, and the request is resumed. The order stays cached
+// for a while, and is then evicted again. A committed entry that needs a cold order waits in the
+// same way.
+
+import Inventory
+package import Primitives
+import Raft
+
+/// Limits for moving cold orders between a node's memory and its files. Nodes may differ in these.
+package struct PastLimits: Equatable, Sendable {
+    /// The most orders that one step makes cold or evicts.
+    package var stepMax = 512
+    /// The most memory for orders that stay in case they are needed again.
+    package var cachedBytesMax = 16 << 20
+    /// All cached orders are evicted once none has been loaded or written for this long.
+    package var idleTime = Milliseconds.seconds(5)
+    /// How long a request may wait for the files.
+    package var waitMax = Milliseconds.seconds(5)
+    package init() {}
+}
+
+/// Work that needs orders which are only in the files.
+enum PastWork: Sendable {
+    case localRead(RequestID, ReadOperation)
+    case read(RequestID, ReadOperation)
+    /// A write. This node's leadership was confirmed after it arrived.
+    case write(RequestID, WriteOperation)
+    case command(Command, Waiter)
+}
+
+/// The work that waits for cold orders. The node queries its files in rounds, one at a time, and
+/// evicts only between two rounds. So no answer from a file can be older than an order that has
+/// left memory.
+struct PastRounds: Sendable {
+    fileprivate struct Waiting: Sendable {
+        var number: Int
+        var work: PastWork
+        var since: MonotonicTime
+    }
+
+    /// Oldest first.
+    fileprivate var waiting: [Waiting] = []
+    fileprivate var lastNumber = 0
+    /// The queries for the orders that the next entry needs. Nothing is applied meanwhile.
+    var entryQueries: [PastQuery] = []
+    fileprivate var isReading = false
+    /// Whether the end of this iteration has something to do.
+    fileprivate var isDue = false
+    /// The entry and the oldest work that the last round was for.
+    fileprivate var served: (entry: LogIndex?, work: Int?)
+    fileprivate var usedAt = MonotonicTime.zero
+    /// Queries that have just failed, and when they may be repeated.
+    fileprivate var failed: (queries: Set<PastQuery>, until: MonotonicTime) = ([], .zero)
+    /// The next shard whose orders become cold, the steps that it has taken, and the applied index
+    /// at the last tick.
+    fileprivate var shelving = (shard: 0, steps: 0, index: LogIndex.zero)
+
+    var count: Int { waiting.count }
+    var needsIteration: Bool { isDue && !isReading }
+}
+
+extension NodeCore {
+    /// The most waiting requests that one round is for.
+    private static let worksPerRound = 64
+
+    /// Puts the work aside if it needs the files. Nothing else waits for it.
+    @inline(__always) mutating func awaitsPast(_ work: @autoclosure () -> PastWork) -> Bool {
+        inventory.hasPast && putAside(work())
+    }
+
+    private mutating func putAside(_ work: PastWork) -> Bool {
+        guard !queries(for: work).isEmpty else { return false }
+        past.lastNumber += 1
+        past.waiting.append(.init(number: past.lastNumber, work: work, since: now.monotonic))
+        past.isDue = true
+        return true
+    }
+
+    /// Whether the next entry, which has these commands, needs the files.
+    mutating func entryAwaitsPast(_ commands: [Command]) -> Bool {
+        past.entryQueries = inventory.queries(for: commands, at: appliedIndex.next)
+        guard !past.entryQueries.isEmpty else { return false }
+        past.isDue = true
+        return true
+    }
+
+    /// Whether the files can't give the next entry its orders.
+    var isStuckOnPast: Bool { !past.failed.queries.isDisjoint(with: past.entryQueries) }
+
+    private mutating func queries(for work: PastWork) -> [PastQuery] {
+        switch work {
+        case .localRead(_, let operation), .read(_, let operation): queries(for: operation)
+        case .write(_, let operation): queries(for: operation)
+        case .command(let command, _): queries(forProposing: command)
+        }
+    }
+
+    /// Puts the orders that the host has read into memory.
+    /// - Parameter failed: queries that the files can't answer.
+    mutating func receivePast(_ answers: [PastAnswer], failed: [PastQuery]) {
+        for answer in answers { inventory.load(answer) }
+        if !failed.isEmpty {
+            past.failed = (past.failed.queries.union(failed), now.monotonic + .seconds(1))
+        }
+        (past.isReading, past.isDue, past.usedAt) = (false, true, now.monotonic)
+        past.entryQueries = []
+    }
+
+    mutating func noteShelved(in shard: ShardID) {
+        inventory.noteShelved(in: shard)
+        past.usedAt = now.monotonic
+    }
+
+    /// Makes more orders cold, and gives up requests that have waited too long. Called with each
+    /// tick.
+    mutating func watchPast(_ effects: inout Effects) {
+        shelve()
+        guard inventory.hasPast else { return }
+        if now.monotonic >= past.failed.until { past.failed.queries = [] }
+        past.isDue = past.count > 0 || !past.entryQueries.isEmpty || inventory.evictableBytes > 0
+        let (time, waitMax) = (now.monotonic, configuration.past.waitMax)
+        giveUpPast(.unavailable(.overloaded), &effects) {
+            $0.work.hasRequest && time.milliseconds(since: $0.since) > waitMax
+        }
+    }
+
+    /// Makes one step's worth of orders cold. This only uses what the sale leaves of the storage
+    /// thread. Each order changes random pages of an index, so an idle node writes several steps at
+    /// once, and each page less often.
+    private mutating func shelve() {
+        let (step, isIdle) = (configuration.past.stepMax, past.shelving.index == appliedIndex)
+        past.shelving.index = appliedIndex
+        guard writeBehind.backlogRows <= step, space.own == .ample else { return }
+        for _ in 0..<inventory.shardCount {
+            let shard = past.shelving.shard
+            let didMakeCold = inventory.shelve(in: inventory.shards[shard], atMost: step)
+            if didMakeCold { past.shelving.steps += 1 }
+            if didMakeCold, isIdle, past.shelving.steps < Self.idleStepsMax { return }
+            past.shelving.shard = (shard + 1) % inventory.shardCount
+            guard past.shelving.steps > 0 else { continue }
+            past.shelving.steps = 0
+            return writeBehind.hurry(shardAt: shard)
+        }
+    }
+
+    private static let idleStepsMax = 16
+
+    /// Gives up the waiting commands when a leadership ends. The next leadership has schedules of
+    /// its own, and proposes its own commands.
+    mutating func dropPastCommands(_ effects: inout Effects) {
+        giveUpPast(notLeading, &effects) { if case .command = $0.work { true } else { false } }
+    }
+
+    private mutating func giveUpPast(
+        _ reply: Answer, _ effects: inout Effects, where isOver: (PastRounds.Waiting) -> Bool
+    ) {
+        let over = past.waiting.filter(isOver)
+        past.waiting.removeAll(where: isOver)
+        for waiting in over { giveUp(waiting.work, reply, &effects) }
+    }
+
+    private mutating func giveUp(_ work: PastWork, _ reply: Answer, _ effects: inout Effects) {
+        switch work {
+        case .localRead(let request, _), .read(let request, _), .write(let request, _):
+            answer(request, reply, &effects)
+        case .command(_, let waiter): answer(waiter, reply, &effects)
+        }
+    }
+
+    /// Does the work whose orders have arrived, and begins the next round.
+    mutating func beginPastRound(_ effects: inout Effects) {
+        past.isDue = false
+        let (queries, oldest) = resumePastWork(&effects)
+        let ofEntry = past.entryQueries.filter { !past.failed.queries.contains($0) }
+        let entry = ofEntry.isEmpty ? nil : appliedIndex.next
+        // Whatever is first in line may need several rounds. If its orders were evicted in between,
+        // it would never end.
+        let continuesLastRound =
+            entry != nil && entry == past.served.entry
+            || oldest != nil && oldest == past.served.work
+        if !continuesLastRound, evict() { return }
+        var seen: Set<PastQuery> = []
+        effects.pastQueries = (ofEntry + queries).filter { seen.insert($0).inserted }
+        past.isReading = !seen.isEmpty
+        past.served = (entry, oldest)
+    }
+
+    /// Resumes the work whose orders are now in memory.
+    /// - Returns: the queries of the work that must keep waiting, and the number of the oldest such
+    ///   work.
+    private mutating func resumePastWork(_ effects: inout Effects) -> ([PastQuery], Int?) {
+        let works = past.waiting.prefix(Self.worksPerRound)
+        past.waiting.removeFirst(works.count)
+        var (all, left) = ([PastQuery](), [PastRounds.Waiting]())
+        var oldest: Int?
+        for waiting in works {
+            let queries = queries(for: waiting.work)
+            if queries.isEmpty {
+                resume(waiting.work, &effects)
+            } else if past.failed.queries.isDisjoint(with: queries) {
+                all += queries
+                left.append(waiting)
+                oldest = oldest ?? waiting.number
+            } else if waiting.work.hasRequest {
+                giveUp(waiting.work, .unavailable(.overloaded), &effects)
+            } else if !workAround(waiting.work, &effects) {
+                left.append(waiting)
+            }
+        }
+        if left.count < works.count, !past.waiting.isEmpty { past.isDue = true }
+        past.waiting.insert(contentsOf: left, at: 0)
+        return (all, oldest)
+    }
+
+    /// Handles a command whose orders can't be read. One unreadable order must not keep holds from
+    /// expiring, or other events from being archived.
+    /// - Returns: false if the work has to wait for a repair.
+    private mutating func workAround(_ work: PastWork, _ effects: inout Effects) -> Bool {
+        switch work {
+        case .command(.shard(let shard, .expireDue(var step)), _):
+            step.feedSeconds = nil
+            enqueue(.shard(shard, .expireDue(step)), &effects)
+        case .command(.shard(_, .purgeEvent), _): retirement.skip()
+        case .command, .localRead, .read, .write: return false
+        }
+        return true
+    }
+
+    private mutating func resume(_ work: PastWork, _ effects: inout Effects) {
+        switch work {
+        case .localRead(let request, let operation): readLocally(operation, for: request, &effects)
+        case .read(let request, let operation): perform(.read(request, operation), &effects)
+        case .write(let request, let operation): submitConfirmed(operation, from: request, &effects)
+        case .command(let command, let waiter):
+            enqueue(inventory.moveStep(afterLoadingFor: command) ?? command, waiter, &effects)
+        }
+    }
+
+    /// Evicts cached orders if they take too much memory or haven't been used lately.
+    /// - Returns: whether more must be evicted before anything else is loaded.
+    private mutating func evict() -> Bool {
+        let limits = configuration.past
+        let isIdle = now.monotonic.milliseconds(since: past.usedAt) >= limits.idleTime
+        let bytes = inventory.evictableBytes
+        guard bytes > limits.cachedBytesMax || bytes > 0 && (isIdle || buggify.takes(.evictEarly))
+        else { return false }
+        inventory.evict(atMost: limits.stepMax)
+        let isFull = inventory.evictableBytes > limits.cachedBytesMax
+        if isFull { past.isDue = true }
+        return isFull
+    }
+}
+
+extension PastWork {
+    /// Whether a request waits for this work. If not, one of the leader's schedules waits for the
+    /// command, so it is never given up.
+    fileprivate var hasRequest: Bool {
+        if case .command(_, .nobody) = self { false } else { true }
+    }
+}

@@ -1,0 +1,51 @@
+// Repairs damaged cold orders, which are the orders of archived events that are only in the files.
+//
+// Startup doesn't read them, so a node finds their damage while it runs. It then fetches another
+// member's snapshot, and replaces its shards' files but not its log. So it forgets nothing that it
+// has acknowledged, and loses nothing if the others have the same damage.
+
+package import Primitives
+package import Raft
+
+/// Whether this node needs a repair, and how often it has asked for a snapshot.
+struct PastRepair: Sendable {
+    var isDamaged = false
+    fileprivate var askedAt = MonotonicTime.zero
+    fileprivate var askCount = 0
+}
+
+extension NodeCore {
+    private static let askInterval = Milliseconds(500)
+    /// After this many requests without the files, the next member is asked.
+    private static let asksPerMember = 10
+
+    /// Asks a member for its snapshot if this node's cold orders are damaged. A leader that can't
+    /// apply its next entry also transfers leadership. Called with each tick.
+    mutating func repairPast(_ effects: inout Effects) {
+        if isLeading, isStuckOnPast {
+            // This node may be the only one that can be elected, so it doesn't just step down.
+            let ahead = raft.otherVoters.first {
+                health.digests.appliedIndex(of: $0) > appliedIndex
+            }
+            _ = transferLeadership(to: ahead)
+        }
+        guard repair.isDamaged, now.monotonic >= repair.askedAt + Self.askInterval else { return }
+        let others = raft.otherVoters.filter { wasHeard($0) }
+        guard !others.isEmpty else { return }
+        (repair.askedAt, repair.askCount) = (now.monotonic, repair.askCount + 1)
+        effects.snapshotSource = others[repair.askCount / Self.asksPerMember % others.count]
+    }
+
+    /// Whether this node should restart with the files of a snapshot that has arrived.
+    package func needsFiles(of snapshot: LogPosition) -> Bool {
+        repair.isDamaged && raft.term(at: snapshot.index) == snapshot.term
+    }
+
+    /// Whether this node should make a snapshot for the peer. A damaged node's snapshot would fail.
+    /// If the peer needs it to catch up, a leader tries anyway, because the failure makes it
+    /// transfer leadership.
+    package func givesSnapshot(to peer: NodeID) -> Bool {
+        !repair.isDamaged
+            || isLeading && raft.term(at: health.digests.appliedIndex(of: peer)) == nil
+    }
+}

@@ -1,0 +1,110 @@
+// Handles money that no payment provider moves: payments that a seller collects, and refunds that a
+// person pays out.
+//
+// For example, a till takes 45 EUR in cash and reports that with `SettlePayment`. If the order is
+// cancelled later, no provider can return the money. So the refund stays due until a seller reports
+// that they have paid it out.
+
+import Inventory
+import PaymentProtocol
+import Primitives
+import Raft
+
+extension NodeCore {
+    /// Confirms the refunds that a lost dispute has already paid for, once in each leadership.
+    /// Below feature level 11, such a refund stayed due.
+    mutating func confirmChargedBack(_ effects: inout Effects) {
+        guard !features.hasConfirmedChargedBack, members.featureLevel.keepsLedger,
+            raft.hasCommittedInTerm, appliedIndex >= raft.commitIndex
+        else { return }
+        features.hasConfirmedChargedBack = true
+        for report in inventory.chargedBackRefunds {
+            enqueue(.shard(report.refund.shard, .observeRefund(report)), &effects)
+        }
+    }
+
+    /// Plans a seller's report that they have collected a payment, or have failed to.
+    mutating func plan(_ report: SettlePayment) -> Plan {
+        if members.featureLevel.ignoresField(of: .settlePayment(report)) {
+            return .answer(.unavailable(.membersAreOlder))
+        }
+        let settlement = report.readable(at: members.featureLevel)
+        let plan = proposal(.settlePayment(settlement), of: report.payment, .payment)
+        guard report.isPaid, let step = pledge(forLate: report.payment, report.reference) else {
+            return plan
+        }
+        // A late payment for an exchange between events is booked by several commands, which don't
+        // carry the expected amount. So the amount is checked here.
+        guard let expected = report.expectedAmount, let payment = inventory.payment(report.payment),
+            payment.amount != expected, payment.status != .succeeded
+        else { return step }
+        return .refuse(.amountChanged(payment.amount, payment.currency))
+    }
+
+    /// Plans the report that a person has paid out a refund. That is only allowed if no provider
+    /// can return the money. The same report may arrive twice.
+    /// - Parameter owner: the key that reports it.
+    mutating func planPayout(
+        of id: RefundID, _ reference: String, method: String?, expecting amount: Int64?,
+        by owner: String? = nil
+    ) -> Plan {
+        var payout = ObserveRefund(refund: id, reference: reference, word: .paidOut)
+        (payout.method, payout.expectedAmount) = (method, amount)
+        if members.featureLevel.ignoresField(of: .observeRefund(payout)) {
+            return .answer(.unavailable(.membersAreOlder))
+        }
+        guard isOurs(id), let refund = inventory.refund(id), !refund.isPassedOn else {
+            return .refuse(.notFound(.refund))
+        }
+        // The leader checks by the newest rules, so this works at every feature level. Only two
+        // simultaneous reports need the rule in the log.
+        let report = ShardCommand.observeRefund(payout)
+        let command =
+            owner.map { Command.signed(by: $0, id.shard, report) } ?? .shard(id.shard, report)
+        if case .refused(let refusal)? = inventory.judge(command, at: .zero, by: .current) {
+            return .refuse(refusal)
+        }
+        guard
+            refund.isByHand || payments.isRefused(id)
+                || refund.status == .confirmed && refund.reference == reference
+        else { return .refuse(.notFound(.refund)) }
+        return proposal(report, of: id, .refund)
+    }
+}
+
+/// With the provider `own`, the shop takes all money itself, and no payment begins at a provider.
+/// But if the cluster had a provider before, that provider's open payments and due refunds are
+/// still in the log. They go on for as long as the nodes know the payment program, which is the
+/// process that talks to the provider. Without it, a payment stays open with its seats, because it
+/// may have been charged, and a refund waits for a person.
+extension NodeCore {
+    package var takesOwnPayments: Bool { configuration.paymentProvider == PaymentRow.own }
+
+    /// Ends a call that no payment program can take.
+    /// - Returns: false if the call is for the payment program.
+    mutating func answersItself(_ call: ProviderCall, _ effects: inout Effects) -> Bool {
+        switch call.request {
+        case .create(let payment) where isUnpayable(payment):
+            let refusal = ObservePayment.nothingPaid(for: payment.id, .requestRefused)
+                .withReadableCause(at: members.featureLevel)
+            enqueue(.shard(payment.id.shard, .observePayment(refusal)), &effects)
+            return true
+        case .refund where takesOwnPayments && !configuration.hasPaymentProgram:
+            receiveProviderResult(
+                .refused(reason: "the nodes have no payment program"), of: call.id, &effects)
+            return true
+        case .create, .confirm, .fetch, .cancel, .refund: return false
+        }
+    }
+
+    /// Whether the payment was begun without any provider, so that nobody was charged. Below level
+    /// 12, a change can give a free hold a price after its commit was planned. And a shop may have
+    /// sold with `none` before it had `own`.
+    private func isUnpayable(_ payment: PaymentDetails) -> Bool {
+        if Mutant.ownPaymentDriven.isPlanted { return false }
+        if payment.provider == PaymentRow.own { return true }
+        var hadNoProvider = payment.provider == "none"
+        plant(.lostProgramDeclines) { hadNoProvider = true }
+        return hadNoProvider && takesOwnPayments && !configuration.hasPaymentProgram
+    }
+}

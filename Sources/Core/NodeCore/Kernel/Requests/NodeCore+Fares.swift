@@ -1,0 +1,73 @@
+// Resolves and checks the fares in a request for a hold. A fare is one seat's ticket type and
+// price. For example, a request may give the seat A-1 the type "child". An event can keep some
+// types for sellers, such as a free press ticket.
+
+import Inventory
+import Primitives
+
+extension NodeCore {
+    /// Looks up the seats that a request gives a ticket type or a price.
+    func fares(
+        _ tickets: [String: String], _ amounts: [String: Int64], in layout: Layout
+    ) throws(Unresolved) -> [FareChoice] {
+        var choices: [SeatIndex: FareChoice] = [:]
+        for name in Set(tickets.keys).union(amounts.keys).sorted() {
+            guard let seat = layout.index(ofSeat: name) ?? layout.seat(lookingLike: name) else {
+                let field = "\(tickets[name] == nil ? "amounts" : "tickets").\(name)"
+                throw Unresolved(answer: .unknownSeats([], .key(field)))
+            }
+            choices[seat] = FareChoice(
+                seat: seat, type: tickets[name] ?? choices[seat]?.type,
+                amount: amounts[name] ?? choices[seat]?.amount)
+        }
+        return choices.values.sorted { $0.seat < $1.seat }
+    }
+
+    /// Refuses a buyer's request for a type that only sellers may give, as if that type didn't
+    /// exist. The rules can't check that, because commands don't always say who has sent them.
+    mutating func refusal(ofBuyers choices: [FareChoice], in command: ShardCommand, at id: EventID)
+        -> Refusal?
+    {
+        guard !choices.isEmpty, let content = inventory.event(id)?.content,
+            let barred = content.event.sellersTypes,
+            let choice = choices.first(where: { $0.type.map(barred.contains) == true }),
+            judge(.shard(id.shard, command))?.isKeyReplay != true
+        else { return nil }
+        let offered = content.ticketTypes.map(\.id).filter { !barred.contains($0) }
+        return .fareInvalid(
+            .unknownType(seat: content.layout.seatName(choice.seat), known: offered))
+    }
+
+    /// Whether a hold asks for a type that only sellers may give. Such a type may be free, so an
+    /// exchange for it could refund any order in full, as one with a seller's own prices could.
+    func namesSellersType(_ operation: WriteOperation) -> Bool {
+        func names(_ tickets: [String: String], _ content: EventContent?) -> Bool {
+            if Mutant.sellersTypeUnguarded.isPlanted { return false }
+            let barred = content?.event.sellersTypes ?? []
+            return tickets.values.contains(where: barred.contains)
+        }
+        if case .remembered(let first, _) = operation { return namesSellersType(first) }
+        if case .hold(let hold) = operation, hold.isBySeller, let options = hold.options,
+            options.exchange != nil, isOurs(hold.event)
+        {
+            return names(options.tickets, inventory.event(hold.event)?.content)
+        }
+        guard case .amendHold(let change) = operation, change.isBySeller, !change.tickets.isEmpty,
+            isOurs(change.hold)
+        else { return false }
+        return names(change.tickets, inventory.hold(change.hold)?.event.content)
+    }
+
+    /// Adds an amendment's fares and annotations to its command. Earlier versions ignored them
+    /// beside other changes, so such a request still works while members are older.
+    func resolveDetails(
+        of amendment: HoldAmendment, in layout: Layout, for command: inout AmendHold
+    ) throws(Unresolved) {
+        let changesMore =
+            command.extendSeconds != nil || !command.releaseSeats.isEmpty
+            || !command.addSeats.isEmpty
+        guard members.featureLevel.hasFares || !changesMore else { return }
+        command.fares = try fares(amendment.tickets, amendment.amounts, in: layout)
+        command.annotations = amendment.annotations?.readable(at: members.featureLevel)
+    }
+}

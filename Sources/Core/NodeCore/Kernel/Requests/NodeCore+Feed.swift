@@ -1,0 +1,61 @@
+// Reads the feed, the list of changes that mail, webhooks and shops' databases follow.
+//
+// A reader's cursor names a log index and a history. A history is all states since a cluster was
+// founded or restored. Suppose that a cluster is restored from a backup of entry 900. A cursor at
+// entry 800 of the old history is still valid. A cursor at entry 950 is not, because that entry is
+// lost, so its reader is told that changes were forgotten.
+
+import Inventory
+import Primitives
+import Raft
+
+extension NodeCore {
+    /// Reads one page. A cursor from another history is valid if our history shares that one up to
+    /// the cursor.
+    func changes(_ query: FeedQuery, in organization: String?) -> Answer {
+        let position: FeedPosition?
+        switch query.start {
+        case .oldest: position = nil
+        case .latest: position = .end(of: appliedIndex)
+        case .restored(let reader):
+            guard let index = restoredIndex(for: reader),
+                inventory.changes(after: .end(of: index), limit: 0) != nil
+            else { return .changesForgotten }
+            let cursor = FeedPlace(history: inventory.history, position: .end(of: index))
+            return .changes(FeedPage(changes: [], next: cursor))
+        case .after(let cursor):
+            guard
+                cursor.history == inventory.history && !isRolledBack(before: cursor)
+                    || inventory.shares(cursor.position.index, with: cursor.history)
+            else { return .changesForgotten }
+            position = cursor.position
+        }
+        guard let page = inventory.changes(after: position, limit: query.limit, in: organization)
+        else {
+            return .changesForgotten
+        }
+        let next = FeedPlace(
+            history: inventory.history, position: page.last ?? position ?? .end(of: appliedIndex))
+        // The scan reached its limit without finding a change. Readers take an empty page for the
+        // end of the feed, so the read continues.
+        if page.isCut, page.changes.isEmpty {
+            return .unfinished(.changes(FeedQuery(start: .after(next), limit: query.limit)))
+        }
+        return .changes(FeedPage(changes: page.changes, next: next))
+    }
+
+    /// The last index that the reader's history shares with ours. Nil if no restore is known.
+    private func restoredIndex(for reader: FeedPlace?) -> LogIndex? {
+        guard let reader, reader.history == inventory.history else {
+            return inventory.restoredIndex(of: reader?.history)
+        }
+        return isRolledBack(before: reader) ? indexAtStart : nil
+    }
+
+    /// Whether the cursor is ahead of a single node's log. Such a node has every entry that a
+    /// reader can have seen, unless its disk was rolled back.
+    private func isRolledBack(before cursor: FeedPlace) -> Bool {
+        isLeading && raft.voterSets.members.count == 1
+            && cursor.position.index > raft.lastPosition.index
+    }
+}

@@ -1,0 +1,155 @@
+// Lets the leader carry out moves. A move is an exchange of an order's seats for seats of another
+// event.
+//
+// The two events may be in different shards, and a command changes only one shard. So a move takes
+// several commands, called steps. Suppose that a buyer exchanges Monday's A-1 for Friday's B-2:
+//
+// - First A-1 is pledged to the hold on B-2, so that nothing else can take or cancel it.
+// - Then the hold is purchased, like any other.
+// - Finally the pledge is settled: A-1 becomes free, or it stays in its order if the hold has ended
+//   unpaid.
+//
+// Each step follows from the applied state, so a new leader continues where the last one stopped.
+// `Core/README.md` lists all steps.
+
+import Inventory
+import Primitives
+import Raft
+
+extension NodeCore {
+    /// Whether this node may propose steps. After a restart, shards may be at different entries,
+    /// and their rows can't be compared until all have caught up.
+    private var canMove: Bool {
+        isLeading && raft.hasCommittedInTerm && appliedIndex >= inventory.largestAppliedIndex
+    }
+
+    /// The plan that must come before a purchase. A hold that replaces seats of another event can
+    /// only be paid for once these are pledged to it. Nil if the purchase can be proposed.
+    mutating func pledge(before purchase: Command, of hold: HoldID) -> Plan? {
+        guard isOurs(hold), let pledge = inventory.pledge(for: hold) else { return nil }
+        if Mutant.movedWithoutPledge.isPlanted { return nil }
+        let outcome = judge(pledge.command)
+        if case .done? = outcome { return nil }
+        if let answer = judge(purchase) { return .answer(.outcome(answer)) }
+        return switch outcome {
+        case nil: .step(pledge.command)
+        case .refused(.optionRefused(let reason))?:
+            settlement(of: pledge.order) ?? .refuse(.optionRefused(reason))
+        // The old seats are gone, so nobody can buy the hold.
+        case _?: .step(.shard(hold.shard, .releaseHold(hold)))
+        }
+    }
+
+    /// The plan that must come before the report of a payment that has succeeded after its hold
+    /// ended. The hold has lost its pledge, so the payment needs a new one, whose settlement then
+    /// books the payment. Nil if the report can be proposed.
+    mutating func pledge(forLate payment: PaymentID, _ reference: String) -> Plan? {
+        guard isOurs(payment), let order = inventory.payment(payment)?.order,
+            let source = inventory.order(order)?.terms?.move?.order
+        else { return nil }
+        if let step = settlement(of: source) { return step }
+        guard
+            let pledge = inventory.pledge(
+                forLate: payment, reference: reference, by: members.featureLevel),
+            judge(pledge.command) == nil
+        else { return nil }
+        return .step(pledge.command)
+    }
+
+    /// The step that settles a pledge of the order's seats whose hold has just ended, so that the
+    /// pledge doesn't stand in a request's way. Nil if there is none.
+    func settlement(of order: OrderID) -> Plan? {
+        guard isOurs(order), let step = inventory.settlement(ofPledgeOf: order) else { return nil }
+        return .step(step)
+    }
+
+    /// The next step of a move that must be applied before a request is answered with this order.
+    /// Nil if there is none.
+    mutating func moveStep(after order: OrderView) -> Command? {
+        guard order.terms != nil, canMove, let step = inventory.moveStep(after: order),
+            judge(step) == nil || !queries(forProposing: step).isEmpty
+        else { return nil }
+        return step
+    }
+
+    /// Proposes the steps that no request waits for, such as those that a former leader has left.
+    mutating func proposeMoveSteps(_ effects: inout Effects) {
+        guard members.featureLevel.hasMoves,
+            features.moves.isDue(at: now.monotonic, every: configuration.expiryInterval), canMove
+        else { return }
+        let steps = inventory.moveSteps(&features.moves.search, lookingAt: MoveSchedule.looksMax)
+        features.moves.underWay = steps.count
+        for step in steps { enqueue(step, &effects) }
+    }
+}
+
+/// When the leader checks for steps of moves.
+struct MoveSchedule: Sendable {
+    /// Limits how much one search for steps examines.
+    static let looksMax = 100
+
+    /// Nil if the leader should check immediately.
+    private var checkedAt: MonotonicTime?
+    var search = MoveSearch()
+    /// How many of the last steps haven't been applied yet.
+    var underWay = 0
+
+    mutating func isDue(at now: MonotonicTime, every interval: Milliseconds) -> Bool {
+        if let checkedAt, now.milliseconds(since: checkedAt) < interval { return false }
+        // A step that fails or is refused is never reported as applied, so the wait ends after 5 s.
+        if underWay > 0, let checkedAt, now.milliseconds(since: checkedAt) < .seconds(5) {
+            return false
+        }
+        checkedAt = now
+        return true
+    }
+
+    /// Called when a step has been applied.
+    mutating func stepped() { underWay = max(0, underWay - 1) }
+}
+
+extension NodeCore {
+    /// The annotations (reference, metadata and holder) that every member can read. Older members
+    /// would halt at the others. Their versions have always ignored them in requests, so they are
+    /// left out until all members are upgraded.
+    func readable(_ annotations: Annotations?) -> Annotations? {
+        members.featureLevel.hasAnnotations ? annotations?.readable(at: members.featureLevel) : nil
+    }
+
+    /// The annotations that a move's new order inherits from the old one, including corrections
+    /// that are proposed but not applied. Nil unless the command pays for a move.
+    @inline(__always) mutating func inheritance(of command: Command) -> Annotations? {
+        if case .shard(_, .hold) = command { return nil }
+        guard inventory.inheritance(of: command, after: []) != nil else { return nil }
+        return inheritanceAfterProposals(of: command)
+    }
+
+    /// Swift copies the inventory for this call, so payments for anything but a move must not get
+    /// here.
+    @inline(never) private mutating func inheritanceAfterProposals(of command: Command)
+        -> Annotations?
+    {
+        inventory.inheritance(of: command, after: proposals.changesOfInheritance)
+    }
+
+    /// The next command of an erasure of the user's personal data, if one is in progress. A move's
+    /// command has a copy of the name on the old order. The erasure could end before that copy is
+    /// applied, so its next step has to come first.
+    func stepOfErasure(of user: String) -> Command? {
+        let digest = ErasePersonalData(user: user).user
+        return continuations.sorted { $0.key.rawValue < $1.key.rawValue }.lazy.compactMap {
+            guard case .plan(let operation) = $0.value, let erasure = operation.erasure,
+                erasure.user == digest
+            else { return nil }
+            return inventory.nextStep(of: erasure)
+        }.first
+    }
+}
+
+extension WriteOperation {
+    fileprivate var erasure: ErasePersonalData? {
+        if case .by(_, let operation) = self { return operation.erasure }
+        if case .erasePersonalData(let erasure) = self { return erasure }
+        return nil
+    }
+}
