@@ -20,15 +20,15 @@
     package static func writeBase32(_ value: UInt128, to digits: UnsafeMutableBufferPointer<UInt8>)
     {
         var rest = value
-        var place = digits.count
-        while place > 0 {
+        var index = digits.count
+        while index > 0 {
             // Twelve digits at a time: 64-bit arithmetic costs a fraction of 128-bit arithmetic.
             var part = UInt64(truncatingIfNeeded: rest)
             rest >>= 60
-            let end = max(place - 12, 0)
-            while place > end {
-                place &-= 1
-                digits[place] = character(of: UInt8(truncatingIfNeeded: part))
+            let end = max(index - 12, 0)
+            while index > end {
+                index &-= 1
+                digits[index] = character(of: UInt8(truncatingIfNeeded: part))
                 part >>= 5
             }
         }
@@ -39,16 +39,16 @@
     package static func number(_ digits: UnsafeBufferPointer<UInt8>) -> UInt128? {
         invariant(digits.count < uint128Length, "\(digits.count) digits")
         var value: UInt128 = 0
-        var place = 0
-        while place < digits.count {
+        var index = 0
+        while index < digits.count {
             // Twelve at a time, as in `writeBase32`.
-            let end = min(place + 12, digits.count)
+            let end = min(index + 12, digits.count)
             var part: UInt64 = 0
-            let bits = UInt128(5 * (end - place))
-            while place < end {
-                guard let digit = fiveBits(of: digits[place]) else { return nil }
+            let bits = UInt128(5 * (end - index))
+            while index < end {
+                guard let digit = fiveBits(of: digits[index]) else { return nil }
                 part = part << 5 | UInt64(digit)
-                place &+= 1
+                index &+= 1
             }
             value = value << bits | UInt128(part)
         }

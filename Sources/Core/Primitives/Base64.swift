@@ -8,10 +8,10 @@ package enum Base64 {
         for start in stride(from: 0, to: bytes.count, by: 3) {
             let group = bytes[start..<min(start + 3, bytes.count)]
             let bits = group.reduce(0) { $0 << 8 | Int($1) } << (8 * (3 - group.count))
-            for place in 0..<4 {
+            for index in 0..<4 {
                 text.append(
-                    place <= group.count
-                        ? digits[bits >> (18 - 6 * place) & 63] : UInt8(ascii: "="))
+                    index <= group.count
+                        ? digits[bits >> (18 - 6 * index) & 63] : UInt8(ascii: "="))
             }
         }
         return String(decoding: text, as: UTF8.self)
@@ -35,19 +35,20 @@ package enum Base64 {
     private static func decode(_ padded: ArraySlice<UInt8>, _ values: [UInt8]) -> [UInt8]? {
         var text = padded
         while text.last == UInt8(ascii: "=") { text = text.dropLast() }
+        // All digits ORed together, so that one comparison at the end finds an invalid character.
         var union: UInt8 = 0
         let bytes = [UInt8](unsafeUninitializedCapacity: text.count) { bytes, written in
-            var (bits, count, place) = (0, 0, 0)
+            var (bits, count, index) = (0, 0, 0)
             for character in text {
                 let digit = values[Int(character)]
                 union |= digit
                 (bits, count) = (bits &<< 6 | Int(digit), count &+ 6)
                 guard count >= 8 else { continue }
                 count &-= 8
-                bytes[place] = UInt8(truncatingIfNeeded: bits &>> count)
-                place &+= 1
+                bytes[index] = UInt8(truncatingIfNeeded: bits &>> count)
+                index &+= 1
             }
-            written = place
+            written = index
         }
         return union < 64 && text.count % 4 != 1 ? bytes : nil
     }

@@ -103,7 +103,7 @@ extension ByteReaderError: CustomStringConvertible {
         }
     }
 
-    /// The same without a copy.
+    /// A length-prefixed string of at most `max` UTF-8 bytes, shared with the reader's array.
     @inlinable package mutating func sharedText(max: Int) throws(ByteReaderError) -> SharedText {
         let range = try take(length(max: max))
         do {

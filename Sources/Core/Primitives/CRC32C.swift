@@ -71,10 +71,10 @@ package struct CRC32C: Sendable {
     /// operators, it took the compiler a second, at the beginning of every build.
     @inline(__always)
     private static func entry(
-        _ place: Int, of word: UInt64, _ tables: UnsafeBufferPointer<UInt32>
+        _ byteIndex: Int, of word: UInt64, _ tables: UnsafeBufferPointer<UInt32>
     ) -> UInt32 {
-        let byte = Int(truncatingIfNeeded: word >> UInt64(place * 8)) & 0xFF
-        return tables[(7 - place) * 256 + byte]
+        let byte = Int(truncatingIfNeeded: word >> UInt64(byteIndex * 8)) & 0xFF
+        return tables[(7 - byteIndex) * 256 + byte]
     }
 
     /// Eight tables of 256 in a row; table k is the effect of a byte followed by k zero bytes.

@@ -1,3 +1,6 @@
+// Amounts are stored in a currency's minor unit. This table says where the decimal point goes: 4500
+// is 45.00 in EUR, 4500 in JPY, and 4.500 in KWD.
+
 /// The digits after the decimal point in a currency's amounts.
 /// - Parameter code: in capitals.
 package func currencyDecimals(_ code: String) -> Int { unusualDecimals[code] ?? 2 }

@@ -1,3 +1,6 @@
+// The interface between storage and the file system. The server implements it with system calls,
+// and the simulator with a disk in memory that can fail.
+
 /// An open file's handle, numbered by the disk that opened it.
 package struct FileHandle: Hashable, Sendable {
     package var rawValue: Int32
@@ -23,8 +26,8 @@ package struct DiskError: Error, Hashable, Sendable, CustomStringConvertible {
         self.bytes = bytes
     }
     package var description: String {
-        let place = offset.map { " at byte \($0)" } ?? ""
-        return "\(operation) \(path)\(place): \(words) (errno \(errno))"
+        let location = offset.map { " at byte \($0)" } ?? ""
+        return "\(operation) \(path)\(location): \(reason) (errno \(errno))"
     }
 
     /// Whether the disk or this user's quota has too little space left for the write.
@@ -43,7 +46,7 @@ package struct DiskError: Error, Hashable, Sendable, CustomStringConvertible {
 
     /// Texts for the values of Linux's errno(3) that a person can do something about. This layer
     /// can't call strerror(3).
-    private var words: String {
+    private var reason: String {
         switch errno {
         case 2: "No such file or directory"
         case 5: "Input/output error; the disk is failing"

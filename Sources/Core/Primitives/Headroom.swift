@@ -1,3 +1,6 @@
+// How full a node's disk or memory is. Nodes report this to each other, and the leader refuses new
+// holds while there is too little space.
+
 /// How much space is left on a node's disk, or in its memory. Raw values are the encoding on the
 /// wire.
 package enum Headroom: UInt8, Hashable, Sendable {

@@ -25,9 +25,9 @@
         _ digest: Digest256, to text: UnsafeMutableBufferPointer<UInt8>
     ) {
         var (high, low) = (digest.high, digest.low)
-        for place in (0..<32).reversed() {
-            text[place] = character(of: UInt8(truncatingIfNeeded: high & 15))
-            text[place + 32] = character(of: UInt8(truncatingIfNeeded: low & 15))
+        for index in (0..<32).reversed() {
+            text[index] = character(of: UInt8(truncatingIfNeeded: high & 15))
+            text[index + 32] = character(of: UInt8(truncatingIfNeeded: low & 15))
             high >>= 4
             low >>= 4
         }
@@ -58,6 +58,48 @@
         case UInt8(ascii: "0")...UInt8(ascii: "9"): character - UInt8(ascii: "0")
         case UInt8(ascii: "a")...UInt8(ascii: "f"): character - UInt8(ascii: "a") + 10
         default: nil
+        }
+    }
+}
+
+extension UInt128 {
+    private static let uuidCount = 36
+
+    /// Reads a UUID with hyphens, in lower case (RFC 9562, section 4). Nil for any other text, so
+    /// that `uuidText` always returns the same text again.
+    package init?(uuid text: UnsafeRawBufferPointer) {
+        guard text.count == Self.uuidCount else { return nil }
+        self = 0
+        for (index, character) in text.enumerated() {
+            if Self.isHyphen(index) {
+                guard character == UInt8(ascii: "-") else { return nil }
+            } else {
+                guard let digit = Hex.value(of: character) else { return nil }
+                self = self << 4 | UInt128(digit)
+            }
+        }
+    }
+
+    /// The number as a UUID.
+    package var uuidText: String {
+        String(unsafeUninitializedCapacity: Self.uuidCount) { text in
+            var rest = self
+            for index in (0..<Self.uuidCount).reversed() {
+                if Self.isHyphen(index) {
+                    text[index] = UInt8(ascii: "-")
+                } else {
+                    text[index] = Hex.character(of: UInt8(truncatingIfNeeded: rest & 15))
+                    rest >>= 4
+                }
+            }
+            return Self.uuidCount
+        }
+    }
+
+    private static func isHyphen(_ index: Int) -> Bool {
+        switch index {
+        case 8, 13, 18, 23: true
+        default: false
         }
     }
 }

@@ -78,7 +78,7 @@
     case freedWhileBuyerActs = "freed-while-buyer-acts"
     /// When some seats of an order are cancelled, their price is not refunded.
     case partNotOwed = "part-not-owed"
-    /// After a start, entries are applied to shards that already have them.
+    /// After a restart, entries are applied to shards that already have them.
     case appliedAgain = "applied-again"
     /// A node forgets ended holds by its own setting instead of the one in the log.
     case ownReplayWindow = "own-replay-window"
@@ -216,7 +216,7 @@
     case ownAgesUsed = "own-ages-used"
     /// A show is archived as soon as the pause that has kept it ends.
     case endedPauseIgnored = "ended-pause-ignored"
-    /// An order of a past event leaves memory, although it has changed since it was shelved.
+    /// An order of an archived event leaves memory, although it has changed since it became cold.
     case changedOrderEvicted = "changed-order-evicted"
     /// A node takes an order for unknown that it has loaded and evicted again.
     case evictedOrderUnknown = "evicted-order-unknown"

@@ -1,3 +1,5 @@
+// Seeded random numbers, so that a simulation can be repeated exactly.
+
 /// Makes every bit of the result depend on every bit of `word`. The mapping is one-to-one, and zero
 /// stays zero. The finaliser of SplitMix64 (Steele, Lea and Flood, "Fast splittable pseudorandom
 /// number generators", 2014).

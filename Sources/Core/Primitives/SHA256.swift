@@ -1,3 +1,6 @@
+// SHA-256, and HMAC on top of it. The core imports only the standard library, so it has its own
+// implementation. It uses the processor's SHA instructions if there are any.
+
 import CSHA256
 
 /// A 256-bit digest as two big-endian halves, so that it compares, hashes and stores without an
@@ -68,9 +71,9 @@ package struct SHA256: Sendable {
         keep(start + offset, count: bytes.count - offset, at: 0)
     }
 
-    private mutating func keep(_ bytes: UnsafeRawPointer, count: Int, at place: Int) {
+    private mutating func keep(_ bytes: UnsafeRawPointer, count: Int, at index: Int) {
         withUnsafeMutableBytes(of: &pending) {
-            $0.baseAddress?.advanced(by: place).copyMemory(from: bytes, byteCount: count)
+            $0.baseAddress?.advanced(by: index).copyMemory(from: bytes, byteCount: count)
         }
     }
 
@@ -224,4 +227,43 @@ package struct SHA256: Sendable {
         0x748f_82ee, 0x78a5_636f, 0x84c8_7814, 0x8cc7_0208,
         0x90be_fffa, 0xa450_6ceb, 0xbef9_a3f7, 0xc671_78f2,
     ]
+}
+
+/// Keyed authentication over SHA-256 (RFC 2104; FIPS 198-1).
+package struct HMACSHA256: Sendable {
+    /// Both hashes after the key, which is the same for every message.
+    private var inner = SHA256()
+    private var outer = SHA256()
+
+    /// The key may have any length. A key longer than a block is replaced by its digest.
+    package init(key: [UInt8]) {
+        let blockBytes = 64
+        var block = key.count > blockBytes ? SHA256.digest(key).bytes : key
+        block.append(contentsOf: repeatElement(0, count: blockBytes - block.count))
+        inner.update(block.map { $0 ^ 0x36 })
+        outer.update(block.map { $0 ^ 0x5C })
+    }
+
+    /// The authentication code of `message`.
+    package func code(of message: UnsafeRawBufferPointer) -> Digest256 {
+        var (inner, outer) = (inner, outer)
+        inner.update(message)
+        let digest = inner.finish()
+        withUnsafeBytes(of: (digest.high.bigEndian, digest.low.bigEndian)) { outer.update($0) }
+        return outer.finish()
+    }
+
+    /// The 32-byte code of `message`, for a key that is used only once.
+    package static func authenticate(_ message: [UInt8], key: [UInt8]) -> [UInt8] {
+        message.withUnsafeBytes { HMACSHA256(key: key).code(of: $0) }.bytes
+    }
+}
+
+/// Whether two byte strings are equal, in a time that depends only on their lengths. Otherwise an
+/// attacker could measure where the first difference is, and guess a code byte by byte.
+package func constantTimeEqual(_ a: [UInt8], _ b: [UInt8]) -> Bool {
+    guard a.count == b.count else { return false }
+    var difference: UInt8 = 0
+    for index in a.indices { difference |= a[index] ^ b[index] }
+    return difference == 0
 }

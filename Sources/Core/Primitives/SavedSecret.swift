@@ -31,8 +31,8 @@ package struct SavedSecret: Hashable, Sendable {
     /// `text`, then `bytes` if they differ.
     package var readings: [[UInt8]] { text == bytes ? [text] : [text, bytes] }
 
-    /// The first character that doesn't belong to the text, and its position. Nil if both readings
-    /// are the same.
+    /// For a warning: the first saved character that doesn't belong to the secret, and its
+    /// position. Nil if both readings are the same.
     package var surplus: String? {
         guard text != bytes else { return nil }
         let position = TextPosition(at: zip(text, bytes).prefix { $0 == $1 }.count, of: bytes)

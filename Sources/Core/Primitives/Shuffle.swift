@@ -1,3 +1,7 @@
+// The shuffle behind a draw, which gives the buyers who came before a sale opened a random order.
+// Each buyer has a place, numbered in the order of arrival, and the shuffle gives each place a
+// rank. With the same key, every node computes the same ranks.
+
 /// Puts places in an order that a key determines. Nothing is sorted. Finding one place's rank takes
 /// a fraction of a microsecond, however many places there are.
 ///

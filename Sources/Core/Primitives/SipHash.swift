@@ -3,7 +3,8 @@
 /// fast short-input PRF", 2012; the 128-bit code is in the authors' reference implementation). A
 /// short message costs a few hundred instructions, a long one about four per byte.
 package struct SipHash: Sendable {
-    /// 128 secret bits. For the reason why they are in two halves, see `SocketAddress`.
+    /// 128 secret bits. They are in two halves because Swift 6.3 misaligns a 128-bit field in an
+    /// enum's payload (see `SocketAddress`).
     package struct Key: Hashable, Sendable {
         fileprivate var low: UInt64
         fileprivate var high: UInt64

@@ -1,5 +1,5 @@
-// Text that a program prints may come from anybody: a plan of a hall, a buyer's name, another
-// server.
+// Makes text safe to print in a terminal. It may come from anybody, such as a plan of a hall, a
+// buyer's name or another server, and control characters in it could rewrite the screen.
 
 extension String {
     /// The text made safe to print in a terminal. Characters that would control the terminal become

@@ -1,9 +1,10 @@
+// Gives texts that look the same one spelling, and decodes text files. Such texts may have
+// different bytes, because people paste from tables, web pages and letters. For example, "Row  Ä"
+// with two spaces and a separate accent becomes "Row Ä" with one space and one letter.
+
 // The standard library has no public API for Unicode's normal forms yet, and the core can't use
 // Foundation's.
 @_spi(_Unicode) import Swift
-
-// Texts that look the same may have different bytes, because people paste from tables, web pages
-// and letters.
 
 extension String {
     /// One spelling for all texts that look like this one. Letters are composed (NFC). All white
@@ -90,8 +91,8 @@ extension Unicode.Scalar {
         }
     }
 
-    /// Whether the character looks like the keyboard's hyphen. Word processors put it in the
-    /// hyphen's place.
+    /// Whether the character looks like the keyboard's hyphen. Word processors use it instead of
+    /// that hyphen.
     fileprivate var isHyphen: Bool { value == 0x2010 || value == 0x2011 }
 
     /// White space, or an invisible character.
@@ -103,5 +104,29 @@ extension Unicode.Scalar {
         case 0xAB, 0xBB, 0x2018...0x201F, 0x2039, 0x203A, 0x301D...0x301F, 0xFF02, 0xFF07: true
         default: false
         }
+    }
+}
+
+extension [UInt8] {
+    /// A file's text in UTF-8. Editors, spreadsheets and other systems also save UTF-16, which
+    /// begins with a byte-order mark. UTF-16 without that mark is recognised by the zero byte next
+    /// to its first letter. Nil if the file is not text.
+    package var decodedText: [UInt8]? {
+        // A file shorter than two bytes can't be UTF-16.
+        switch count < 2 ? (0x7F, 0x7F) : (self[0], self[1]) {
+        case (0xFF, 0xFE): return utf16 { UInt16($0) | UInt16($1) << 8 }
+        case (0xFE, 0xFF), (0, 1...0x7F): return utf16 { UInt16($0) << 8 | UInt16($1) }
+        case (1...0x7F, 0): return utf16 { UInt16($0) | UInt16($1) << 8 }
+        default:
+            let text = starts(with: [0xEF, 0xBB, 0xBF]) ? Array(dropFirst(3)) : self
+            return String(validating: text, as: UTF8.self) == nil ? nil : text
+        }
+    }
+
+    private func utf16(_ unit: (UInt8, UInt8) -> UInt16) -> [UInt8]? {
+        guard count.isMultiple(of: 2) else { return nil }
+        let units = stride(from: 0, to: count, by: 2).map { unit(self[$0], self[$0 + 1]) }
+        let text = units.drop { $0 == 0xFEFF }
+        return String(validating: text, as: UTF16.self).map { Array($0.utf8) }
     }
 }

@@ -52,7 +52,8 @@ extension [UInt8] {
     }
 }
 
-/// A function of its own, so that its message isn't inlined with every piece of text.
+/// Ends the process because a buffer is too small. This is a function of its own, so that its
+/// message isn't inlined with every piece of text.
 @usableFromInline @inline(never) func lacksSpace(for count: Int) -> Never {
     invariantFailure("no room for \(count) bytes")
 }
@@ -111,7 +112,7 @@ extension UnsafeBufferPointer<UInt8> {
     @inlinable package func hasSameBytes(as other: UnsafeBufferPointer<UInt8>) -> Bool {
         guard count == other.count else { return false }
         var difference: UInt8 = 0
-        for place in indices { difference |= self[place] ^ other[place] }
+        for offset in indices { difference |= self[offset] ^ other[offset] }
         return difference == 0
     }
 
@@ -125,9 +126,9 @@ extension UnsafeBufferPointer<UInt8> {
 
 extension UnsafeMutableBufferPointer<UInt8> {
     /// Writes a number below 100 as two digits.
-    @inline(__always) func put(twoDigits number: UInt32, at place: Int) {
-        self[place] = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: number / 10)
-        self[place + 1] = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: number % 10)
+    @inline(__always) func put(twoDigits number: UInt32, at offset: Int) {
+        self[offset] = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: number / 10)
+        self[offset + 1] = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: number % 10)
     }
 
     /// Writes a number's decimal digits so that the last one is just before `end`. There must be
@@ -136,25 +137,25 @@ extension UnsafeMutableBufferPointer<UInt8> {
     @inlinable @discardableResult
     package func put(decimal number: UInt64, before end: Int) -> Int {
         var rest = number
-        var place = end
+        var offset = end
         repeat {
-            place &-= 1
-            self[place] = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: rest % 10)
+            offset &-= 1
+            self[offset] = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: rest % 10)
             rest /= 10
         } while rest > 0
-        return place
+        return offset
     }
 
     /// Writes a text's UTF-8 bytes. There must be space for them.
-    @inlinable @inline(__always) package func put(_ text: StaticString, at place: Int) {
-        put(UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount), at: place)
+    @inlinable @inline(__always) package func put(_ text: StaticString, at offset: Int) {
+        put(UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount), at: offset)
     }
 
     /// Writes bytes. There must be space for them.
     @inlinable @inline(__always)
-    package func put(_ bytes: UnsafeBufferPointer<UInt8>, at place: Int) {
+    package func put(_ bytes: UnsafeBufferPointer<UInt8>, at offset: Int) {
         guard let source = bytes.baseAddress, let target = baseAddress else { return }
-        if bytes.count > count &- place { lacksSpace(for: bytes.count) }
-        (target + place).update(from: source, count: bytes.count)
+        if bytes.count > count &- offset { lacksSpace(for: bytes.count) }
+        (target + offset).update(from: source, count: bytes.count)
     }
 }

@@ -1,3 +1,6 @@
+// The format of a log entry's data. The leader puts many commands into one entry, together with its
+// time and its feature level, which says which version's rules apply to them.
+
 package import Inventory
 package import Primitives
 import Raft
@@ -10,8 +13,8 @@ package struct CommandBatch: Hashable, Sendable {
     /// applied.
     package var featureLevel: FeatureLevel
     package var commands: [Command]
-    /// - Parameter level: what every member can do, as far as the leader knows. Commands that are
-    ///   proposed without checking may need more.
+    /// - Parameter level: the level that every member supports, as far as the leader knows. If a
+    ///   command needs a higher level, the batch gets that one.
     package init(stamp: WallTime, level: FeatureLevel, commands: [Command]) {
         self.stamp = stamp
         featureLevel =
@@ -27,7 +30,7 @@ extension CommandBatch {
     /// The size of a batch without its commands.
     package static let overheadBytesMax = 11
 
-    /// At least the command's size in a batch, for filling batches.
+    /// An upper bound for the command's size in a batch, for filling batches.
     package static func encodedBytesMax(of command: Command) -> Int { command.encodedBytesMax }
 
     /// - Parameter commandBytesMax: the size of all commands, if known. It saves reallocations.
@@ -51,7 +54,7 @@ extension CommandBatch {
         try CommandReader(batch: bytes, version: version, bytesMax: Entry.dataBytesMax)
     }
 
-    /// The beginning of an entry. Nil if the bytes don't begin like a batch.
+    /// Reads only the feature level and the stamp. Nil if the bytes don't begin like a batch.
     package static func head(
         of bytes: [UInt8]
     ) -> (level: FeatureLevel, stamp: WallTime)? {

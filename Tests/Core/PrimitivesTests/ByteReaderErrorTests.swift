@@ -153,6 +153,6 @@ private func readAnything(_ reader: inout ByteReader, choice: UInt64) throws(Byt
         (.lengthOverLimit(length: 900, limit: 128), "a length of 900 exceeds the limit of 128"),
         (.trailingBytes(count: 2), "2 bytes are left over"),
     ] as [(ByteReaderError, String)])
-func aReadersErrorIsASentence(_ error: ByteReaderError, _ words: String) {
-    #expect(error.description == words)
+func aReadersErrorIsASentence(_ error: ByteReaderError, _ message: String) {
+    #expect(error.description == message)
 }

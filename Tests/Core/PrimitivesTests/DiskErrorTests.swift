@@ -11,8 +11,8 @@ import Testing
             (30, "Read-only file system"), (40, "Too many levels of symbolic links"),
             (95, "refused"),
         ])
-    func aDiskErrorNamesOperationPathAndCause(_ number: Int32, _ words: String) {
+    func aDiskErrorNamesOperationPathAndCause(_ number: Int32, _ message: String) {
         let error = DiskError(operation: "pwrite", path: "/data/wal/1.wal", errno: number)
-        #expect(error.description == "pwrite /data/wal/1.wal: \(words) (errno \(number))")
+        #expect(error.description == "pwrite /data/wal/1.wal: \(message) (errno \(number))")
     }
 }

@@ -1,3 +1,7 @@
+// Forwards: HTTP requests that a follower passes to the leader over their peer connection, and the
+// leader's responses. This file has the two messages and their encoding. `ForwardSender` splits a
+// long one into chunks, and `ForwardAssembly` joins them again.
+
 import Primitives
 
 /// An HTTP request that a follower forwards to the leader.

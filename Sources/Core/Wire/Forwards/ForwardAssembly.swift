@@ -1,3 +1,7 @@
+// Joins the chunks of forwards as they arrive from a peer. A forward is an HTTP request that a
+// follower passes to the leader, or the leader's response. For example, a request of 150 KiB
+// arrives as chunks 0 and 1 with 64 KiB each, and chunk 2, which is marked as the last.
+
 package import Primitives
 
 /// Why chunks can't be assembled into a forward.
@@ -27,6 +31,7 @@ extension ForwardAssemblyError: CustomStringConvertible {
 /// Assembles a connection's forwards. Short ones pass straight through. Long ones are collected one
 /// at a time, up to `ForwardSender.messageBytesMax`.
 struct ForwardAssembly: Sendable {
+    /// A long forward whose last chunk has not arrived yet.
     private struct Open: Sendable {
         var kind: ForwardKind
         var id: UInt64

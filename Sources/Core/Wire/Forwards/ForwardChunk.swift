@@ -1,3 +1,7 @@
+// One frame's piece of a forward. A forward is an HTTP request that a follower passes to the
+// leader, or the leader's response. A chunk's head has the forward's id (u64), the chunk's sequence
+// number (u32), and whether it is the last chunk (u8).
+
 import Primitives
 
 /// The direction in which a forward's chunk travels.
@@ -20,6 +24,7 @@ struct ForwardChunk {
     static let payloadBytesMax = 64 * 1_024
     static let headBytes = 13
 
+    /// Whether more chunks follow.
     enum Place: UInt8 {
         case more = 0
         case last = 1
@@ -46,11 +51,11 @@ struct ForwardChunk {
     ) throws(ByteReaderError) -> ForwardChunk? {
         let id = try reader.u64()
         let sequence = try reader.u32()
-        let place = Place(rawValue: try reader.u8())
+        let position = Place(rawValue: try reader.u8())
         let payload = reader
         _ = try reader.rawSlice(count: reader.remaining)
-        guard let place, payload.remaining <= payloadBytesMax else { return nil }
+        guard let position, payload.remaining <= payloadBytesMax else { return nil }
         return ForwardChunk(
-            kind: kind, id: id, sequence: sequence, place: place, payload: payload)
+            kind: kind, id: id, sequence: sequence, place: position, payload: payload)
     }
 }

@@ -1,3 +1,6 @@
+// The HTTP headers of a request that a follower forwards to the leader, or of the leader's
+// response.
+
 import Primitives
 
 /// The header fields of a forwarded request or response. They stay in the form in which they
@@ -12,7 +15,8 @@ package struct ForwardHeaders: Hashable, Sendable {
     /// - Parameter capacity: the bytes to make space for.
     package init(capacity: Int) { bytes.reserveCapacity(capacity) }
 
-    /// Both must be UTF-8, or a peer below protocol 8 closes the connection.
+    /// Adds a header. Name and value must be UTF-8, or a peer below protocol 8 closes the
+    /// connection.
     package mutating func append(_ name: Text, _ value: Text) {
         var writer = ByteWriter(appendingTo: exchange(&bytes, with: []))
         writer.bytes(UnsafeRawBufferPointer(name))
@@ -26,7 +30,7 @@ package struct ForwardHeaders: Hashable, Sendable {
         name.withUTF8 { name in value.withUTF8 { append(name, $0) } }
     }
 
-    /// Passes on each name and value in order, until one isn't accepted.
+    /// Calls `isAccepted` with each name and value in order, and stops when it returns false.
     package func allSatisfy(_ isAccepted: (Text, Text) -> Bool) -> Bool {
         var reader = ByteReader(bytes)
         return bytes.withUnsafeBufferPointer { all in
@@ -66,7 +70,7 @@ extension ForwardHeaders: ExpressibleByDictionaryLiteral {
 }
 
 extension ByteReader {
-    /// Skips a length and that many bytes, and returns their place in the reader's array.
+    /// Skips a length and that many bytes, and returns their range in the reader's array.
     fileprivate mutating func skipBytes() throws(ByteReaderError) -> Range<Int> {
         try slice(max: remaining).indices
     }

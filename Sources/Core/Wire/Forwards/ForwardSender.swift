@@ -1,3 +1,7 @@
+// Sends forwards to a peer. A forward is an HTTP request that a follower passes to the leader, or
+// the leader's response. It shares its connection with Raft, so a forward of more than 64 KiB is
+// sent in chunks, and heartbeats needn't wait for all of it.
+
 package import Primitives
 
 /// Why a forward was not accepted.
@@ -17,6 +21,7 @@ package struct ForwardSender: Sendable {
     /// The most bytes of long forwards that may wait on one connection.
     package static let waitingBytesMax = 2 * messageBytesMax
 
+    /// A forward that needs several chunks, and how much of it was sent.
     private struct Long: Sendable {
         var kind: ForwardKind
         var id: UInt64
@@ -31,7 +36,7 @@ package struct ForwardSender: Sendable {
 
     package init(encoder: FrameEncoder) { self.encoder = encoder }
 
-    /// Whether `sendNextChunk` has something to send.
+    /// Whether `sendNextChunk` has nothing to send.
     package var isIdle: Bool { waiting.isEmpty }
 
     /// Appends a short request's frame, or queues a long one.
@@ -57,13 +62,13 @@ package struct ForwardSender: Sendable {
         guard !waiting.isEmpty else { return }
         let long = waiting[0]
         let end = min(long.sent + ForwardChunk.payloadBytesMax, long.payload.count)
-        let place: ForwardChunk.Place = end == long.payload.count ? .last : .more
+        let position: ForwardChunk.Place = end == long.payload.count ? .last : .more
         encoder.encode(long.kind.frameKind, sentAt: sentAt, into: &buffer) { writer in
             ForwardChunk.encodeHead(
-                id: long.id, sequence: long.sequence, place: place, into: &writer)
+                id: long.id, sequence: long.sequence, place: position, into: &writer)
             writer.raw(long.payload[long.sent..<end])
         }
-        switch place {
+        switch position {
         case .more:
             waiting[0].sent = end
             waiting[0].sequence += 1

@@ -1,3 +1,9 @@
+// The frames that nodes send each other after the handshake. A frame has a head of fixed size and a
+// body. The body is a Raft message, a forwarded HTTP request or response, a piece of a snapshot, or
+// a status report.
+//
+// "Protocol 4" and so on are the versions in `ProtocolVersionRange`.
+
 package import Inventory
 package import Primitives
 package import Raft
@@ -17,7 +23,7 @@ package enum PeerFrame: Hashable, Sendable {
 package struct Gossip: Hashable, Sendable {
     package var state: StateDigest
     package var space: Headroom
-    /// The newest entries that the node can apply.
+    /// The highest feature level whose entries the node can apply.
     package var featureLevel: FeatureLevel
     /// Nil in protocol 4.
     package var memberList: MemberList?
@@ -89,7 +95,8 @@ package enum FrameError: Error, Hashable, Sendable {
     case bodyTooLong(bytes: Int)
     /// Frames of another cluster or group also fail like this.
     case checksumMismatch
-    /// Not the next frame that the peer sent on this connection.
+    /// The authentication code is wrong, so this is not the next frame that the peer sent on this
+    /// connection.
     case wrongCode
     case clockOutOfRange
     /// The body ends early, late, or in the middle of a field.
@@ -189,5 +196,39 @@ package struct FrameHeader: Hashable, Sendable {
         } catch {
             throw .malformed(error)
         }
+    }
+}
+
+// Numbers from outside are limited where they enter, so that arithmetic on them can't overflow.
+
+extension Term {
+    /// Nil above 2^63 - 1, which no cluster reaches.
+    package init?(encoded value: UInt64) {
+        guard value <= UInt64(Int64.max) else { return nil }
+        self.init(value)
+    }
+}
+
+extension LogIndex {
+    /// Nil above 2^63 - 1, which no cluster reaches.
+    package init?(encoded value: UInt64) {
+        guard value <= UInt64(Int64.max) else { return nil }
+        self.init(value)
+    }
+}
+
+extension NodeID {
+    /// Nil for zero, which isn't a node's id.
+    package init?(encoded value: UInt16) {
+        guard value > 0 else { return nil }
+        self.init(value)
+    }
+}
+
+extension WallTime {
+    /// Nil outside 1970 to roughly the year 144,000, because such a clock isn't worth a sample.
+    package init?(encoded value: Int64) {
+        guard value >= 0, value < 1 << 52 else { return nil }
+        self.init(value)
     }
 }

@@ -1,3 +1,7 @@
+// Turns messages for a peer into frames. `FrameHeader` describes the bytes, and `FrameReader` reads
+// them. In protocol 4 each frame ends its head with a checksum. From protocol 5 on, it has an
+// authentication code there instead.
+
 import Inventory
 package import Primitives
 package import Raft
@@ -7,10 +11,11 @@ package import Raft
 package struct FrameEncoder: Sendable {
     private let protection: FrameProtection
 
-    /// `FrameCodes` must still write the codes.
+    /// The encoder leaves authentication codes empty. `FrameCodes` must write them before the
+    /// frames are sent.
     package init(_ protection: FrameProtection) { self.protection = protection }
 
-    /// Whether the frames are of protocol 5.
+    /// Whether the frames have authentication codes, as they do from protocol 5 on.
     package var isAuthenticated: Bool { protection.version >= ProtocolVersionRange.authenticated }
 
     /// For frames of protocol 4.
@@ -58,8 +63,9 @@ package struct FrameEncoder: Sendable {
     ) {
         let start = buffer.count
         var writer = ByteWriter(appendingTo: consume buffer)
-        // In words of 64 bits: magic, version, kind and the body's size, then the clock, then the
-        // protection.
+        // The head is written 64 bits at a time. First come the magic, the version, the kind and
+        // the body's size, which is filled in below. Then come the clock, and zeros for the
+        // checksum or code.
         writer.u64(
             UInt64(FrameHeader.magic) | UInt64(protection.version) << 16
                 | UInt64(kind.rawValue) << 24)

@@ -1,3 +1,7 @@
+// Protects the frames between nodes against damage and forgery. The handshake chooses one of two
+// ways: a checksum for peers that speak protocol 4, or a message authentication code (MAC), here
+// just called a code, from protocol 5 on.
+
 package import Primitives
 
 /// The proof that a frame belongs to its connection. It is the last field of the frame's head, in

@@ -1,3 +1,7 @@
+// Reads the frames that a peer sends, and checks their checksums or authentication codes.
+// `FrameEncoder` writes them. A forward is an HTTP request or response that travels between a
+// follower and the leader, in several frames if it is long.
+
 import Inventory
 import Primitives
 import Raft
@@ -34,7 +38,7 @@ package struct FrameReader: Sendable {
     }
 
     /// The next whole frame. Nil until more bytes arrive. After an error, every call throws it
-    /// again, because the place of the next frame is unknown.
+    /// again, because the offset of the next frame is unknown.
     package mutating func next() throws(FrameError) -> ReceivedFrame? {
         if let failure { throw failure }
         do {
@@ -58,7 +62,8 @@ package struct FrameReader: Sendable {
         return ReceivedFrame(sentAt: header.sentAt, content: content)
     }
 
-    /// - Parameter head: reads the frame's protection.
+    /// Verifies the checksum or code of the frame that ends at `end`.
+    /// - Parameter head: positioned at the checksum or code.
     private mutating func checkFrame(to end: Int, _ head: inout ByteReader) throws(FrameError) {
         switch protection {
         case .checksum(let seed):
@@ -151,6 +156,9 @@ extension Gossip {
         var gossip = Gossip(
             state: StateDigest(index: index, digest: digest), space: space,
             featureLevel: featureLevel, memberList: memberList)
+        // Later protocols have added optional parts, in this order: the settings and the log's
+        // report, which each begin with a tag, and the report of memory, which begins with its
+        // headroom.
         guard reader.remaining > 0 else { return gossip }
         var next = try reader.u8()
         if next == SharedSettings.tag {

@@ -1,6 +1,10 @@
+// The reports behind `/health`. A node, or a program beside the nodes such as the mail daemon,
+// lists the incidents that an operator has to act on. Nodes pass these reports to each other, so
+// that any node can show them all.
+
 package import Primitives
 
-/// Something that needs a person.
+/// A problem that an operator has to act on.
 package struct Incident: Hashable, Sendable {
     /// A text, so that a node can pass on the codes of a newer version.
     package var code: String
@@ -17,7 +21,8 @@ package struct Incident: Hashable, Sendable {
     }
 }
 
-/// How a node is, or a program that has called it. Nodes send these to each other from protocol 7.
+/// The incidents of one node, or of a program that has reported to it. Nodes send these to each
+/// other from protocol 7.
 package struct HealthReport: Hashable, Sendable {
     package struct Source: Hashable, Sendable {
         /// Such as `mail` or `node`.
@@ -33,7 +38,8 @@ package struct HealthReport: Hashable, Sendable {
     }
 
     package var source: Source
-    /// How long ago it was made. Unlike a time, this is right even if the nodes' clocks are not.
+    /// How long ago the report was made. Unlike a time, this is right even if the nodes' clocks are
+    /// not.
     package var age: Milliseconds
     package var incidents: [Incident]
 

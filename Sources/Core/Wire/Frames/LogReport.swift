@@ -1,8 +1,13 @@
+// The part of a node's gossip, its regular status report, that describes its log.
+//
+// A node that may have lost its last entries is "in doubt", and votes only for the newest of all
+// logs. So it needs to know where the others' logs end. If it stops waiting for them, the election
+// is "forced", and all members must learn of that (`LogDoubt.swift`).
+
 import Primitives
 package import Raft
 
-/// What a node says about its log, for members that are in doubt about theirs (`LogDoubt.swift`).
-/// Part of the gossip from protocol 9.
+/// What a node says about its log. Part of the gossip from protocol 9.
 package struct LogReport: Hashable, Sendable {
     package var last: LogPosition
     /// Whether the node votes only for the newest log.
@@ -10,7 +15,8 @@ package struct LogReport: Hashable, Sendable {
     /// Passed on until every voter is known to have the log of an election's winner.
     package var forcedElections: [ForcedElection]
 
-    /// Comes first, and is neither a `Headroom` nor the tag of `SharedSettings`.
+    /// The first byte of the encoding. It differs from every `Headroom` and from the tag of
+    /// `SharedSettings`, so a reader can tell which part of the gossip comes next.
     static let tag = UInt8.max - 1
 
     package init(

@@ -1,3 +1,9 @@
+// The part of a node's gossip, its regular status report, that lists the members.
+//
+// The list also measures round trips. Suppose that A sends its list at 100 ms by its own clock. B's
+// next list echoes that time, and says that A's list arrived 200 ms ago. If A receives it at 320
+// ms, the round trip took 20 ms.
+
 package import Primitives
 
 /// The members that a node knows, with an echo of the last list from each. An echo tells its

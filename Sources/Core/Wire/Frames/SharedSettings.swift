@@ -1,6 +1,10 @@
+// The part of a node's gossip, its regular status report, that describes its settings. Nodes use it
+// to warn if their settings differ, and to keep data for as long as any member would.
+
 import Primitives
 
-/// How long a node's settings keep things, in seconds.
+/// How long a node's settings keep things, in seconds: an event before it is archived, an event
+/// before it is purged, a change in the feed, and a hold that has ended.
 package struct KeepingTimes: Hashable, Sendable {
     package var liveEventSeconds: UInt32
     package var eventSeconds: UInt32
@@ -29,12 +33,13 @@ package struct KeepingTimes: Hashable, Sendable {
 /// protocol 8.
 package struct SharedSettings: Hashable, Sendable {
     package var times: KeepingTimes
-    /// Whether the node has yet to learn a member's `times`.
+    /// Whether the node has yet to learn another member's `times`.
     package var lacksTimes: Bool
-    /// One for each setting, in an order to which later versions only append.
+    /// A hash of each setting, in an order to which later versions only append.
     package var digests: [UInt64]
 
-    /// Comes first, and is no `Headroom`. So a gossip's report of memory can follow or be absent.
+    /// The first byte of the encoding. It differs from every `Headroom`, with which the gossip's
+    /// report of memory begins, so a reader can tell which part comes next.
     static let tag = UInt8.max
 
     package init(times: KeepingTimes, lacksTimes: Bool, digests: [UInt64]) {

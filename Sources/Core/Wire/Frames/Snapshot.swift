@@ -1,3 +1,7 @@
+// The messages with which a node downloads a snapshot from another, in place of Raft's
+// InstallSnapshot. A snapshot is every shard's file at one log index. The node first asks for the
+// manifest, which lists the files, and then for one piece of a file after another.
+
 package import Primitives
 import Raft
 
@@ -28,7 +32,7 @@ package struct SnapshotPiece: Hashable, Sendable {
         self.content = content
     }
 
-    /// Half a frame, so that urgent frames don't wait longer than that.
+    /// The most bytes in one piece. That is half a frame, so that urgent frames don't wait longer.
     package static let bytesMax = FrameHeader.bodyBytesMax / 2
 }
 

@@ -1,3 +1,7 @@
+// The handshake with which every connection between two nodes begins. Each end proves that it knows
+// the cluster's secret, and they agree on a protocol version. `HandshakeMessage.swift` has the
+// bytes. Like the rest of the core, this does no I/O.
+
 package import Primitives
 
 /// The secret that only the nodes of a cluster know.
@@ -16,8 +20,8 @@ package struct ClusterSecret: Sendable {
 
     package init(_ bytes: [UInt8]) { self.init(SavedSecret(file: bytes)) }
 
-    /// This node's own key, then the other. Protocol 4 uses the bytes of the file, protocol 5 the
-    /// text (see `SavedSecret`).
+    /// This node's own key, then the other. Protocol 4 uses the bytes of the secret's file. Later
+    /// protocols use its normalized text (see `SavedSecret`).
     func keys(ofVersion version: UInt8) -> [[UInt8]] {
         saved.map { version < ProtocolVersionRange.authenticated ? $0.bytes : $0.text }
     }
@@ -38,12 +42,13 @@ package struct PeerSession: Hashable, Sendable {
 
     package var peerInstance: NodeInstance { NodeInstance(peer, peerIncarnation) }
 
-    /// Whether the acceptor sends a `receipt` now and then while bytes arrive. Earlier protocols
-    /// close a connection on which the acceptor sends anything.
+    /// Whether the acceptor acknowledges arriving bytes now and then with a `receipt`, so that the
+    /// initiator notices a dead connection. Earlier protocols close a connection on which the
+    /// acceptor sends anything.
     package var hasReceipts: Bool { version >= ProtocolVersionRange.receipted }
 
-    /// ASCII's ACK. It needs no code, because a forged receipt only keeps a dead connection open,
-    /// and anyone who can forge one can also block the next connection.
+    /// ASCII's ACK. It needs no authentication code, because a forged receipt only keeps a dead
+    /// connection open, and anyone who can forge one can also block the next connection.
     package static let receipt: UInt8 = 0x06
 }
 
@@ -62,7 +67,8 @@ package enum HandshakeError: Error, Hashable, Sendable {
     case wrongSecret
     /// Not the node that was dialled, a dial meant for another node, or this node itself.
     case unexpectedNode(NodeID)
-    /// The other end says so. It has proven nothing, so this is worth at most a line in the log.
+    /// The other end has rejected this node. It has proven nothing, so this is worth at most a line
+    /// in the log.
     case rejected(HandshakeRejection)
 }
 

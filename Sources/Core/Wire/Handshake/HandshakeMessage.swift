@@ -1,4 +1,7 @@
-import Primitives
+// The versions of the protocol between nodes, and the messages of the handshake with their
+// encoding. `Handshake.swift` says when each message is sent.
+
+package import Primitives
 
 /// The versions that a peer speaks. Two peers use the newest version that both speak.
 package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible {
@@ -23,7 +26,7 @@ package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible
     /// Gossip also says where the sender's log ends.
     package static let doubting: UInt8 = 9
 
-    /// The versions that the first release speaks.
+    /// The versions that Holdfast 0.1 speaks.
     package static let released = ProtocolVersionRange(oldest: checksummed, newest: checksummed)
     /// The versions that this program speaks.
     package static let supported = ProtocolVersionRange(oldest: checksummed, newest: doubting)
@@ -198,5 +201,42 @@ extension Challenge {
         guard let from, let origin, let to else { return nil }
         return Challenge(
             version: version, from: from, origin: origin, to: to, nonce: nonce, proof: proof)
+    }
+}
+
+/// A node's identity for as long as it keeps its data. It is in every handshake and every log
+/// segment's header.
+package struct NodeIdentity: Hashable, Sendable {
+    package var cluster: ClusterID
+    package var group: GroupID
+    package var node: NodeID
+    package var incarnation: Incarnation
+
+    package init(cluster: ClusterID, group: GroupID, node: NodeID, incarnation: Incarnation) {
+        self.cluster = cluster
+        self.group = group
+        self.node = node
+        self.incarnation = incarnation
+    }
+}
+
+extension ByteWriter {
+    mutating func identity(_ identity: NodeIdentity) {
+        u128(identity.cluster.rawValue)
+        u8(identity.group.rawValue)
+        u16(identity.node.rawValue)
+        u64(identity.incarnation.rawValue)
+    }
+}
+
+extension ByteReader {
+    mutating func identity() throws(ByteReaderError) -> NodeIdentity? {
+        let cluster = ClusterID(try u128())
+        let group = GroupID(try u8())
+        let node = NodeID(encoded: try u16())
+        let incarnation = Incarnation(try u64())
+        return node.map {
+            NodeIdentity(cluster: cluster, group: group, node: $0, incarnation: incarnation)
+        }
     }
 }

@@ -1,3 +1,10 @@
+// Describes how a node's log began, so that the handshake can keep two clusters apart even if they
+// share an id and a secret.
+//
+// For example, nodes 1 and 2 are restored from Monday's backup, and node 3 from Tuesday's. Their
+// logs begin with different states, so node 3 is refused. The bootstrap node is the first of the
+// cluster's original members, in the incarnation that it had then.
+
 package import Primitives
 import Raft
 
@@ -88,7 +95,8 @@ package struct BootstrapMembers: Hashable, Sendable, CustomStringConvertible {
         state = nil
     }
 
-    /// Whether nodes with these may belong to one cluster.
+    /// Whether nodes with these two lists may belong to one cluster. A node that joins has none,
+    /// and fits any.
     func agree(with other: BootstrapMembers) -> Bool {
         self == other || ids.isEmpty || other.ids.isEmpty
     }

@@ -4,7 +4,7 @@ import Testing
 import Wire
 
 /// An error in a log line reads as the end of a sentence, not as the name of a case.
-@Suite struct ErrorWordsTests {
+@Suite struct ErrorMessageTests {
     @Test(
         arguments: [
             (.badMagic(0x6649), "it is not a frame, because it begins with 6649"),
@@ -25,8 +25,8 @@ import Wire
             (.forward(.tooLong), "a forward is too long"),
             (.forward(.malformed(.invalidUTF8)), "a string is not valid UTF-8"),
         ] as [(FrameError, String)])
-    func frameErrorsHaveReadableDescriptions(_ error: FrameError, _ words: String) {
-        #expect(error.description == words)
+    func frameErrorsHaveReadableDescriptions(_ error: FrameError, _ message: String) {
+        #expect(error.description == message)
     }
 
     @Test(
@@ -39,8 +39,8 @@ import Wire
             ),
             (.invalidValue(kind: 3), "its command of kind 3 has an invalid value"),
         ] as [(CommandCodecError, String)])
-    func entryErrorsHaveReadableDescriptions(_ error: CommandCodecError, _ words: String) {
-        #expect(error.description == words)
+    func entryErrorsHaveReadableDescriptions(_ error: CommandCodecError, _ message: String) {
+        #expect(error.description == message)
     }
 
     @Test(
@@ -49,9 +49,10 @@ import Wire
             (.wrongCluster, "it belongs to another cluster"),
             (.unexpectedNode, "it expected another node"),
         ] as [(HandshakeRejection, String)])
-    func handshakeRejectionsHaveReadableDescriptions(_ reason: HandshakeRejection, _ words: String)
-    {
-        #expect(HandshakeError.rejected(reason).description == "rejected this node: \(words)")
+    func handshakeRejectionsHaveReadableDescriptions(
+        _ reason: HandshakeRejection, _ message: String
+    ) {
+        #expect(HandshakeError.rejected(reason).description == "rejected this node: \(message)")
     }
 
     @Test func errorsNameAClusterAsTheConfigurationDoes() {
