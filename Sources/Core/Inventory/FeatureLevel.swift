@@ -1,7 +1,14 @@
-/// The features that a program must support to apply an entry, and the rules by which the entry is
-/// applied. Nodes of two versions apply the same log and must reach the same state. So rules only
-/// change with a new level, and a leader writes entries of that level once every member supports
-/// it.
+/// The version of the rules by which an entry is applied, and of the commands that it may contain.
+///
+/// During a rolling upgrade, nodes of two versions apply the same log and must reach the same
+/// state. So a rule changes only with a new level, every entry states its level, and a leader
+/// writes entries of a new level only once every member supports it. The code keeps the old rule
+/// too, because old entries must replay as they first ran.
+///
+/// For example, since level 5 an order that costs nothing is booked without a payment provider
+/// (`booksFreeOrders`). While two nodes support level 5 and the third only level 4, the leader
+/// writes entries of level 4, and all three nodes follow the old rule. Once the third node is
+/// upgraded, new entries have level 5 and follow the new rule.
 package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package var rawValue: UInt16
     package init(rawValue: UInt16) { self.rawValue = rawValue }
@@ -25,7 +32,8 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package static func < (a: FeatureLevel, b: FeatureLevel) -> Bool { a.rawValue < b.rawValue }
 }
 
-// Rules that have changed.
+// Rules that have changed. Each property is true if an entry of this level follows the new rule.
+// The glossary explains the terms of the sale, such as turn, lobby, wish and move.
 extension FeatureLevel {
     /// Whether a payment that succeeds after its hold has ended counts against the event's
     /// `maxSeatsPerUser`.
@@ -46,8 +54,8 @@ extension FeatureLevel {
     var retainsOrderHistory: Bool { self >= .ninth }
     /// Whether everything that the feed mentions stays as long as the feed does.
     var retainsFeedReferences: Bool { self >= .ninth }
-    /// Whether turns only run while seats can be taken, and all seats that need a turn are refused
-    /// without one.
+    /// Whether turns in a waiting room end by a `TurnClock`, which stops while the sale is closed.
+    /// From this level on, adding seats to a hold needs a turn too.
     var keepsTurns: Bool { self >= .ninth }
     /// Whether a new waiting room gives users who missed their turn another place.
     var offersRejoin: Bool { self >= .ninth }
@@ -66,42 +74,46 @@ extension FeatureLevel {
     var countsExchanges: Bool { self >= .ninth }
     /// Whether only an organizer can exchange one user's seats for another user's.
     package var keepsHolders: Bool { self >= .ninth }
-    /// Whether a text can replace another one that looks the same.
+    /// Whether a text can replace another one that looks the same but has other bytes.
     var storesLookalikes: Bool { self >= .ninth }
-    /// Whether a code matches in any spelling.
+    /// Whether an allotment's code matches regardless of case, spaces and hyphens.
     var matchesTypedCodes: Bool { self >= .ninth }
-    /// Whether picks leave the seats beside free accessible seats for last.
+    /// Whether the cluster, when it chooses seats, takes those beside free accessible seats last.
     var sparesCompanionSeats: Bool { self >= .ninth }
     /// Whether `offSaleAt` only ends the sale to the public, and may be after the show's start.
     var keepsTillsOpen: Bool { self >= .ninth }
     /// Whether orders of archived events may leave memory. Every member can then read such files.
     var shelvesOrders: Bool { self >= .tenth }
-    /// Whether a step of expiry that leaves the feed alone also leaves forgotten events alone.
+    /// Whether an expiry step deletes the rows of forgotten events only if it also trims the feed.
     var purgesOnlyWithFeed: Bool { self >= .tenth }
     /// Whether an exchange may keep a seat, by naming it on both sides.
     var keepsSeatsInExchanges: Bool { self >= .tenth }
     /// Whether an order remembers which payments hold its fees, and which refunds it has made for
     /// other events.
     var tracesMoney: Bool { self >= .tenth }
-    /// Whether a hold's prices for ticket types stay when the event's change.
+    /// Whether a hold keeps its prices for ticket types when the organizer changes the event's
+    /// prices.
     var keepsTypePrices: Bool { self >= .tenth }
-    /// Whether a lobby closes at the sale's opening time, however late the log learns of it, and a
-    /// ballot's hall is fixed then. An empty waiting room and a draft keep their lobbies open.
+    /// Whether a lobby counts as closed from the sale's opening time, even if the entry that closes
+    /// it comes later, and a ballot's free seats are recorded at the closing. An empty waiting room
+    /// and a draft event keep their lobbies open.
     var fixesDraws: Bool { self >= .tenth }
-    /// Whether an offer ends with its show, and a wish ends with its sale, needs seats that exist,
-    /// and can't overtake the buyers of a waiting room.
+    /// Whether wishes have these limits: an offer ends with its show, a wish ends with its sale, a
+    /// wish must ask for seats that the venue has, and it can't overtake the buyers in a waiting
+    /// room.
     var boundsWishes: Bool { self >= .tenth }
-    /// Whether no later change alters an issued certificate, or an offer's way in.
+    /// Whether later changes leave an issued certificate as it is, and an offer keeps its
+    /// `AdmissionBasis` when seats are added.
     var sealsCertificates: Bool { self >= .tenth }
     /// Whether the door remembers every conflict, and an exit whose entry isn't reported yet.
     var keepsDoorRecords: Bool { self >= .tenth }
     /// Whether a payment that succeeds after its hold has ended can still finish a move.
     var pledgesForLatePayments: Bool { self >= .tenth }
-    /// Whether the feed says from when a show has moved.
+    /// Whether the feed reports the former start of a show that has moved.
     var reportsFormerStarts: Bool { self >= .tenth }
     /// Whether an event's log says who settled a seller's payment.
     var logsSettlements: Bool { self >= .tenth }
-    /// Whether the feed says that a holder needs the tickets anew.
+    /// Whether the feed says that an order's tickets must be sent to their holder again.
     var marksChangedTickets: Bool { self >= .tenth }
     /// Whether the new seats of an exchange get the ticket types of the old ones.
     package var inheritsTicketTypes: Bool { self >= .tenth }
@@ -113,9 +125,10 @@ extension FeatureLevel {
     var marksErasedHolders: Bool { self >= .eleventh }
     /// Whether an order can give back the fees of the orders that it has replaced.
     var inheritsFees: Bool { self >= .eleventh }
-    /// Whether seats of another event spare an exchange the waiting room, as its own event's do.
+    /// Whether an exchange for seats of another event needs no turn in the waiting room, like an
+    /// exchange within one event.
     var promisesMovedSeats: Bool { self >= .eleventh }
-    /// Whether any cancellation at an archived event calls for a new certificate.
+    /// Whether every cancellation at an archived event makes its latest certificate out of date.
     var outdatesCertificates: Bool { self >= .eleventh }
     /// Whether a commit without a provider is refused if its hold costs money.
     var refusesWithoutProvider: Bool { self >= .twelfth }
@@ -127,9 +140,9 @@ extension FeatureLevel {
     /// Whether an order remembers the former holders that its refunds belong to, and learns that
     /// another event's refund for it has bounced.
     package var keepsCreditors: Bool { self >= .twelfth }
-    /// After an exchange, refunds still go to the latest payment first.
+    /// Whether refunds still go to the latest payment first after an exchange.
     package var keepsRefundOrder: Bool { self >= .twelfth }
-    /// Whether somebody else's report of the same payout is refused.
+    /// Whether a second person's report that they have paid out the same refund is refused.
     var refusesSecondPayouts: Bool { self >= .twelfth }
     /// Whether a lost dispute can still be won.
     var reversesDisputes: Bool { self >= .twelfth }
@@ -143,11 +156,11 @@ extension FeatureLevel {
     var appliesHoursBySeat: Bool { self >= .thirteenth }
     /// Whether a new unmatched webhook replaces the oldest one once their limit is reached.
     var evictsWebhooks: Bool { self >= .thirteenth }
-    /// Whether late money for a refund always settles the refunds that have renewed it.
+    /// Whether a refund that succeeds late also settles the later refunds that owe the same money.
     var confirmsRenewals: Bool { self >= .thirteenth }
 }
 
-// Features that a leader leaves out until every member has them.
+// Features that a leader doesn't use until every member supports them.
 extension FeatureLevel {
     package var hasArchiving: Bool { self >= .second }
     package var hasFailedRefunds: Bool { self >= .fifth }

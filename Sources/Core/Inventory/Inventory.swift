@@ -37,10 +37,11 @@ package struct Inventory: Sendable {
     private var entry: OpenEntry?
     /// The last entry that has ended.
     private var lastIndex = LogIndex.zero
-    /// A level that some entry must have had, according to the restored rows. Released programs
-    /// didn't store levels.
+    /// A feature level that the cluster must have reached, judging by the restored rows. It is
+    /// needed because earlier versions didn't store the level.
     private(set) var levelOfRows = FeatureLevel.first
-    /// Whether some orders may be only in the files. If not, nothing needs a query.
+    /// Whether some orders may be *cold*: only in the files, and loaded on demand. If not, no read
+    /// or command has to wait for a query.
     package internal(set) var hasPast = false
 
     private struct OpenEntry: Sendable {
@@ -86,9 +87,9 @@ package struct Inventory: Sendable {
             return apply(command, to: shard, by: owner, at: entry.stamp)
         case .shard(let shard, let command):
             let index = shardIndex(shard)
-            guard
-                eventShards[index].appliedIndex < entry.index || Mutant.appliedAgain.isPlanted
-            else { return .done }
+            var isNewToShard = eventShards[index].appliedIndex < entry.index
+            plant(.appliedAgain) { isNewToShard = true }
+            guard isNewToShard else { return .done }
             #if MUTANTS
                 // A planted bug that tests can set off on real nodes.
                 if case .hold(let hold) = command {
@@ -146,7 +147,7 @@ package struct Inventory: Sendable {
         endEntry()
     }
 
-    /// The last such entry's bytes; nil before the first.
+    /// The bytes of the last entry that `applyMembers` has applied. Nil before the first.
     package var members: [UInt8]? { system.members }
 
     /// Applies an entry without commands, such as a term's first. Only the indexes change.
@@ -314,8 +315,8 @@ package struct Inventory: Sendable {
         shard.isSystem ? system.changes.count : eventShards[shardIndex(shard)].changeCount
     }
 
-    /// When the step next has something to end or forget in the shard, and so must be proposed.
-    /// Mutating because it drops timers that no longer apply.
+    /// When an expiry step next has something to end or forget in the shard, and so must be
+    /// proposed. It is mutating because it drops timers that no longer apply.
     package mutating func nextDue(
         _ shard: ShardID, for step: ExpireDue, by level: FeatureLevel
     ) -> WallTime? {

@@ -3,9 +3,10 @@ import Testing
 /// The compiler limits a feature to its view of the kernel. These tests close the ways around that.
 @Suite struct KernelTests {
     private let kernel = Tree.swift.filter { $0.path.hasPrefix("Sources/Core/Inventory/Kernel/") }
-    /// Leaves out the lists that stand beside the features' folders.
+    /// Leaves out the files that list all features.
     private let features = Tree.swift.filter {
-        $0.path.contains(/^Sources\/Core\/Inventory\/Features\/\w+\//)
+        $0.path.hasPrefix("Sources/Core/Inventory/Features/")
+            && !$0.path.contains(/\/(?:Features|Hooks|SystemFeatures)\.swift$/)
     }
 
     @Test func kernelNamesNoFeature() {

@@ -1,8 +1,12 @@
 import Primitives
 
-// The one way to add a field to a command or a row: an optional property, and its line in
-// `visitAddedFields`. A record without the field keeps its bytes, digest and columns. The log, the
-// digest, the files and their format all follow from that line.
+// The one way to add a field to a released command or row: an optional property, and its line in
+// `visitAddedFields`. For example:
+//
+//     try visitor.added(1, "language", &language, since: .v11)
+//
+// A record in which the field is nil keeps its bytes, its digest and its columns. That one line
+// determines how the field is written to the log, hashed into the digest and stored in the files.
 
 /// Visits the fields that were added to a command.
 package protocol NumberedFieldVisitor {
@@ -13,7 +17,8 @@ package protocol NumberedFieldVisitor {
     mutating func added<Value: FieldValue>(
         _ number: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel
     ) throws(Fault)
-    /// The same, for a field that doesn't make its request wait for the end of an upgrade.
+    /// The same, for a field whose request isn't refused while some members are too old for it.
+    /// `fallback` says what happens instead.
     mutating func added<Value: FieldValue>(
         _ number: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel,
         before fallback: FieldFallback) throws(Fault)
@@ -26,8 +31,9 @@ extension NumberedFieldVisitor {
     ) throws(Fault) { try added(number, name, &value, since: level) }
 }
 
-/// Added fields follow their command's other fields, each after this tag. No kind has the highest
-/// bit, so a tag can't be taken for the next command, and a program that doesn't know it stops.
+/// The byte that precedes an added field in the log, after the command's other fields. No
+/// `CommandKind` has the highest bit set, so a tag can't be mistaken for the next command, and a
+/// version that doesn't know the tag stops.
 func tag(ofAddedField number: UInt8) -> UInt8 { 0x80 + number }
 
 /// Visits the fields that were added to a row. Files store them by name, so they need no number.
@@ -37,7 +43,7 @@ package protocol AddedFieldVisitor: NumberedFieldVisitor {
 }
 
 extension AddedFieldVisitor {
-    /// For a row that stores a command.
+    /// Ignores the number, so that a row that stores a command can reuse the command's list.
     package mutating func added<Value: FieldValue>(
         _: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel
     ) throws(Fault) { try added(name, &value, since: level) }
@@ -70,7 +76,7 @@ extension ExtensibleRow {
 }
 
 extension FieldValue {
-    /// Values have the same digest if their fields have the same bytes.
+    /// A hash of all fields. Two values have the same digest if their fields have the same bytes.
     var fieldsDigest: UInt64 {
         var (value, hash) = (self, FieldHash(StableHash(seed: 61)))
         value.visit("", &hash)
@@ -78,6 +84,7 @@ extension FieldValue {
     }
 }
 
+/// Sums one hash for each added field that is set.
 private struct AddedFieldsSum: AddedFieldVisitor {
     typealias Fault = Never
     let table: StaticString
@@ -89,9 +96,9 @@ private struct AddedFieldsSum: AddedFieldVisitor {
     ) {
         guard var present = field else { return }
         var hash = FieldHash(StableHash(seed: 60))
-        for word in [table, name] {
+        for text in [table, name] {
             hash.state.combine(
-                UnsafeRawBufferPointer(start: word.utf8Start, count: word.utf8CodeUnitCount))
+                UnsafeRawBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
         }
         switch key {
         case .number(let number): hash.state.combine(number)
@@ -131,7 +138,7 @@ private struct FieldHash: FieldVisitor {
         state.combine(UInt64(value.count))
         for seat in value { state.combine(UInt64(seat.rawValue)) }
     }
-    mutating func word<Word: RawRepresentable<UInt8>>(_: StaticString, _ value: inout Word) {
+    mutating func word<Case: RawRepresentable<UInt8>>(_: StaticString, _ value: inout Case) {
         state.combine(UInt64(value.rawValue))
     }
     mutating func optional<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {
@@ -145,7 +152,7 @@ private struct FieldHash: FieldVisitor {
         _ name: StaticString, _ values: inout [Value], count _: Int?
     ) {
         state.combine(UInt64(values.count))
-        for place in values.indices { values[place].visit(name, &self) }
+        for index in values.indices { values[index].visit(name, &self) }
     }
     mutating func require(_: Bool) {}
 }

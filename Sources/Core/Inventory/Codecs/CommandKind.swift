@@ -1,5 +1,9 @@
-/// The number of each command in the log, below 128. A number and its fields never change. Released
-/// versions took another number whenever a command gained a field, so many commands have several.
+/// The first byte of each command in the log, which says which fields follow. It is below 128.
+///
+/// A released number and its fields never change. Earlier versions took a new number whenever a
+/// command gained a field, so many commands have several kinds. For example, a `HoldSeats` is
+/// written as `hold`, or as `pricedHold` if a seller has set its prices. New fields use
+/// `AddedFields.swift` instead.
 package enum CommandKind: UInt8, Sendable {
     // Commands of the system shard.
     case importVenuePart = 1
@@ -28,7 +32,8 @@ package enum CommandKind: UInt8, Sendable {
     case observePayment = 22
     case cancelOrder = 23
     case observeRefund = 24
-    /// Only read, from logs in which each node forgot ended holds by its own setting.
+    /// No longer written. It occurs in old logs, from when each node forgot ended holds by its own
+    /// setting.
     case expireShard = 25
     case archiveEvent = 26
     case purgeEvent = 27
@@ -61,7 +66,7 @@ package enum CommandKind: UInt8, Sendable {
     case giveOrder = 46
     /// `holdWithOptions` whose exchange may take another user's seats.
     case handoverHold = 50
-    /// A seller requested the hold, or its growth, that follows.
+    /// A prefix: a seller has requested the hold or the change of a hold that follows.
     case bySeller = 53
     /// `setQueue` with a public value for the draw, or without a change of the state.
     case setDraw = 54
@@ -85,7 +90,7 @@ package enum CommandKind: UInt8, Sendable {
     /// `cancelOrder` and `cancelSeats` that say how much is refunded.
     case cancelOrderFor = 66
     case cancelSeatsFor = 67
-    /// The key that asked for the command that follows.
+    /// A prefix that names the API key that asked for the command that follows.
     case signed = 70
     case pledgeSeats = 80
     case releasePledge = 81

@@ -1,8 +1,12 @@
+// Connects commands with their encodings. One switch leads from a `Command` to the record that has
+// its fields, and another from a `CommandKind` in the log back to the `Command`.
+
 package import Primitives
 
-/// A command in the form that the log has.
+/// A command's fields, and how the log encodes them.
 package protocol CommandRecord: Sendable {
-    /// The kind that has space for all fields except the added ones.
+    /// The kind as which this value is written: the simplest one that has all fields that are set,
+    /// not counting added fields.
     var kindInLog: CommandKind { get }
     /// An empty value, used before its fields are read.
     static var blank: Self { get }
@@ -155,7 +159,8 @@ extension CommandVisitor {
 }
 
 extension CommandReader {
-    /// - Parameter isOwnKind: whether the command is written with the same kind. If so, a command
+    /// Reads a record of this kind.
+    /// - Parameter isOwnKind: whether `kind` must be the record's `kindInLog`. If so, a command
     ///   that would fit a kind with fewer fields is refused, because each command must have only
     ///   one encoding.
     mutating func read<Record: CommandRecord>(

@@ -1,6 +1,8 @@
 package import Primitives
 
-/// Reads the output of `CommandWriter`. Errors say what was wrong.
+/// Decodes the commands in a log entry, as `CommandWriter` wrote them. An entry's bytes are a
+/// *batch*: a version, a feature level, a stamp, and then the commands. Invalid bytes throw an
+/// error that says what was wrong.
 package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
     package typealias Fault = CommandCodecError
 
@@ -12,9 +14,10 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
     private var kind = CommandKind.expireSystem
     private var group = GroupID.first
     private var shard = ShardID.system
+    /// Whether the current command has had an id. A command without one must name the first group.
     private var hasID = false
 
-    /// The fields after a batch's version, which must be the known one.
+    /// Reads the batch's first byte, and throws unless it is `version`.
     package init(batch bytes: [UInt8], version: UInt8, bytesMax: Int) throws(CommandCodecError) {
         self.bytesMax = bytesMax
         input = ByteReader(bytes)
@@ -30,7 +33,7 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
         do { return try read(&input) } catch { throw .bytes(error) }
     }
 
-    /// The beginning of a batch, after its version.
+    /// Reads the feature level and the stamp, which follow the version.
     package mutating func head() throws(CommandCodecError) -> (level: FeatureLevel, stamp: WallTime)
     {
         let level = try read { input throws(ByteReaderError) in try input.u16() }
@@ -41,15 +44,15 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
     package mutating func command() throws(CommandCodecError) -> Command {
         try begin()
         guard kind == .signed else { return try unsignedCommand() }
-        let place = shard
+        let prefixShard = shard
         var owner = ""
         try require(group == .first)
         try text("", &owner)
         try begin()
-        guard kind != .signed, case .shard(place, let command) = try unsignedCommand() else {
+        guard kind != .signed, case .shard(prefixShard, let command) = try unsignedCommand() else {
             throw .invalidValue(kind: CommandKind.signed.rawValue)
         }
-        return .signed(by: owner, place, command)
+        return .signed(by: owner, prefixShard, command)
     }
 
     /// The rest of a command whose kind has been read.
@@ -59,11 +62,12 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
             try require(hasID || group == .first)
             return command
         }
-        // The command that follows names its shard again.
-        let place = shard
+        // `bySeller` is only a prefix. The command that follows names its shard again.
+        let prefixShard = shard
         try require(group == .first)
         try begin()
-        try require(shard == place && !kind.isOfSystemShard && kind != .bySeller && kind != .signed)
+        try require(
+            shard == prefixShard && !kind.isOfSystemShard && kind != .bySeller && kind != .signed)
         guard case .shard(_, let command) = try command(kind, of: shard) else {
             throw .invalidValue(kind: CommandKind.bySeller.rawValue)
         }
@@ -97,8 +101,8 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
 
     // MARK: fields
 
-    package mutating func require(_ isSound: Bool) throws(CommandCodecError) {
-        guard isSound else { throw .invalidValue(kind: kind.rawValue) }
+    package mutating func require(_ isValid: Bool) throws(CommandCodecError) {
+        guard isValid else { throw .invalidValue(kind: kind.rawValue) }
     }
 
     private mutating func varint32() throws(CommandCodecError) -> UInt32 {
@@ -187,7 +191,7 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
         let count = try seatCount()
         value = try withUnsafeTemporaryAllocation(of: SeatIndex.self, capacity: count) {
             buffer throws(CommandCodecError) in
-            for place in 0..<count { buffer[place] = SeatIndex(try varint32()) }
+            for index in 0..<count { buffer[index] = SeatIndex(try varint32()) }
             return HoldDetails(user: user, key: key, seats: .init(rebasing: buffer[..<count]))
         }
     }
@@ -201,19 +205,20 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
         return count
     }
 
-    package mutating func word<Word: RawRepresentable<UInt8>>(
-        _: StaticString, _ value: inout Word
+    package mutating func word<Case: RawRepresentable<UInt8>>(
+        _: StaticString, _ value: inout Case
     ) throws(CommandCodecError) {
         var byte: UInt8 = 0
         try number("", &byte)
-        let word = Word(rawValue: byte)
-        try require(word != nil)
-        value = word ?? value
+        let found = Case(rawValue: byte)
+        try require(found != nil)
+        value = found ?? value
     }
 
     package mutating func optional<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?
     ) throws(CommandCodecError) {
+        // An optional `UInt32` is stored plus one, and 0 stands for nil.
         if Value.self == UInt32.self {
             let next = try read { input throws(ByteReaderError) in try input.varint() }
             try require(next <= UInt64(UInt32.max) + 1)
@@ -242,10 +247,10 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
     package mutating func list<Value: FieldValue>(
         _ name: StaticString, _ values: inout [Value], count: Int?
     ) throws(CommandCodecError) {
-        var missing = 0
-        if let count { missing = count } else { missing = Int(try varint32()) }
+        var total = 0
+        if let count { total = count } else { total = Int(try varint32()) }
         values = []
-        while values.count < missing {
+        while values.count < total {
             var value = Value.blank
             try value.visit(name, &self)
             values.append(value)

@@ -1,7 +1,9 @@
 package import Primitives
 
-// The visitors of the log are in the same target as the records, so that the compiler can
-// specialise each list of fields for them. From another target, they are several times slower.
+// Encodes commands for the log, and measures them.
+//
+// These visitors are in the same target as the records, so that the compiler can specialise each
+// list of fields for them. From another target, they are several times slower.
 
 /// Writes commands in the log's format: kind, group and shard (u8 each), then the fields of that
 /// kind. Ids are written without their group and shard. A command without ids has the first group.
@@ -71,7 +73,7 @@ struct CommandWriter: CommandVisitor {
         for seat in seats { output.varint(UInt64(seat.rawValue)) }
     }
 
-    mutating func word<Word: RawRepresentable<UInt8>>(_: StaticString, _ value: inout Word) {
+    mutating func word<Case: RawRepresentable<UInt8>>(_: StaticString, _ value: inout Case) {
         output.u8(value.rawValue)
     }
 
@@ -86,7 +88,7 @@ struct CommandWriter: CommandVisitor {
         _ name: StaticString, _ values: inout [Value], count: Int?
     ) {
         if count == nil { output.varint(UInt64(values.count)) }
-        for place in values.indices { values[place].visit(name, &self) }
+        for index in values.indices { values[index].visit(name, &self) }
     }
 
     mutating func require(_: Bool) {}
@@ -140,7 +142,7 @@ struct CommandMeasure: CommandVisitor {
     mutating func details(_ value: inout HoldDetails) {
         bytesMax += value.withStrings { $0.count + $1.count } + value.seatList.count * 5 + 3 * 5
     }
-    mutating func word<Word: RawRepresentable<UInt8>>(_: StaticString, _: inout Word) {
+    mutating func word<Case: RawRepresentable<UInt8>>(_: StaticString, _: inout Case) {
         bytesMax += 1
     }
     mutating func optional<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {
@@ -151,7 +153,7 @@ struct CommandMeasure: CommandVisitor {
         _ name: StaticString, _ values: inout [Value], count _: Int?
     ) {
         bytesMax += 5
-        for place in values.indices { values[place].visit(name, &self) }
+        for index in values.indices { values[index].visit(name, &self) }
     }
     mutating func require(_: Bool) {}
 }
@@ -175,9 +177,10 @@ extension CommandRecord {
 }
 
 extension Command {
-    /// The level that a program needs to read the command. If released programs can't read it, a
-    /// leader proposes it only once all members can: `NodeCore.members`.
+    /// The level that a program needs to read the command. A leader proposes the command only once
+    /// all members support that level (see `NodeCore.members`).
     package var featureLevel: FeatureLevel {
+        // A layout with aisles, accessible seats or standing places needs level 8.
         if case .system(.importVenuePart(let part)) = self, part.part == 0,
             LayoutCodec.hasMarks(part.bytes)
         {

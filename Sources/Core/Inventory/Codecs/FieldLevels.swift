@@ -1,8 +1,13 @@
 import Primitives
 
-// During an upgrade, a leader must not propose a field that some member can't read. A field's level
-// stands only in its declaration, which is its line in `visitAddedFields` or the kind that it
+// Keeps new fields out of the log until every member can read them.
+//
+// During an upgrade, a leader must not propose a field that some member is too old for. A field's
+// feature level is declared once, by its line in `visitAddedFields` or by the `CommandKind` that it
 // needs. The functions here take the level from there, so that no caller repeats it.
+//
+// For example, `ResendTickets` declares `address_key` with `since: .v11, before: .omitted`. In a
+// cluster at level 10, `readable(at:)` returns the command without that field.
 
 /// What happens to a field while a member is too old for it. If its declaration names no fallback,
 /// the request is refused.
@@ -25,11 +30,11 @@ extension CommandRecord {
     /// Leaves out a field if it has this value and is too new for the level. This is for values
     /// that would change nothing, such as the removal of something that no row can have yet.
     package mutating func omit<Value: Equatable>(
-        _ field: WritableKeyPath<Self, Value?>, if idle: Value, at level: FeatureLevel
+        _ field: WritableKeyPath<Self, Value?>, if noOp: Value, at level: FeatureLevel
     ) {
-        guard self[keyPath: field] == idle else { return }
+        guard self[keyPath: field] == noOp else { return }
         var alone = Self.blank
-        alone[keyPath: field] = idle
+        alone[keyPath: field] = noOp
         if level < alone.featureLevel { self[keyPath: field] = nil }
     }
 }
@@ -41,6 +46,7 @@ extension FeatureLevel {
     }
 }
 
+/// Sets the `omitted` fields to nil if they are too new for the level.
 private struct Omission: NumberedFieldVisitor {
     typealias Fault = Never
     let level: FeatureLevel

@@ -17,23 +17,27 @@ package protocol FieldVisitor {
     mutating func digest(_ name: StaticString, _ value: inout Digest256) throws(Fault)
     mutating func id<Kind>(_ name: StaticString, _ value: inout ResourceID<Kind>) throws(Fault)
     mutating func seats(_ name: StaticString, _ value: inout [SeatIndex]) throws(Fault)
-    /// Two texts and a list of seats. The log's visitors handle them without allocations.
+    /// A hold's user, idempotency key and seats. The log's visitors handle them without
+    /// allocations.
     mutating func details(_ value: inout HoldDetails) throws(Fault)
-    mutating func word<Word: FieldValue & RawRepresentable<UInt8>>(
-        _ name: StaticString, _ value: inout Word) throws(Fault)
+    /// A case of an enumeration, by its raw value.
+    mutating func word<Case: FieldValue & RawRepresentable<UInt8>>(
+        _ name: StaticString, _ value: inout Case) throws(Fault)
     mutating func optional<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?) throws(Fault)
     /// A field that the log has only if it is set, after a byte with its tag.
     mutating func numbered<Value: FieldValue>(
         _ tag: UInt8, _ name: StaticString, _ value: inout Value?) throws(Fault)
-    /// A field that a released record has gained. Records without it keep their digests.
+    /// An optional field that was added to a released record. It is hashed only if it is set, so
+    /// records without it keep their digests.
     mutating func gained<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?) throws(Fault)
-    /// - Parameter count: nil if no other field determines it.
+    /// - Parameter count: the list's length, if another field determines it. If nil, the length is
+    ///   stored with the list.
     mutating func list<Value: FieldValue>(
         _ name: StaticString, _ values: inout [Value], count: Int?) throws(Fault)
-    /// Rejects data that was read if it can't be valid. Data that is written always is.
-    mutating func require(_ isSound: Bool) throws(Fault)
+    /// Rejects invalid data while reading. Writing visitors ignore it, because their data is valid.
+    mutating func require(_ isValid: Bool) throws(Fault)
 }
 
 extension FieldVisitor {
@@ -62,7 +66,7 @@ extension FieldVisitor {
         value = HoldDetails(user: fields.user, key: fields.key, seats: fields.seats)
     }
 
-    /// A value that is always present in the record's current form.
+    /// Visits an optional property that this kind of command always has, without a flag for nil.
     package mutating func present<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?
     ) throws(Fault) {
@@ -102,9 +106,9 @@ extension FieldValue where Self: RawRepresentable<String> {
     package mutating func visit<Visitor: FieldVisitor>(
         _ name: StaticString, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        var word = rawValue
-        try visitor.text(name, &word)
-        let found = Self(rawValue: word)
+        var text = rawValue
+        try visitor.text(name, &text)
+        let found = Self(rawValue: text)
         try visitor.require(found != nil)
         self = found ?? self
     }
@@ -165,3 +169,24 @@ extension Array: FieldValue where Element: FieldValue {
         _ name: StaticString, _ visitor: inout Visitor
     ) throws(Visitor.Fault) { try visitor.list(name, &self, count: nil) }
 }
+
+// Enumerations that are fields of commands.
+
+extension SetBlocked.Target: FieldValue { package static var blank: Self { .available } }
+extension EventStatus: FieldValue { package static var blank: Self { .onSale } }
+extension DeadlineRule: FieldValue { package static var blank: Self { .cancel } }
+extension ObservePayment.Status: FieldValue { package static var blank: Self { .declined } }
+extension ObserveRefund.Word: FieldValue { package static var blank: Self { .succeeded } }
+extension DeclineCause: FieldValue { package static var blank: Self { .declined } }
+
+extension Dispute: FieldValue {
+    package static var blank: Self { Dispute(reference: "", status: .open, amount: 0) }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("reference", &reference)
+        try visitor.field("status", &status)
+        try visitor.field("amount", &amount)
+    }
+}
+extension Dispute.Status: FieldValue { package static var blank: Self { .open } }

@@ -11,11 +11,12 @@ package struct FieldsJSON: AddedFieldVisitor, FieldVisitor {
     package private(set) var hasVisitedAny = false
     private let quote: (String, inout [UInt8]) -> Void
 
-    /// The value that is being written.
+    /// How much of the current value is written. It determines what precedes the next member.
     private enum Progress {
-        /// A row has no name.
+        /// No field is written yet. `name` is the value's own name, and nil for a whole row.
         case empty(name: StaticString?)
-        /// Its only field so far has the value's own name, and is written without an object.
+        /// The only field so far has the value's own name. It is written bare, beginning at
+        /// `start`, and is wrapped in an object if a second field follows.
         case alone(name: StaticString, start: Int)
         case object
     }
@@ -85,9 +86,9 @@ package struct FieldsJSON: AddedFieldVisitor, FieldVisitor {
     ) {
         beginMember(name)
         text.append("[")
-        for place in values.indices {
-            if place > 0 { text.append(",") }
-            appendValue(name, values[place])
+        for index in values.indices {
+            if index > 0 { text.append(",") }
+            appendValue(name, values[index])
         }
         text.append("]")
     }
@@ -119,8 +120,8 @@ package struct FieldsJSON: AddedFieldVisitor, FieldVisitor {
         var numbers = value.map(\.rawValue)
         list(name, &numbers, count: nil)
     }
-    package mutating func word<Word: RawRepresentable<UInt8>>(
-        _ name: StaticString, _ value: inout Word
+    package mutating func word<Case: RawRepresentable<UInt8>>(
+        _ name: StaticString, _ value: inout Case
     ) {
         var raw = value.rawValue
         number(name, &raw)

@@ -1,7 +1,8 @@
 package import Primitives
 
-// The lists of the features' commands, answers and rows. `Hooks.swift` lists the moments at which
-// the kernel calls features.
+// Lists the commands, answers, rows and state of all features. A feature is a part of the inventory
+// that a plain sale can do without, such as waiting rooms or the door. The kernel, which has the
+// rules for seats and money, sees features only through these types and `Hooks.swift`.
 
 package enum FeatureCommand: Hashable, Sendable {
     case allotments(SetAllotment)
@@ -44,7 +45,9 @@ package struct FeatureCommandTraits {
     package var name: String
     /// The command is needed when a sale is busiest, so it is accepted however many others wait.
     package var isUrgent = false
-    /// Set if whole crowds send this command. It then waits behind the sale, and needs space.
+    /// The user who sends the command, if it is one that whole crowds send, such as joining a
+    /// waiting room. Such commands have a lower priority than holds and purchases, and need free
+    /// space.
     package var user: String?
 }
 
@@ -137,7 +140,7 @@ package struct FeatureImage: Sendable {
         return digest
     }
 
-    /// Carries out the changes, for files that are plain values.
+    /// Applies the changes to these in-memory rows, as SQLite's tables would.
     package mutating func applyFeatureChanges(_ changes: RowChanges) {
         allotments.applyAllotmentChanges(changes)
         queues.applyQueueChanges(changes)

@@ -1,12 +1,17 @@
 import Primitives
 
-// The moments at which the kernel calls features, each with a line for every feature concerned.
-// Only this file sees both the kernel and the features, and a test keeps it so.
+// The moments at which the kernel calls features. The kernel has the rules for seats and money, and
+// features are the optional parts, such as waiting rooms, wishes and the door. Each hook has a line
+// for every feature concerned. Only this file sees both sides, and a test keeps it so.
 //
-// The order of a hook's lines is a rule, because released entries must replay as they first ran.
+// Don't reorder a hook's lines, because released entries must replay as they first ran.
+//
 // A sale pays nothing for features that it doesn't use. So the hooks of a hold and a purchase are
-// inlined, and begin with a cheap question. Some are `mutating` only because Swift would otherwise
+// inlined, and begin with a cheap check. Some are `mutating` only because Swift would otherwise
 // copy the shard for the call.
+//
+// `with(\.wishes) { … }` runs a rule that changes one feature. Its closure gets the feature as `$0`
+// and the kernel as `$1`. A *pool* is the kernel's name for an allotment's seats.
 
 // MARK: commands
 
@@ -53,7 +58,7 @@ extension EventShard {
         features.eventLogs.intent(of: command, self)
     }
 
-    /// That command has changed something.
+    /// A command that names its key has been applied, and has changed something.
     mutating func finishSigned(
         _ command: ShardCommand, _ intent: EventLogs.Intent, _ outcome: Outcome, at now: WallTime
     ) {
@@ -65,7 +70,8 @@ extension EventShard {
         if !features.wishes.dirtyLists.isEmpty { with(\.wishes) { $0.finishSearches(&$1) } }
     }
 
-    /// When work is due that no command asks for.
+    /// When a feature next has work that time brings, such as a draw. The leader then proposes an
+    /// expiry step, which calls `doWorkDue`.
     mutating func nextWorkDue() -> WallTime? {
         [features.wishes.nextWork(self), features.allotments.nextRelease(self)?.at]
             .compactMap(\.self).min()
@@ -188,7 +194,8 @@ extension EventShard {
 // MARK: a hold
 
 extension EventShard {
-    /// A buyer's command is about to be decided. It names these seats, or none.
+    /// A buyer's command that takes seats is about to be decided. If wishes are waiting, this frees
+    /// the named seats whose holds have expired, and lets the wishes have them first.
     @inline(__always)
     mutating func prepareTaking(
         _ seats: @autoclosure () -> [SeatIndex], ofEvent index: (inout EventShard) -> EventIndex?,
@@ -245,7 +252,7 @@ extension EventShard {
     }
 
     /// A hold is about to take its seats.
-    /// - Returns: a note for the hold's row.
+    /// - Returns: a record for the hold's row, which says why the hold was admitted.
     @inline(__always)
     mutating func prepareHold(
         _ command: HoldSeats, _ plan: HoldPlan, isRequested: Bool, at now: WallTime
@@ -254,7 +261,7 @@ extension EventShard {
         return Certificates.entrance(of: command, plan, isRequested: isRequested, &self)?.note
     }
 
-    /// That note, once seats are added.
+    /// The record that replaces the one from `prepareHold` when seats are added to the hold.
     func note(
         forGrowing hold: HoldRow, adding seats: [SeatIndex], having count: Int, isBySeller: Bool
     ) -> AmendmentRecord? {
@@ -262,7 +269,7 @@ extension EventShard {
             of: hold, adding: seats, having: count, isBySeller: isBySeller, self)?.note
     }
 
-    /// When the hold ends at the latest, once seats are added. Nil if that makes no difference.
+    /// The latest time at which the hold may expire once seats are added. Nil for no such limit.
     func end(ofGrowing hold: HoldRow, at now: WallTime) -> WallTime? {
         features.wishes.end(ofGrowing: hold, at: now, self)
     }
@@ -286,7 +293,8 @@ extension EventShard {
         if !holdTerms.isEmpty { with(\.resending) { $0.noteAddress(ofOrder: order, $1) } }
     }
 
-    /// The order was booked or has lost seats. Its row may still change, because it is hashed next.
+    /// The order was booked or has lost seats. The hook may change the order's row directly,
+    /// because the caller hashes the row afterwards.
     mutating func noteSoldSeats(ofOrder index: OrderIndex, before: UInt32?) {
         guard let seats = Certificates.keepCertified(before, ofOrder: index, &self) else { return }
         orders[index].row.origin.certified.append(seats)
@@ -352,7 +360,7 @@ extension EventShard {
     }
 }
 
-// MARK: a start and a restore
+// MARK: startup and restores
 
 extension EventShard {
     /// Called once the rows of events, holds and orders are loaded.
@@ -367,8 +375,8 @@ extension EventShard {
         features = loaded
     }
 
-    /// Memory for the rows of whole crowds while a start reads them. An array takes up to three
-    /// times its size while it grows.
+    /// The memory that startup needs to read the rows of waiting rooms and wishes. An array takes
+    /// up to three times its size while it grows.
     var loadingBytesOfFeatures: Int {
         3 * (features.waitingRooms.loadingBytes + features.wishes.loadingBytes)
     }

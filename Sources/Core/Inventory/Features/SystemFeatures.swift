@@ -1,3 +1,6 @@
+// The features that belong to no event: API keys, shops, and the drawings of venues. They live in
+// the system shard, and this file passes each of their commands to the right one.
+
 import Primitives
 
 package enum SystemFeatureCommand: Hashable, Sendable {
@@ -12,7 +15,7 @@ extension SystemCommand {
     package static func drawingPart(_ part: DrawingPart) -> Self { .feature(.drawingPart(part)) }
 }
 
-/// The features that belong to no event. They see only the venues of the system shard.
+/// The state of these features. They see only the venues of the system shard.
 struct SystemFeatures: Sendable {
     private(set) var keyring = Keyring()
     private(set) var drawings = Drawings()

@@ -1,3 +1,6 @@
+// The feed is the ordered list of changes to orders, money and events that a shop's own systems
+// read. This file has a change as its readers see it, and the position by which they page.
+
 package import Primitives
 
 /// A change's position in the feed of the whole cluster.
@@ -30,11 +33,12 @@ package struct FeedChange: Sendable {
     package var order: OrderView?
     /// The event as it is now, if the change is about an event.
     package var event: EventView?
-    /// The subject of the change, as it is now.
+    /// The refund that the change is about, as it is now.
     package var refund: RefundView?
     package var payment: PaymentID?
     package var creditor: Creditor?
-    /// The key that has sold a confirmed order. The repair after a restore sells it in that name.
+    /// The API key that has sold a confirmed order. If a restore loses the order, the repair sells
+    /// it again in that key's name.
     package var seller: String?
     /// The order whose seats the refund is for, if that isn't the order that was paid.
     package var refundedOrder: OrderID? { creditor?.order == order?.id ? nil : creditor?.order }

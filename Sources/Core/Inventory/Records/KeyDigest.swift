@@ -26,7 +26,7 @@ enum KeyDigest {
         return hash.finish().high
     }
 
-    /// Amendments with the same digest are equal.
+    /// A hash of what an amendment asks for, by which a retry is recognised.
     static func ofBody(_ amendment: AmendHold) -> UInt128 {
         var writer = ByteWriter(capacity: 64)
         writer.u8(amendment.extendSeconds == nil ? 0 : 1)
@@ -37,8 +37,10 @@ enum KeyDigest {
             for seat in amendment.addSeats { writer.u32(seat.rawValue) }
         }
         if !amendment.fares.isEmpty { writer.u64(amendment.fares.fieldsDigest) }
-        // Older members ignore annotations beside other changes, and a retry may follow an upgrade.
-        // This digest outlives an erasure, so it gets too few bits to confirm a guessed name.
+        // Annotations count only if neither the seats nor the time change. Older members ignore
+        // annotations beside such changes, and a retry may arrive after an upgrade. Only 16 bits of
+        // them are hashed, because this digest outlives an erasure, and must not confirm a guessed
+        // name.
         let isAnnotation =
             amendment.extendSeconds == nil && amendment.releaseSeats.isEmpty
             && amendment.addSeats.isEmpty

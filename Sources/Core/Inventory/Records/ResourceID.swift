@@ -1,3 +1,5 @@
+// The ids that clients see, such as `evt_…` and `hold_…`, and their conversion to and from text.
+
 package import Primitives
 
 /// The kind of thing that an id names. The text of the id begins with the prefix.
@@ -18,8 +20,8 @@ package enum TicketKind: ResourceKind { package static var prefix: StaticString 
 /// venues and events are derived from their creator and idempotency key, so that a retry finds
 /// them.
 package struct ResourceID<Kind: ResourceKind>: Hashable, Sendable {
-    // In halves, for the same reason as in `SocketAddress`. They come first, so that millions of
-    // ids have no gaps in them.
+    // The 128 bits are stored in halves, because Swift 6.3 misaligns a `UInt128` in an enum's
+    // payload (see `SocketAddress`). They come first, so that millions of ids need no padding.
     @usableFromInline var high: UInt64
     @usableFromInline var low: UInt64
     /// The cluster that has its row, if several share an address.

@@ -16,7 +16,7 @@ struct WishBoundTests {
         return (world, event)
     }
 
-    /// The leader judges commands by the members' level while it applies older entries.
+    /// The leader dry-runs commands at the members' level while it applies older entries.
     @Test func judgingInsideAnEntryDoesNotChangeItsOffers() throws {
         var (world, event) = list(.ninth)
         let start = world.now + .seconds(600)

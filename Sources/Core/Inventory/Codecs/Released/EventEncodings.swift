@@ -1,3 +1,9 @@
+// How the log encodes the commands that create, change and retire events, and the expiry step.
+//
+// `kindInLog` chooses the simplest `CommandKind` for a value, and `visitFields` lists that kind's
+// fields in order. A field with an empty name is left out of `holdfast log dump`. These bytes are
+// released and must never change.
+
 import Primitives
 
 extension ExpireDue: CommandRecord {
@@ -9,7 +15,8 @@ extension ExpireDue: CommandRecord {
     ) throws(Visitor.Fault) {
         try visitor.field("limit", &limit)
         if kind == .expireSystem { return }
-        // In a log of the first version, this step forgets nothing. The next step will.
+        // This old kind has no replay window, so the step forgets no ended holds. The next step
+        // will.
         if kind == .expireShard { return replayWindowSeconds = .max }
         try visitor.field("replay_window_seconds", &replayWindowSeconds)
         if kind == .expireAll { try visitor.present("feed_seconds", &feedSeconds) }
@@ -89,6 +96,7 @@ extension AmendEvent: CommandRecord {
         try visitor.numbered(13, "cancel_at", &cancelAt)
         try visitor.numbered(14, "description", &description)
         try visitor.numbered(15, "image_url", &imageURL)
+        // A zero byte ends the list of numbered fields.
         var end: UInt8 = 0
         try visitor.field("", &end)
         try visitor.require(end == 0)

@@ -1,3 +1,9 @@
+// How the log encodes the commands of allotments, certificates, the door, waiting rooms and wishes.
+//
+// `kindInLog` chooses the simplest `CommandKind` for a value, and `visitFields` lists that kind's
+// fields in order. A field with an empty name, such as a secret, is left out of `holdfast log
+// dump`. These bytes are released and must never change.
+
 import Primitives
 
 extension SetAllotment: CommandRecord {
@@ -84,7 +90,7 @@ extension JoinQueue: CommandRecord {
     ) throws(Visitor.Fault) {
         try visitor.field("event_id", &event)
         try visitor.field("user_id", &user)
-        // Anybody who knows the ticket can buy when its turn comes.
+        // Not shown, because anybody who knows the ticket can buy when its turn comes.
         try visitor.field("", &ticketBits)
     }
 }

@@ -1,15 +1,23 @@
+// Extra facts that are packed into a `FeedRow`'s number fields. The feed is the list of changes
+// that a shop's systems read. Its rows can't gain fields, so some kinds of change reuse
+// `subjectNumber`, `amount` and `refunded`.
+//
+// For example, an `orderChanged` row with `subjectNumber` 12 says that the seats were exchanged for
+// those of order 12. With 2^48, they went to another event in the order's first move. With 2^49,
+// there was no exchange, but the tickets must be sent again.
+
 import Primitives
 
 /// How a change in the feed names the exchange that caused it.
 enum ExchangeMark {
     /// The number of the new order, in the same event.
     case exchanged(OrderIndex)
-    /// The position among the order's moves.
+    /// The index among the order's moves, which are exchanges for seats of another event.
     case moved(Int)
 
     private static let movedBit: UInt64 = 1 << 48
 
-    /// Marks a change that is no exchange, but after which the holder needs the tickets anew.
+    /// Marks a change that isn't an exchange, but after which the tickets must be sent again.
     static let ticketsChanged: UInt64 = 1 << 49
 
     /// Nil for a change that has another cause.
@@ -23,7 +31,7 @@ enum ExchangeMark {
     var subject: UInt64 {
         switch self {
         case .exchanged(let order): order.number
-        case .moved(let place): Self.movedBit + UInt64(place)
+        case .moved(let index): Self.movedBit + UInt64(index)
         }
     }
 }

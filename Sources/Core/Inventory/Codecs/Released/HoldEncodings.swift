@@ -1,3 +1,9 @@
+// How the log encodes the commands that create, change and release holds.
+//
+// `kindInLog` chooses the simplest `CommandKind` for a value, and `visitFields` lists that kind's
+// fields in order. The same function writes and reads. A field with an empty name is left out of
+// `holdfast log dump`. These bytes are released and must never change.
+
 import Primitives
 
 extension HoldSeats: CommandRecord {
@@ -87,7 +93,7 @@ extension HoldSeats {
         amounts = list
     }
 
-    /// The parts of a hold with options, in the order of their bits.
+    /// A byte of flags that says which optional parts follow, in the order of the flags.
     private struct OptionalParts: OptionSet {
         let rawValue: UInt8
         static let amounts = OptionalParts(rawValue: 1)
@@ -140,6 +146,7 @@ extension HoldSeats {
         }
         try visitor.require(options.exchange != nil || !changesHands)
         options.exchange?.changesHands = changesHands
+        // A hold with only annotations uses the same kind, but must be read with `options == nil`.
         let isOnlyAnnotated =
             parts.isDisjoint(with: [.pick, .allotment, .exchange]) && options.move == nil
             && options.fares.isEmpty && options.exchangedTypes.isEmpty && isAnnotated

@@ -1,8 +1,14 @@
+// Extra facts about a hold that are stored in its list of amendments.
+//
+// A hold's row can't gain fields. But it has a list of `AmendmentRecord`s, each with the hash of an
+// idempotency key and the hash of a request. No real key hashes to 0…3, so a record with such a
+// `keyHash` carries an extra fact in its `bodyHash`. For example, `keyHash` 1 with `bodyHash` 2
+// says that the hold was created with two seats and has grown since.
+
 package import Primitives
 
 extension AmendmentRecord {
-    /// Something else that the hold remembers, stored in the same list as amendments. No key has
-    /// such a hash.
+    /// The kind of an extra fact. The raw value is stored as the record's `keyHash`.
     fileprivate enum Note: UInt8 {
         /// The digest of the `HoldOptions` that the hold was created with.
         case options = 0
@@ -10,12 +16,12 @@ extension AmendmentRecord {
         case firstSeatCount = 1
         /// The digest of the user whose seats the hold will replace.
         case formerHolder = 2
-        /// Why the hold could take its seats, as `Entrance` writes it.
+        /// Why the hold could take its seats: a packed `AdmissionBasis`.
         case entrance = 3
     }
 
-    fileprivate init(_ note: Note, _ value: UInt128) {
-        self.init(keyHash: UInt128(note.rawValue), bodyHash: value)
+    fileprivate init(_ kind: Note, _ value: UInt128) {
+        self.init(keyHash: UInt128(kind.rawValue), bodyHash: value)
     }
 
     init(optionsDigest: UInt128) { self.init(.options, optionsDigest) }
@@ -31,8 +37,8 @@ extension HoldRow {
     var formerHolder: UInt128? { note(.formerHolder) }
     var amendmentCount: Int { amendments.count { !$0.isNote } }
 
-    fileprivate func note(_ note: AmendmentRecord.Note) -> UInt128? {
-        amendments.first { $0.keyHash == UInt128(note.rawValue) }?.bodyHash
+    fileprivate func note(_ kind: AmendmentRecord.Note) -> UInt128? {
+        amendments.first { $0.keyHash == UInt128(kind.rawValue) }?.bodyHash
     }
 
     /// The seats that the hold was created with. Retries are compared with them.
@@ -56,10 +62,11 @@ extension HoldRow {
 }
 
 extension Entrance {
-    /// A hold keeps its entrance in its own row, which is written anyway.
+    /// The basis, packed for the hold's own row, which is written anyway. From the highest bits
+    /// down, it has the kind's position, the buyer's number and the highest admitted number.
     var note: AmendmentRecord {
-        let place = UInt128(Way.allCases.firstIndex(of: way) ?? 0)
-        return AmendmentRecord(.entrance, place << 64 | UInt128(number) << 32 | UInt128(serving))
+        let position = UInt128(Way.allCases.firstIndex(of: way) ?? 0)
+        return AmendmentRecord(.entrance, position << 64 | UInt128(number) << 32 | UInt128(serving))
     }
 
     init?(of hold: HoldRow) {
@@ -71,6 +78,7 @@ extension Entrance {
 }
 
 extension HoldRow {
+    /// Replaces or removes the record of the hold's `AdmissionBasis`.
     mutating func setNoteOfFeatures(_ new: AmendmentRecord?) {
         guard new?.bodyHash != note(.entrance) else { return }
         amendments.removeAll { $0.keyHash == UInt128(AmendmentRecord.Note.entrance.rawValue) }

@@ -1,3 +1,10 @@
+// How the log encodes the commands that change an order after its purchase: corrections, handovers,
+// moves to another event, erasure of personal data, and resending tickets.
+//
+// `kindInLog` chooses the `CommandKind` for a value, and `visitFields` lists that kind's fields in
+// order. The same function writes and reads, so it unpacks an enum's payload into variables, visits
+// them, and packs them again. These bytes are released and must never change.
+
 import Primitives
 
 extension OrderCorrection: CommandRecord {

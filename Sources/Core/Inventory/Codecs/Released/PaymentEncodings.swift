@@ -1,3 +1,9 @@
+// How the log encodes the commands for payments, cancellations, refunds and disputes.
+//
+// `kindInLog` chooses the simplest `CommandKind` for a value, and `visitFields` lists that kind's
+// fields in order. A field with an empty name is left out of `holdfast log dump`. These bytes are
+// released and must never change.
+
 import Primitives
 
 extension BeginPayment: CommandRecord {

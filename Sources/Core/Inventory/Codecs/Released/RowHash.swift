@@ -1,11 +1,16 @@
 import Primitives
 
-/// A shard's digest is the wrapping sum of one hash for each row of its logical content: events,
-/// seats that ever changed, live holds, their own prices, orders, payments, refunds, the feed,
-/// waiting rooms, retired numbers, venues, members. A change subtracts the old row's hash and adds
-/// the new one's. So the order of rows, slots and evictions doesn't matter. Rows that the digest
-/// leaves out have hashes, too, for `FileChecksum`.
+/// The hash of each kind of row. Nodes compare their states by a *digest* that is built from these.
+///
+/// A shard's digest is the wrapping sum of one hash for each row: events, seats that ever changed,
+/// live holds, their own prices, orders, payments, refunds, the feed, waiting rooms, retired
+/// numbers, venues and members. A change subtracts the old row's hash and adds the new row's. So it
+/// doesn't matter in which order rows are stored, or whether they are in memory. Rows that the
+/// digest leaves out have hashes too, for `FileChecksum`.
+///
+/// These hashes are released. A field that was added later is hashed only if it is set.
 enum RowHash {
+    /// Begins a row's hash. `table` is a number that no other kind of row uses.
     static func start(_ table: UInt64, _ number: UInt64) -> StableHash {
         var hash = StableHash(seed: table)
         hash.combine(number)
@@ -69,7 +74,7 @@ enum RowHash {
         return hash.value
     }
 
-    /// Whether the event is archived. Zero if not.
+    /// The hash of the event's archiving time. Zero if it isn't archived.
     static func archival(_ row: EventRow) -> UInt64 {
         guard let archivedAt = row.archivedAt else { return 0 }
         var hash = start(14, UInt64(row.number))
@@ -77,7 +82,7 @@ enum RowHash {
         return hash.value
     }
 
-    /// Whether the event is forgotten. Zero if not.
+    /// The hash that marks a forgotten event. Zero for any other event.
     static func forgetting(_ row: EventRow) -> UInt64 {
         row.isForgotten ? start(58, UInt64(row.number)).value : 0
     }

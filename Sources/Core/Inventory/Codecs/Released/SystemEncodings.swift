@@ -1,3 +1,10 @@
+// How the log encodes the commands of the system shard: venues, drawings, unmatched webhooks, API
+// keys and shops.
+//
+// `kindInLog` chooses the simplest `CommandKind` for a value, and `visitFields` lists that kind's
+// fields in order. A field with an empty name is left out of `holdfast log dump`. These bytes are
+// released and must never change.
+
 import Primitives
 
 extension ImportVenuePart: CommandRecord {

@@ -1,10 +1,13 @@
 import Primitives
 
-/// Rules for holding an allotment's seats.
+/// Decides who may hold an allotment's seats, and from when. An allotment is a set of seats that is
+/// kept for buyers who name it, and who know its code if it has one.
 extension Allotments {
-    /// The allotment's own opening time, if it has one. That time may be before the event's sale
-    /// opens, so it applies only if all the seats belong to the allotment. If only some do, the
-    /// later of the two times applies.
+    /// From when these seats may be held. Nil if the event's own opening time applies. Throws if
+    /// the allotment has closed.
+    ///
+    /// An allotment may open before the event's sale, so its time applies only if all the seats
+    /// belong to it. If only some do, the later of the two times applies.
     func opening(
         ofAllotment number: UInt8, _ seats: [SeatIndex], _ index: EventIndex, at now: WallTime,
         _ kernel: some AllotmentKernel
@@ -31,6 +34,7 @@ extension Allotments {
         }
     }
 
+    /// Whether all the seats belong to this allotment, and it has a code or its own opening time.
     func isPresale(
         _ seats: [SeatIndex], of allotment: UInt8, ofEvent index: EventIndex,
         _ kernel: some AllotmentKernel
@@ -40,7 +44,7 @@ extension Allotments {
             && has(seats, allotment: allotment, ofEvent: index, kernel)
     }
 
-    /// Nil for 0, and once the event is archived.
+    /// The allotment's name. Nil for number 0, which is the public, and once the event is archived.
     func allotmentName(_ number: UInt8, ofEvent index: EventIndex) -> String? {
         let rows = self[index].rows
         return number == 0 || rows.isEmpty ? nil : rows[AllotmentIndex(number: number)].name
@@ -48,16 +52,19 @@ extension Allotments {
 }
 
 extension EventAllotments {
+    /// The allotment that the key names. Throws if there is none, or if the key's code is wrong.
     func row(for key: AllotmentKey, _ level: FeatureLevel) throws(Refusal) -> AllotmentRow {
         guard let row = rows.first(where: { $0.name.hasSameUTF8(as: key.name) }) else {
             throw .optionRefused(.unknownAllotment)
         }
-        guard row.accepts(code: key.code, level) || Mutant.codeNotCompared.isPlanted
-        else { throw .optionRefused(.wrongCode) }
+        var isCodeRight = row.accepts(code: key.code, level)
+        plant(.codeNotCompared) { isCodeRight = true }
+        guard isCodeRight else { throw .optionRefused(.wrongCode) }
         return row
     }
 
-    /// If several allotments have the code, those that are open and have seats come first.
+    /// The allotment with this code. If several have it, the first one that is open and has free
+    /// seats is chosen, or else the newest.
     func row(
         withCode code: String?, at clock: WallTime, _ pools: SeatPools, _ level: FeatureLevel
     ) throws(Refusal) -> AllotmentRow {
@@ -68,5 +75,41 @@ extension EventAllotments {
         }
         guard let row = open ?? rows.last else { throw .optionRefused(.wrongCode) }
         return row
+    }
+}
+
+/// What other features may know about presales.
+protocol PresaleView: KernelView {
+    /// Whether all the seats belong to an allotment that has a code or its own opening time.
+    func isPresale(_ seats: [SeatIndex], of allotment: UInt8, ofEvent index: EventIndex) -> Bool
+}
+
+extension PresaleView {
+    /// Whether a hold may have these seats without a turn in the waiting room. That is so if it
+    /// gives back at least as many seats in an exchange, or if the seats belong to a presale.
+    /// - Parameters:
+    ///   - count: how many seats the hold will have.
+    ///   - exchanged: how many seats it gives back.
+    func arePromised(
+        _ seats: [SeatIndex], count: Int, to allotment: UInt8, exchanged: Int,
+        ofEvent index: EventIndex
+    ) -> Bool {
+        if exchanged > 0, count <= exchanged { return true }
+        return allotment > 0 && isPresale(seats, of: allotment, ofEvent: index)
+    }
+
+    /// The same for seats of an existing hold.
+    func arePromised(
+        _ seats: [SeatIndex], toHold number: UInt64, having count: Int, ofEvent index: EventIndex
+    ) -> Bool {
+        guard !holdTerms.isEmpty, let terms = holdTerms[number] else { return false }
+        return arePromised(
+            seats, count: count, to: terms.pool,
+            exchanged: countReturned(terms.exchangedSeats, terms.moveSource), ofEvent: index)
+    }
+
+    /// How many seats an exchange gives back, in this event or in another one.
+    func countReturned(_ exchanged: [SeatIndex], _ move: MoveSource?) -> Int {
+        exchanged.count + (level.promisesMovedSeats ? move?.seats.count ?? 0 : 0)
     }
 }

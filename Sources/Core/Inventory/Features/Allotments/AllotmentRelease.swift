@@ -1,17 +1,22 @@
 import Primitives
 
 /// Puts the free seats of closed allotments on general sale, if their organizer has asked for that.
-/// A seat that comes back later returns to its allotment, and the leader's next step releases it.
+/// An allotment is a set of seats that is kept for some buyers, for example for a presale.
+///
+/// For example, a presale of 100 seats closes with 30 free and 2 held. The leader's next expiry
+/// steps unblock the 30. If the hold expires later, its seats return to the allotment, and the next
+/// step unblocks them too.
 extension Allotments {
-    /// Called when the event's allotments are loaded, changed or forgotten.
+    /// Adds the event to `eventsToRelease`, or removes it. Called when the event's allotments are
+    /// loaded, changed or forgotten.
     mutating func noteReleases(ofEvent index: EventIndex) {
         _ =
             self[index].rows.contains { $0.then != nil }
             ? eventsToRelease.insert(index) : eventsToRelease.remove(index)
     }
 
-    /// The earliest closing that leaves free seats. A paused sale waits, because its organizer may
-    /// yet extend the presale, or be repeating the sales that a restore has lost.
+    /// The allotment with free seats that closes first. Paused sales are skipped, because the
+    /// organizer may yet extend the presale, or may be repeating the sales that a restore has lost.
     func nextRelease(_ kernel: some AllotmentKernel) -> (
         at: WallTime, allotment: UInt8, event: EventIndex
     )? {
@@ -28,15 +33,17 @@ extension Allotments {
         return next
     }
 
-    /// The command with which the organizer would unblock some seats. The leader proposes further
-    /// steps for the rest.
+    /// A command that unblocks as many free seats of a closed allotment as the budget allows, as if
+    /// the organizer had sent it. Nil if nothing is due. The leader proposes further steps for the
+    /// rest.
     func prepareRelease(
         _ budget: StepBudget, at now: WallTime, _ kernel: inout some AllotmentKernel
     ) -> (SetBlocked, EventIndex)? {
         guard let (closesAt, number, index) = nextRelease(kernel), closesAt <= now else {
             return nil
         }
-        // A ballot has the seats of presales that close by the time of its own lobby.
+        // A ballot gives out the seats that were free when the sale opened. If this allotment
+        // closed after that, the ballot's seats must be recorded before these are unblocked.
         if closesAt > kernel.events[index].row.content.onSaleAt ?? .zero {
             kernel.prepareBlocking(ofEvent: index, at: now)
         }

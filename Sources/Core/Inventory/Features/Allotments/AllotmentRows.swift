@@ -1,3 +1,5 @@
+// The stored form of allotments, and its hashes for the shard's digest.
+
 package import Primitives
 
 /// A group of an event's seats that are reserved for buyers who name the allotment.
@@ -11,6 +13,7 @@ package struct AllotmentRow: Hashable, Sendable {
     /// Nil if the allotment opens when the event goes on sale.
     package var opensAt: WallTime?
     package var closesAt: WallTime?
+    /// What happens to the free seats at `closesAt`. Nil if they stay in the allotment.
     package var then: AllotmentEnd?
     package init(
         eventNumber: UInt32, number: UInt8, name: String, code: String? = nil,
@@ -60,7 +63,7 @@ package struct AllotmentImage: Sendable {
             &+ seats.reduce(0) { $0 &+ RowHash.allottedSeat($1) }
     }
 
-    /// Applies the changes to an image that stands in for a shard's file.
+    /// Applies the changes to these in-memory rows, as SQLite's tables would.
     package mutating func applyAllotmentChanges(_ changes: RowChanges) {
         for row in changes.features.allotments.rows {
             rows.removeAll { ($0.eventNumber, $0.number) == (row.eventNumber, row.number) }

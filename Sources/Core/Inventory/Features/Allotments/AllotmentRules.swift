@@ -1,9 +1,11 @@
 import Primitives
 
+/// The rules that create and change allotments, and move seats into them.
+///
 /// Allotments reserve seats for a group of buyers: presales, house seats, partners. While such a
 /// seat is not taken, it is blocked for everybody else.
 extension Allotments {
-    /// The limit for each event.
+    /// The most allotments that one event can have.
     static let allotmentsMax = 250
 
     func decideAllotment(_ command: SetAllotment, _ kernel: some AllotmentKernel) -> Decision<
@@ -25,7 +27,8 @@ extension Allotments {
         if let opensAt = row.opensAt, let closesAt = row.closesAt, opensAt >= closesAt {
             return .refuse(.optionRefused(.allotmentWithoutTime))
         }
-        // `==` treats two codes that look the same as equal, even if their bytes differ.
+        // Compares hashes, because Swift's `==` treats two codes that look the same as equal, even
+        // if their bytes differ.
         let isSame =
             kernel.level.storesLookalikes
             ? former.map(RowHash.allotment) == RowHash.allotment(row) : row == former
@@ -51,11 +54,11 @@ extension Allotments {
     /// Stores a new or changed allotment.
     mutating func put(_ row: AllotmentRow) {
         let index = EventIndex(number: row.eventNumber)
-        let place = AllotmentIndex(number: row.number)
+        let rowIndex = AllotmentIndex(number: row.number)
         var change = RowHash.allotment(row)
-        if place < self[index].rows.endIndex {
-            change &-= RowHash.allotment(self[index].rows[place])
-            self[index].rows[place] = row
+        if rowIndex < self[index].rows.endIndex {
+            change &-= RowHash.allotment(self[index].rows[rowIndex])
+            self[index].rows[rowIndex] = row
         } else {
             self[index].rows.append(row)
         }
@@ -76,6 +79,7 @@ extension Allotments {
         return rows.endIndex.number
     }
 
+    /// Creates the allotment that the command names, unless it exists.
     mutating func makeAllotment(_ number: UInt8, for command: SetBlocked, ofEvent index: EventIndex)
     {
         guard let name = command.allotment, number > self[index].rows.count else {

@@ -1,3 +1,6 @@
+// Reads about allotments, which are sets of seats that are kept for some buyers: the organizer's
+// list of them, and the seat map of a buyer who has access to one.
+
 package import Primitives
 
 /// An allotment as its organizer sees it.
@@ -43,15 +46,15 @@ extension Inventory {
 
     /// The seat map for a buyer who names an allotment. It shows the allotment's free seats as
     /// available.
-    /// - Parameter key: if its name is empty, its code must be an allotment's.
+    /// - Parameter key: if its name is empty, the allotment is found by its code.
     package func seatMap(_ id: EventID, for key: AllotmentKey) throws(Refusal) -> SeatMapView? {
-        guard var map = seatMap(id), let (place, index) = locate(id) else { return nil }
-        let allotments = eventShards[place].features.allotments[index]
-        let pools = eventShards[place].events[index].pools
+        guard var map = seatMap(id), let (shardNumber, index) = locate(id) else { return nil }
+        let allotments = eventShards[shardNumber].features.allotments[index]
+        let pools = eventShards[shardNumber].events[index].pools
         let row =
             key.name.isEmpty
             ? try allotments.row(
-                withCode: key.code, at: eventShards[place].clock, pools, appliedLevel)
+                withCode: key.code, at: eventShards[shardNumber].clock, pools, appliedLevel)
             : try allotments.row(for: key, appliedLevel)
         map.number = row.number
         map.allotmentNumbers = pools.numbers

@@ -1,6 +1,9 @@
 import Primitives
 
-// People copy a code from a letter or type it on a phone, so it rarely arrives byte for byte.
+// Compares the access code that a buyer has typed with an allotment's code.
+//
+// People copy a code from a letter or type it on a phone, so it rarely arrives byte for byte. For
+// example, `fan club 27` matches `FANCLUB-27`.
 
 extension AllotmentRow {
     func accepts(code typed: String?, _ level: FeatureLevel) -> Bool {
@@ -13,7 +16,8 @@ extension AllotmentRow {
 }
 
 extension String {
-    /// More than any spelling of the longest code has. A query could have thousands.
+    /// Longer texts aren't normalized. No spelling of the longest code is this long, but a query
+    /// could have thousands of bytes.
     private static let typedCodeBytesMax = 512
 
     /// The code without case, character widths, spaces and hyphens, and with its accents
@@ -30,7 +34,8 @@ extension String {
         var letters: [Unicode.Scalar] = []
         for scalar in String(UnicodeScalarView(kept)).decomposed.unicodeScalars {
             for letter in scalar.properties.lowercaseMapping.unicodeScalars {
-                // These letters don't come back from their capitals: SS, Σ, and Turkish I and İ.
+                // Lowercasing the capitals of these letters gives other letters: SS, Σ, and Turkish
+                // I and İ.
                 switch letter {
                 case "ß": letters += ["s", "s"]
                 case "ς": letters.append("σ")

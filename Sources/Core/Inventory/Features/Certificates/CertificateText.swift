@@ -1,9 +1,17 @@
+// Writes a certificate: the public text that says how a finished sale went. It has a head with the
+// counts of seats, and then a line for each order that had been booked when it was issued.
+//
+// For example, `<order> <buyer> 2 0 4 turn 57 60` is an order of 2 seats, none of them received
+// from another buyer, under a limit of 4. Its buyer had number 57 in the waiting room, and held the
+// seats when everybody up to number 60 was admitted. `<order>` is a hash of the order's id, and
+// `<buyer>` is a pseudonym.
+
 import Primitives
 
 /// One page of a certificate's public text. The manual's Certificates.md describes the lines.
 package struct CertificatePage: Sendable {
     package var lines: [UInt8]
-    /// The place among the event's orders where the next page begins. Nil at the end.
+    /// The offset among the event's orders at which the next page begins. Nil on the last page.
     package var next: Int?
 
     /// The most orders that are read in one step, because the node's thread has other work, too.
@@ -13,9 +21,9 @@ package struct CertificatePage: Sendable {
 extension Inventory {
     /// Nil if the event has no such certificate.
     package func certificate(
-        _ id: CertificateID, of event: EventID, from place: Int
+        _ id: CertificateID, of event: EventID, from offset: Int
     ) -> CertificatePage? {
-        read(event.shard) { Certificates.certificate(id, of: event, from: place, $0) }
+        read(event.shard) { Certificates.certificate(id, of: event, from: offset, $0) }
     }
 }
 
@@ -31,10 +39,12 @@ extension Certificates {
         let end = min(count, first + CertificatePage.ordersMax)
         let limits = record.limits.prefix(Int(certificate.limitCount))
         var text = first == 0 ? certificate.head(of: kernel.events[index].row) : ""
-        for place in min(first, end)..<end {
-            let order = kernel.orders[kernel.events[index].orders[place]].row
-            let then = order.origin.certified.first { $0.certificates > number }
-            guard let seats = then.map(\.seats) ?? order.soldSeats else { continue }
+        for offset in min(first, end)..<end {
+            let order = kernel.orders[kernel.events[index].orders[offset]].row
+            // The order's first change after this certificate has saved the seats that it had then.
+            // Without such a change, the order still has those seats.
+            let savedAtIssue = order.origin.certified.first { $0.certificates > number }
+            guard let seats = savedAtIssue.map(\.seats) ?? order.soldSeats else { continue }
             text += certificate.line(of: order, seats: seats, limit: limits.highest(for: order))
         }
         return CertificatePage(lines: Array(text.utf8), next: end < count ? end : nil)
@@ -42,10 +52,12 @@ extension Certificates {
 }
 
 extension ArraySlice<LimitPeriod> {
-    /// The highest limit from the creation of the order's hold until its booking. Seats can be
-    /// added at any time in between, and a late payment takes them again.
+    /// The highest limit of seats per user between the creation of the order's hold and its
+    /// booking. The whole span counts, because seats can be added to a hold at any time, and a late
+    /// payment takes them again.
     func highest(for order: OrderRow) -> UInt32 {
         if let limit = order.origin.limit { return limit }
+        // The period in which the hold was created.
         let first = lastIndex { $0.lastHold < order.holdNumber } ?? startIndex
         return self[first...].reduce(0) { highest, period in
             period.since <= order.confirmedAt ?? .zero
@@ -93,10 +105,10 @@ extension Certificate {
         var message = ByteWriter(capacity: 64)
         message.u128(secret)
         let buyer = UInt64(SHA256.first128(message.bytes + order.user.utf8) >> 64)
-        let entrance = order.origin.entrance
-        let turn = entrance.flatMap { $0.way == .turn ? "\($0.number) \($0.serving)" : nil }
+        let basis = order.origin.entrance
+        let turn = basis.flatMap { $0.way == .turn ? "\($0.number) \($0.serving)" : nil }
         return "\(Hex.encode(order.id.entry.bytes)) \(Hex.encode(buyer)) \(seats) "
             + "\(order.origin.received ?? 0) \(limit == .max ? "none" : "\(limit)") "
-            + "\(entrance?.way.rawValue ?? "open") \(turn ?? "- -")\n"
+            + "\(basis?.way.rawValue ?? "open") \(turn ?? "- -")\n"
     }
 }

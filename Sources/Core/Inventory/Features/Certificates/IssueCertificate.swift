@@ -1,9 +1,15 @@
+// The command that issues a certificate, which is a public, unchanging account of a finished sale.
+//
+// For example, an organizer asks for a certificate once the event is sold out, and gets a new id.
+// Asking again returns the same id. After an order is cancelled and the sale has ended, the same
+// request issues a second certificate, and the first one stays as it was.
+
 import Primitives
 
 /// Fixes the present state of a finished sale, and makes it readable under a new id.
 package struct IssueCertificate: Hashable, Sendable {
     package var event: EventID
-    /// Both are drawn at random by the node that received the request.
+    /// The id and the secret are drawn at random by the node that received the request.
     package var certificate: CertificateID
     package var secret: UInt128
     package init(event: EventID, bits: UInt128, secret: UInt128) {
@@ -12,12 +18,13 @@ package struct IssueCertificate: Hashable, Sendable {
         self.secret = secret
     }
 
-    /// The limit for each event.
+    /// The most certificates that one event can have.
     package static let countMax = 50
 
     var traits: FeatureCommandTraits { .init(event: event, name: "issue_certificate") }
 }
 
+/// Why a certificate can't be issued or read.
 package enum CertificateFault: Hashable, Sendable {
     case saleNotFinished
     case saleNotRecorded
@@ -29,8 +36,8 @@ extension Certificates {
     static func decideCertificate(
         _ command: IssueCertificate, at now: WallTime, _ kernel: some CertificateKernel
     ) -> Decision<(eventIndex: EventIndex, certificate: Certificate)> {
-        func refuse(_ fault: CertificateFault) -> Outcome {
-            .refused(.feature(.certificate(fault)))
+        func refuse(_ error: CertificateFault) -> Outcome {
+            .refused(.feature(.certificate(error)))
         }
         guard let index = kernel.eventIndex(command.event) else {
             return .refuse(.notFound(.event))
@@ -40,7 +47,8 @@ extension Certificates {
         guard let ending = ending(ofEvent: index, at: now, kernel) else {
             return .answer(refuse(.saleNotFinished))
         }
-        // Orders of an archived event can still be cancelled, which doesn't change its revision.
+        // The latest certificate is reused if nothing has changed. The money is compared too,
+        // because cancelling an order of an archived event doesn't change the event's revision.
         let sold = kernel.events[index].money.sold
         let same = record.certificates.last {
             $0.id == command.certificate || $0.revision == row.revision && $0.sold == sold
@@ -66,7 +74,8 @@ extension Certificates {
         return .feature(.certificate(certificate.id, certificate.at, .first))
     }
 
-    /// Nil while the public can buy seats, or may do so after a pause or a hold's expiry.
+    /// Why the sale counts as finished. Nil while the public can buy seats, or may be able to after
+    /// a pause or when a hold expires.
     private static func ending(
         ofEvent index: EventIndex, at now: WallTime, _ kernel: some CertificateKernel
     ) -> Certificate.Ending? {

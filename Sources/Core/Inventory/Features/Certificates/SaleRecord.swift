@@ -1,13 +1,24 @@
 import Primitives
 
-// The facts about a sale that certificates need, and that can't be derived later.
+// The facts that certificates need and that can't be derived after the sale.
+//
+// A certificate is a public, unchanging account of a finished sale: how many seats went on sale,
+// and how each order got its seats. `SaleRecord` is the event's part of these facts, and
+// `OrderOrigin` is each order's part. `SaleRecording.swift` fills them in.
+//
+// A `Certificate` doesn't copy the orders. Instead, an order that changes later remembers what it
+// was. For example, an order has 4 seats when the event's first certificate is issued, and then one
+// seat is cancelled. The order stores `CertifiedSeats(certificateCount: 1, seats: 4)`. So the first
+// certificate keeps showing 4 seats, and a second one shows 3.
 
-/// Events have this record from their creation, unless an earlier version created them.
+/// An event's part of the facts. An event has it from its creation, unless an earlier version
+/// created the event.
 struct SaleRecord: Hashable, Sendable {
     /// Nil until seats are held during the public sale.
     var opening: SaleOpening?
-    /// Free seats that were taken off the public sale after the opening, and put on it.
+    /// How many free seats the organizer took off the public sale after the opening.
     var withdrawn: UInt64 = 0
+    /// How many seats the organizer put on the public sale after the opening.
     var released: UInt64 = 0
     /// Oldest first. The first one is from the event's creation.
     var limits: [LimitPeriod] = []
@@ -29,19 +40,21 @@ struct SaleOpening: Hashable, Sendable {
 /// A value of `max_seats_per_user`, until the next period begins.
 struct LimitPeriod: Hashable, Sendable {
     var since = WallTime.zero
-    /// The shard's last hold before the period.
+    /// The number of the shard's last hold before the period began.
     var lastHold: UInt64 = 0
     /// `UInt32.max` for no limit.
     var seatsMax = UInt32.max
 
-    /// The limit for each event. Further changes raise the last period's `seatsMax`, unless a
-    /// certificate shows it.
+    /// The most periods that an event keeps. Further changes raise the last period's `seatsMax`
+    /// instead, unless a certificate already shows that period.
     static let countMax = 100
 }
 
-/// Why a hold could take its seats. Holds without an entrance had no line to pass.
+/// Why a hold was allowed to take its seats: the buyer's turn in the waiting room, or an exemption
+/// from waiting. An ordinary hold at an event without a waiting room has none.
 struct Entrance: Hashable, Sendable {
-    /// Holds store the position of a case, so new cases go at the end.
+    /// Holds store the position of a case, so new cases go at the end. Certificates show the raw
+    /// value in their column `way`.
     enum Way: String, CaseIterable, Sendable, FieldValue {
         case turn, seller, presale, exchange, wish
         static var blank: Way { .turn }
@@ -59,9 +72,9 @@ struct OrderOrigin: Hashable, Sendable {
     var entrance: Entrance?
     /// How many of its seats replace seats that another buyer had handed over.
     var received: UInt32?
-    /// When its tickets were last asked for.
+    /// When somebody last asked for its tickets to be sent again.
     var resentAt: WallTime?
-    /// For a reissue, the limit under which its seats were bought.
+    /// For a reissued order, the limit of seats per user under which the seats were first bought.
     var limit: UInt32?
     /// Oldest first.
     var certified: [CertifiedSeats] = []
@@ -89,7 +102,7 @@ package enum CertificateKind: ResourceKind { package static var prefix: StaticSt
 /// Anyone who knows a certificate's id may read the certificate.
 package typealias CertificateID = ResourceID<CertificateKind>
 
-/// The moment of a sale that a certificate describes.
+/// The state of a sale at the moment when a certificate was issued.
 struct Certificate: Hashable, Sendable {
     /// Why the sale counts as finished.
     enum Ending: String, Sendable, FieldValue {
@@ -104,19 +117,24 @@ struct Certificate: Hashable, Sendable {
     /// The key from which buyers' pseudonyms are derived. No answer shows it.
     var secret: UInt128 = 0
     var at = WallTime.zero
-    /// While these two stay the same, the event needs no new certificate. A free order of an
-    /// archived event changes neither, so `sold` becomes -1 when an archived order loses seats.
+    /// The event's revision and its sum of sold money at that moment. While both stay the same, the
+    /// event needs no new certificate.
     var revision = Revision.zero
     var sold: Int64 = 0
+    /// Replaces `sold` when an archived event's order loses seats. Cancelling a free order there
+    /// changes neither the revision nor the money. No event has sold a negative sum, so with this
+    /// value the next request issues a new certificate.
+    static let soldOnceOutdated: Int64 = -1
     var ending = Ending.ended
     /// Seats that were held, and could still be paid for.
     var held: UInt32 = 0
-    /// As the record had them.
+    /// Copies of the `SaleRecord`'s fields at that moment.
     var opening: SaleOpening?
     var withdrawn: UInt64 = 0
     var released: UInt64 = 0
+    /// How many of the record's `limits` existed.
     var limitCount: UInt32 = 0
-    /// The event's orders in any state.
+    /// How many orders the event had, in any state.
     var orderCount: UInt32 = 0
 }
 

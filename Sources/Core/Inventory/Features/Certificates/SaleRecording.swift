@@ -1,3 +1,12 @@
+// Records, while a sale runs, the facts that its certificates will show. A certificate is a public
+// account of a finished sale, and `SaleRecord.swift` defines the facts. The kernel calls these
+// functions through `Hooks.swift`.
+//
+// For example, the first public hold records that 900 seats were on sale and 100 blocked. A buyer
+// with number 57 in the waiting room holds seats when everybody up to number 60 is admitted, so the
+// hold stores that `AdmissionBasis`. When the hold is paid, its order gets a copy, and the order's
+// line in a certificate ends with `turn 57 60`.
+
 import Primitives
 
 /// Keeps a record of each sale, and issues certificates from it. Recording never changes what a
@@ -5,10 +14,12 @@ import Primitives
 /// of events and orders.
 enum Certificates {}
 
+/// What certificates need from the kernel and from other features.
 protocol CertificateKernel: PresaleView {
     func formerOrder(ofHold number: UInt64) -> OrderIndex?
     func hasLine(atEvent index: EventIndex) -> Bool
-    /// The number is 0 if the buyer has none. Certificates show that as a broken rule.
+    /// The buyer's number in the waiting room, and the highest admitted number. The buyer's number
+    /// is 0 if they have none, which certificates show as a broken rule.
     func turn(ofTicket bits: UInt128?, atEvent index: EventIndex) -> Entrance
     func turn(ofUser user: String, atEvent index: EventIndex) -> Entrance
     mutating func updateEvent(_ index: EventIndex, _ change: (inout EventRow) -> Void)
@@ -42,6 +53,7 @@ extension Certificates {
     @inline(__always) static func recordOpening(
         ofEvent index: EventIndex, at now: WallTime, _ kernel: inout some CertificateKernel
     ) {
+        // The event has a record, but the record has no opening yet.
         guard case .some(nil) = kernel.events[index].row.record.map(\.opening),
             kernel.events[index].row.content.onSaleAt ?? now <= now
         else { return }
@@ -54,7 +66,8 @@ extension Certificates {
         }
     }
 
-    /// The organizer has put this many seats on the public sale, or taken them off it.
+    /// Counts seats that the organizer has put on the public sale or taken off it after the
+    /// opening.
     static func recordBlocking(
         of count: Int, as target: SetBlocked.Target, ofEvent index: EventIndex,
         _ kernel: inout some CertificateKernel
@@ -68,7 +81,7 @@ extension Certificates {
         }
     }
 
-    /// The organizer has changed the event.
+    /// Begins a new `LimitPeriod` if the organizer has changed the limit of seats per user.
     static func recordLimit(
         ofEvent index: EventIndex, at now: WallTime, _ kernel: inout some CertificateKernel
     ) {
@@ -88,10 +101,14 @@ extension Certificates {
         updateRecord(ofEvent: index, &kernel) { $0?.limits = limits }
     }
 
-    // MARK: entrances
+    // MARK: admission
 
+    /// Why a new hold may take its seats. Nil if the hold needs no reason, or the event has no
+    /// record.
+    ///
     /// The kernel is `inout` only because Swift would otherwise copy it for the call.
-    /// - Parameter isRequested: false if the log makes the hold for a wish.
+    /// - Parameter isRequested: false if the hold is an offer for a wish, and no client asked for
+    ///   it.
     @inline(__always)
     static func entrance(
         of command: HoldSeats, _ plan: HoldPlan, isRequested: Bool,
@@ -112,8 +129,8 @@ extension Certificates {
         return kernel.turn(ofTicket: command.ticketBits, atEvent: index)
     }
 
-    /// The entrance of a hold after these seats were added. It stays unless the new seats need a
-    /// turn, and a hold that has passed the line with a seller's help always says so.
+    /// A hold's basis after these seats are added. It stays the same unless the new seats need a
+    /// turn. A hold that has skipped the waiting room with a seller's help always keeps `.seller`.
     static func entrance(
         of hold: HoldRow, adding seats: [SeatIndex], having count: Int, isBySeller: Bool,
         _ kernel: some CertificateKernel
@@ -132,7 +149,7 @@ extension Certificates {
 
     // MARK: orders
 
-    /// The hold has been paid.
+    /// Copies the facts about a hold that has been paid to its order.
     static func recordOrigin(
         ofHold slot: HoldSlot, event index: EventIndex, _ kernel: inout some CertificateKernel
     ) {
@@ -150,7 +167,8 @@ extension Certificates {
         }
     }
 
-    /// A reissue must not hide how its seats were bought. A turn stays with its buyer.
+    /// Copies the facts of the `former` order to the order that reissues its seats, so that a
+    /// reissue can't hide how they were bought. A turn is copied only if the buyer is the same.
     static func recordReissue(
         _ index: OrderIndex, of former: OrderIndex, _ kernel: inout some CertificateKernel
     ) {
@@ -165,8 +183,10 @@ extension Certificates {
         }
     }
 
-    /// Seats count for their buyer's limit even after a hand-over. So they don't count for the new
-    /// holder, and neither do the seats that the holder gets in exchange for them.
+    /// How many of the hold's seats replace seats that another buyer has handed over.
+    ///
+    /// Seats count towards their buyer's limit even after a handover. So they don't count for the
+    /// new holder, and neither do the seats that the holder gets in exchange for them.
     private static func receivedSeats(of hold: HoldRow, _ kernel: some CertificateKernel) -> UInt32
     {
         guard let former = kernel.formerOrder(ofHold: hold.number),
@@ -178,7 +198,9 @@ extension Certificates {
     }
 
     /// Called when the number of an order's seats has changed.
-    /// - Returns: what the order must remember, so that the certificates so far stay the same.
+    /// - Parameter seats: the number before the change. Nil if the order wasn't booked.
+    /// - Returns: what the order must remember, so that the certificates so far stay the same. Nil
+    ///   if no certificate was issued since the order last changed.
     static func keepCertified(
         _ seats: UInt32?, ofOrder index: OrderIndex, _ kernel: inout some CertificateKernel
     ) -> CertifiedSeats? {
@@ -187,7 +209,9 @@ extension Certificates {
         if count > 0, kernel.level.outdatesCertificates, kernel.events[event].isArchived,
             !kernel.events[event].row.isForgotten
         {
-            updateRecord(ofEvent: event, &kernel) { $0?.certificates[Int(count) - 1].sold = -1 }
+            updateRecord(ofEvent: event, &kernel) {
+                $0?.certificates[Int(count) - 1].sold = Certificate.soldOnceOutdated
+            }
         }
         guard count > kernel.orders[index].row.origin.certified.last?.certificates ?? 0 else {
             return nil
@@ -195,8 +219,9 @@ extension Certificates {
         return CertifiedSeats(certificates: count, seats: seats)
     }
 
-    /// A certificate must not be read or issued while some of its orders are gone. A forgotten
-    /// event can't be found anyway, and its row must not be written again.
+    /// Removes the record before the event's orders are purged, because a certificate must not be
+    /// read or issued while some of its orders are gone. A forgotten event is skipped: it can't be
+    /// found anyway, and its row must not be written again.
     static func forgetRecord(ofEvent index: EventIndex, _ kernel: inout some CertificateKernel) {
         if !kernel.events[index].row.isForgotten {
             updateRecord(ofEvent: index, &kernel) { $0 = nil }

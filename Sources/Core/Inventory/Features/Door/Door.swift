@@ -1,3 +1,9 @@
+// The check-ins at an event's door: which ticket has let a guest in, and when.
+//
+// A scanner without a network admits guests by itself and reports its scans later. That can reveal
+// two kinds of *conflict*. A *duplicate* is a second guest on a ticket that was in use. A *void* is
+// a guest whose ticket had been cancelled.
+
 package import Primitives
 
 /// A scan that has let somebody in. The API calls it an admission.
@@ -15,9 +21,9 @@ package struct CheckIn: Hashable, Sendable {
         self.scanID = scanID
     }
 
-    /// A guest went out whom nobody had admitted, perhaps because that scan isn't reported yet.
+    /// An exit without a known entry, perhaps because the entry's scan isn't reported yet.
     init(bareExitAt time: WallTime) {
-        // No scan has an empty id.
+        // No scan has an empty id, so an empty id marks such an exit.
         self.init(at: time, gate: nil, scanID: "")
         leftAt = time
     }
@@ -28,6 +34,7 @@ package struct CheckIn: Hashable, Sendable {
 
 /// The check-ins of one seat. If the seat is sold again, only `voids` outlast the former ticket.
 package struct CheckInRow: Hashable, Sendable {
+    /// The most check-ins, and the most voids, that a seat keeps.
     static let checkInsMax = 8
 
     package var eventNumber: UInt32
@@ -57,10 +64,13 @@ package struct CheckInRow: Hashable, Sendable {
         checkIns.indices.filter(isInConflict).map { checkIns[$0] }
     }
 
-    private func isInConflict(_ place: Int) -> Bool {
-        checkIns[place...].prefix(2).contains(where: \.isDuplicate)
+    /// Whether this check-in or the next one is a duplicate.
+    private func isInConflict(_ index: Int) -> Bool {
+        checkIns[index...].prefix(2).contains(where: \.isDuplicate)
     }
 
+    /// Adds a check-in. If the row is full, it drops the oldest one whose guest isn't inside, and
+    /// spares conflicts if it can.
     mutating func append(_ checkIn: CheckIn, _ level: FeatureLevel) {
         if checkIns.count == Self.checkInsMax {
             let ended = checkIns.indices.filter { !checkIns[$0].isInside }
@@ -75,7 +85,7 @@ package struct CheckInRow: Hashable, Sendable {
         voids.append(CheckIn(at: checkIn.at, gate: checkIn.gate, scanID: checkIn.scanID))
     }
 
-    /// The row for the seat's next ticket.
+    /// The row for the seat's next ticket. It keeps the voids, and the duplicates become voids.
     func passed(toOrder number: UInt64, _ level: FeatureLevel) -> CheckInRow {
         var row = CheckInRow(eventNumber: eventNumber, seat: seat, orderNumber: number)
         row.voids = voids
@@ -104,7 +114,7 @@ package struct CheckInRow: Hashable, Sendable {
         return hash.value &+ addedFieldsHash
     }
 
-    /// Its place among the duplicates. Nil if it has none.
+    /// The row's key in the door's sorted list of duplicates. Nil if it has no duplicate.
     fileprivate var duplicate: Door.Conflict? {
         checkIns.last(where: \.isDuplicate).map { ($0.at, seat) }
     }
@@ -120,19 +130,19 @@ extension [Door.Conflict] {
 }
 
 extension [CheckInRow] {
-    /// The place of the seat's row among sorted rows. Inserts `row` if the seat has none.
+    /// The index of the seat's row among sorted rows. Inserts `row` if the seat has none.
     package mutating func makePlace(for row: CheckInRow) -> Int {
-        let place = partitionIndex { ($0.eventNumber, $0.seat) >= (row.eventNumber, row.seat) }
-        let isThere = place < count && self[place].eventNumber == row.eventNumber
-        if !isThere || self[place].seat != row.seat { insert(row, at: place) }
-        return place
+        let position = partitionIndex { ($0.eventNumber, $0.seat) >= (row.eventNumber, row.seat) }
+        let isThere = position < count && self[position].eventNumber == row.eventNumber
+        if !isThere || self[position].seat != row.seat { insert(row, at: position) }
+        return position
     }
 
-    /// Applies changes to rows that stand in for a shard's file.
+    /// Applies the changes to these in-memory rows, as SQLite's table would.
     mutating func applyCheckIns(_ changes: RowChanges) {
         for row in changes.features.checkIns {
-            let place = makePlace(for: row)
-            self[place] = row
+            let position = makePlace(for: row)
+            self[position] = row
         }
         for event in changes.events where event.archivedAt != nil {
             removeAll { $0.eventNumber == event.number }
@@ -144,17 +154,19 @@ extension [CheckInRow] {
 struct Door: Sendable {
     typealias Conflict = (at: WallTime, seat: SeatIndex)
 
-    /// By seat. An array, because a dictionary would stall the node each time that it grows.
+    /// For each seat, the position of its row in `rows`, or `.max` for none. This is an array,
+    /// because a dictionary would stall the node each time that it grows.
     private var places: [UInt32]
     private var rows = ChunkedArray<CheckInIndex, CheckInRow>()
-    /// By seat: the slot of the hold whose guest is inside. If another hold claims the seat now,
-    /// the ticket was cancelled since. This way, counting guests needs no look at their orders.
+    /// For each seat, the slot of the hold whose guest is inside, or -1. If another hold claims the
+    /// seat now, the ticket was cancelled since. So guests can be counted without reading their
+    /// orders.
     private(set) var guests: [Int32]
     /// The same for guests who have gone out.
     private(set) var leavers: [Int32]
-    /// Rising.
+    /// The seats with a duplicate, sorted by the time of their latest one.
     private(set) var duplicates: [Conflict] = []
-    /// Rising.
+    /// The same for voids.
     private(set) var voids: [Conflict] = []
     private(set) var hash: UInt64 = 0
 
@@ -165,8 +177,8 @@ struct Door: Sendable {
     }
 
     subscript(seat: SeatIndex) -> CheckInRow? {
-        let place = places[Int(seat.rawValue)]
-        return place == .max ? nil : rows[CheckInIndex(packed: place)]
+        let position = places[Int(seat.rawValue)]
+        return position == .max ? nil : rows[CheckInIndex(packed: position)]
     }
 
     /// - Returns: the change of the digest.

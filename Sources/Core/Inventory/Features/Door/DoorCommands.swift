@@ -1,3 +1,5 @@
+// The commands that ticket scanners send at an event's door, and their answers.
+
 package import Primitives
 
 package enum DoorCommand: Hashable, Sendable {
@@ -5,7 +7,7 @@ package enum DoorCommand: Hashable, Sendable {
     case letOut(LetOut)
 
     var traits: FeatureCommandTraits {
-        // Guests must get in while another event has its rush.
+        // Urgent, because guests must get in even while another event's sale overloads the cluster.
         switch self {
         case .admit(let command):
             FeatureCommandTraits(event: command.event, name: "admit_guests", isUrgent: true)
@@ -53,8 +55,9 @@ extension Scan: FieldValue {
     }
 }
 
+/// Checks scanned tickets, and records a check-in for each one that is valid and not in use.
 package struct AdmitGuests: Hashable, Sendable {
-    /// So many scans fit into an entry.
+    /// The most scans in one command, so that it fits into a log entry.
     package static let scansMax = 500
 
     package var event: EventID

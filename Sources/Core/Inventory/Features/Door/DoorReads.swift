@@ -1,3 +1,6 @@
+// Reads for the staff at an event's door: how many guests are inside, and the list of valid
+// tickets.
+
 package import Primitives
 
 /// How many guests are inside.
@@ -43,7 +46,8 @@ package struct TicketPage: Sendable {
 
     package var layout: Layout
     package var tickets: [Ticket]
-    /// The seat at which the next page begins, or in a search the order. Nil at the end.
+    /// Where the next page begins: a seat's number, or in a search an offset among the event's
+    /// orders. Nil on the last page.
     package var next: Int?
 
     package init(layout: Layout, tickets: [Ticket], next: Int?) {
@@ -54,12 +58,12 @@ package struct TicketPage: Sendable {
 }
 
 extension Inventory {
-    /// Nil unless the event is live.
+    /// Counts the guests in each section. Nil if the event is unknown or archived.
     package func attendance(at id: EventID) -> Attendance? {
         read(live: id) { $0.features.doors.attendance(ofEvent: $1, $2, $0) }
     }
 
-    /// Nil unless the event is live.
+    /// A page of valid tickets, in seat order. Nil if the event is unknown or archived.
     package func tickets(of id: EventID, from seat: Int, limit: Int) -> TicketPage? {
         read(live: id) { shard, event, layout in
             shard.features.doors.tickets(ofEvent: event, layout, from: seat, limit: limit, shard)

@@ -1,14 +1,20 @@
 import Primitives
 
-/// Each ticket admits one guest at a time, over all gates.
+/// Decides each scan at an event's door. A ticket admits one guest at a time, over all gates.
+///
+/// For example, gate A admits a ticket at 19:00, so gate B refuses it at 19:05. If gate B was
+/// offline and let its guest in anyway, its late report is stored as a duplicate, which the staff
+/// can look up.
 extension Doors {
     /// The answer to a code, and the seat's new row if the code changes it.
     private typealias Step = (verdict: ScanVerdict, row: CheckInRow?)
 
-    /// A scanner or an edge may repeat an exit. If the repetition counted as the end of an
-    /// unreported visit, it would hide a second use of the ticket.
+    /// An exit within this time after another one is ignored, because a scanner or a proxy may
+    /// repeat a request. If the repetition counted as the end of an unreported visit, it would hide
+    /// a second use of the ticket.
     private static var repeatedExitSpan: Milliseconds { .seconds(60) }
-    /// Few enough that exits can't push out the visits.
+    /// The most exits without an entry that a seat keeps, so that they can't push out its real
+    /// visits.
     private static var bareExitsMax: Int { 3 }
 
     /// The command's answer if it changes nothing.
@@ -48,7 +54,8 @@ extension Doors {
         }
     }
 
-    /// The plan is the event's index. A paused or ended sale doesn't close the door.
+    /// Finds the event, and refuses if it is archived. A paused or ended sale doesn't close the
+    /// door.
     private func decideDoor(of event: EventID, _ kernel: some DoorKernel) -> Decision<EventIndex> {
         guard let index = kernel.eventIndex(event) else { return .refuse(.notFound(.event)) }
         return kernel.events[index].isArchived ? .refuse(.eventArchived) : .perform(index)
@@ -59,7 +66,8 @@ extension Doors {
         changes.append(row)
     }
 
-    /// The seat stays booked, but in another order. A guest who is inside stays inside.
+    /// Moves a seat's check-ins to the order that has the seat after an exchange. A guest who is
+    /// inside stays inside.
     mutating func passCheckIns(
         of seat: SeatIndex, from former: OrderIndex, to order: OrderIndex, _ kernel: some DoorKernel
     ) {
@@ -113,8 +121,11 @@ extension Doors {
         }
     }
 
-    /// Scanners' clocks aren't trusted. The log's order decides who is inside, except that a late
-    /// report may be the entry that an exit lacks.
+    /// Decides a scan of a valid ticket.
+    ///
+    /// Scanners' clocks aren't trusted, so the log's order decides who is inside. The one exception
+    /// is a late report that supplies the missing entry of an earlier exit.
+    /// - Parameter isReport: whether the scan came in a batch, which a scanner may send again.
     private func step(
         of scan: Scan, _ row: CheckInRow, isReport: Bool, at now: WallTime,
         _ kernel: some DoorKernel
@@ -132,16 +143,19 @@ extension Doors {
             changed.checkIns[exit] = checkIn
             return (admitted(checkIn, changed, kernel), changed)
         }
-        guard let other = row.inside ?? repeated, !Mutant.admittedTwice.isPlanted else {
+        var conflicting = row.inside ?? repeated
+        plant(.admittedTwice) { conflicting = nil }
+        guard let other = conflicting else {
             changed.append(checkIn, kernel.level)
             return (admitted(checkIn, changed, kernel), changed)
         }
         let seat = name(of: row.seat, ofEvent: row.eventIndex, kernel)
-        // If this guest was let in, too, the gate that admitted the other one must learn of it.
+        // If the scanner has already let this guest in, a duplicate is stored, so that the gate
+        // that admitted the other guest learns of it.
         checkIn.isDuplicate = true
         changed.append(checkIn, kernel.level)
-        let isNews = scan.admittedAt != nil && known == nil
-        return (.alreadyAdmitted(seat: seat, other), isNews ? changed : nil)
+        let isNewDuplicate = scan.admittedAt != nil && known == nil
+        return (.alreadyAdmitted(seat: seat, other), isNewDuplicate ? changed : nil)
     }
 
     private func admitted(_ checkIn: CheckIn, _ row: CheckInRow, _ kernel: some DoorKernel)
@@ -163,8 +177,8 @@ extension Doors {
             let verdict = ScanVerdict.cancelled(seat: name(of: seat, ofEvent: event, kernel))
             return .answer(.feature(.door(.verdict(verdict))))
         case .valid(var row):
-            if let place = row.checkIns.firstIndex(where: \.isInside) {
-                row.checkIns[place].leftAt = now
+            if let inside = row.checkIns.firstIndex(where: \.isInside) {
+                row.checkIns[inside].leftAt = now
                 return .perform(row)
             }
             let isRepeat = row.checkIns.contains {
@@ -188,7 +202,8 @@ extension Doors {
         }
     }
 
-    /// Only answers have the name. The layout may be missing while a node replays its log.
+    /// The seat's name, or an empty text if the layout is missing while a node replays its log.
+    /// That is harmless, because the name is used only in answers.
     private func name(of seat: SeatIndex, ofEvent index: EventIndex, _ kernel: some DoorKernel)
         -> String
     {
@@ -197,7 +212,8 @@ extension Doors {
 }
 
 extension CheckIn {
-    /// Two gates may choose the same ids. A scan without an id is recognised by its time.
+    /// Whether this check-in came from the scan. The gate must match, because two gates may choose
+    /// the same ids. A scan without an id is recognised by its time.
     fileprivate func isFrom(_ scan: Scan) -> Bool {
         guard !isBareExit, (gate ?? "").hasSameUTF8(as: scan.gate ?? "") else { return false }
         return scan.id.map { scanID?.hasSameUTF8(as: $0) == true } ?? (scan.admittedAt == at)

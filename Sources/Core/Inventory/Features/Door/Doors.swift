@@ -1,6 +1,7 @@
 import Primitives
 
-/// The doors of a shard's events. They only read the sale.
+/// The check-ins of a shard's events, with one `Door` for each event that has admitted a guest.
+/// `DoorRules.swift` decides the scans. The door reads seats and orders, but never changes them.
 struct Doors: Feature {
     /// By event number.
     private(set) var byEvent: [UInt32: Door] = [:]
@@ -8,13 +9,15 @@ struct Doors: Feature {
     var digestChange: UInt64 = 0
 }
 
+/// What the door needs from the kernel.
 protocol DoorKernel: KernelView {
     func holdSlot(ofOrder index: OrderIndex) -> HoldSlot
     func ticketType(of seat: SeatIndex, inOrder order: OrderIndex) -> String?
 }
 
 extension Doors {
-    /// - Returns: the change of the digest.
+    /// Stores a seat's check-ins.
+    /// - Returns: the amount to add to the shard's digest.
     @discardableResult
     mutating func put(_ row: CheckInRow, _ kernel: some DoorKernel) -> UInt64 {
         let seatCount = Int(kernel.events[row.eventIndex].row.seatCount)
@@ -22,10 +25,12 @@ extension Doors {
         return byEvent[row.eventNumber, default: Door(seatCount: seatCount)].put(row, ofHold: slot)
     }
 
+    /// Drops the event's check-ins when it is archived.
     mutating func forgetDoor(ofEvent index: EventIndex) {
         digestChange &-= byEvent.removeValue(forKey: index.number)?.hash ?? 0
     }
 
+    /// Restores the doors from their rows. Throws for a row without its event, order or seat.
     mutating func loadCheckIns(_ rows: [CheckInRow], _ kernel: some DoorKernel)
         throws(InventoryRestoreError)
     {

@@ -1,10 +1,11 @@
 import Primitives
 
-// Help for guests whose code doesn't admit them: they have lost it, or it is for another evening.
+// Searches that help the door's staff with a guest who has lost their ticket code, or whose code is
+// for another event.
 
 extension Inventory {
-    /// The valid tickets of the orders that match, after the event's first `skipped` orders. Nil
-    /// unless the event is live.
+    /// The valid tickets of the orders that match, after the event's first `skipped` orders. Nil if
+    /// the event is unknown or archived.
     package func tickets(
         of id: EventID, matching search: OrderSearch, skipping skipped: Int
     ) -> TicketPage? {
@@ -40,12 +41,12 @@ extension Doors {
         var page = TicketPage(layout: layout, tickets: [], next: nil)
         let all = kernel.events[index].isCancelled ? [] : kernel.events[index].orders
         var pass = search.pass(overEvent: index, in: kernel)
-        for place in all.indices.dropFirst(skipped) {
+        for offset in all.indices.dropFirst(skipped) {
             guard page.tickets.count < Self.foundTicketsMax, pass.effortLeft > 0 else {
-                page.next = place
+                page.next = offset
                 break
             }
-            let order = all[place]
+            let order = all[offset]
             guard pass.findsGuest(ofOrder: order, in: kernel) else { continue }
             let row = kernel.orders[order].row
             for seat in row.seats where kernel.order(booking: seat, ofEvent: index) == order {
@@ -60,6 +61,8 @@ extension Doors {
 }
 
 extension KernelView {
+    /// The event of this shard that the code belongs to, unless it is archived. A code has its
+    /// order's number only modulo `numberPeriod`, so every order with that remainder is tried.
     fileprivate func liveEvent(of code: TicketCode) -> EventID? {
         let last = events.places.reduce(0) { max($0, events[$1].orders.last?.number ?? 0) }
         for number in stride(

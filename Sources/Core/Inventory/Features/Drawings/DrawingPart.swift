@@ -1,10 +1,12 @@
 import Primitives
 
-/// A piece of a venue's drawing. The parts of one drawing follow each other in the log, and the
-/// last one replaces the venue's drawing. The same record is the piece's row.
+/// A piece of a venue's drawing, the JSON document that says where its seats are on the map. A
+/// drawing can be too large for one log entry, so it is sent in parts. They follow each other in
+/// the log, and the last one replaces the venue's drawing. This struct is both the command and the
+/// stored row.
 package struct DrawingPart: Hashable, Sendable {
     package var venue: VenueID
-    /// Names the whole drawing.
+    /// The hash of the whole document, which identifies the drawing.
     package var hash: UInt128
     /// From 0 to `count` - 1.
     package var number: UInt32
@@ -49,12 +51,14 @@ package struct DrawingPart: Hashable, Sendable {
     }
 }
 
+/// Why a drawing can't be read or stored.
 package enum DrawingRefusal: Hashable, Sendable {
     case notFound
     /// Somebody else has replaced the drawing since the organizer read it.
     case replaced
     case unknownSection(String)
     case unknownRow(section: String, row: String)
+    /// The drawing gives a row more or fewer positions than it has seats.
     case positions(section: String, row: String, given: Int, seats: Int)
     case standingShapes(section: String, given: Int)
 }

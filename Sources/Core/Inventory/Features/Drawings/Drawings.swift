@@ -1,7 +1,7 @@
 import Primitives
 
-/// Where a venue's seats and shapes are. No rule of the sale depends on it, so the core keeps only
-/// the document that clients get.
+/// A venue's drawing: where its seats and shapes are on the map. No rule of the sale depends on it,
+/// so the inventory keeps only the document that clients get. It arrives in `DrawingPart`s.
 package struct Drawing: Sendable {
     package let venue: VenueID
     package let hash: UInt128
@@ -32,7 +32,7 @@ package enum DrawingChange: Sendable {
     case add(DrawingPart)
     case remove(VenueID, hash: UInt128)
 
-    /// Applies the change to rows that stand in for a shard's file.
+    /// Applies the change to in-memory rows, as SQLite's table would.
     func apply(to stored: inout [DrawingPart]) {
         switch self {
         case .add(let part):
@@ -58,7 +58,8 @@ struct Drawings: Sendable {
     /// - Parameter rows: each drawing's parts, in their order.
     init(_ rows: [DrawingPart]) throws(InventoryRestoreError) {
         for row in rows {
-            // The incomplete drawing may be anywhere among the rows, so it is loaded last.
+            // This pass loads the complete drawings. An incomplete one may be anywhere among the
+            // rows, so it is loaded afterwards.
             if row.number == 0 { incomplete = Drawing(venue: row.venue, hash: row.hash) }
             guard incomplete?.isContinued(by: row) == true else {
                 throw .inconsistent("the drawing of \(row.venue.text) lacks a part")

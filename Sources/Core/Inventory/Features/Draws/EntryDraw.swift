@@ -1,3 +1,13 @@
+// The lottery that waiting rooms and wishes share.
+//
+// People who join before the sale opens are in the *lobby*, and each of them is an *entry*. When
+// the sale opens, the lobby closes and a draw puts the entries in order. The order follows from a
+// secret whose hash was published in advance, from the list of entries, and optionally from a
+// *beacon*: a public random value that nobody knows before the lobby closes.
+//
+// For example, a sale with a beacon opens at 10:00:00, which closes the lobby. The draw takes place
+// as soon as the beacon's value is submitted, or at 10:01:00 without it.
+
 package import Primitives
 
 /// A draw that depends on the list of all entries, so nobody can predict it while people join.
@@ -44,7 +54,7 @@ package enum DrawFault: Hashable, Sendable {
 }
 
 extension Refusal {
-    package static func drawInvalid(_ fault: DrawFault) -> Self { .feature(.draw(fault)) }
+    package static func drawInvalid(_ error: DrawFault) -> Self { .feature(.draw(error)) }
 }
 
 /// The facts that a draw needs about its event.
@@ -54,14 +64,16 @@ struct DrawnEvent {
     /// A paused sale goes on waiting for the beacon's value. Otherwise a cluster that was restored
     /// from a backup would draw without it, and get other winners than the original.
     let isPaused: Bool
-    /// Since when nobody could enter the lobby. After an outage, this is long before the entry that
-    /// closes it, and may be before a round of the beacon that has appeared meanwhile.
+    /// The time from which the lobby counts as closed. After an outage, this is long before the log
+    /// entry that closes it, and may be before a value that the beacon has published meanwhile.
     var closingTime: WallTime
+    /// When the entry that closed the lobby was applied, if that was long after `closingTime`.
     let closedLateAt: WallTime?
 
     init(_ event: EventState, at now: WallTime, _ level: FeatureLevel) {
         let opensAt = event.row.content.onSaleAt
         isPaused = event.row.terms?.status == .paused
+        // A paused event without an opening time is a draft, whose lobby stays open.
         isOpening = event.isOpening(at: now) && !(level.fixesDraws && isPaused && opensAt == nil)
         closingTime =
             level.fixesDraws ? min(now, max(opensAt ?? now, event.row.openedEarlyAt ?? .zero)) : now
@@ -69,19 +81,21 @@ struct DrawnEvent {
     }
 }
 
-/// The part of the kernel that both kinds of draw use. They note their times in the event's row.
+/// What the draws of waiting rooms and of wishes need from the kernel. They record their times in
+/// the event's row.
 protocol DrawKernel: KernelView {
     mutating func updateEvent(_ index: EventIndex, _ change: (inout EventRow) -> Void)
 }
 
 extension DrawnEvent {
-    /// Called when a lobby has closed. The beacon's value gets its full time from now on.
+    /// Records that a lobby was closed more than a second late, so that the wait for the beacon's
+    /// value begins only now.
     func noteClosing(_ index: EventIndex, at now: WallTime, _ kernel: inout some DrawKernel) {
         if closingTime + .seconds(1) < now { kernel.updateEvent(index) { $0.closedLateAt = now } }
     }
 
-    /// Called when an event with a lobby has changed. If the sale's opening is moved into the past,
-    /// people have entered after that time.
+    /// Called when an event with a lobby has changed. If the sale's opening was moved into the
+    /// past, this records the time of the change, because people could join the lobby until then.
     static func noteOpening(
         _ index: EventIndex, from before: EventRow, at now: WallTime,
         _ kernel: inout some DrawKernel
@@ -114,7 +128,7 @@ extension EntryDraw {
         closedAt.map { max($0, closedLateAt ?? $0) + Self.beaconTimeout }
     }
 
-    /// Takes the beacon's value. The same value may come again.
+    /// Stores the beacon's value. Submitting the same value again changes nothing.
     mutating func accept(_ value: Digest256, isDrawn: Bool, isOpening: Bool) throws(Refusal) {
         guard beacon?.value != value else { return }
         guard beacon != nil else { throw .drawInvalid(.noBeacon) }
@@ -150,5 +164,41 @@ extension DrawBeacon: FieldValue {
     ) throws(Visitor.Fault) {
         try visitor.field("chain", &chain)
         try visitor.field("round", &round)
+    }
+}
+
+/// The public details of a draw.
+package struct DrawView: Hashable, Sendable {
+    /// SHA-256 of the secret.
+    package var commitment: Digest256
+    /// Nil until the draw has taken place.
+    package var secret: Digest256?
+    /// Whether the draw depends on the list of its entries.
+    package var isOfEntries = true
+    /// Nil if the draw uses no public value.
+    package var beacon: DrawBeacon?
+    /// Nil until the lobby is closed.
+    package var entries: LobbyView?
+    package init(
+        commitment: Digest256, secret: Digest256?, beacon: DrawBeacon? = nil,
+        entries: LobbyView? = nil
+    ) {
+        self.commitment = commitment
+        self.secret = secret
+        self.beacon = beacon
+        self.entries = entries
+    }
+}
+
+/// A summary of the draw's list of entries.
+package struct LobbyView: Hashable, Sendable {
+    package var count: UInt32
+    package var digest: Digest256
+    /// When the list became complete.
+    package var closedAt: WallTime
+    package init(count: UInt32, digest: Digest256, closedAt: WallTime) {
+        self.count = count
+        self.digest = digest
+        self.closedAt = closedAt
     }
 }

@@ -1,7 +1,10 @@
 package import Primitives
 
-/// The people who joined before the sale, for a draw that depends on the list of all entries. The
-/// lobby keeps a running digest, so closing it costs nothing even with a million entries.
+/// The people who joined before the sale opened, and the random order that a draw gives them. Each
+/// has an *entry*, which is a line in a public list. The order depends on the list's SHA-256, which
+/// is computed as people join, so closing the lobby costs nothing even with a million entries.
+///
+/// A *place* is a position in order of arrival, and a *rank* is a position in the drawn order.
 struct Lobby: Sendable {
     private var running = SHA256()
     private(set) var count: UInt32 = 0
@@ -17,6 +20,7 @@ struct Lobby: Sendable {
 
     /// Adds a line that has only the entry.
     mutating func append(_ entry: Digest256) {
+        // 64 hexadecimal digits and a newline.
         withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 65) { line in
             Hex.writeHex(entry, to: line)
             line[64] = UInt8(ascii: "\n")
@@ -27,9 +31,10 @@ struct Lobby: Sendable {
 
     mutating func close() { digest = running.finish() }
 
+    /// Determines the order.
     /// - Parameters:
-    ///   - secret: the secret behind the published commitment.
-    ///   - value: the beacon's value, if it arrived in time.
+    ///   - secret: the secret whose hash was published in advance.
+    ///   - value: the public random value of the draw's beacon, if it arrived in time.
     mutating func draw(_ secret: Digest256, _ value: Digest256?) {
         let parts = [secret, digest, value].compactMap { $0 }
         order = Shuffle(key: SHA256.digest(parts.flatMap(\.bytes)), count: count)

@@ -1,3 +1,6 @@
+// An event's log: the audit trail that tells an organizer who changed the event or its orders. This
+// file has its rows, and reads pages of them. It is unrelated to Raft's log.
+
 package import Primitives
 
 /// The action that an entry records. Raw values are those in the API and in the database column.
@@ -14,7 +17,7 @@ package enum LoggedAction: String, CaseIterable, Sendable {
     case orderAnnotated = "order.annotated"
     /// A hold was made that replaces seats of the order.
     case exchangeOffered = "exchange.offered"
-    /// Such a hold was booked.
+    /// The hold of an exchange was booked.
     case orderExchanged = "order.exchanged"
     case orderReissued = "order.reissued"
     /// Money was given back without cancelling a seat.
@@ -31,7 +34,8 @@ package struct EventLogRow: Hashable, Sendable {
     /// Counts from 1 within the event.
     package var number: UInt64 = 0
     package var at: WallTime
-    /// The key, as `Owner` writes it. Nil if a buyer did it, or if a scheduled time has come.
+    /// The API key that asked for the action, as `Owner` writes it. Nil if a buyer asked, or if the
+    /// action was scheduled.
     package var owner: String?
     package var action: LoggedAction
     /// For a change of the event: the command in the Raft log's encoding, which never changes.
@@ -56,7 +60,7 @@ package struct EventLogRow: Hashable, Sendable {
         return try? reader?.command()
     }
 
-    /// About the memory that the row takes.
+    /// An estimate of the row's size in memory.
     var bytes: Int { 192 + command.count + 4 * seats.count }
 
     var hash: UInt64 {
@@ -75,13 +79,13 @@ package struct EventLogRow: Hashable, Sendable {
 /// Changed rows of events' logs. Rows are deleted after the new ones were written.
 package struct EventLogChanges: Sendable {
     package var rows: [EventLogRow] = []
-    /// Each event's entries up to a number.
+    /// For each event, the entries up to this number are deleted.
     package var forgotten: [(eventNumber: UInt32, through: UInt64)] = []
     package init() {}
 
     package var count: Int { rows.count + forgotten.count }
 
-    /// Applies the changes to rows that stand in for a shard's file.
+    /// Applies the changes to in-memory rows, as SQLite's table would.
     func apply(to stored: inout [EventLogRow]) {
         guard count > 0 else { return }
         stored += rows
@@ -107,6 +111,7 @@ struct EventLog: Sendable {
         bytes += row.bytes
     }
 
+    /// Removes the oldest entries until the log fits into `bytesMax`.
     /// - Returns: the number of the last entry that was removed, if any.
     mutating func trim() -> UInt64? {
         var last: UInt64?
@@ -133,13 +138,14 @@ package struct EventLogPage: Sendable {
 }
 
 extension Inventory {
-    /// Limits the seats and prices on a page, because all of them must be written.
+    /// The most bytes of rows on one page. One row can list many seats or prices, and the response
+    /// must spell out all of them.
     private static let logPageBytesMax = 64 * 1_024
 
     /// At most `limit` entries after the entry with this number. Nil if the event isn't known.
     package func log(of id: EventID, after number: UInt64, limit: Int) -> EventLogPage? {
-        guard let event = event(id), let (place, index) = locate(id) else { return nil }
-        let all = eventShards[place].features.eventLogs[index]
+        guard let event = event(id), let (shardNumber, index) = locate(id) else { return nil }
+        let all = eventShards[shardNumber].features.eventLogs[index]
         let first = all.first?.number ?? 1
         let rest = all.dropFirst(Int(clamping: number < first ? 0 : number - first + 1))
         var bytesLeft = Self.logPageBytesMax

@@ -1,6 +1,7 @@
 import Primitives
 
-/// The logs of a shard's events, which say who changed what.
+/// The logs of a shard's events. An event's log is an audit trail that says who changed the event
+/// or its orders. `LoggedCommands.swift` decides what goes into it.
 struct EventLogs: Feature {
     /// By event number.
     private(set) var byEvent: [UInt32: EventLog] = [:]
@@ -17,6 +18,7 @@ struct EventLogs: Feature {
     }
 }
 
+/// What the logs need from the kernel.
 protocol EventLogKernel: FeedKernel {
     var id: ShardID { get }
     var signer: String? { get }
@@ -34,6 +36,7 @@ protocol EventLogKernel: FeedKernel {
 }
 
 extension EventLogs {
+    /// Gives the row its number and appends it. If the log is full, the oldest rows are dropped.
     mutating func log(_ row: EventLogRow) {
         var row = row
         var log = byEvent.removeValue(forKey: row.eventNumber) ?? EventLog()
@@ -48,7 +51,8 @@ extension EventLogs {
         byEvent[row.eventNumber] = log
     }
 
-    /// The log outlives the event's archiving, because orders can still be cancelled then.
+    /// Deletes the log when its event is purged. Archiving keeps the log, because orders can still
+    /// be cancelled then.
     mutating func forgetLog(ofEvent index: EventIndex) {
         let number = index.number
         guard let log = byEvent.removeValue(forKey: number), let last = log.rows.last else {

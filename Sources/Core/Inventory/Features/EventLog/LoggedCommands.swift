@@ -1,7 +1,13 @@
+// Decides which commands go into an event's log, the audit trail that says who changed what.
+//
+// An *attributed* command names the API key that asked for it. If such a command changes something,
+// `record` adds a row to the log. Changes of the event are also reported in the feed.
+
 import Primitives
 
 extension ShardCommand {
-    /// Whether the command's key is recorded, in the event's log or as the seller of an order.
+    /// Whether the command must name its API key, because the key is recorded in the event's log or
+    /// as the seller of an order.
     package var isSigned: Bool {
         switch self {
         case .createEvent, .amendEvent, .setBlocked, .feature(.allotments),
@@ -21,7 +27,8 @@ extension ShardCommand {
 }
 
 extension EventLogs {
-    /// The facts for an entry that are gone once the command is applied.
+    /// Facts for the log that must be read before the command is applied, because it overwrites
+    /// them.
     struct Intent {
         fileprivate var cancelledSeats: [SeatIndex]
         fileprivate var isHandover: Bool
@@ -54,7 +61,7 @@ extension EventLogs {
         return change.user?.hasSameUTF8(as: kernel.orders[index].row.holder) == false
     }
 
-    /// Records a signed command that has changed something.
+    /// Records an attributed command that has changed something.
     mutating func record(
         _ command: ShardCommand, _ intent: Intent, _ outcome: Outcome, at now: WallTime,
         _ kernel: inout some EventLogKernel
@@ -87,30 +94,32 @@ extension EventLogs {
             // A reissue is logged with its exchange.
             guard case .refund(let amount) = correction.action else { return }
             log(.orderRefunded, of: correction.order, subject: "\(amount)", at: now, kernel)
-        case .settlePayment(let word):
-            // The payment remembers a refusal, which changes the digest.
+        case .settlePayment(let report):
+            // A refused report gets here too, because the payment remembers it. It isn't logged.
             if case .refused = outcome { return }
-            // Leaves out a checkout's own payments, because they fail by the thousand.
-            guard kernel.level.logsSettlements, let index = kernel.paymentIndex(word.payment),
+            // Skips a report from the key that began the payment, because a shop's checkouts fail
+            // by the thousand. Reports about pay-later orders are always logged.
+            guard kernel.level.logsSettlements, let index = kernel.paymentIndex(report.payment),
                 kernel.payments[index].row.seller?.hasSameUTF8(as: kernel.signer ?? "") != true
                     || kernel.payments[index].row.reservedUntil != nil
             else { return }
             log(
-                word.isPaid ? .paymentSucceeded : .paymentFailed,
+                report.isPaid ? .paymentSucceeded : .paymentFailed,
                 of: kernel.orders[kernel.orderIndex(ofPayment: index)].row.id,
-                subject: word.payment.text, at: now, kernel
+                subject: report.payment.text, at: now, kernel
             )
         case .moveStep(let step):
             guard case .pledge(let seats, _, _) = step.action else { return }
             log(.exchangeOffered, of: step.order, seats, at: now, kernel)
-        case .observeRefund(let word):
-            guard let refund = kernel.refundIndex(word.refund) else { return }
+        case .observeRefund(let report):
+            guard let refund = kernel.refundIndex(report.refund) else { return }
             let order = kernel.orderIndex(ofPayment: kernel.refunds[refund].row.paymentIndex)
             log(
-                .refundPaidOut, of: kernel.orders[order].row.id, subject: word.refund.text, at: now,
+                .refundPaidOut, of: kernel.orders[order].row.id, subject: report.refund.text,
+                at: now,
                 kernel)
         case .hold(let hold):
-            // A refused hold changes the digest, too, if it ends lapsed holds.
+            // A refused hold can get here too, if it has ended other holds that had expired.
             guard case .hold(_, .first) = outcome, let exchange = hold.options?.exchange else {
                 return
             }
@@ -140,7 +149,8 @@ extension EventLogs {
         _ kernel: some EventLogKernel
     ) {
         let event = kernel.orders[former].row.eventNumber
-        // The offer has begun the log, unless it was made before the cluster kept logs.
+        // If the event has no log, the exchange began before the cluster kept logs, so it is
+        // skipped.
         guard kernel.signer != nil || byEvent[event] != nil else { return }
         var row = EventLogRow(
             eventNumber: event, at: now, owner: kernel.signer ?? kernel.seller(ofOrder: order),
@@ -186,6 +196,7 @@ extension EventLogs {
         log(row)
     }
 
+    /// Adds a change of the event to the feed.
     private func tell(
         _ kind: FeedKind, of event: EventID, seats: [SeatIndex] = [], allotment: String? = nil,
         at now: WallTime, _ kernel: inout some EventLogKernel

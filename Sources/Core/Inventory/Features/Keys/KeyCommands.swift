@@ -1,3 +1,5 @@
+// The commands that issue and revoke API keys. The cluster stores only each key's SHA-256.
+
 package import Primitives
 
 package enum KeyKind: ResourceKind { package static var prefix: StaticString { "key_" } }

@@ -1,3 +1,5 @@
+// The API keys that the cluster has issued, and the rules for issuing and revoking them.
+
 package import Primitives
 
 /// A key that the cluster has issued, and not revoked.
@@ -37,7 +39,7 @@ package struct KeyChanges: Sendable {
 
     package var count: Int { rows.count + revoked.count }
 
-    /// Applies the changes to rows that stand in for a shard's file.
+    /// Applies the changes to in-memory rows, as SQLite's table would.
     func apply(to stored: inout [KeyRow]) {
         guard count > 0 else { return }
         stored.removeAll { old in rows.contains { $0.content.id == old.content.id } }
@@ -55,7 +57,8 @@ package struct Keyring: Sendable {
     private var rows: [KeyID: KeyRow] = [:]
     /// The sum of the rows' hashes.
     package private(set) var digest: UInt64 = 0
-    /// The key that a restore has added. The cluster is under repair until it is revoked.
+    /// The temporary key with which an operator repeats the sales that a restore has lost. The
+    /// cluster is under repair until this key is revoked.
     package private(set) var repairKey: KeyID?
 
     package init(_ rows: [KeyRow] = []) {
@@ -130,8 +133,10 @@ extension IssueKey {
 extension Inventory {
     package var keyring: Keyring { system.features.keyring }
 
-    /// Adds the key of a repair to a restored state, in place of an unfinished repair's key.
-    /// - Returns: false if the cluster already has too many keys, or this one for another purpose.
+    /// Adds the `repairKey` to a state that was restored from a backup. It replaces the key of an
+    /// unfinished repair.
+    /// - Returns: false if the cluster already has too many keys, or has this key with another
+    ///   role.
     package mutating func beginRepair(withKey digest: Digest256) -> Bool {
         let key = IssueKey(
             digest: digest, name: "repair", role: IssueKey.repairRole, issuer: "restore")

@@ -1,8 +1,11 @@
 import Primitives
 
-/// The people who may buy now. They are admitted in the order of their numbers, and only an order
-/// can end an admission before an earlier one. So a shorter session length affects only people who
-/// are admitted later.
+/// The people whom a waiting room has admitted, and who may buy now. Each row is a group with
+/// consecutive numbers whose turns end together, such as numbers 51 to 100 until 10:12.
+///
+/// People are admitted in the order of their numbers, and a group never ends before an earlier one.
+/// So a shorter session length affects only people who are admitted later. A single admission ends
+/// early when its buyer completes an order.
 struct Admissions: Sendable {
     /// Sorted by number, without gaps.
     private(set) var rows: [AdmissionRow] = []
@@ -14,7 +17,7 @@ struct Admissions: Sendable {
         activeCount += row.activeCount
     }
 
-    /// The end of an admission that begins now.
+    /// When an admission that begins now will end. That is never before the previous group's end.
     func end(ofSession seconds: UInt32, from now: WallTime) -> WallTime {
         max(now + .seconds(Int64(seconds)), rows.last?.until ?? .zero)
     }
@@ -32,28 +35,28 @@ struct Admissions: Sendable {
 
     /// When the number's admission ends. Nil if it was never admitted or its admission is over.
     func until(_ number: UInt32, at now: WallTime) -> WallTime? {
-        guard let place = place(of: number), rows[place].until > now,
-            !rows[place].ordered.contains(number)
+        guard let index = index(of: number), rows[index].until > now,
+            !rows[index].ordered.contains(number)
         else { return nil }
-        return rows[place].until
+        return rows[index].until
     }
 
-    private func place(of number: UInt32) -> Int? {
-        let place = rows.partitionIndex { $0.last >= number }
-        return place < rows.count && rows[place].first <= number ? place : nil
+    private func index(of number: UInt32) -> Int? {
+        let index = rows.partitionIndex { $0.last >= number }
+        return index < rows.count && rows[index].first <= number ? index : nil
     }
 
     /// Ends the admission of a buyer who has their order.
     /// - Returns: the changed row, or nil if there was no admission to end.
     mutating func end(_ number: UInt32) -> AdmissionRow? {
-        guard let place = place(of: number) else { return nil }
-        let slot = rows[place].ordered.partitionIndex { $0 >= number }
-        guard slot == rows[place].ordered.count || rows[place].ordered[slot] != number else {
+        guard let index = index(of: number) else { return nil }
+        let slot = rows[index].ordered.partitionIndex { $0 >= number }
+        guard slot == rows[index].ordered.count || rows[index].ordered[slot] != number else {
             return nil
         }
-        rows[place].ordered.insert(number, at: slot)
+        rows[index].ordered.insert(number, at: slot)
         activeCount -= 1
-        return rows[place]
+        return rows[index]
     }
 
     /// Removes and returns the admissions that have expired.

@@ -1,9 +1,12 @@
+// The public list of everybody who took part in a waiting room's draw. The draw orders the people
+// who joined before the sale opened, and anybody can use this list to check its result.
+
 import Primitives
 
 /// One page of the list of a draw's entries.
 package struct DrawEntries: Sendable {
     package var event: EventID
-    /// In order of arrival. The public list shows each ticket's `TicketID.entry` instead.
+    /// In order of arrival. The public list shows only each ticket's `publicHash`.
     package var tickets: [TicketID]
     /// The place where the next page begins. Nil at the end of the list.
     package var next: UInt32?
@@ -20,6 +23,7 @@ package struct DrawEntries: Sendable {
 extension DrawEntries {
     /// One line for each ticket, with the ticket's SHA-256.
     package var lines: [UInt8] {
+        // Each line has 64 hexadecimal digits and a newline.
         [UInt8](unsafeUninitializedCapacity: tickets.count * 65) { text, count in
             for ticket in tickets {
                 Hex.writeHex(ticket.entry, to: text.extracting(count..<count + 64))
@@ -49,7 +53,7 @@ extension Inventory {
             }, next: end < count ? end : nil)
     }
 
-    /// Why there is no list.
+    /// The refusal to answer with when `drawEntries` has returned nil.
     package func refusal(ofMissingEntries id: EventID) -> Refusal {
         guard let event = event(id)?.content.event else { return .notFound(.event) }
         guard stage(of: id) == .live else { return .eventArchived }

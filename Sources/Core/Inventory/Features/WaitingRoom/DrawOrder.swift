@@ -1,12 +1,13 @@
 import Primitives
 
-/// The order of the people who joined before the sale: ascending by HMAC-SHA256, with the draw's
-/// secret as the key and the ticket's text as the message. Nothing is sorted. Each place is added
-/// to a bucket when it is taken. Its rank is the number of places in earlier buckets, plus those
+/// The random order of the people who joined a waiting room before the sale. Only draws that an
+/// earlier version began use it. Newer draws use `Lobby`.
+///
+/// Each place in the room has a *code*: the HMAC-SHA256 of its ticket's text, with the draw's
+/// secret as the key. Places are ranked by ascending code, but nothing is sorted. A place is added
+/// to a bucket when it is taken, and its rank is the number of places in earlier buckets plus those
 /// before it in its own bucket. So a draw of a million places takes no time when the sale begins,
 /// and computing a rank takes a few microseconds.
-///
-/// Only draws that an earlier version began use this order. They have no `entries`.
 struct DrawOrder: Sendable {
     /// A code's first bits select its bucket. With a million places, each bucket has about 61.
     private static let bucketBits: UInt32 = 14
@@ -19,6 +20,7 @@ struct DrawOrder: Sendable {
     private var codes = ChunkedArray<QueuePlaceIndex, UInt32>()
     /// Each place's successor in its bucket, or `end` for none.
     private var successors = ChunkedArray<QueuePlaceIndex, UInt32>()
+    /// The first place in each bucket's linked list, or `end` for none.
     private var heads = [UInt32](repeating: end, count: bucketCount)
     /// The buckets' sizes as a Fenwick tree, so a prefix sum or an update takes 14 steps.
     private var sums = [UInt32](repeating: 0, count: bucketCount + 1)

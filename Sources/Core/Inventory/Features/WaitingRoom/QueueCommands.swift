@@ -1,6 +1,8 @@
 package import Primitives
 
-// Commands for an event's waiting room.
+// Commands for an event's waiting room, which the API calls a queue. A buyer joins it and gets a
+// *place* and a *ticket* that proves it. The leader admits people at a set rate, and only admitted
+// people may hold seats. A *draw* can shuffle those who join before the sale opens.
 
 /// Whether an event's buyers have to wait for their turn. Raw values are those in the database
 /// column.

@@ -1,3 +1,6 @@
+// Rebuilds the waiting rooms of a shard from their stored rows at startup, and checks that the rows
+// agree with each other.
+
 import Primitives
 
 extension WaitingRooms {

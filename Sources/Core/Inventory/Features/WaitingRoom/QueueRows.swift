@@ -1,3 +1,6 @@
+// The stored form of waiting rooms, and its hashes for the shard's digest. A room has one row of
+// settings, one for each *place* that a buyer has taken, and one for each group of admitted people.
+
 package import Primitives
 
 /// The settings and progress of an event's waiting room.
@@ -16,10 +19,11 @@ package struct QueueRow: Hashable, Sendable {
     package var drawnAt: WallTime?
     /// Everybody up to this number has been admitted.
     package var serving: UInt32
-    /// The unused part of the rate at `creditAt`, in thousandths of an admission.
+    /// The balance of the token bucket that limits the rate of admissions, as of `creditAt`. It
+    /// counts thousandths of an admission.
     package var credit: UInt32
     package var creditAt: WallTime
-    /// Nil while the cluster still had members of an earlier version.
+    /// Nil if the room has only been used below feature level 9.
     package var terms: QueueTerms?
     /// Nil in a room from an earlier version, which gives each user one turn.
     package var allowsRejoin: Bool?
@@ -111,8 +115,8 @@ package struct QueueChanges: Sendable {
     /// Keeps only the latest row for each waiting room, because thousands of people may join
     /// between two writes.
     mutating func note(_ row: QueueRow) {
-        if let place = rows.firstIndex(where: { $0.eventNumber == row.eventNumber }) {
-            rows[place] = row
+        if let index = rows.firstIndex(where: { $0.eventNumber == row.eventNumber }) {
+            rows[index] = row
         } else {
             rows.append(row)
         }
@@ -135,7 +139,7 @@ package struct QueueImage: Sendable {
             &+ admissions.reduce(0) { $0 &+ RowHash.admission($1) }
     }
 
-    /// Applies the changes to an image that stands in for a shard's file.
+    /// Applies the changes to these in-memory rows, as SQLite's tables would.
     package mutating func applyQueueChanges(_ changes: RowChanges) {
         for row in changes.features.queues.rows {
             rows.removeAll { $0.eventNumber == row.eventNumber }
@@ -143,15 +147,15 @@ package struct QueueImage: Sendable {
         }
         places += changes.features.queues.places
         for row in changes.features.queues.admissions {
-            let place = admissions.firstIndex {
+            let index = admissions.firstIndex {
                 ($0.eventNumber, $0.first) >= (row.eventNumber, row.first)
             }
-            if let place, admissions[place].eventNumber == row.eventNumber,
-                admissions[place].first == row.first
+            if let index, admissions[index].eventNumber == row.eventNumber,
+                admissions[index].first == row.first
             {
-                admissions[place] = row
+                admissions[index] = row
             } else {
-                admissions.insert(row, at: place ?? admissions.count)
+                admissions.insert(row, at: index ?? admissions.count)
             }
         }
         for ended in changes.features.queues.endedAdmissions {

@@ -1,7 +1,15 @@
 import Primitives
 
-/// Waiting rooms decide who may buy when. For an event without one, a hold costs only one extra
-/// check.
+/// The rules for a waiting room's three commands: the operator sets it up, buyers join it, and the
+/// leader admits the next people. A `decide…` function changes nothing, and its `perform…` function
+/// carries out the plan.
+///
+/// People who join before the sale opens are in the *lobby*. If the room has a *draw*, it gives
+/// them their numbers at the opening, and may first wait for a *beacon*, a public random value. An
+/// admitted buyer has a *turn*, which ends by the `TurnClock`.
+///
+/// For example, a room admits 50 people a second and at most 1,000 at a time. If 995 are admitted
+/// and 200 ms have passed since the rate was used up, the rate allows 10 more, but only 5 get in.
 extension WaitingRooms {
     /// Changes the waiting room at `queue`, records its changed rows and updates the digest.
     private mutating func changeQueue(
@@ -12,6 +20,7 @@ extension WaitingRooms {
         digestChange &+= rooms[queue].digest
     }
 
+    /// Closes the lobby or runs its draw.
     private mutating func take(
         _ step: EntryDraw.Step, inLobby queue: QueueIndex, at now: WallTime,
         _ kernel: inout some WaitingRoomKernel
@@ -72,8 +81,8 @@ extension WaitingRooms {
     ) -> Outcome {
         let index = plan.eventIndex
         let queue: QueueIndex
-        if let place = position(ofEvent: index) {
-            queue = place
+        if let existing = position(ofEvent: index) {
+            queue = existing
         } else {
             queue = rooms.endIndex
             let new = QueueRow.new(ofEvent: plan.row.eventNumber, at: now, kernel.level)
@@ -93,7 +102,8 @@ extension WaitingRooms {
             ?? .refused(.notFound(.queue))
     }
 
-    /// Winds up the turn clock. Call this before any change that affects whether the clock runs.
+    /// Stores the turn clock's current reading. Call this before any change that starts or stops
+    /// the clock, because the time since the last reading is computed from the current settings.
     mutating func advanceTurnClock(
         ofEvent index: EventIndex, at now: WallTime, _ kernel: some WaitingRoomKernel
     ) {
@@ -126,9 +136,10 @@ extension WaitingRooms {
             return .refuse(.notFound(.queue))
         }
         let user = QueuePlaceRow.digest(ofUser: command.user)
-        if let place = rooms[queue].place(ofUser: user),
-            !mayRejoin(command.user, after: place, ofEvent: index, queue, at: now, kernel),
-            !Mutant.secondPlaceGiven.isPlanted
+        var existingPlace = rooms[queue].place(ofUser: user)
+        plant(.secondPlaceGiven) { existingPlace = nil }
+        if let place = existingPlace,
+            !mayRejoin(command.user, after: place, ofEvent: index, queue, at: now, kernel)
         {
             return .answer(
                 .ticket(ticketView(at: place, ofEvent: index, queue, at: now, kernel), .replayed))
@@ -162,6 +173,8 @@ extension WaitingRooms {
     struct AdmissionPlan {
         var queue: QueueIndex
         var lobbyStep: EntryDraw.Step?
+        /// The clock's current reading. Nil below feature level 9, where turns end by the log's
+        /// clock.
         var turns: TurnClock?
         var count: UInt32
         /// The credit left after these admissions, in thousandths of an admission.
@@ -180,16 +193,18 @@ extension WaitingRooms {
         let room = rooms[queue].row
         let credit = room.credit(at: now)
         let event = DrawnEvent(kernel.events[index], at: now, kernel.level)
-        // A draw spends the secret. So an empty lobby waits, in case the sale is still postponed.
+        // A draw publishes its secret, which then can't be used again. So an empty lobby stays
+        // open, in case the sale is still postponed.
         let mayClose = !kernel.level.fixesDraws || rooms[queue].joinedCount > 0
         var plan = AdmissionPlan(
             queue: queue,
             lobbyStep: mayClose ? rooms[queue].lobbyStep(at: now, of: event) : nil,
             turns: turns(ofEvent: index, queue, at: now, kernel), count: 0, credit: credit)
         let turnTime = plan.turns?.time ?? now
+        let hasTurnClock = plan.turns != nil
+        // Without a turn clock, people are admitted even while the sale is paused or over.
         let isSelling =
-            plan.turns == nil
-            ? event.isOpening : SaleHours(kernel.events[index].row).areOpen(at: now)
+            hasTurnClock ? SaleHours(kernel.events[index].row).areOpen(at: now) : event.isOpening
         let areNumbersKnown = rooms[queue].isDrawn || plan.lobbyStep == .draw
         if room.state == .open, isSelling, areNumbersKnown,
             kernel.events[index].counts.available > 0,
@@ -198,7 +213,8 @@ extension WaitingRooms {
             let waiting = UInt32(rooms[queue].joinedCount) - room.serving
             let active = UInt32(
                 clamping: rooms[queue].admissions.activeCount(at: turnTime))
-            let isLimited = room.activeMax > 0 && !Mutant.roomOverfilled.isPlanted
+            var isLimited = room.activeMax > 0
+            plant(.roomOverfilled) { isLimited = false }
             let free = isLimited ? room.activeMax - min(active, room.activeMax) : .max
             plan.count = min(waiting, free, credit / 1_000, command.limit)
             plan.credit -= plan.count * 1_000
@@ -206,7 +222,7 @@ extension WaitingRooms {
         let isDue =
             plan.count > 0 || plan.lobbyStep != nil
             || rooms[queue].admissions.hasLapsed(at: turnTime)
-            || plan.turns != nil && needsAdvancing(ofEvent: index, queue, at: now, kernel)
+            || hasTurnClock && needsAdvancing(ofEvent: index, queue, at: now, kernel)
         return isDue ? .perform(plan) : .answer(.done)
     }
 
@@ -224,7 +240,8 @@ extension WaitingRooms {
         return .done
     }
 
-    /// A buyer who has their order makes way for the next one, unless the order needed no turn.
+    /// Ends the turn of a buyer who has completed an order, so that the next person can be
+    /// admitted. An order that needed no turn, such as an exchange, leaves the turn running.
     mutating func endAdmission(
         byHold slot: HoldSlot, ofEvent index: EventIndex, _ kernel: some WaitingRoomKernel
     ) {
@@ -279,4 +296,43 @@ extension QueueRow {
         return UInt32(
             min(UInt64(credit) + elapsed * UInt64(ratePerSecond), UInt64(ratePerSecond) * 1_000))
     }
+}
+
+extension SetQueue {
+    /// Applies the operator's draw settings to the row. Settings that people were shown when they
+    /// joined can't change.
+    /// - Parameters:
+    ///   - isEmpty: whether nobody has joined yet.
+    ///   - isOpening: whether it is time for the lobby to close, if it hasn't already.
+    func setDraw(
+        in row: inout QueueRow, isEmpty: Bool, isOpening: Bool, at now: WallTime,
+        _ level: FeatureLevel
+    ) throws(Refusal) {
+        if let hasDraw, hasDraw != (row.secret != nil) {
+            guard isEmpty else { throw .drawInvalid(.drawFixed) }
+            row.secret = hasDraw ? secret : nil
+            row.setDraw(hasDraw && level.drawsEntries ? EntryDraw() : nil, at: now)
+        }
+        if let beacon, row.terms?.draw?.beacon?.isSameRound(as: beacon) != true {
+            guard row.secret != nil else { throw .drawInvalid(.noBeacon) }
+            guard isEmpty else { throw .drawInvalid(.beaconFixed) }
+            // A draw of the empty lobby has published the old secret, so a new one is needed.
+            if row.drawnAt != nil { row.secret = secret }
+            row.setDraw(EntryDraw(beacon: beacon), at: now)
+        }
+        guard let beaconValue else { return }
+        guard var draw = row.terms?.draw else { throw .drawInvalid(.noBeacon) }
+        try draw.accept(beaconValue, isDrawn: row.drawnAt != nil, isOpening: isOpening)
+        row.terms?.draw = draw
+    }
+}
+
+extension QueueRow {
+    fileprivate mutating func setDraw(_ draw: EntryDraw?, at now: WallTime) {
+        drawnAt = nil
+        guard draw != nil || terms != nil else { return }
+        terms = QueueTerms(turns: terms?.turns ?? TurnClock(time: now, at: now), draw: draw)
+    }
+
+    var hasBeaconValue: Bool { terms?.draw?.beacon?.value != nil }
 }

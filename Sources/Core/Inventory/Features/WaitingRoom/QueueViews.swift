@@ -1,3 +1,9 @@
+// What clients see of a waiting room, which the API calls a queue: its progress, and the state of
+// each buyer's ticket. The leader's check for rooms that can admit more people is here too.
+//
+// Each buyer has a *number*, their rank in the order of admission. People who join before the sale
+// opens may wait in the *lobby* until a draw gives them their numbers.
+
 package import Primitives
 
 /// An event's waiting room as clients see it.
@@ -45,12 +51,13 @@ package struct QueueView: Hashable, Sendable {
 /// A place in a waiting room as its user sees it.
 package struct TicketView: Hashable, Sendable {
     package enum State: Hashable, Sendable {
-        /// The user joined before the sale, and their number hasn't been drawn yet. → waiting
+        /// The user joined before the sale, and their number hasn't been drawn yet. Becomes
+        /// `waiting`.
         case lobby
         /// `ahead` people are in front of the user. `seconds` is nil if the wait can't be
-        /// estimated. → admitted
+        /// estimated. Becomes `admitted`.
         case waiting(number: UInt32, ahead: UInt32, seconds: ClosedRange<Int64>?)
-        /// → over
+        /// The user may hold seats until this time. Becomes `over`.
         case admitted(number: UInt32, until: WallTime)
         /// The user has their order, or their turn has expired.
         case over(number: UInt32)
@@ -195,11 +202,11 @@ extension Inventory {
         at now: WallTime, percent: UInt32, by level: FeatureLevel
     ) -> [Command] {
         var due: [Command] = []
-        for place in eventShards.indices
-        where !eventShards[place].features.waitingRooms.rooms.isEmpty {
-            for queue in eventShards[place].features.waitingRooms.rooms.indices {
-                let row = eventShards[place].features.waitingRooms.rooms[queue].row
-                let event = eventShards[place].events[EventIndex(number: row.eventNumber)].row
+        for shard in eventShards.indices
+        where !eventShards[shard].features.waitingRooms.rooms.isEmpty {
+            for queue in eventShards[shard].features.waitingRooms.rooms.indices {
+                let row = eventShards[shard].features.waitingRooms.rooms[queue].row
+                let event = eventShards[shard].events[EventIndex(number: row.eventNumber)].row
                     .content.event
                 let step = AdmitNext(event: event, limit: row.limit(ofStep: percent))
                 let command = Command.shard(event.shard, .admitNext(step))
@@ -211,9 +218,9 @@ extension Inventory {
 
     /// The totals over all events.
     package var queueCounts: QueueCounts {
-        eventShards.indices.reduce(into: QueueCounts()) { counts, place in
-            for queue in eventShards[place].features.waitingRooms.rooms.indices {
-                let room = eventShards[place].features.waitingRooms.rooms[queue]
+        eventShards.indices.reduce(into: QueueCounts()) { counts, shard in
+            for queue in eventShards[shard].features.waitingRooms.rooms.indices {
+                let room = eventShards[shard].features.waitingRooms.rooms[queue]
                 counts.waiting += room.joinedCount - Int(room.row.serving)
                 counts.admitted += room.admissions.activeCount
                 if room.isDrawPending { counts.pendingDraws += 1 }
@@ -223,7 +230,9 @@ extension Inventory {
 }
 
 extension QueueRow {
-    /// The limit for one step, given that there are four steps a second.
+    /// The most people that one `AdmitNext` may admit, if the cluster can serve `percent` of the
+    /// rate. The leader proposes four steps a second, so this is a quarter of that share, rounded
+    /// up.
     fileprivate func limit(ofStep percent: UInt32) -> UInt32 {
         percent >= 100 ? .max : (ratePerSecond * percent + 399) / 400
     }

@@ -1,19 +1,23 @@
 import Primitives
 
-/// A second chance for users whose turn ended without an order. The room forgets who has ordered
-/// when their admission lapses, so these rules ask the orders themselves.
+/// Lets a user take a new place in a waiting room if their turn ended without an order. The room
+/// forgets who has ordered once their turn is over, so these rules search the orders themselves.
 extension WaitingRooms {
     /// The most orders of one user that are searched. A user with more is not let in again.
     private static let ordersSearchedMax = 500
 
+    /// Whether the user may take a new place.
     /// - Parameter place: the user's latest place.
     func mayRejoin(
         _ user: String, after place: UInt32, ofEvent index: EventIndex, _ queue: QueueIndex,
         at now: WallTime, _ kernel: some WaitingRoomKernel
     ) -> Bool {
-        rooms[queue].row.allowsRejoin == true
-            && turnFault(ofPlace: place, ofEvent: index, queue, at: now, kernel) == .over
-            && (!hasBought(user, atEvent: index, kernel) || Mutant.buyerRejoins.isPlanted)
+        guard rooms[queue].row.allowsRejoin == true,
+            turnFault(ofPlace: place, ofEvent: index, queue, at: now, kernel) == .over
+        else { return false }
+        var isBuyer = hasBought(user, atEvent: index, kernel)
+        plant(.buyerRejoins) { isBuyer = false }
+        return !isBuyer
     }
 
     /// Whether the user is paying for an order of this event or has ever completed one.
@@ -24,6 +28,7 @@ extension WaitingRooms {
         if givers[index]?.contains(key) == true { return true }
         guard let first = kernel.events[index].orders.first else { return false }
         let all = kernel.ordersByUser[key]
+        // Skip the user's orders that are older than the event's first order.
         var later = all[all.partitionIndex { $0 >= first }...]
         // Orders of archived events may not be in memory, so they must not count.
         if kernel.level.shelvesOrders {
@@ -31,14 +36,15 @@ extension WaitingRooms {
             later = ArraySlice(live.prefix(Self.ordersSearchedMax + 1))
         }
         return later.count > Self.ordersSearchedMax
-            || later.contains { place in
-                let order = kernel.orders[place].row
+            || later.contains { orderIndex in
+                let order = kernel.orders[orderIndex].row
                 return order.eventIndex == index && order.user.hasSameUTF8(as: user)
                     && (order.status == .pending || order.confirmedAt != nil)
             }
     }
 
-    /// The order is no longer among its buyer's, because they have handed it over.
+    /// Remembers the buyer of an order that was handed over to somebody else, because a search of
+    /// the buyer's orders no longer finds it.
     mutating func noteHandedOverOrder(of order: OrderRow, _ kernel: some WaitingRoomKernel) {
         let index = order.eventIndex
         if !kernel.events[index].isArchived {
@@ -46,11 +52,11 @@ extension WaitingRooms {
         }
     }
 
-    /// Finds the rejoined places that orders have ended, after a restart.
+    /// Finds, at startup, the users who have lost their second place by completing an order.
     mutating func loadForfeits(_ queue: QueueIndex, _ kernel: some WaitingRoomKernel) {
         guard rooms[queue].hasRejoins else { return }
-        for place in kernel.events[rooms[queue].eventIndex].orders {
-            let order = kernel.orders[place].row
+        for orderIndex in kernel.events[rooms[queue].eventIndex].orders {
+            let order = kernel.orders[orderIndex].row
             guard order.confirmedAt != nil else { continue }
             rooms[queue].noteOrder(ofUser: QueuePlaceRow.digest(ofUser: order.user))
         }

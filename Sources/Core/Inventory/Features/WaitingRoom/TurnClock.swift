@@ -1,16 +1,62 @@
-import Primitives
+// The clock by which turns in a waiting room end. A *turn* is the time in which an admitted buyer
+// may take seats, and this clock runs only while seats can be taken.
+//
+// For example, a buyer is admitted at 10:00 for ten minutes, and the sale is paused from 10:04 to
+// 10:30. The clock stands still during the pause, so the turn ends at 10:36.
+
+package import Primitives
+
+/// The fields that feature level 9 added to a waiting room.
+package struct QueueTerms: Hashable, Sendable {
+    /// The clock that ends turns. The times in admissions refer to this clock.
+    package var turns: TurnClock
+    /// Nil if there is no draw, or if an earlier version promised a draw that depends only on its
+    /// secret.
+    package var draw: EntryDraw?
+    package init(turns: TurnClock, draw: EntryDraw? = nil) {
+        self.turns = turns
+        self.draw = draw
+    }
+}
+
+/// A clock that runs only while seats can be taken. Turns end by this clock, so a paused sale
+/// doesn't use them up. Nothing has to happen at the moment when the sale opens or closes, because
+/// the elapsed time is computed from the event's times when the clock is read.
+package struct TurnClock: Hashable, Sendable {
+    /// The clock's reading at `at`, which is a time on the log's clock.
+    package var time: WallTime
+    package var at: WallTime
+    package init(time: WallTime, at: WallTime) {
+        self.time = time
+        self.at = at
+    }
+}
+
+extension QueueTerms: FieldValue {
+    package static var blank: Self { QueueTerms(turns: TurnClock(time: .zero, at: .zero)) }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("turn_time", &turns.time)
+        try visitor.field("turn_time_at", &turns.at)
+        try visitor.field("draw", &draw)
+    }
+}
 
 extension TurnClock {
-    /// The longest that the clock runs without being wound up. While turns run, the leader winds it
-    /// up sooner. So the clock stops while there is no leader, and after a restore.
+    /// The most that the clock advances beyond its stored reading. While turns run, the leader
+    /// stores a new reading every `advanceInterval`. So the clock stops soon when there is no
+    /// leader, and doesn't jump after a restore.
     private static let runMax = Milliseconds.seconds(10)
     static let advanceInterval = Milliseconds.seconds(5)
 
+    /// The clock's reading at `now`.
     func time(at now: WallTime, _ sale: SaleHours) -> WallTime {
         time + min(sale.span(from: at, to: now), Self.runMax)
     }
 
-    /// `at` is in the future after a restore has set the log's clock back.
+    /// Whether a new reading must be stored. That includes an `at` in the future, which occurs
+    /// after a restore has set the log's clock back.
     func needsAdvancing(at now: WallTime, _ sale: SaleHours) -> Bool {
         now < at || sale.span(from: at, to: now) >= Self.advanceInterval
     }

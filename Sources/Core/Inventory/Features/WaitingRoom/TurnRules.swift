@@ -1,6 +1,8 @@
 import Primitives
 
-/// Rules for whose turn it is to take seats, and until when.
+/// Checks that a buyer who takes seats has a *turn*: they were admitted from the event's waiting
+/// room, and their time isn't up. Turns end by the `TurnClock`, which stops while the sale is
+/// closed. Sellers, presales and most exchanges need no turn.
 extension WaitingRooms {
     // MARK: the clock
 
@@ -14,7 +16,8 @@ extension WaitingRooms {
         return hours
     }
 
-    /// The turn clock, wound up to `now`. Nil while turns still end by the log's clock.
+    /// The turn clock with its reading at `now`. Nil below feature level 9, where turns end by the
+    /// log's clock.
     func turns(
         ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime,
         _ kernel: some WaitingRoomKernel
@@ -26,6 +29,7 @@ extension WaitingRooms {
             time: turns.time(at: now, turnHours(ofEvent: index, queue, kernel)), at: now)
     }
 
+    /// The time to compare with the ends of turns: the turn clock's reading, or `now` without one.
     func turnTime(
         ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime,
         _ kernel: some WaitingRoomKernel
@@ -62,10 +66,10 @@ extension WaitingRooms {
         of command: HoldSeats, _ plan: HoldPlan, at now: WallTime, _ kernel: some WaitingRoomKernel
     ) throws(Refusal) {
         guard areNeeded(atEvent: plan.eventIndex), needsTurn(command, plan, kernel),
-            let fault = admissionFault(
+            let error = admissionFault(
                 ofUser: command.user, command.ticketBits, ofEvent: plan.eventIndex, at: now, kernel)
         else { return }
-        throw .admissionRequired(fault)
+        throw .admissionRequired(error)
     }
 
     /// Sellers don't have to wait. But if a seller sends a buyer's ticket, it must be that buyer's
@@ -109,16 +113,16 @@ extension WaitingRooms {
         let index = hold.eventIndex
         guard kernel.level.keepsTurns, areNeeded(atEvent: index),
             let queue = position(ofEvent: index),
-            !kernel.arePromised(seats, toHold: hold.number, having: all.count, ofEvent: index),
-            !Mutant.turnOutlivedByBasket.isPlanted
+            !kernel.arePromised(seats, toHold: hold.number, having: all.count, ofEvent: index)
         else { return }
+        if Mutant.turnOutlivedByBasket.isPlanted { return }
         let place = rooms[queue].place(ofUser: QueuePlaceRow.digest(ofUser: hold.user))
-        let fault =
+        let error =
             place.map { turnFault(ofPlace: $0, ofEvent: index, queue, at: now, kernel) }
             ?? .noTicket
-        let hadTurn = fault == .over || place.map(rooms[queue].isRejoined) == true
-        guard let fault, !isBySeller || hadTurn else { return }
-        throw .admissionRequired(fault)
+        let hadTurn = error == .over || place.map(rooms[queue].isRejoined) == true
+        guard let error, !isBySeller || hadTurn else { return }
+        throw .admissionRequired(error)
     }
 
     /// The buyer's number, or 0 if they have none, and the highest number that was admitted.
@@ -145,6 +149,7 @@ extension WaitingRooms {
             ?? true
     }
 
+    /// Why this place has no turn now. Nil if it has one.
     func turnFault(
         ofPlace place: UInt32, ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime,
         _ kernel: some WaitingRoomKernel

@@ -1,9 +1,15 @@
 import Primitives
 
-/// One event's waiting room. A place takes 32 bytes, plus 10 to 12.5 bytes in the table that finds
-/// it by its user. A place's state is not stored, because it follows from the place's number.
+/// One event's waiting room.
+///
+/// A buyer who joins gets a *place*, which counts arrivals from 0, and a *ticket* that proves it.
+/// People are admitted by *number*, which is normally the place plus one. If the room has a draw,
+/// the people who joined before the sale (the *lobby*) get their numbers in random order.
+///
+/// A place takes 32 bytes, plus 10 to 12.5 bytes in the table that finds it by its user. Its state
+/// is not stored, because it follows from its number.
 struct WaitingRoom: Sendable {
-    /// The limit for each event. That many places take about 250 MB.
+    /// The most places in one room. That many take about 250 MB.
     static let placesMax = 4_000_000
 
     /// A ticket's first 96 bits, and the digest of its user. The ticket's last 32 bits are the
@@ -92,7 +98,8 @@ struct WaitingRoom: Sendable {
 
     func isRejoined(_ place: UInt32) -> Bool { places[QueuePlaceIndex(packed: place)].isRejoined }
 
-    /// Whether the number is still to be served, but will bring no turn.
+    /// Whether the number hasn't been reached yet, but won't get a turn because its user has an
+    /// order.
     func isForfeited(_ number: UInt32) -> Bool {
         number > row.serving && forfeited.contains(number)
     }
@@ -170,7 +177,7 @@ struct WaitingRoom: Sendable {
         commitment = row.secret.map { SHA256.digest($0.bytes) }
     }
 
-    /// Winds up the turn clock.
+    /// Stores a new reading of the clock by which turns end.
     mutating func wind(_ turns: TurnClock, _ changes: inout QueueChanges) {
         guard turns != row.terms?.turns else { return }
         update(&changes) { row in
@@ -255,8 +262,9 @@ struct WaitingRoom: Sendable {
         digest &+= RowHash.admission(row)
     }
 
-    /// A user can rejoin and then pay for a hold from their earlier turn. That order costs them the
-    /// new place. Rejoined places are never in the draw, so their numbers follow their arrival.
+    /// Called when the user has completed an order. If they have rejoined and then paid for a hold
+    /// from their earlier turn, they lose the new place. Rejoined places are never in the draw, so
+    /// the number is the place plus one.
     mutating func noteOrder(ofUser user: UInt128) {
         guard hasRejoins, let place = place(ofUser: user), isRejoined(place) else { return }
         forfeited.insert(place + 1)

@@ -1,3 +1,6 @@
+// Lists the waiting room's commands, answers and refusals, and passes each command to its rules in
+// `QueueRules.swift`. The API calls a waiting room a queue.
+
 import Primitives
 
 package enum WaitingRoomCommand: Hashable, Sendable {
@@ -57,11 +60,11 @@ extension Outcome {
 }
 
 extension Refusal {
-    package static func admissionRequired(_ fault: AdmissionFault) -> Self {
-        .feature(.waitingRoom(.admissionRequired(fault)))
+    package static func admissionRequired(_ error: AdmissionFault) -> Self {
+        .feature(.waitingRoom(.admissionRequired(error)))
     }
-    package static func queueInvalid(_ fault: QueueFault) -> Self {
-        .feature(.waitingRoom(.queueInvalid(fault)))
+    package static func queueInvalid(_ error: QueueFault) -> Self {
+        .feature(.waitingRoom(.queueInvalid(error)))
     }
 }
 
@@ -92,4 +95,22 @@ extension WaitingRooms {
             }
         }
     }
+}
+
+/// Why a buyer may not hold seats of an event that has a waiting room.
+package enum AdmissionFault: Hashable, Sendable {
+    case noTicket
+    /// The ticket doesn't belong to this user and event.
+    case otherTicket
+    /// The user's turn hasn't come yet.
+    case waiting
+    /// The user already has an order, or their turn has expired.
+    case over
+}
+
+/// Why a waiting room's settings are refused.
+package enum QueueFault: Hashable, Sendable {
+    case outOfRange
+    /// A new waiting room needs a state.
+    case noState
 }

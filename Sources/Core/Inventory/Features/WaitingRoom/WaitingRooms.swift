@@ -1,10 +1,11 @@
 import Primitives
 
-/// The waiting rooms of a shard's events. For an event without one, a lookup only checks a number.
+/// The waiting rooms of a shard's events. A waiting room admits buyers to a sale at a set rate.
+/// Every hold asks whether its event has one, so that lookup is only an array access.
 struct WaitingRooms: Feature {
     /// When a room is removed, the last room moves to its position.
     var rooms = ArrayTable<QueueIndex, WaitingRoom>()
-    /// Ends with the last event that has had a room.
+    /// Each event's position in `rooms`. The table ends with the last event that has had a room.
     private var places = ArrayTable<EventIndex, QueueIndex?>()
     /// By `KeyHash`, the users who have handed over an order that they bought. Also kept for events
     /// without a room, because they may get one.
@@ -12,6 +13,7 @@ struct WaitingRooms: Feature {
     var changes = QueueChanges()
     var digestChange: UInt64 = 0
 
+    /// The memory that the rows of all places take while startup reads them.
     var loadingBytes: Int {
         rooms.indices.reduce(0) { $0 + rooms[$1].joinedCount } * MemoryLayout<QueuePlaceRow>.stride
     }
@@ -23,10 +25,11 @@ struct WaitingRooms: Feature {
 
     /// Whether buyers must be admitted by the event's room before they can hold seats.
     func areNeeded(atEvent index: EventIndex) -> Bool {
-        guard let place = position(ofEvent: index) else { return false }
-        return rooms[place].row.state != .off
+        guard let queue = position(ofEvent: index) else { return false }
+        return rooms[queue].row.state != .off
     }
 
+    /// Whether the event's room has a draw that hasn't taken place yet.
     func hasLobby(atEvent index: EventIndex) -> Bool {
         position(ofEvent: index).map { !rooms[$0].isDrawn } ?? false
     }
@@ -37,17 +40,20 @@ struct WaitingRooms: Feature {
         rooms.append(room)
     }
 
-    mutating func remove(at place: QueueIndex) {
-        places[rooms[place].eventIndex] = nil
+    mutating func remove(at queue: QueueIndex) {
+        places[rooms[queue].eventIndex] = nil
         let last = rooms.remove(at: rooms.endIndex.advanced(by: -1))
-        if place < rooms.endIndex { (rooms[place], places[last.eventIndex]) = (last, place) }
+        if queue < rooms.endIndex { (rooms[queue], places[last.eventIndex]) = (last, queue) }
     }
 }
 
+/// What waiting rooms need from the kernel and from other features.
 protocol WaitingRoomKernel: DrawKernel, PresaleView {
     var ordersByUser: NumbersByUser<OrderIndex> { get }
-    /// Whether the sale's time has come, but something else has to happen before the public buys.
+    /// Whether the public must still wait after the opening time, because a ballot of wishes comes
+    /// first.
     func isSaleDelayed(atEvent index: EventIndex) -> Bool
+    /// Begins to count the event's free seats at each price, which a waiting room shows.
     mutating func keepStock(ofEvent index: EventIndex)
 }
 

@@ -1,7 +1,18 @@
+// Runs a ballot, and publishes the record with which anybody can check it.
+//
+// A *wish* is a buyer's standing request for seats. If the organizer has chosen a *lot*, the wishes
+// that were made before the sale (the *lobby*) get random *ranks*. The *ballot* then goes through
+// them by rank, and offers each one a hold on seats that fit. The *hall* is the record of the seats
+// and prices that were on sale when the lobby closed.
+//
+// For example, the hall has 5 free seats in a row, and the first three ranks want 4, 2 and 1 seats.
+// The first and the third get offers. The second stays on the waiting list.
+
 package import Primitives
 
-/// The seats that a ballot has left. A ballot takes many entries, and gives out only what was free
-/// when its lobby closed. So its result follows from its public record, whatever comes back.
+/// The seats that a ballot can still give out. A ballot takes many log entries, and gives out only
+/// what was free when its lobby closed. So its result follows from its public record, even if other
+/// seats become free meanwhile.
 package struct Ballot: Sendable {
     fileprivate var hall: EventState
 
@@ -10,6 +21,7 @@ package struct Ballot: Sendable {
         (row.seatCount, row.content.prices) = (UInt32(layout.seatCount), record.prices)
         row.content.ticketTypes = [TicketType(id: "", name: "", prices: record.typePrices)]
         hall = EventState(row: row, layout: layout)
+        // Take every seat whose bit in the `free` bitmap isn't set.
         for seat in 0..<layout.seatCount
         where seat / 8 >= record.free.count || record.free[seat / 8] & 0x80 >> (seat % 8) == 0 {
             take(SeatIndex(UInt32(seat)))
@@ -49,8 +61,8 @@ extension WishLists {
         recordHall(list, content, kernel)
     }
 
-    /// The organizer may be faster than the step that closes the lobby, most of all after an
-    /// outage.
+    /// Closes the lobby if it is due, before the organizer changes seats or prices. Such a change
+    /// can arrive before the leader's step that closes the lobby, especially after an outage.
     mutating func closeDueLot(
         ofEvent index: EventIndex, at now: WallTime, _ kernel: inout some WishKernel
     ) {
@@ -61,7 +73,7 @@ extension WishLists {
         advanceLot(list, at: now, &kernel)
     }
 
-    /// Decides the next ranks of a lot that is lined up.
+    /// Serves the next ranks, as far as the budget allows. All wishes must have their ranks.
     mutating func runBallot(
         _ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime,
         _ kernel: inout some WishKernel
@@ -79,7 +91,8 @@ extension WishLists {
             let pick = lists[list].wishes[place].pick
             budget.pay(.rank)
             if let seats = matcher.choose(for: pick, in: &ballot.hall, &budget) {
-                // The organizer may have blocked seats since the hall was recorded.
+                // The ballot ends early if the organizer has blocked these seats since the hall was
+                // recorded.
                 isInterrupted = seats.contains { seat in
                     kernel.events[index].state(of: seat) != .available
                         || !kernel.level.fixesDraws
@@ -106,7 +119,8 @@ extension WishLists {
         }
     }
 
-    /// The seats that are left according to the rows. Older levels record the hall only now.
+    /// Rebuilds the ballot's remaining seats from the hall and the seats won so far. Below feature
+    /// level 10, the hall is recorded only now.
     private mutating func resumeBallot(
         _ list: WishListIndex, _ content: EventContent, _ kernel: some WishKernel
     ) -> Ballot {
@@ -139,7 +153,7 @@ extension WishLists {
 }
 
 extension WishList {
-    /// From now on, the wishes that are left are a waiting list in the order of the lot.
+    /// Ends the ballot. The wishes that are left become a waiting list, in the order of the lot.
     mutating func endBallot(at now: WallTime, _ changes: inout WishRows) {
         guard row.isBallotPending else { return }
         ballot = nil
@@ -167,16 +181,16 @@ extension WishRow {
     /// The wish's line in the list of entries: its id's hash and its pick.
     package var entryLine: [UInt8] {
         let sections = pick.sections.map { "\($0)" }.joined(separator: ",")
-        let words = [
+        let fields = [
             Hex.encode(id.entry.bytes), "\(pick.quantity)", sections.isEmpty ? "-" : sections,
             pick.priceMax.map { "\($0)" } ?? "-", pick.isTogether ? "together" : "apart",
             pick.accessibleCount.map { "\($0)" } ?? (pick.isAccessible ? "any" : "0"),
         ]
-        return Array((words.joined(separator: " ") + "\n").utf8)
+        return Array((fields.joined(separator: " ") + "\n").utf8)
     }
 
-    /// A line in the list of results, without its end.
-    /// - Parameter seats: nil for a wish that was absent.
+    /// A line in the list of results, without its newline.
+    /// - Parameter seats: nil for a wish that was no longer waiting when the ballot reached it.
     package static func resultLine(place: UInt32, _ seats: [SeatIndex]?) -> String {
         let numbers = seats?.map { "\($0.rawValue)" }.joined(separator: ",")
         return "\(place) \(numbers == "" ? "-" : numbers ?? "absent")"

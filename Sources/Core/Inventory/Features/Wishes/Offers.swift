@@ -1,12 +1,19 @@
 import Primitives
 
-/// Free seats go to the first wish that they fit, as a hold. This happens in the entry that has
-/// freed them. If that entry's budget isn't enough, the leader's expiry steps go on with it, and
-/// the public can't take seats in between.
+/// Offers free seats to waiting wishes. A *wish* is a buyer's standing request for seats, and an
+/// *offer* is the hold that it gets. Wishes stand in a *line*, in which each has a *rank*. If a
+/// *lot* has drawn the ranks, the first pass is the ballot in `Ballot.swift`.
+///
+/// Free seats go to the first wish that they fit, in the log entry that has freed them. If that
+/// entry's `WishBudget` isn't enough, the leader's expiry steps continue the search, and the public
+/// can't take seats in between.
+///
+/// For example, a cancellation frees 2 seats, and the line has wishes for 4, 2 and 2 seats. The
+/// second wish gets the offer. If that hold expires, the third wish gets the seats.
 extension WishLists {
     // MARK: what the kernel calls
 
-    /// The seat has become free for the public.
+    /// Begins a search in the section of a seat that has become free for the public.
     @inline(never) mutating func noteFreeForWishes(
         _ seat: SeatIndex, ofEvent index: EventIndex, _ kernel: some WishKernel
     ) {
@@ -15,12 +22,14 @@ extension WishLists {
         beginSearch(list, WishSearch(rank: 0, sections: [UInt32(layout.section(of: seat))]))
     }
 
-    /// The event's prices or times are about to change, so any wish may fit.
+    /// Begins a search of the whole line. The event's prices or times are about to change, so any
+    /// wish may fit afterwards.
     mutating func reviewWishes(ofEvent index: EventIndex) {
         if let list = position(ofEvent: index) { beginSearch(list, WishSearch(rank: 0)) }
     }
 
-    /// Called when the event has changed.
+    /// Called when the event has changed. If a sale that had ended begins again, its old wishes
+    /// stay ended. A running ballot stops if the change would affect its result.
     mutating func adjustWishes(
         ofEvent index: EventIndex, from before: EventRow, at now: WallTime,
         _ kernel: inout some WishKernel
@@ -37,7 +46,8 @@ extension WishLists {
                 list.update(&changes) { $0.search = nil }
             }
         }
-        // Both decide who is passed over, and the ballot's record has neither.
+        // The end of the sale and the limit per user both decide which wishes the ballot skips. Its
+        // public record has neither, so it couldn't be checked if it continued.
         if lists[list].hall != nil,
             haveEnded
                 || before.content.maxSeatsPerUser
@@ -47,27 +57,30 @@ extension WishLists {
         }
     }
 
-    /// The event's list, if its wishes come first for seats whose holds have lapsed.
+    /// The event's list, if its wishes must be offered the seats of expired holds before a buyer
+    /// can take them.
     func list(awaitingSeatsOf index: EventIndex, at now: WallTime, _ kernel: some WishKernel)
         -> WishListIndex?
     {
-        guard let list = position(ofEvent: index), lists[list].waitingCount > 0,
-            !Mutant.wishesOvertaken.isPlanted
-        else { return nil }
-        // Otherwise a request would change something although it was judged to be refused.
+        guard let list = position(ofEvent: index), lists[list].waitingCount > 0 else { return nil }
+        if Mutant.wishesOvertaken.isPlanted { return nil }
+        // In these cases the buyer's request is refused, and a request that a dry run refuses must
+        // not change anything.
         guard canServe(list, at: now, kernel), !lists[list].row.isBallotPending,
             lists[list].row.search == nil || dirtyLists.contains(index)
         else { return nil }
         return list
     }
 
-    /// An offer may last for days, but only for the seats that were wished for.
+    /// The latest expiry of an offer to which seats are added. Nil for any other hold. An offer may
+    /// last for days, but only for the seats that were wished for, so it then gets a normal hold's
+    /// time.
     func end(ofGrowing hold: HoldRow, at now: WallTime, _ kernel: some WishKernel) -> WallTime? {
         guard kernel.level.boundsWishes, wish(offered: hold) != nil else { return nil }
         return now + .seconds(Int64(kernel.events[hold.eventIndex].row.content.ttl.defaultSeconds))
     }
 
-    /// Nobody may take public seats while a wish may have a right to them.
+    /// Refuses a hold on public seats while a ballot or a search may still give them to a wish.
     /// - Parameter seats: empty if the cluster chooses them among the allotment's.
     @inline(never)
     func checkWishes(
@@ -75,9 +88,9 @@ extension WishLists {
         at now: WallTime, _ kernel: some WishKernel
     ) throws(Refusal) {
         guard let list = position(ofEvent: index), lists[list].waitingCount > 0,
-            lists[list].row.state != .off, kernel.events[index].servesWishes(at: now),
-            !Mutant.wishesOvertaken.isPlanted
+            lists[list].row.state != .off, kernel.events[index].servesWishes(at: now)
         else { return }
+        if Mutant.wishesOvertaken.isPlanted { return }
         let arePublic =
             allotment == 0
             || seats.contains {
@@ -95,7 +108,8 @@ extension WishLists {
         return lists[list].row.isBallotPending && lists[list].row.state != .off
     }
 
-    /// Called at the end of an entry, so seats that come back together are offered together.
+    /// Runs the searches that this log entry has begun. That happens at the entry's end, so that
+    /// seats that become free together are offered together.
     mutating func finishSearches(_ kernel: inout some WishKernel) {
         for index in dirtyLists {
             if let list = position(ofEvent: index) { searchNow(list, at: kernel.clock, &kernel) }
@@ -139,12 +153,13 @@ extension WishLists {
     mutating func advanceWishes(
         _ budget: WishBudget, at now: WallTime, _ kernel: inout some WishKernel
     ) {
-        // Each step begins with another list, so that a long one doesn't hold up the others.
-        var (budget, dice) = (budget, StableHash(seed: 74))
-        dice.combine(UInt64(truncatingIfNeeded: now.rawValue))
+        // Each step begins with another list, chosen by a hash of the time, so that a long list
+        // doesn't hold up the others.
+        var (budget, startHash) = (budget, StableHash(seed: 74))
+        startHash.combine(UInt64(truncatingIfNeeded: now.rawValue))
         for offset in 0..<lists.count where !budget.isSpent {
             let list = WishListIndex(
-                position: (Int(dice.value >> 32) + offset) % lists.count)
+                position: (Int(startHash.value >> 32) + offset) % lists.count)
             let index = lists[list].eventIndex
             let isOver =
                 kernel.events[index].isOpening(at: now)
@@ -202,7 +217,8 @@ extension WishLists {
             && kernel.events[lists[list].eventIndex].servesWishes(at: now)
     }
 
-    /// Goes along the line once. That is enough, because an offer never makes another wish fit.
+    /// Continues the list's search until the line or the budget ends. One pass is enough, because
+    /// an offer never makes another wish fit.
     private mutating func search(
         _ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime,
         _ kernel: inout some WishKernel
@@ -213,6 +229,8 @@ extension WishLists {
         guard lists[list].interrupted.isEmpty else { return }
         let (index, end) = (lists[list].eventIndex, lists[list].line.count)
         var matcher = WishMatcher(sections: search.sections, kernel.level)
+        // The budget that is left at the end is subtracted again, so this adds what the pass
+        // spends.
         var (rank, waste) = (Int(search.rank), Int(search.waste) + budget.units)
         while rank < end, !budget.isSpent, kernel.events[index].counts.available > 0 {
             rank = matcher.firstCandidate(in: lists[list].line, from: rank, &budget)
@@ -226,18 +244,19 @@ extension WishLists {
             guard let seats, admit(wish: place, list, &budget, at: now, kernel) else { continue }
             offer(seats, to: place, list, &budget, at: now, &kernel)
             waste -= WishBudget.wasteAllowedPerOffer
-            if Mutant.wishSkipped.isPlanted { rank += 1 }
+            plant(.wishSkipped) { rank += 1 }
         }
         var rest = search
         (rest.rank, rest.waste) = (UInt32(rank), UInt32(clamping: waste - budget.units))
         if rank >= end, search.repeats { (rest.rank, rest.repeats) = (0, false) }
-        let isThrough = rest.rank >= end || kernel.events[index].counts.available == 0
-        changeWishes(list) { $0.update(&$1) { $0.search = isThrough ? nil : rest } }
+        let isFinished = rest.rank >= end || kernel.events[index].counts.available == 0
+        changeWishes(list) { $0.update(&$1) { $0.search = isFinished ? nil : rest } }
     }
 
     // MARK: offering
 
-    /// Whether the wish may have seats now. If a waiting wish may not, it is over.
+    /// Whether the wish may get an offer now. A waiting wish that may not, for example because its
+    /// user has too many seats, is ended.
     mutating func admit(
         wish place: WishIndex, _ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime,
         _ kernel: some WishKernel
@@ -245,16 +264,18 @@ extension WishLists {
         var wish = lists[list].wishes[place]
         guard lists[list].waits(wish) else { return false }
         let index = lists[list].eventIndex
-        let isWithinLimit = kernel.events[index].row.content.maxSeatsPerUser.map { max in
+        var isWithinLimit = kernel.events[index].row.content.maxSeatsPerUser.map { max in
             kernel.isWithinSeatLimit(
                 Int(wish.pick.quantity), of: wish.user, max, eventIndex: index, at: now)
         }
+        plant(.offerAboveLimit) { isWithinLimit = true }
+        // Only this copy changes, to get the idempotency key of the next offer.
         wish.offerCount += 1
         let key = KeyHash.of(.hold, eventNumber: wish.eventNumber, wish.user, wish.holdKey)
         let status: WishRow.Status =
             if !wish.isWaiting(at: now) {
                 .expired
-            } else if isWithinLimit == false, !Mutant.offerAboveLimit.isPlanted {
+            } else if isWithinLimit == false {
                 .overLimit
             } else if kernel.holds.place(ofKey: key) != nil {
                 // The user has made a hold of their own with the wish's id as its key.
@@ -323,6 +344,7 @@ extension WishSearch {
     /// With more sections than this, the search looks at all of them.
     private static let sectionsMax = 64
 
+    /// One search that covers both. An overdue search doesn't go back, but repeats after its end.
     fileprivate func union(_ other: WishSearch) -> WishSearch {
         let both = sections + other.sections.filter { !sections.contains($0) }
         let areAll = sections.isEmpty || other.sections.isEmpty || both.count > Self.sectionsMax

@@ -1,11 +1,18 @@
 import Primitives
 
-/// A restore keeps the holds of offers, and with them their seats, prices and ticket types. An
-/// offer may have been paid for or declined after the backup, so it can't be paid until the sale
-/// resumes.
+/// What happens to open offers when a cluster is restored from a backup. An *offer* is the hold
+/// that a waiting wish has got.
+///
+/// A restore releases other holds, but keeps those of offers, with their seats, prices and ticket
+/// types. An offer may have been paid for or declined after the backup, so it is marked, and can't
+/// be paid for until the sale resumes.
+///
+/// For example, a wish is offered A-1 at 11:00, and a backup from 12:00 is restored. The hold on
+/// A-1 stays, and the wish's `formerSeats` is A-1. The first search after the pause removes that
+/// mark.
 extension WishLists {
-    /// Marks the open offers by their `formerSeats`.
-    /// - Returns: their holds.
+    /// Marks each open offer by copying its seats to the wish's `formerSeats`.
+    /// - Returns: the holds of those offers.
     mutating func keepOffers(_ kernel: some WishKernel) -> Set<HoldID> {
         var kept: Set<HoldID> = []
         for list in lists.indices {
@@ -27,9 +34,11 @@ extension WishLists {
         return kept
     }
 
-    /// Removes the marks. Earlier releases let a marked wish wait again, and released its hold.
-    /// Such a wish is offered its former seats. If they aren't free, they are being kept for an
-    /// order that the backup lacks, so the wish is over.
+    /// Removes the marks once the sale has resumed.
+    ///
+    /// A restore by an earlier version released the hold of a marked wish and let the wish wait
+    /// again. Such a wish is now offered its former seats. If they aren't free, they are being kept
+    /// for an order that the backup lacks, so the wish is over.
     mutating func renewOffers(
         _ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime,
         _ kernel: inout some WishKernel

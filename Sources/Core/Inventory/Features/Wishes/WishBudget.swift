@@ -1,6 +1,12 @@
-/// How much work one step may still do for wishes. A unit is about 2 ns. These prices decide which
-/// entry makes an offer, so they are rules, and can only change with a feature level.
+/// Limits how long one log entry may spend on matching wishes with free seats, so that a long
+/// waiting list can't stall the node.
+///
+/// The work is counted and not timed, because every node must stop at the same wish. A unit is
+/// about 2 ns. For example, an entry has 1,000,000 units, and an offer of two seats costs 4,500
+/// besides the search. These costs decide which entry makes an offer, so they are rules, and can
+/// only change with a feature level.
 struct WishBudget: Sendable {
+    /// A piece of work. The raw value is its cost in units.
     enum Work: Int {
         /// Comparing a wish's summary with the free seats.
         case summary = 1
@@ -16,11 +22,14 @@ struct WishBudget: Sendable {
         case seat = 250
         /// Changing a wish's row.
         case row = 600
+        /// Making an offer's hold.
         case offer = 4_000
     }
 
+    /// The budget for the searches that one entry's commands begin: about 2 ms.
     static let ofEntry = WishBudget(units: 1_000_000)
 
+    /// The work that each offer takes off `WishSearch.wastedWork`.
     static let wasteAllowedPerOffer = 200_000
 
     private(set) var units: Int
@@ -32,7 +41,7 @@ struct WishBudget: Sendable {
 
     var isSpent: Bool { units <= 0 }
 
-    /// At least one.
+    /// How many pieces of this work the budget still allows, but at least one.
     func count(of work: Work) -> Int { max(1, units / work.rawValue) }
 
     mutating func pay(_ work: Work, _ count: Int = 1) { units -= work.rawValue * count }

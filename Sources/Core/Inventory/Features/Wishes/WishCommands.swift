@@ -1,3 +1,7 @@
+// The commands, answers and refusals for wishes. A *wish* is a buyer's standing request for seats,
+// such as "two together, for at most 50 EUR each". When seats fit, it gets an *offer*, which is a
+// hold.
+
 package import Primitives
 
 package enum WishCommand: Hashable, Sendable {
@@ -23,8 +27,10 @@ package enum WishCommand: Hashable, Sendable {
     }
 }
 
+/// The order in which wishes are served.
 package enum WishOrder: String, Sendable, FieldValue {
     case arrival
+    /// A draw orders the wishes that are made before the sale opens. Later ones follow by arrival.
     case lot
 
     package static var blank: Self { .arrival }
@@ -32,7 +38,7 @@ package enum WishOrder: String, Sendable, FieldValue {
 
 /// Opens an event's wishes or changes their settings. Fields that are nil stay as they are.
 package struct SetWishes: Hashable, Sendable {
-    /// Up to a week.
+    /// The allowed values of `offerSeconds`: up to a week.
     package static let offerLengths: ClosedRange<UInt32> = 1...604_800
 
     package var event: EventID
@@ -41,7 +47,9 @@ package struct SetWishes: Hashable, Sendable {
     package var offerSeconds: UInt32?
     /// Drawn at random by the node that received the request, in case this command begins a lot.
     package var secret: Digest256
+    /// A public random value that the draw will depend on. It must be named before the first wish.
     package var beacon: DrawBeacon?
+    /// That value, which can be submitted once the sale has opened.
     package var beaconValue: Digest256?
 
     package init(
@@ -61,19 +69,20 @@ package struct SetWishes: Hashable, Sendable {
 
 /// Adds a user's wish, unless they already have one.
 package struct MakeWish: Hashable, Sendable {
-    /// The limit for each event, including wishes that are over.
+    /// The most wishes that one event can have, including those that are over.
     package static let countMax = 500_000
     package static let sectionsMax = 100
 
     package var event: EventID
     package var user: String
-    /// Its sections are rising.
+    /// The seats that the user wants. Its sections are sorted.
     package var pick: SeatPick
     package var validUntil: WallTime?
     package var holder: TicketHolder?
-    /// Drawn at random by the node that received the request. The first 96 begin the wish's id.
+    /// Drawn at random by the node that received the request. The first 96 bits begin the wish's
+    /// id.
     package var bits: UInt128
-    /// The sections in the client's words, until the leader has put them into `pick`.
+    /// The sections as the client named them, until the leader has put their numbers into `pick`.
     package var sectionNames: [String] = []
     /// Whether its sender may hold no more seats now. Only the leader sees this.
     package var isBeyondQuota = false
@@ -109,6 +118,7 @@ package enum WishRefusal: Hashable, Sendable {
     /// The event has no wishes, or they are off.
     case noList
     case noWish
+    /// A new list needs a state.
     case noState
     case outOfRange
     /// A lot needs a sale that is still to begin.
@@ -126,7 +136,8 @@ package enum WishRefusal: Hashable, Sendable {
     case beyondQuota
     /// The user already has a different wish.
     case exists(WishID)
-    /// The public can't take seats before the ballot is through.
+    /// The public can't take seats until the ballot, the first round of offers after a draw, has
+    /// ended.
     case ballotRuns
     /// The same while a search for wishes that fit takes more than one step.
     case searchRuns

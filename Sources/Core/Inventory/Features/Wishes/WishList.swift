@@ -1,7 +1,10 @@
 import Primitives
 
-/// One event's wishes. A wish's *place* is its position in order of arrival, and its *rank* is its
-/// position in the line in which wishes are served. Only a lot makes them differ.
+/// One event's wishes, which are buyers' standing requests for seats.
+///
+/// A wish's *place* is its position in order of arrival, and its *rank* is its position in the
+/// *line* in which wishes are served. They differ only if there is a *lot*: a draw that shuffles
+/// the wishes that were made before the sale opened (the *lobby*).
 struct WishList: Sendable {
     private(set) var row: WishListRow
     private(set) var wishes = ChunkedArray<WishIndex, WishRow>()
@@ -10,19 +13,22 @@ struct WishList: Sendable {
     /// The places of the wishes that have a holder, by their user's digest.
     private(set) var named = NumbersByUser<WishIndex>()
     private(set) var lobby = Lobby()
-    /// By rank.
+    /// A summary of each wish that has its rank, sorted by rank.
     private(set) var line: [WishSummary] = []
     /// How many wishes wait in each block of the line, so a position needs no walk along it.
     private var waitingByBlock: [Int] = []
     private static let blockSize = 512
     private(set) var waitingCount = 0
+    /// The wishes that have a time limit, earliest first.
     private var lapses = BinaryHeap<Lapse>()
     /// The wishes before this place no longer wait, whatever their rows say, because the sale has
     /// ended since.
     private var endedCount = 0
+    /// The seats and prices that were on sale when the lobby closed.
     private(set) var hall: HallRow?
     private(set) var hallDigest: Digest256?
-    /// The places of the wishes that have `formerSeats`, rising.
+    /// The places of the wishes whose offers were open at a restore, sorted. See
+    /// `RestoredOffers.swift`.
     var interrupted: [WishIndex] = []
     /// The seats that a running ballot has left. Derived from the rows when it is needed.
     var ballot: Ballot?
@@ -44,10 +50,11 @@ struct WishList: Sendable {
 
     var eventIndex: EventIndex { EventIndex(number: row.eventNumber) }
     var isDrawn: Bool { row.lot == nil || row.lot?.drawnAt != nil }
+    /// Whether every wish has its rank. After a draw, that can take several log entries.
     var isLinedUp: Bool { isDrawn && line.count == wishes.count }
     var nextLapse: WallTime? { lapses.min?.time }
 
-    /// Doesn't look at the wish's own time limit.
+    /// Whether the wish is waiting, regardless of its own time limit.
     func waits(_ wish: WishRow) -> Bool { wish.status == .waiting && wish.place >= endedCount }
 
     // MARK: finding
@@ -141,7 +148,7 @@ struct WishList: Sendable {
         }
     }
 
-    /// Changes no row, because there may be half a million.
+    /// Ends all waiting wishes. This changes no row, because there may be half a million.
     mutating func endAll() {
         (endedCount, waitingCount) = (wishes.count, 0)
         for rank in line.indices { line[rank].isWaiting = false }

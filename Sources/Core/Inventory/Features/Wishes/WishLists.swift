@@ -1,8 +1,9 @@
 import Primitives
 
-/// The wish lists of a shard's events.
+/// The wish lists of a shard's events. A *wish* is a buyer's standing request for seats. This file
+/// finds, loads and removes the lists, and `Offers.swift` gives seats to their wishes.
 struct WishLists: Feature {
-    /// By rising event number.
+    /// Sorted by event number.
     var lists = ArrayTable<WishListIndex, WishList>()
     /// The indices of the events whose search has begun during the current entry.
     var dirtyLists: [EventIndex] = []
@@ -11,32 +12,35 @@ struct WishLists: Feature {
     var changes = WishRows()
     var digestChange: UInt64 = 0
 
+    /// The memory that the rows of all wishes take while startup reads them.
     var loadingBytes: Int {
         lists.indices.reduce(0) { $0 + lists[$1].wishes.count } * MemoryLayout<WishRow>.stride
     }
 
     func position(ofEvent index: EventIndex) -> WishListIndex? {
-        let place = lists.partitionIndex { $0.eventIndex >= index }
-        return place < lists.endIndex && lists[place].eventIndex == index ? place : nil
+        let found = lists.partitionIndex { $0.eventIndex >= index }
+        return found < lists.endIndex && lists[found].eventIndex == index ? found : nil
     }
 
     mutating func insert(_ list: WishList) -> WishListIndex {
-        let place = lists.partitionIndex { $0.eventIndex >= list.eventIndex }
-        lists.insert(list, at: place)
-        return place
+        let found = lists.partitionIndex { $0.eventIndex >= list.eventIndex }
+        lists.insert(list, at: found)
+        return found
     }
 
+    /// Whether the event's wishes have a draw that hasn't taken place yet.
     func hasLobby(atEvent index: EventIndex) -> Bool {
         position(ofEvent: index).map { !lists[$0].isDrawn } ?? false
     }
 }
 
-/// Nothing here frees a seat, because the wishes couldn't hear of that while their own rule runs.
+/// What wishes need from the kernel and from other features. None of these calls frees a seat,
+/// because the kernel can't notify the wishes while one of their own rules is running.
 protocol WishKernel: DrawKernel, FeedKernel {
     func isWithinSeatLimit(
         _ seats: Int, of user: String, _ max: UInt32, eventIndex: EventIndex, at now: WallTime
     ) -> Bool
-    func status(ofHold place: HoldSlot, at now: WallTime) -> HoldStatus
+    func status(ofHold slot: HoldSlot, at now: WallTime) -> HoldStatus
     func owner(ofEvent index: EventIndex) -> String?
     func decideRelease(of hold: HoldID, at now: WallTime) -> Decision<HoldSlot>
     func hasLine(atEvent index: EventIndex) -> Bool
@@ -61,6 +65,7 @@ extension WishLists {
         return change(&lists[list], &changes)
     }
 
+    /// The lists that store a holder's name or address for the user whose data is to be erased.
     func lists(naming erasure: ErasePersonalData, _ kernel: some WishKernel) -> [WishListIndex] {
         lists.indices.filter { list in
             lists[list].named[erasure.user].contains { _ in true }

@@ -1,8 +1,17 @@
+// Finds the seats that fit a wish, and quickly skips the wishes that can't fit. A wish is a buyer's
+// standing request, and its *pick* says which seats it wants. A *run* is a number of free seats
+// side by side.
+//
+// For example, a wish for 4 seats together has just failed. The matcher then measures that the
+// longest run has 2 seats and costs 80 EUR a seat. From then on it skips every wish for 3 or more
+// together, and every wish with a limit below the cheapest free seat, by its summary alone.
+
 import Primitives
 
 /// Enough of a wish to rule it out without reading its row. A search may pass 500,000 of them.
 struct WishSummary: Sendable {
-    /// A bit for each section that the wish accepts. Sections share bits.
+    /// A bit for each section that the wish accepts. Sections share 63 bits, so a match may be
+    /// false.
     fileprivate let sections: UInt64
     fileprivate let priceMax: UInt32
     let place: UInt32
@@ -17,20 +26,21 @@ struct WishSummary: Sendable {
         self.isWaiting = isWaiting
     }
 
+    /// The bit of a wish that names no sections, and so accepts every section with seats.
     fileprivate static let anySeated: UInt64 = 1 << 63
 
     fileprivate static func bits(of sections: [UInt32]) -> UInt64 {
         sections.reduce(0) { $0 | 1 << UInt64($1 % 63) }
     }
 
-    /// Always below `UInt32.max`, which stands for "at no price".
+    /// The price in 32 bits. It is always below `UInt32.max`, which stands for "not available".
     fileprivate static func short(_ price: Int64) -> UInt32 {
         min(UInt32(clamping: price), .max - 1)
     }
 }
 
 extension SeatPick {
-    /// The ordinary seats in a row that the pick needs at least. 0 if it needs accessible ones.
+    /// The shortest run of ordinary seats that the pick needs. 0 if it needs accessible seats.
     fileprivate var run: Int {
         needsAccessible ? 0 : isTogether ? min(Int(quantity), Vacancies.runMax) : 1
     }
@@ -45,7 +55,8 @@ struct WishMatcher {
     private var failed: Set<SeatPick> = []
     /// The sections with free seats, as `WishSummary` has them.
     private var openSections = UInt64.max
-    /// By `SeatPick.run`: the lowest price at which that many are free.
+    /// For each length of a run, the lowest price at which such a run is free. Index 0 is for
+    /// accessible seats.
     private var cheapest = [UInt32](repeating: 0, count: Vacancies.runMax + 1)
     /// The longest run in each section that has one. Nil until it is measured.
     private var runs: [UInt32: Int]?
@@ -91,7 +102,7 @@ struct WishMatcher {
         return seats
     }
 
-    /// The same without measuring, which doesn't pay while most wishes fit.
+    /// The same without measuring the free seats, which isn't worth its cost while most wishes fit.
     mutating func choose(
         for pick: SeatPick, in event: inout EventState, _ budget: inout WishBudget
     ) -> [SeatIndex]? {
@@ -100,7 +111,7 @@ struct WishMatcher {
         else { return nil }
         let (layout, rows) = (content.layout, content.rows(for: pick))
         var wanted = pick
-        if Mutant.partySplit.isPlanted { wanted.isTogether = false }
+        plant(.partySplit) { wanted.isTogether = false }
         let isHopeless = !pick.isTogether && event.hasTooFew(for: pick, in: rows)
         let seats = isHopeless ? nil : event.seats(for: wanted, in: rows, pool: 0, level)
         if seats == nil { failed.insert(pick) }
@@ -108,7 +119,7 @@ struct WishMatcher {
         budget.pay(.section, pick.sections.isEmpty ? layout.sections.count : pick.sections.count)
         if content.hasRowPrices { budget.pay(.glance, layout.rows.count) }
         if pick.needsAccessible { budget.pay(.glance, layout.seatCountOfAccessibleRows) }
-        // Without neighbours, every free seat may have been looked at.
+        // If the seats aren't side by side, the search may have looked at every free seat.
         if !pick.isTogether, !isHopeless, seats?.areNeighbours(in: layout) != true {
             budget.pay(.glance, layout.rows.count + event.counts.available / 4)
         }
@@ -116,6 +127,7 @@ struct WishMatcher {
         return seats
     }
 
+    /// Fills `openSections`, `cheapest` and `runs` from the seats that are free now.
     private mutating func measure(_ event: inout EventState, _ budget: inout WishBudget) {
         guard let content = event.content else { return }
         let (layout, index) = (content.layout, event.placeOfVacancies(for: 0))

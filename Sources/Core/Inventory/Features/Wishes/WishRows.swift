@@ -1,3 +1,9 @@
+// The stored form of wishes.
+//
+// A *wish* is a buyer's standing request for seats, and an *offer* is the hold that it gets. Wishes
+// are served by their *rank* in a line. A *lot* is a draw that gives random ranks to the wishes
+// made before the sale, and the *ballot* is the first round of offers after it.
+
 package import Primitives
 
 package enum WishKind: ResourceKind { package static var prefix: StaticString { "wish_" } }
@@ -54,6 +60,7 @@ package struct WishSearch: Hashable, Sendable {
     /// Whether it has to start over at its end, because seats came back while it was overdue.
     var repeats = false
 
+    /// Whether the search has wasted so much work that the public may buy again while it continues.
     /// Wishes that never fit could otherwise stop the sale, and starve the wishes behind them.
     var isOverdue: Bool { waste > 30_000_000 }
 }
@@ -65,7 +72,7 @@ package struct WishRow: Hashable, Sendable {
         case offered
         case withdrawn
         case expired
-        /// When it was next, its user already had too many seats.
+        /// Its user already had too many seats when seats were found for it.
         case overLimit = "over_limit"
 
         package static var blank: Self { .waiting }
@@ -79,7 +86,8 @@ package struct WishRow: Hashable, Sendable {
     /// Whether a step has seen `validUntil` pass.
     package var hasLapsed = false
     package var status = Status.waiting
-    /// More than one only if an earlier release's restore has taken an offer back.
+    /// How many offers it has had. More than one only if a restore by an earlier version has taken
+    /// an offer back.
     package var offerCount: UInt32 = 0
     /// The seats of an offer that was open at a restore, until the next search.
     package var formerSeats: [SeatIndex] = []
@@ -87,7 +95,7 @@ package struct WishRow: Hashable, Sendable {
     package var won: [SeatIndex] = []
     /// Whether it was no longer waiting when the ballot reached it.
     package var wasAbsent = false
-    /// Who hears of an offer. Its hold gets a copy.
+    /// The person who is notified of an offer. The offer's hold gets a copy.
     @Rare package var holder: TicketHolder? = nil
 
     /// The position in order of arrival, from 0.
@@ -146,7 +154,7 @@ package struct WishRows: Sendable {
     /// Keeps only the latest row of each list, because it changes with every wish.
     mutating func note(_ row: WishListRow) { lists.put(row) }
 
-    /// Applies the changes to rows that stand in for a shard's file.
+    /// Applies the changes to these in-memory rows, as SQLite's tables would.
     package mutating func applyWishChanges(_ changes: RowChanges) {
         for row in changes.features.wishes.lists { lists.put(row) }
         for row in changes.features.wishes.wishes { wishes.put(row) }

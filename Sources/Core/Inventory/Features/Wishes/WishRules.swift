@@ -1,6 +1,10 @@
 package import Primitives
 
-/// The rules for organizers' and buyers' commands on wishes.
+/// The rules for the commands on wishes: an organizer changes the settings, and a buyer makes or
+/// withdraws a wish. A `decide…` function changes nothing, and `perform…` carries out its plan.
+///
+/// A *wish* is a standing request for seats, and an *offer* is the hold that it gets. A *lot* is a
+/// draw among the wishes that were made before the sale opened (the *lobby*).
 extension WishLists {
     func judge(_ command: WishCommand, at now: WallTime, _ kernel: inout some WishKernel)
         -> Outcome?
@@ -85,13 +89,13 @@ extension WishLists {
             digestChange &+= row.rowHash
             changes.note(row)
         }
-        let place = list ?? insert(WishList(row))
-        let wasOff = lists[place].row.state == .off
-        changeWishes(place) { $0.update(&$1) { $0 = row } }
-        advanceLot(place, at: now, wasOff: wasOff, &kernel)
+        let target = list ?? insert(WishList(row))
+        let wasOff = lists[target].row.state == .off
+        changeWishes(target) { $0.update(&$1) { $0 = row } }
+        advanceLot(target, at: now, wasOff: wasOff, &kernel)
         // Seats may have come free while the list was off.
-        searchNow(place, at: now, &kernel)
-        return .wishes(.list(view(ofWishes: place, kernel)))
+        searchNow(target, at: now, &kernel)
+        return .wishes(.list(view(ofWishes: target, kernel)))
     }
 
     // MARK: wishing
@@ -103,9 +107,9 @@ extension WishLists {
             let list = try wishList(of: command.event, kernel)
             let index = lists[list].eventIndex
             if let status = kernel.events[index].endOfWishes(at: now) { throw .saleClosed(status) }
-            if let place = lists[list].place(ofUser: command.user),
-                isAlive(lists[list].wishes[place], in: list, at: now, kernel),
-                !Mutant.secondWishTaken.isPlanted
+            var latestWish = lists[list].place(ofUser: command.user)
+            plant(.secondWishTaken) { latestWish = nil }
+            if let place = latestWish, isAlive(lists[list].wishes[place], in: list, at: now, kernel)
             {
                 let wish = lists[list].wishes[place]
                 guard wish.pick == command.pick, wish.validUntil == command.validUntil else {
@@ -259,8 +263,8 @@ extension Inventory {
     package mutating func wouldServe(_ wish: MakeWish, at now: WallTime, by level: FeatureLevel)
         -> Bool
     {
-        guard let (place, index) = locate(wish.event) else { return false }
-        return eventShards[place].ask(by: level) { shard in
+        guard let (shardNumber, index) = locate(wish.event) else { return false }
+        return eventShards[shardNumber].ask(by: level) { shard in
             shard.events[index].servesWishes(at: max(shard.clock, now))
                 && !shard.isSaleDelayed(atEvent: index)
                 && shard.with(\.wishes) { $0.hasSeats(for: wish.pick, atEvent: index, &$1) }
@@ -269,7 +273,9 @@ extension Inventory {
 }
 
 extension SetWishes {
-    /// Settings that people were shown when they made their wishes can't change.
+    /// Applies the command's settings for the lot. Settings that people were shown when they made
+    /// their wishes can't change.
+    /// - Parameter isEmpty: whether nobody has made a wish yet.
     fileprivate func setLot(_ lot: inout Lot?, isEmpty: Bool, isOpening: Bool) throws(Refusal) {
         // If the sale is postponed after a draw without entries, there can be another draw.
         let isSpent = isEmpty && !isOpening && lot?.draw.closedAt != nil
@@ -297,6 +303,7 @@ extension WishRow {
 }
 
 extension EventRow {
+    /// When all wishes end: at the end of the show or of the sale, whichever comes first.
     var lastOfWishes: WallTime { min(content.lastsUntil, terms?.offSaleAt ?? WallTime(.max)) }
 
     /// Why wishes can no longer be served. Nil if they can, now or later.
@@ -309,8 +316,11 @@ extension EventRow {
 extension EventState {
     func endOfWishes(at now: WallTime) -> EventStatus? { row.endOfWishes(at: now) }
 
+    /// Whether wishes can get offers now: the sale has opened, and is neither over nor paused.
     func servesWishes(at now: WallTime) -> Bool {
-        isOpening(at: now) && endOfWishes(at: now) == nil
-            && (row.terms?.status != .paused || Mutant.offeredWhilePaused.isPlanted)
+        guard isOpening(at: now), endOfWishes(at: now) == nil else { return false }
+        var isPaused = row.terms?.status == .paused
+        plant(.offeredWhilePaused) { isPaused = false }
+        return !isPaused
     }
 }

@@ -1,3 +1,7 @@
+// What clients see of wishes. A *wish* is a buyer's standing request for seats, and an *offer* is
+// the hold that it gets. A *lot* is a draw among the wishes made before the sale, and the *ballot*
+// is the first round of offers after it.
+
 package import Primitives
 
 /// An event's wishes as everybody sees them.
@@ -17,7 +21,8 @@ package struct WishListView: Hashable, Sendable {
     package var draw: DrawView?
     /// Nil until the draw has taken place.
     package var ballot: Progress?
-    /// Nil until the lobby is closed, and for a lot without entries.
+    /// The hash of the seats and prices that the ballot gives out. Nil until the sale has opened,
+    /// and for a lot without entries.
     package var hallDigest: Digest256?
 }
 
@@ -113,8 +118,8 @@ extension WishLists {
     private func state(ofOffer id: HoldID, at now: WallTime, _ kernel: some WishKernel)
         -> WishView.State
     {
-        guard let place = kernel.holds.place(ofID: id) else { return .over(.offerEnded) }
-        let hold = kernel.holds.row(at: place)
+        guard let slot = kernel.holds.place(ofID: id) else { return .over(.offerEnded) }
+        let hold = kernel.holds.row(at: slot)
         let offer = WishOffer(hold: id, seats: hold.seats, expiresAt: hold.expiresAt)
         if let order = hold.orderIndex, kernel.orders[order].row.confirmedAt != nil {
             return .served(offer, kernel.orders[order].row.id)
@@ -133,7 +138,8 @@ extension WishLists {
             numbers: (Int64(place.position), end.rawValue), at: now)
     }
 
-    /// Nil once the event is archived.
+    /// The offer that `reportOffer` has packed into this row of the feed. Nil once the event is
+    /// archived.
     func offer(in row: FeedRow) -> FeedChange.Offer? {
         let event = EventIndex(number: UInt32(clamping: row.subjectNumber))
         guard let list = position(ofEvent: event),
@@ -158,8 +164,8 @@ extension Inventory {
     func wishList(
         of event: EventID
     ) throws(Refusal) -> (all: WishLists, list: WishListIndex, kernel: some WishKernel) {
-        guard let place = place(event.shard) else { throw .notFound(.event) }
-        let shard = eventShards[place]
+        guard let number = place(event.shard) else { throw .notFound(.event) }
+        let shard = eventShards[number]
         return (shard.features.wishes, try shard.features.wishes.wishList(of: event, shard), shard)
     }
 

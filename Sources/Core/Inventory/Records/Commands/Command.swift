@@ -5,7 +5,7 @@ package import Primitives
 package enum Command: Hashable, Sendable {
     case system(SystemCommand)
     case shard(ShardID, ShardCommand)
-    /// A command with the key that asked for it, as `Owner` writes it.
+    /// A shard's command together with the API key that asked for it, as `Owner` writes it.
     indirect case signed(by: String, ShardID, ShardCommand)
 }
 
@@ -55,9 +55,10 @@ package indirect enum ShardCommand: Hashable, Sendable {
     case purgeEvent(RetireEvent)
 }
 
-/// Ends what is due by the entry's stamp. In an event shard, lapsed holds expire, overdue payments
-/// begin to be cancelled, and ended holds are forgotten after the replay window. In the system
-/// shard, abandoned imports and old webhooks are forgotten.
+/// The *expiry step*, which the leader proposes to end what is due by the entry's time. In an event
+/// shard, holds expire, overdue payments begin to be cancelled, and ended holds are forgotten once
+/// retries no longer need them. In the system shard, abandoned imports and old webhooks are
+/// forgotten.
 package struct ExpireDue: Hashable, Sendable {
     /// The most things to end in this step.
     package var limit: UInt32

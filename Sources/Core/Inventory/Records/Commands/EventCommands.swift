@@ -53,6 +53,8 @@ extension SectionPrice: FieldValue {
 package struct CreateEvent: Hashable, Sendable {
     package var event: EventID
     package var owner: String
+    /// A hash of the request, which tells a retry from another request with the same idempotency
+    /// key.
     package var bodyHash: UInt128
     package var name: String
     package var venue: VenueID
@@ -67,7 +69,7 @@ package struct CreateEvent: Hashable, Sendable {
     /// Until then the show counts as running.
     package var endsAt: WallTime?
     package var ticketTypes: [TicketType] = []
-    /// The ids of the types that only sellers may choose. Never empty.
+    /// The ids of the ticket types that only sellers may choose. Nil if there are none.
     package var sellersTypes: [String]?
     package var description, imageURL: String?
     package var terms = InitialTerms()
@@ -96,14 +98,13 @@ package struct CreateEvent: Hashable, Sendable {
     }
 }
 
-/// Takes free seats off sale, or puts blocked ones back.
+/// Takes free seats off sale, or puts blocked ones back. The seats change together or not at all.
 package struct SetBlocked: Hashable, Sendable {
     /// The new state of the seats.
     package enum Target: UInt8, Sendable {
         case available = 0
         case blocked = 1
     }
-    /// The seats change together or not at all.
     package var event: EventID
     package var seats: [SeatIndex]
     package var target: Target

@@ -17,7 +17,7 @@ package struct HoldSeats: Hashable, Sendable {
     package var ticketBits: UInt128?
     /// Whether a seller makes the request. Sellers don't have to wait in line.
     package var isBySeller = false
-    /// Requests that few holds make besides named seats.
+    /// Rare requests, such as an exchange or letting the cluster choose the seats.
     @Rare package var options: HoldOptions?
     @Rare package var annotations: Annotations?
 
@@ -45,7 +45,7 @@ package struct HoldSeats: Hashable, Sendable {
         self.annotations = annotations
     }
 
-    /// Comparing `annotations` with nil would copy them.
+    /// Whether `annotations` is set. Comparing it with nil would copy it.
     var isAnnotated: Bool { if case .present = _annotations { true } else { false } }
 
     package var user: String {
@@ -74,7 +74,7 @@ package struct AmendHold: Hashable, Sendable {
     /// The most seats that the hold may have after seats are added.
     package var seatsMax: UInt32
     package var key: String?
-    /// By rising seat.
+    /// The ticket types and prices chosen for single seats, sorted by seat.
     package var fares: [FareChoice] = []
     package var annotations: Annotations?
     /// Whether a seller makes the request. Sellers don't have to wait in line.

@@ -1,6 +1,8 @@
 import Primitives
 
-// Requests that a hold may make besides named seats, and the commands that go with them.
+// What a hold may ask for besides named seats: that the cluster chooses the seats (a *pick*), seats
+// that are kept for some buyers (an *allotment*), an exchange for seats of an earlier order, or
+// ticket types (*fares*).
 
 /// Names seats that are reserved for some buyers, and proves the right to hold them.
 package struct AllotmentKey: Hashable, Sendable {
@@ -29,7 +31,7 @@ package struct HoldOptions: Hashable, Sendable {
     package var exchange: SeatExchange?
     /// Instead of `exchange`, if the seats belong to another event.
     package var move: MoveSource?
-    /// By rising seat.
+    /// Sorted by seat.
     package var fares: [FareChoice] = []
     /// The annotations of the order that `move` names. The request's own replace them.
     package var inherited: Annotations?
@@ -43,9 +45,9 @@ package struct HoldOptions: Hashable, Sendable {
         self.exchange = exchange
     }
 
-    /// Two requests are equal if their digests are. A short hash is enough, because only the buyer
-    /// could profit from two requests with one digest. Annotations and a seller's prices are
-    /// compared separately. Nil if there is nothing else.
+    /// A hash of the options, by which a retry is recognised. A non-cryptographic hash is enough,
+    /// because only the buyer could profit from a collision. Annotations and a seller's prices are
+    /// left out and compared separately. Nil if nothing else is set.
     var digest: UInt128? {
         let hasTypes = fares.contains { $0.type != nil }
         if pick == nil, allotment == nil, exchange == nil, move == nil, !hasTypes { return nil }
@@ -59,7 +61,7 @@ package struct HoldOptions: Hashable, Sendable {
             hash.combine((pick.isTogether ? 1 : 0) | (pick.isAccessible ? 2 : 0) as UInt64)
             hash.combine(UInt64(bitPattern: pick.priceMax ?? -1))
             for section in pick.sections { hash.combine(UInt64(section)) }
-            // No section has such a number.
+            // Shifted, so that it can't be mistaken for a section's number.
             if let count = pick.accessibleCount { hash.combine(UInt64(count) << 32) }
         }
         if let allotment {

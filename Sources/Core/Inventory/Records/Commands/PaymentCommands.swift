@@ -1,6 +1,11 @@
 package import Primitives
 
-// Commands for orders and their money.
+// Commands for orders and their money. Amounts are in minor units, such as cents.
+//
+// For example, a card purchase takes two commands. `BeginPayment` locks the hold's seats, and the
+// leader then calls the provider. `ObservePayment` records the provider's answer, and books the
+// seats if the payment succeeded. A later `CancelOrder` frees them and makes a refund due, which
+// `ObserveRefund` settles.
 
 /// Locks a hold's seats for payment and starts the payment, before any provider is called.
 package struct BeginPayment: Hashable, Sendable {
@@ -16,7 +21,8 @@ package struct BeginPayment: Hashable, Sendable {
     /// The time from the payment's start until `deadlineRule` applies.
     package var deadline: Milliseconds
     package var deadlineRule: DeadlineRule
-    /// True or nil. A pay-later order also ends with its show.
+    /// True for a pay-later order, which ends with its show at the latest. Otherwise nil, never
+    /// false.
     package var isPayLater: Bool?
     /// The price that the buyer was shown. If the hold has another one, no payment starts.
     package var expectedAmount: Int64?
@@ -81,7 +87,8 @@ package struct ObservePayment: Hashable, Sendable {
     package var refund: RefundID
     /// Why the payment was declined. Leaders leave it out while some members can't read it.
     package var cause: DeclineCause
-    /// Whether the seats of another event that the hold replaces were pledged for this payment.
+    /// Set if the hold exchanges seats of another event, and those seats are locked (*pledged*) for
+    /// this payment.
     package var isPledged = false
     /// See `Command.inheriting`.
     @Rare package var inherited: Annotations?
@@ -138,7 +145,7 @@ package struct CancelSeats: Hashable, Sendable {
 
 /// A report about a refund.
 package struct ObserveRefund: Hashable, Sendable {
-    /// The report, and who makes it.
+    /// What has happened to the refund.
     package enum Word: UInt8, Sendable {
         /// The provider has returned the money.
         case succeeded = 0
@@ -149,7 +156,7 @@ package struct ObserveRefund: Hashable, Sendable {
         /// The provider hasn't returned the money yet. This needs a `wait`.
         case delayed = 3
     }
-    /// The refund, and the reporter's own id for it.
+    /// The refund that the report is about. `reference` is the reporter's own id for it.
     package var refund: RefundID
     package var reference: String
     package var word: Word

@@ -1,6 +1,7 @@
 package import Primitives
 
-// Commands of the system shard.
+// The commands that import a venue, and the one that keeps a webhook without a payment. They go to
+// the system shard, which has everything that belongs to no event.
 
 /// A piece of a venue's encoded layout. It is invisible until the venue is published.
 package struct ImportVenuePart: Hashable, Sendable {

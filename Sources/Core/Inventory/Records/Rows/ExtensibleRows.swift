@@ -1,7 +1,10 @@
 import Primitives
 
-/// A row that can gain fields. Seats, holds, places in a line and the feed's changes can't, because
-/// memory packs millions of them. A hold's fields go on `HoldTermsRow`.
+/// A row that can gain fields after its table was released (see `AddedFields.swift`). This file
+/// gives each such row its table and its key.
+///
+/// Seats, holds, places in a waiting room and the feed's rows can't gain fields, because millions
+/// of them are packed in memory. A hold's new fields go on `HoldTermsRow`.
 package protocol ExtensibleRow: Sendable {
     /// Its table in SQLite.
     static var table: StaticString { get }
@@ -22,9 +25,9 @@ package enum RowKey: Comparable, Sendable {
     case number(UInt64)
     case text(String)
 
-    /// For a table with several rows for each event.
-    package static func within(_ event: UInt32, _ place: some BinaryInteger) -> RowKey {
-        .number(UInt64(event) << 32 | UInt64(UInt32(clamping: place)))
+    /// The key of an event's row in a table with several rows for each event.
+    package static func within(_ event: UInt32, _ position: some BinaryInteger) -> RowKey {
+        .number(UInt64(event) << 32 | UInt64(UInt32(clamping: position)))
     }
 }
 
@@ -105,7 +108,8 @@ package protocol RowsVisitor {
 }
 
 extension RowChanges {
-    /// Leaves out the events, because they change so often that only their last state is stored.
+    /// Visits the changed rows of every table that can gain fields. Events are left out, because
+    /// they change so often that only their last state is stored.
     package func visitExtensibleRows<Visitor: RowsVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {

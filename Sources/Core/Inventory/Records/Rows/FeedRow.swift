@@ -1,3 +1,6 @@
+// The stored form of the feed: the ordered list of changes to orders, money and events that a
+// shop's own systems read.
+
 package import Primitives
 
 /// The subject of a change in the feed. Raw values are those in the database column.
@@ -62,7 +65,8 @@ package struct FeedRow: Hashable, Sendable {
     package var subjectNumber: UInt64
     package var status: OrderStatus
     package var seats: [SeatIndex]
-    /// For a change of an event, the number of the allotment concerned, or 0.
+    /// The order's amount. For a change of an event, it is reused for the number of the allotment
+    /// concerned or an `EventMark`, or is 0.
     package var amount: Int64
     /// The amount refunded, or due back, for cancelled seats. For a show that has moved, its former
     /// start.

@@ -1,8 +1,10 @@
 package import Primitives
 
-/// The parts of a hold that have no fixed length. A command, its plan, the row and the answer all
-/// carry this one value. It needs no allocation for the usual hold, such as three seats with UUIDs
-/// as user and key.
+/// The parts of a hold that have no fixed length: its user, idempotency key, seats and amendments.
+/// A command, its plan, the row and the answer all carry this one value.
+///
+/// The usual hold needs no allocation, because up to 84 bytes are stored inline. For example, three
+/// seats (12 bytes) with UUIDs as user and key (36 bytes each) just fit.
 package struct HoldDetails: Sendable {
     /// All the parts as ordinary values.
     struct Fields: Hashable, Sendable {
@@ -18,8 +20,8 @@ package struct HoldDetails: Sendable {
         init(_ fields: Fields) { self.fields = fields }
     }
 
-    /// Replaces the other fields if the details don't fit, or if the hold was amended. It comes
-    /// first so that they need no padding.
+    /// The details on the heap, if they don't fit inline or the hold was amended. The other
+    /// properties are then unused. It comes first so that they need no padding.
     private var long: Long?
     /// The seats' numbers in the requested order, then the user's and the key's bytes.
     private var words = InlineArray<21, UInt32>(repeating: 0)
@@ -61,7 +63,7 @@ package struct HoldDetails: Sendable {
         let start = seats.count * 4
         guard start + user.count + key.count <= words.count * 4 else { return false }
         (seatCount, userCount, keyCount) = (UInt8(seats.count), UInt8(user.count), UInt8(key.count))
-        for place in seats.indices { words[place] = seats[place].rawValue }
+        for index in seats.indices { words[index] = seats[index].rawValue }
         withUnsafeMutableBytes(of: &words) { bytes in
             UnsafeMutableRawBufferPointer(rebasing: bytes[start...]).copyMemory(from: user)
             UnsafeMutableRawBufferPointer(rebasing: bytes[(start + user.count)...])
@@ -105,8 +107,8 @@ package struct HoldDetails: Sendable {
         fileprivate let details: HoldDetails
         var startIndex: Int { 0 }
         var endIndex: Int { details.long?.fields.seats.count ?? Int(details.seatCount) }
-        subscript(place: Int) -> SeatIndex {
-            details.long?.fields.seats[place] ?? SeatIndex(details.words[place])
+        subscript(index: Int) -> SeatIndex {
+            details.long?.fields.seats[index] ?? SeatIndex(details.words[index])
         }
     }
 

@@ -1,3 +1,6 @@
+// Checks at startup that a shard's file still has the rows that were written. The loaded rows (a
+// `ShardImage`) are hashed again, and the sums must match the digest and the checksum in the file.
+
 import Primitives
 
 /// The tables of an event shard that grow with every sale. They can be read in pieces, so that a
@@ -16,8 +19,8 @@ package struct RowSums: Sendable {
 
     package mutating func add(_ piece: ShardImage) {
         for (number, images) in piece.seats {
-            for (place, image) in images.enumerated() {
-                digest &+= RowHash.seat(eventNumber: number, SeatIndex(UInt32(place)), image)
+            for (seat, image) in images.enumerated() {
+                digest &+= RowHash.seat(eventNumber: number, SeatIndex(UInt32(seat)), image)
             }
         }
         for row in piece.holds {

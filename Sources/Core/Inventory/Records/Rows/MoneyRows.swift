@@ -1,6 +1,11 @@
 package import Primitives
 
-// Rows for purchases and payments.
+// The stored rows of orders, payments and refunds. Amounts are in minor units, such as cents, and
+// rows refer to each other by their numbers within the shard.
+//
+// For example, a buyer pays 90 EUR for two seats with their second card. That makes one `OrderRow`
+// and two `PaymentRow`s, one declined and one succeeded. If a seat is cancelled, it moves to the
+// order's `cancelledSeats`, and a `RefundRow` of 45 EUR refers to the second payment.
 
 /// The state of an order. Raw values are those in the database column.
 package enum OrderStatus: UInt8, Sendable {
@@ -30,7 +35,7 @@ package enum DeclineCause: String, CaseIterable, Sendable {
     case authenticationFailed = "authentication_failed"
     /// The same card may work in a moment.
     case tryAgain = "try_again"
-    /// Any other reason, and all payments from before `FeatureLevel.ninth`.
+    /// Any other reason, and all payments from before feature level 9.
     case declined
     /// The provider rejected our request, so the card was never tried.
     case requestRefused = "request_refused"
@@ -78,7 +83,8 @@ package enum DeadlineRule: UInt8, Sendable {
     /// The payment ends and its seats become free, because the seller should have had the money by
     /// then.
     case free = 2
-    /// The payment stays open, and the feed reports it. → `reported`
+    /// The payment stays open, and the feed reports it as overdue. The rule then becomes
+    /// `reported`.
     case report = 3
     case reported = 4
 }
@@ -135,7 +141,7 @@ extension OrderRow {
         set { anyOrigin = newValue == OrderOrigin() ? nil : newValue }
     }
 
-    /// Whether the list has seats of the order, at least one and none twice.
+    /// Whether the list is not empty, has no seat twice, and has only seats of this order.
     func has(_ list: [SeatIndex]) -> Bool {
         !list.isEmpty && Set(list).count == list.count && list.allSatisfy(seats.contains)
     }
@@ -192,7 +198,8 @@ package struct PaymentRow: Hashable, Sendable {
     package var disputes: [Dispute] = []
     /// The key that began the payment, as `Owner` writes it. Nil for a buyer's key.
     package var seller: String?
-    /// Nil as long as its movements follow from its other fields and its refunds.
+    /// The payment's rows in the ledger. Nil as long as they can be derived from its other fields
+    /// and its refunds.
     package var storedMovements: [Movement]?
     /// `Movement.entry` of the money that it took.
     package var paidEntry: Int64 = 0
@@ -230,7 +237,7 @@ package struct PaymentRow: Hashable, Sendable {
     package static let own = "own"
 
     var isDisputed: Bool { disputes.contains { $0.status == .open } }
-    /// The money that the buyer has through lost disputes.
+    /// The money that lost disputes have returned to the buyer.
     var lostAmount: Int64 {
         disputes.reduce(0) { $0 + ($1.status == .lost ? max(0, min($1.amount, amount)) : 0) }
     }
@@ -268,13 +275,15 @@ package struct RefundRow: Hashable, Sendable {
     package var failedAt: WallTime?
     /// What the provider has last said about its delay.
     package var wait: RefundWait?
-    /// The number of the order that it is for, if the payment may hold money for several.
+    /// The number of the order that the refund is for. It is needed after exchanges, when one
+    /// payment may hold money for several orders.
     package var beneficiary: UInt64?
     /// How a person has paid it out, in their words.
     package var payoutMethod: String?
-    /// The part that a dispute had covered until the shop won. Later refunds owe it instead.
+    /// The part of `amount` that is owed again through later refunds. A lost dispute had settled
+    /// it, because the bank returned the money, but the shop then won the dispute after all.
     package var renewed: Int64 = 0
-    /// For such a later refund, the number of the first one.
+    /// Set in such a later refund: the number of the refund that it renews.
     package var original: UInt64?
     package init(
         number: UInt64, id: RefundID, paymentNumber: UInt64, amount: Int64, status: RefundStatus,
@@ -305,7 +314,7 @@ extension RefundRow {
         try visitor.added("renews_refund_no", &original, since: .twelfth)
     }
 
-    /// The amount that counts in sums.
+    /// The amount that counts in sums. It leaves out the renewed part, which would count twice.
     package var netAmount: Int64 { amount - renewed }
 }
 

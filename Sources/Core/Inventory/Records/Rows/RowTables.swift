@@ -1,7 +1,8 @@
 package import Primitives
 
-/// One shard's rows as tables in memory. Row changes go in, and an image comes out. Like the files,
-/// it checks that a seat's state before a change is what the table has.
+/// An in-memory stand-in for a shard's SQLite file, which the simulator and some tools use. Row
+/// changes go in, and a `ShardImage` with all rows comes out. Like the real file, it checks that a
+/// seat's state before a change is what the table has.
 package struct RowTables: Sendable {
     package let shard: ShardID
     package private(set) var appliedIndex = LogIndex.zero
@@ -144,7 +145,7 @@ package struct RowTables: Sendable {
         formerHistories += changes.formerHistories
     }
 
-    /// The rows that a start reads.
+    /// The rows that startup reads: all except those of cold orders, which are loaded on demand.
     package func imageAtStart() -> ShardImage {
         var image = image()
         past.leaveOut(of: &image)

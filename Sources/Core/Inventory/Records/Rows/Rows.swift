@@ -70,9 +70,9 @@ package struct EventRow: Hashable, Sendable {
     var formerTypes: [FormerTypes] = []
     /// When `onSaleAt` was last set to a time that had passed, while a lobby was open.
     var openedEarlyAt: WallTime?
-    /// When a lobby was last closed long after its time.
+    /// When the lobby of a draw was last closed long after the sale's opening, as after an outage.
     var closedLateAt: WallTime?
-    /// How many wishes had been made when the sale last began again after its end.
+    /// How many wishes existed when the sale last began again after it had ended. Those stay ended.
     package var endedWishCount: UInt32?
     /// Nil until the event is changed at level 11 or later.
     package var dateHistory: DateHistory?
@@ -355,7 +355,7 @@ package struct ShardDelta: Sendable {
     }
 }
 
-/// Everything in a shard's file, as loaded at a start.
+/// The rows of a shard's file, as startup loads them.
 package struct ShardImage: Sendable {
     /// The group that its ids must name.
     package var group = GroupID.first
@@ -375,7 +375,8 @@ package struct ShardImage: Sendable {
     package var feed: [FeedRow] = []
     package var terms = TermsImage()
     package var features = FeatureImage()
-    /// The sums of the shelved orders, if the image leaves their rows out.
+    /// The totals of each event's cold orders, if the image leaves their rows out. Cold orders
+    /// belong to archived events, and are loaded on demand.
     package var pastEvents: [PastEvent] = []
     /// For each row of `feed`, the number of its order's event if the order is left out, or zero.
     package var pastEventsOfFeed: [UInt32] = []
@@ -383,7 +384,8 @@ package struct ShardImage: Sendable {
     package var venueParts: [ImportVenuePart] = []
     package var webhooks: [WebhookRow] = []
     package var members: [UInt8]?
-    /// Nil in files without an entry of a stored level.
+    /// The highest feature level of an applied entry. Nil below level 9, which was the first to be
+    /// stored.
     package var level: FeatureLevel?
     /// Oldest first.
     package var formerHistories: [FormerHistory] = []

@@ -1,14 +1,19 @@
 package import Primitives
 
-// Rows for what holds and orders have besides their seats and prices.
+// The *terms* of holds and orders: the details that few of them have, such as an allotment, an
+// exchange, ticket types or a new holder.
+//
+// Exchanges move money between orders without a new payment. For example, order 1 has paid 50 EUR,
+// and its seat is exchanged for one of 70 EUR in order 2, which pays the other 20 EUR. Order 2 then
+// has an `OrderCredit` of 50 EUR in order 1's payment, and order 1 has `lent` 50 EUR.
 
 /// The pool that a hold was made from, the seats that it replaces, its fares and its
 /// annotations. The row stays as long as the hold or its order is remembered.
 package struct HoldTermsRow: Hashable, Sendable {
     package var holdNumber: UInt64
-    /// 0 for none.
+    /// The number of the allotment that the hold has named, or 0 for none.
     package var pool: UInt8
-    /// 0 for none.
+    /// The number of the order whose seats the hold replaces, or 0 for none.
     package var exchangedOrder: UInt64
     package var exchangedSeats: [SeatIndex]
     package var moveSource: MoveSource?
@@ -28,7 +33,7 @@ package struct HoldTermsRow: Hashable, Sendable {
     var isHolderErased: Bool?
     /// Oldest first.
     package var formerHolders: [FormerHolder] = []
-    /// For an exchange, see `Annotations.marks`.
+    /// For an exchange, see `Annotations.fingerprints`.
     package var inheritedMarks: UInt64?
     package init(
         holdNumber: UInt64, pool: UInt8, exchangedOrder: UInt64, exchangedSeats: [SeatIndex]
@@ -70,7 +75,8 @@ package struct OrderCredit: Hashable, Sendable {
     }
 }
 
-/// Something that was taken from an order. The order's row has its current seats and holder.
+/// A cancellation of seats or a handover in an order's past. The order's row has only its current
+/// seats and holder.
 package struct PastMoment: Hashable, Sendable {
     package enum Change: Hashable, Sendable {
         case seatsCancelled([SeatIndex])
@@ -142,17 +148,17 @@ package struct TermsChanges: Sendable {
 
 /// All the terms of a shard's holds.
 package struct TermsImage: Sendable {
-    /// By rising hold number.
+    /// Sorted by hold number.
     package var holds: [HoldTermsRow] = []
     package init() {}
     package var count: Int { holds.count }
 
-    /// Applies the changes, for files that only exist as values.
+    /// Applies the changes to these in-memory rows, as SQLite's table would.
     package mutating func applyTermsChanges(_ changes: RowChanges) {
         for row in changes.terms.holds {
-            let place = holds.partitionIndex { $0.holdNumber >= row.holdNumber }
-            let isKnown = place < holds.count && holds[place].holdNumber == row.holdNumber
-            holds.replaceSubrange(place..<place + (isKnown ? 1 : 0), with: [row])
+            let index = holds.partitionIndex { $0.holdNumber >= row.holdNumber }
+            let isKnown = index < holds.count && holds[index].holdNumber == row.holdNumber
+            holds.replaceSubrange(index..<index + (isKnown ? 1 : 0), with: [row])
         }
         holds.removeAll { changes.terms.forgottenHolds.contains($0.holdNumber) }
     }

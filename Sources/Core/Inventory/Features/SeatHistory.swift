@@ -1,3 +1,9 @@
+// Answers the question of who has had a seat, and when. Nothing is stored for it: the history is
+// derived from the event's orders and the seat's current hold.
+//
+// For example, Ann books A-1 and hands her order over to Bob, who cancels it. Then Cem holds the
+// seat. Its history is: booked (Ann), transferred (Bob), cancelled (Bob), held (Cem).
+
 package import Primitives
 
 /// A seat's past holders, as far as orders show, and its current one.
@@ -56,7 +62,8 @@ extension Inventory {
 }
 
 extension KernelView {
-    /// An archived event's other orders don't concern the seat, if its queries are answered.
+    /// The event's orders that are in memory. An archived event's orders may be only on disk, but
+    /// the node loads those that concern the seat before it makes this read.
     private func ordersInMemory(ofEvent index: EventIndex) -> [OrderIndex] {
         let all = events[index].orders
         return events[index].isArchived ? all.filter { orders.contains($0) } : all
@@ -65,8 +72,8 @@ extension KernelView {
     /// An archived event has no seats, so its orders decide whether the seat was booked at the end.
     fileprivate func lastState(of seat: SeatIndex, ofEvent index: EventIndex) -> SeatState {
         guard events[index].isArchived else { return events[index].state(of: seat) }
-        let isBooked = ordersInMemory(ofEvent: index).contains { place in
-            let order = orders[place].row
+        let isBooked = ordersInMemory(ofEvent: index).contains { orderIndex in
+            let order = orders[orderIndex].row
             return order.status == .confirmed && order.seats.contains(seat)
         }
         return isBooked ? .booked : .available
@@ -82,11 +89,13 @@ extension KernelView {
                 at: holds[slot].row.createdAt, change: .held, hold: holds[slot].row.id,
                 user: holds[slot].row.user)
         }
-        // Stays don't overlap, because an order gets the seat only after the previous one lost it.
-        var stays: [[SeatHistoryView.Moment]] = ordersInMemory(ofEvent: index).compactMap { place in
-            let exchangedAt = exchanges.isEmpty ? nil : exchanges[place]
-            guard exchangedAt != nil || orders[place].hasHad(seat) else { return nil }
-            let order = orders[place].row
+        // A stay is the moments of one order. Stays don't overlap, because an order gets the seat
+        // only after the previous one lost it.
+        var stays: [[SeatHistoryView.Moment]] = ordersInMemory(ofEvent: index).compactMap {
+            orderIndex in
+            let exchangedAt = exchanges.isEmpty ? nil : exchanges[orderIndex]
+            guard exchangedAt != nil || orders[orderIndex].hasHad(seat) else { return nil }
+            let order = orders[orderIndex].row
             let moments = order.moments(of: seat, exchangedAt: exchangedAt)
             guard !moments.isEmpty else { return nil }
             guard let first = held, first.hold == order.hold else { return moments }
@@ -101,10 +110,10 @@ extension KernelView {
     private func exchanges(of seat: SeatIndex, ofEvent index: EventIndex) -> [OrderIndex: WallTime]
     {
         var exchanges: [OrderIndex: WallTime] = [:]
-        for place in ordersInMemory(ofEvent: index) {
-            let order = orders[place].row
+        for orderIndex in ordersInMemory(ofEvent: index) {
+            let order = orders[orderIndex].row
             if let move = order.terms?.moves.first(where: { $0.seats.contains(seat) }) {
-                exchanges[place] = move.movedAt
+                exchanges[orderIndex] = move.movedAt
             }
             guard let time = order.confirmedAt, let terms = holdTerms[forRules: order.holdNumber],
                 terms.exchangedSeats.contains(seat)
@@ -128,43 +137,47 @@ extension OrderRow {
     fileprivate func moments(
         of seat: SeatIndex, exchangedAt: WallTime?
     ) -> [SeatHistoryView.Moment] {
-        let isPart = cancelledSeats.contains(seat)
-        guard let confirmedAt, isPart || exchangedAt != nil || seats.contains(seat) else {
+        let wasCancelledAlone = cancelledSeats.contains(seat)
+        guard let confirmedAt, wasCancelledAlone || exchangedAt != nil || seats.contains(seat)
+        else {
             return []
         }
         var moments: [SeatHistoryView.Moment] = []
         var owner = user
-        func note(_ change: SeatHistoryView.Change, _ time: WallTime?) {
+        func record(_ change: SeatHistoryView.Change, _ time: WallTime?) {
             moments.append(
                 SeatHistoryView.Moment(at: time, change: change, hold: hold, user: owner, order: id)
             )
         }
-        /// Earlier versions didn't record when an order was handed over, or by whom.
+        /// Records a handover, unless `next` already has the order. The time is nil if an earlier
+        /// version didn't store it.
         func pass(to next: String, at time: WallTime? = nil) {
             guard owner != next else { return }
             owner = next
-            note(.transferred, time)
+            record(.transferred, time)
         }
-        note(.booked, confirmedAt)
+        record(.booked, confirmedAt)
         let past = terms?.past ?? []
-        for (place, moment) in past.enumerated() {
+        for (offset, moment) in past.enumerated() {
             if let exchangedAt, moment.at > exchangedAt { break }
             switch moment.change {
             case .seatsCancelled(let seats) where seats.contains(seat):
-                note(.cancelled, moment.at)
+                record(.cancelled, moment.at)
                 return moments
             case .seatsCancelled: break
             case .handedOver(let former):
                 pass(to: former)
-                pass(to: past[(place + 1)...].nextHolder ?? holder, at: moment.at)
+                pass(to: past[(offset + 1)...].nextHolder ?? holder, at: moment.at)
             }
         }
         if let exchangedAt {
-            note(.exchanged, exchangedAt)
+            record(.exchanged, exchangedAt)
             return moments
         }
         pass(to: holder)
-        if isPart || status == .cancelled { note(.cancelled, isPart ? nil : cancelledAt) }
+        if wasCancelledAlone || status == .cancelled {
+            record(.cancelled, wasCancelledAlone ? nil : cancelledAt)
+        }
         return moments
     }
 }

@@ -1,6 +1,7 @@
 import Primitives
 
-/// What buyers see of a seller. As a command, it replaces its organization's shop.
+/// An organization's name, contact, legal links and branding, as buyers see them. This struct is
+/// both the stored row and the command that replaces it.
 package struct Shop: Hashable, Sendable {
     /// Empty for the cluster's own shop.
     package var organization: String
@@ -12,7 +13,7 @@ package struct Shop: Hashable, Sendable {
 
     package init(of organization: String?) { self.organization = organization ?? "" }
 
-    /// Differs if any byte does.
+    /// A hash of all fields. It differs if any byte does.
     package var digest: UInt64 { fieldsDigest &+ addedFieldsHash }
 
     /// One list serves the command and the row.
@@ -36,7 +37,7 @@ struct Shops: Sendable {
 
     subscript(organization: String) -> Shop? { rows[Array(organization.utf8)] }
 
-    /// The row that the command leads to.
+    /// The row that the command would store, with its `language` kept or removed.
     func row(after command: Shop) -> Shop {
         var row = command
         let language = command.language ?? self[command.organization]?.language
@@ -59,7 +60,7 @@ struct Shops: Sendable {
 }
 
 extension [Shop] {
-    /// Applies the changes to rows that stand in for a shard's file.
+    /// Applies the changes to these in-memory rows, as SQLite's table would.
     mutating func applyShops(_ changes: [Shop]) {
         for shop in changes {
             removeAll { $0.organization.hasSameUTF8(as: shop.organization) }

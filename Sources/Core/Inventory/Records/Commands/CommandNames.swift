@@ -1,3 +1,5 @@
+// The name of each command, as operators see it in `holdfast log dump`.
+
 extension Command {
     /// The command's name for operators, as `holdfast log dump` prints it.
     package var word: String {

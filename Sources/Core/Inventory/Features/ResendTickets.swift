@@ -1,3 +1,9 @@
+// Lets a buyer ask for their tickets again by giving their email address.
+//
+// The inventory sends no mail. It finds the event's confirmed orders with that address and adds a
+// `ticketsRequested` change to the feed for each, which the mail daemon reads. The answer is the
+// same whether or not any order was found.
+
 import Primitives
 
 /// Tells the feed's readers to send the tickets of one email address again.
@@ -6,7 +12,7 @@ package struct ResendTickets: Hashable, Sendable {
     /// The address's hash, so that the log doesn't record who has asked. A collision does no harm,
     /// because tickets only go to their own order's address.
     var address: UInt64
-    /// The hash of the address's key, if that is another.
+    /// The hash of the address's normalized form (`EmailAddress.key`), if that differs.
     fileprivate var key: UInt64?
     package init(event: EventID, email: String) {
         self.event = event
@@ -38,16 +44,19 @@ package struct ResendTickets: Hashable, Sendable {
         return hash.value
     }
 
-    /// Anybody may send it, so it waits behind the sale.
+    /// Anybody may send this command, so `user` is set, which gives it a lower priority than sales.
     var traits: FeatureCommandTraits { .init(event: event, name: "resend", user: "\t\(address)") }
 }
 
-/// An address that an order has, or once had. Searching a stadium's list takes microseconds.
+/// An address that an order has, or once had. A linear search of a stadium's list takes
+/// microseconds.
 struct OrderAddress: Sendable {
+    /// The low 32 bits of the address's hash.
     var tag: UInt32
     var order: UInt32
 }
 
+/// An index of each event's addresses. It isn't stored, but rebuilt from the orders at startup.
 struct Resending: Feature {
     private var addresses: [EventIndex: [OrderAddress]] = [:]
     var digestChange: UInt64 = 0
@@ -100,12 +109,14 @@ extension Resending {
                     tag: UInt32(truncatingIfNeeded: hash),
                     order: UInt32(truncatingIfNeeded: index.position)))
         }
-        // The list serves entries of every level.
+        // Both hashes are added, because the entry's feature level decides which one is searched
+        // for.
         add(request.address)
         if let key = request.key { add(key) }
     }
 
-    /// The new address may ask at once.
+    /// Indexes the order's new address, and lets it ask for the tickets without waiting for
+    /// `interval`.
     mutating func noteNewAddress(ofOrder index: OrderIndex, _ kernel: inout some ResendingKernel) {
         noteAddress(ofOrder: index, kernel)
         guard kernel.orders[index].row.origin.resentAt != nil else { return }
