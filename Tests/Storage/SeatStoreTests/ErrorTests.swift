@@ -52,12 +52,12 @@ import Testing
                 "a bug in this program or a defect in the file; keep a copy of the file"
             ),
         ])
-    func sqliteErrorSaysWhatToDo(_ code: Int32, _ words: String) {
+    func sqliteErrorSaysWhatToDo(_ code: Int32, _ message: String) {
         let error = SQLiteError(
             file: "/shards/00.sqlite", extendedCode: code, message: "no", sql: "SELECT 1")
         #expect(
             error.description
-                == "/shards/00.sqlite: \(words) (SQLite: no, code \(code)) in: SELECT 1")
+                == "/shards/00.sqlite: \(message) (SQLite: no, code \(code)) in: SELECT 1")
     }
 
     @Test(

@@ -4,7 +4,7 @@ import Primitives
 import Storage
 import Testing
 
-/// The files in `Golden` show what released programs store. Data directories and backups from those
+/// The files in `Golden` show what earlier versions store. Data directories and backups from those
 /// releases exist, so a released part must never change. Parts named `unreleased` may change until
 /// they are released.
 private func goldenText(_ name: String, path: String = #filePath) throws -> String {

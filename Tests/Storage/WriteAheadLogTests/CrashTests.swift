@@ -121,7 +121,7 @@ struct CrashTests {
         }
     }
 
-    /// A killed process leaves its unsynced writes in the page cache. Everything that a start shows
+    /// A killed process leaves its unsynced writes in the page cache. Everything that startup shows
     /// to Raft must be on the disk, because Raft treats it as durable.
     @Test func recoveredEntriesSurviveALaterPowerLoss() throws {
         for seed in UInt64(0)..<20 {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Storage
 
-/// A start tells Raft if the log may have lost its last records, and only then.
+/// Startup tells Raft if the log may have lost its last records, and only then.
 struct DoubtTests {
     typealias Fixture = LogFixture
 

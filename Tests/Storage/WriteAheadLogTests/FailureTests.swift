@@ -96,9 +96,9 @@ struct FailureTests {
         }
     }
 
-    /// A start writes nothing where an earlier process has synced and reported, until the copy is
+    /// Startup writes nothing where an earlier process has synced and reported, until the copy is
     /// complete.
-    @Test func powerMayFailAtAnyMomentOfAStart() throws {
+    @Test func powerMayFailAtAnyMomentOfStartup() throws {
         for operation in 1...8 {
             for seed in UInt64(0)..<20 {
                 var log = try Fixture.newLog()
@@ -192,7 +192,7 @@ struct FailureTests {
     }
 
     /// The process was killed after a batch that no record states to be synced.
-    @Test func aStartNeedsSpaceForLittleMoreThanTheLastBatch() throws {
+    @Test func startupNeedsSpaceForLittleMoreThanTheLastBatch() throws {
         var log = try Fixture.newLog(
             options: WALOptions(segmentBytes: 1 << 20, tailBytesMax: 500, preallocatedBytes: 0))
         for batch in UInt64(0)..<50 {

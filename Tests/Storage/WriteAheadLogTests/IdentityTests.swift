@@ -74,10 +74,10 @@ struct IdentityTests {
                 "entry 9 is missing, and the log begins after it"
             ),
         ] as [(LogDamage, String)])
-    func logDamageHasAReadableMessage(_ damage: LogDamage, _ words: String) {
+    func logDamageHasAReadableMessage(_ damage: LogDamage, _ message: String) {
         #expect(
             WALError.damaged(SegmentNumber(7), offset: 520, damage).description
-                == "00000000000000000007.wal is damaged at byte 520: \(words)")
+                == "00000000000000000007.wal is damaged at byte 520: \(message)")
     }
 
     @Test(
@@ -102,8 +102,8 @@ struct IdentityTests {
                 "the log begins after entry 5"
             ),
         ] as [(WALError, String)])
-    func logErrorsSayWhatToDo(_ error: WALError, _ words: String) {
-        #expect(error.description == words)
+    func logErrorsSayWhatToDo(_ error: WALError, _ message: String) {
+        #expect(error.description == message)
     }
 
     private func expect(

@@ -4,7 +4,7 @@ import Raft
 /// A model of a log's expected contents, in plain arrays.
 struct LogModel: Hashable {
     var hardState = HardState.initial
-    /// All entries from index 1 on. A cut doesn't remove them from the model.
+    /// All entries from index 1 on. Compaction doesn't remove them from the model.
     var entries: [Entry] = []
 
     var last: LogPosition { entries.last?.position ?? .zero }

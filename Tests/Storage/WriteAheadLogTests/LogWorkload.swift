@@ -13,7 +13,7 @@ struct LogWorkload {
     /// The writes that were appended since then, and may be on disk.
     var unreported: [LogWrite] = []
     var committed = LogIndex.zero
-    /// The log may have been cut up to here.
+    /// The log may have been compacted up to here.
     var cutBelow = LogIndex.zero
     private var nextWrite = WriteID(1)
 

@@ -1,3 +1,9 @@
+// The error for a shard's SQLite file that contradicts the state in memory.
+//
+// The file is an independent check against selling a seat twice. Each change says what the seat was
+// before, and is written only if the file agrees. For example, memory says that a seat went from
+// available to held, but the file has it as booked.
+
 package import Inventory
 package import Primitives
 
@@ -12,7 +18,7 @@ package struct SeatAddress: Hashable, Sendable {
 }
 
 /// The rows contradict the state machine. One of the two is wrong, so the node counts an oversell,
-/// logs this, ends, and is rebuilt from a peer.
+/// logs this error and exits. It must then be rebuilt from a peer.
 package struct Disagreement: Hashable, Sendable, CustomStringConvertible {
     /// The contradiction, with the rows that it is about.
     package enum Fact: Hashable, Sendable {

@@ -3,8 +3,9 @@ package import Inventory
 package import Primitives
 import Synchronization
 
-/// A node's shard files in one directory: `system.sqlite`, `00.sqlite`, `01.sqlite`, … Only one
-/// thread may use it at a time.
+/// The SQLite files in which a node stores its state, one for each shard: `system.sqlite`,
+/// `00.sqlite`, `01.sqlite`, … Changes are written a few seconds after they were made in memory,
+/// and the Raft log covers that gap. Only one thread may use the store at a time.
 package final class SeatStore {
     /// The inventory shards in order, then the system shard.
     package let shards: [ShardStore]
@@ -26,17 +27,17 @@ package final class SeatStore {
 
     /// The shard's store; the shard must be one of this node's.
     package subscript(shard: ShardID) -> ShardStore {
-        let place = place(of: shard)
-        invariant(shards[place].shard == shard, "no shard \(shard.name) of \(shards.count)")
-        return shards[place]
+        let index = place(of: shard)
+        invariant(shards[index].shard == shard, "no shard \(shard.name) of \(shards.count)")
+        return shards[index]
     }
 
-    /// The shard's place in `shards`.
+    /// The shard's position in `shards`.
     package func place(of shard: ShardID) -> Int {
         shard.isSystem ? shards.count - 1 : Int(shard.rawValue)
     }
 
-    /// Every shard's rows, even shelved ones, in the order of `shards`.
+    /// Every shard's rows, even cold ones, in the order of `shards`.
     package func loadAll() throws(StoreError) -> [ShardImage] {
         try loadAll { shard throws(StoreError) in try shard.load() }
     }
@@ -65,15 +66,15 @@ package final class SeatStore {
         let sizes = try shards.map { shard throws(StoreError) in
             try shard.connection.loadingBytes(of: shard.shard)
         }
-        let places = shards.indices.sorted { sizes[$0] > sizes[$1] }
+        let largestFirst = shards.indices.sorted { sizes[$0] > sizes[$1] }
         let results = Mutex([Result<Made, StoreError>?](repeating: nil, count: shards.count))
         // Proof: each index occurs once, so no two threads use the same shard's file, and this one
         // waits for all of them.
         nonisolated(unsafe) let shards = shards
-        DispatchQueue.concurrentPerform(iterations: places.count) { iteration in
-            let place = places[iteration]
-            let result = Result { () throws(StoreError) in try make(shards[place]) }
-            results.withLock { $0[place] = result }
+        DispatchQueue.concurrentPerform(iterations: largestFirst.count) { iteration in
+            let index = largestFirst[iteration]
+            let result = Result { () throws(StoreError) in try make(shards[index]) }
+            results.withLock { $0[index] = result }
         }
         var all: [Made] = []
         for case let result? in results.withLock({ $0 }) { all.append(try result.get()) }
@@ -93,7 +94,7 @@ package final class SeatStore {
         }
     }
 
-    /// The smallest durable index of all shards. The log may be cut up to here.
+    /// The smallest durable index of all shards. The log may be compacted up to here.
     package var durableIndex: LogIndex {
         shards.reduce(shards[0].durableIndex) { min($0, $1.durableIndex) }
     }
@@ -109,5 +110,46 @@ extension SeatStore {
             try ShardFile.adopt(
                 path: "\(directory)/\(shard.name).sqlite", shard: shard, identity: identity)
         }
+    }
+}
+
+/// The owner of a node's files. Every shard file repeats it, so that a file of another cluster,
+/// node or incarnation is noticed.
+package struct StoreIdentity: Hashable, Sendable {
+    package var cluster: ClusterID
+    package var group: GroupID
+    package var node: NodeID
+    /// The random id that `holdfast init` gave the node's data directory.
+    package var incarnation: UInt64
+    /// The number of shards, 1…64, without the system shard. It is fixed at `init`.
+    package var shardCount: Int
+
+    package init(
+        cluster: ClusterID, group: GroupID, node: NodeID, incarnation: UInt64, shardCount: Int
+    ) {
+        invariant((1...64).contains(shardCount), "\(shardCount) shards: 1...64 are possible")
+        self.cluster = cluster
+        self.group = group
+        self.node = node
+        self.incarnation = incarnation
+        self.shardCount = shardCount
+    }
+
+    /// Reads the identity from a shard's file, for files without their node's directory.
+    package init(statedBy path: String) throws(StoreError) {
+        let connection = try Connection(path: path, mode: .readOnly)
+        try ShardFile.checkFormat(connection)
+        self = try MetaTable.owner(in: connection)
+    }
+
+    /// The inventory shards in order, then the system shard.
+    package var shards: [ShardID] { (0..<UInt8(shardCount)).map { ShardID($0) } + [.system] }
+}
+
+extension ShardID {
+    /// `system`, or two digits: the name of the shard's file.
+    package var name: String {
+        if isSystem { return "system" }
+        return rawValue < 10 ? "0\(rawValue)" : "\(rawValue)"
     }
 }

@@ -1,3 +1,9 @@
+// Loads a shard from its SQLite file, and checks the file for damage.
+//
+// The *growing* tables, such as seats, holds and orders, can be read in *pieces* of a few thousand
+// rows to save memory. Startup skips *cold* orders, which belong to archived events and are loaded
+// on demand.
+
 package import Inventory
 import Primitives
 
@@ -7,29 +13,29 @@ package typealias ShardLoad = Result<RestoredShard, InventoryRestoreError>
 // Reading checks that values are in their ranges, and that `booked_seats` agrees with seats and
 // orders. The state machine checks the digest, and all other relations between rows.
 extension ShardStore {
-    /// A piece has a few megabytes.
+    /// With this many rows, a piece takes a few megabytes.
     package static let rowsPerPiece = 4_096
 
-    /// Reads all rows at once, even shelved ones. An inventory that is built from them knows
-    /// nothing of the shelf, so its changes must not be written to this file.
+    /// Reads all rows at once, even those of cold orders. An inventory that is built from them
+    /// doesn't know which orders are cold, so its changes must not be written to this file.
     package func load() throws(StoreError) -> ShardImage { try load(withShelved: true) }
 
-    /// Reads the rows that a start needs, at once.
+    /// Reads the rows that startup needs, at once.
     package func loadPresent() throws(StoreError) -> ShardImage { try load(withShelved: false) }
 
     private func load(withShelved: Bool) throws(StoreError) -> ShardImage {
         try read { image, check throws(StoreError) in
             guard !shard.isSystem else { return image }
-            let leavesOut = hasShelf && !withShelved
+            let skipsColdOrders = hasShelf && !withShelved
             for table in GrowingTable.allCases {
                 let ranges =
-                    leavesOut && table.isShelved ? try pieces(of: table, .max) : [KeyRange()]
+                    skipsColdOrders && table.isShelved ? try pieces(of: table, .max) : [KeyRange()]
                 for range in ranges {
                     let piece = Piece(table: table, range: range, connection: connection)
                     try tables.load(piece, into: &image)
                 }
             }
-            if leavesOut {
+            if skipsColdOrders {
                 image.pastEventsOfFeed = try ShelfTables.eventsOfFeed(in: KeyRange(), connection)
             } else {
                 image.pastEvents = []
@@ -88,7 +94,7 @@ extension ShardStore {
         }
     }
 
-    /// Throws `damaged` unless the shelved orders are the ones that were stored.
+    /// Throws `damaged` unless the cold orders are the ones that were stored.
     package func checkShelf() throws(StoreError) {
         if hasShelf { try ShelfReader(connection, shard: shard).checkAll() }
     }
@@ -114,16 +120,17 @@ extension ShardStore {
         try tables.load(into: &image, connection)
         if hasShelf { image.pastEvents = try ShelfTables.events.load(connection) }
         var check = shard.isSystem ? nil : try BookedSeatsCheck(of: image, connection)
-        let strays = check?.strays ?? []
+        let staleEvents = check?.strays ?? []
         let value = try body(&image, &check)
         connection.rollBack()
-        if !strays.isEmpty, mode != .readOnly {
-            try OrderTable.deleteBookedSeats(of: strays, connection)
+        if !staleEvents.isEmpty, mode != .readOnly {
+            try OrderTable.deleteBookedSeats(of: staleEvents, connection)
         }
         return value
     }
 
-    /// Also finishes the check, and frees its memory.
+    /// Hashes all rows of the growing tables, piece by piece. Also finishes `check`, and frees its
+    /// memory.
     private func sums(
         of image: ShardImage, _ rowsMax: Int, _ check: inout BookedSeatsCheck?
     ) throws(StoreError) -> RowSums {
@@ -167,11 +174,13 @@ extension Connection {
             : try number(
                 "SELECT CAST(total(seat_count) AS INTEGER) FROM events WHERE archived_at_ms IS NULL"
             )
+        // The estimate is eight times the file's size, plus 48 bytes for each seat of a live event.
         let bytes = try number("PRAGMA page_count") * ShardFile.pageBytes * 8
         guard !shard.isSystem, try number("PRAGMA user_version") >= ShelfTables.format else {
             return bytes + seats * 48
         }
-        // Most of the file may be shelved, so only the tables that grow with a sale count.
+        // Most of the file may be cold orders, so allow 1 KiB for each row that startup reads
+        // instead.
         var rows = try number("SELECT count(*) FROM hold_blocks") * Int(HoldBlock.holdCount)
         for table in ["present_rows", "booked_seats", "feed", "events"] + Self.tablesOfCrowds {
             rows += try number("SELECT count(*) FROM \(table)")

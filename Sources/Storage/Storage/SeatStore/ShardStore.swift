@@ -1,14 +1,15 @@
 package import Inventory
 package import Primitives
 
-/// One shard's SQLite file. It is written behind the state machine, and each write compares the
-/// rows with what the state machine started from. Only one thread may use it at a time.
+/// One shard's SQLite file. Changes reach it some time after the state machine has made them, as
+/// *deltas*. Each write checks that the stored rows are what the changes started from. Only one
+/// thread may use it at a time.
 package final class ShardStore {
     package let shard: ShardID
     /// The last log entry whose changes are in the rows; a crash of the machine may undo some.
     package private(set) var appliedIndex: LogIndex
-    /// The last log entry whose changes survive a crash of the machine. The log may be cut up to
-    /// here. It is zero until the first checkpoint is complete.
+    /// The last log entry whose changes survive a crash of the machine. The log may be compacted up
+    /// to here. It is zero until the first checkpoint is complete.
     package private(set) var durableIndex = LogIndex.zero
     private var clock: WallTime
 
@@ -100,10 +101,10 @@ package final class ShardStore {
         for delta in deltas {
             invariant(
                 delta.shard == shard, "a delta of shard \(delta.shard.name) for \(shard.name)")
-            // Shelving needs no entry.
-            let isShelving = delta.appliedIndex == index && delta.changes.past.shelves
+            // Making orders cold needs no log entry, so such a delta may repeat the index.
+            let addsColdOrders = delta.appliedIndex == index && delta.changes.past.shelves
             invariant(
-                (delta.appliedIndex > index || isShelving) && delta.clock >= time,
+                (delta.appliedIndex > index || addsColdOrders) && delta.clock >= time,
                 "INV-80: \(shard.name) at \(index) \(time) got \(delta.appliedIndex) \(delta.clock)"
             )
             let foreign =
@@ -117,13 +118,13 @@ package final class ShardStore {
 
     /// Runs SQLite's own check of every page and index. In a read-only store, it also checks every
     /// row against the schema's constraints. Reads the whole file. Throws `damaged` with the first
-    /// faults.
+    /// problems.
     package func checkIntegrity() throws(StoreError) {
         let rows = try connection.prepare("PRAGMA integrity_check(\(Self.faultsToldMax))")
-        var faults: [String] = []
-        while try rows.step() { faults.append(rows.text()) }
-        guard faults == ["ok"] else {
-            throw connection.damaged("integrity_check says: \(faults.joined(separator: "; "))")
+        var problems: [String] = []
+        while try rows.step() { problems.append(rows.text()) }
+        guard problems == ["ok"] else {
+            throw connection.damaged("integrity_check says: \(problems.joined(separator: "; "))")
         }
     }
 

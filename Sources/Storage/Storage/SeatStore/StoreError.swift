@@ -1,4 +1,4 @@
-/// Why the seat store could not do what it was asked.
+/// Why a shard's SQLite file couldn't be opened, read, written or copied.
 package enum StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     case sqlite(SQLiteError)
     /// The file is another node's or shard's, or a newer version wrote it.

@@ -1,9 +1,12 @@
 import Primitives
 import Raft
 
-// The marks are empty files in the log's directory. A name can't be torn, and earlier versions
-// ignore it. For example, `forced.6.5.67` is an election in term 6 whose candidate's last entry was
-// 67, of term 5.
+// Stores Raft's `DoubtMarks`, which say that this node's log may have lost entries at its end, and
+// which elections were forced despite that (see `LogDoubt.swift`).
+//
+// The marks are empty files in the log's directory, because a crash can't tear a file's name, and
+// earlier versions ignore such files. For example, `forced.6.5.67` is an election in term 6 whose
+// candidate's last entry was 67, of term 5.
 extension DoubtMarks {
     private static let doubtName = "doubt"
     private static let forcedName = "forced"
@@ -25,9 +28,9 @@ extension DoubtMarks {
     }
 
     private static func election(named name: String) -> ForcedElection? {
-        let words = name.split(separator: ".")
-        let numbers = words.dropFirst().compactMap { UInt64($0) }
-        guard words.first == forcedName[...], numbers.count == 3 else { return nil }
+        let parts = name.split(separator: ".")
+        let numbers = parts.dropFirst().compactMap { UInt64($0) }
+        guard parts.first == forcedName[...], numbers.count == 3 else { return nil }
         return ForcedElection(
             term: Term(numbers[0]),
             lastKept: LogPosition(term: Term(numbers[1]), index: LogIndex(numbers[2])))

@@ -1,3 +1,5 @@
+// Reads the Raft log of a stopped node without changing it, for tools such as `holdfast log dump`.
+
 package import Primitives
 package import Raft
 package import Wire
@@ -24,7 +26,7 @@ package struct LogReader<D: Disk>: EntrySource {
     /// The first damage in the log, if there is any.
     package let damage: WALError?
     /// The bytes after the last record, left by a write that a crash cut short. None of them was
-    /// acknowledged, and the node's next start drops them.
+    /// acknowledged, and the node's next startup drops them.
     package let tornBytes: Int
     private var log: WriteAheadLog<D>
     private let scan: LogScan
@@ -70,7 +72,7 @@ package struct LogReader<D: Disk>: EntrySource {
     /// The number of files that were read.
     package var segmentCount: Int { log.segmentCount }
 
-    /// Throws if the log doesn't continue from an entry that is known to be committed. A start
+    /// Throws if the log doesn't continue from an entry that is known to be committed. Startup
     /// makes the same check.
     package func requireReaching(_ committed: LogIndex) throws(WALError) {
         try scan.requireReaching(committed)

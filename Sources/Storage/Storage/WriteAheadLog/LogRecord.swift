@@ -1,3 +1,6 @@
+// The encoding of one record in the Raft log's files, which are called segments. A record is an
+// entry, a term and vote, a truncation, or an empty mark.
+
 import Primitives
 import Raft
 import Wire

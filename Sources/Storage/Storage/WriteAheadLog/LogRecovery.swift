@@ -12,7 +12,7 @@
 // whole restored log as synced, and will acknowledge it to the leader.
 //
 // The first two steps change nothing, so a damaged log stays as it was found. The third may be
-// interrupted at any point, and the next start then begins again.
+// interrupted at any point, and the next startup then begins again.
 
 import Primitives
 import Raft
@@ -25,7 +25,7 @@ struct LogRecovery<D: Disk> {
         var file: FileHandle
     }
 
-    /// The newest segment, and the scan of all before it.
+    /// The newest segment with its bytes. `before` is the scan of all segments before it.
     struct Newest {
         var header: SegmentHeader
         var file: FileHandle
@@ -91,9 +91,9 @@ struct LogRecovery<D: Disk> {
             .compactMap { SegmentNumber(fileName: $0) }.sorted()
     }
 
-    /// Reads the segments. An interrupted cut may have removed the base of the oldest segment, and
-    /// then the log begins with a later one. If this throws, the scan has everything before the
-    /// damage.
+    /// Reads the segments. If a compaction was interrupted, the oldest remaining segment may be one
+    /// that the log can't begin with, and the scan starts again at the next. If this throws, the
+    /// scan has everything before the damage.
     mutating func scan(
         _ found: [Found], into scan: inout LogScan
     ) throws(WALError) -> Newest {
@@ -124,7 +124,7 @@ struct LogRecovery<D: Disk> {
         return nil
     }
 
-    /// The marks that this start or an earlier one has stored.
+    /// The marks that this startup or an earlier one has stored.
     mutating func marks() throws(WALError) -> DoubtMarks {
         DoubtMarks(
             names: try onDisk { () throws(DiskError) in try disk.list(directory: directory) })
@@ -169,6 +169,8 @@ struct LogRecovery<D: Disk> {
         return newest.bytes.count
     }
 
+    /// Writes the records after `syncedEnd` again, as the beginning of a new segment.
+    /// - Returns: the size of that segment.
     private mutating func moveBatch(
         from syncedEnd: Int, upTo end: Int, of newest: Newest, _ scan: inout LogScan
     ) throws(WALError) -> Int {
@@ -202,7 +204,7 @@ struct LogRecovery<D: Disk> {
         return writer.count
     }
 
-    /// Removes a spare segment and the leftovers of an interrupted cut, oldest first.
+    /// Removes a spare segment and the leftovers of an interrupted compaction, oldest first.
     private mutating func removeLeftovers(before oldest: SegmentNumber) throws(WALError) {
         try onDisk { () throws(DiskError) in
             for name in try disk.list(directory: directory) {

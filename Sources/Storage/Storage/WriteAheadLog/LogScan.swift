@@ -15,7 +15,7 @@
 // If the node ends before that mark is written, damage to the newest batch does look like a torn
 // tail (Alagappan and others, "Protocol-Aware Recovery for Consensus-Based Storage", 2018). So a
 // start that drops anything is in doubt about the log's end, and tells Raft (`LogDoubt.swift`).
-// Each batch ends with a terminator, so a start can tell a whole log from a file that was cut
+// Each batch ends with a terminator, so startup can tell a whole log from a file that was cut
 // short, and a torn record from the old contents of a recycled segment.
 //
 // Only the newest segment can have a torn tail. Each record also repeats the checksum of the one
@@ -34,7 +34,7 @@ struct LogScan {
     /// The checksum of the last record, or of the header if there is no record yet.
     private(set) var lastChecksum: UInt32 = 0
     /// False once an entry at or below the base was truncated. The log then can't begin with the
-    /// first segment that was read. An interrupted cut of several segments leaves such a segment.
+    /// first segment that was read. An interrupted compaction can leave such a segment.
     private(set) var baseIsLive = true
     /// The offset up to which the newest segment's records state that it was synced. It is at least
     /// the end of the header.
@@ -103,11 +103,13 @@ struct LogScan {
             if record.kind != .mark { closingMarks = offset }
         }
         let stated = Self.statedSynced(in: bytes, after: offset, of: header.number, seed: seed)
-        guard stated ?? 0 <= offset || Mutant.damageTakenForTail.isPlanted else {
+        var isTornTail = stated ?? 0 <= offset
+        plant(.damageTakenForTail) { isTornTail = true }
+        guard isTornTail else {
             throw .damaged(header.number, offset: offset, .record)
         }
         isEndInDoubt = stated != nil || !bytes[offset...].starts(with: Self.terminator)
-        if Mutant.shortFileTrusted.isPlanted, offset == bytes.count { isEndInDoubt = false }
+        plant(.shortFileTrusted) { if offset == bytes.count { isEndInDoubt = false } }
     }
 
     /// The highest offset that a valid record after `end` states to be synced. Nil if there is no

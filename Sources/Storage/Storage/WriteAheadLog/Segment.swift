@@ -1,10 +1,12 @@
 import Primitives
 import Raft
 
-/// The in-memory description of one of the log's files.
+/// One of the Raft log's files, called a segment, with the offset of each entry in it. An entry is
+/// *live* unless a later record has truncated it.
 struct Segment {
     let number: SegmentNumber
     var file: FileHandle
+    /// The log's last entry before this segment.
     let base: LogPosition
     /// The index of the first live entry here, that of `entries[0]`.
     private(set) var first: LogIndex
@@ -26,10 +28,10 @@ struct Segment {
     /// The index after the last live entry.
     var endIndex: LogIndex { first.advanced(by: entries.count) }
 
-    mutating func append(_ index: LogIndex, at place: EntryPlace) {
+    mutating func append(_ index: LogIndex, at location: EntryPlace) {
         if entries.isEmpty { first = index }
         invariant(index == endIndex, "entry \(index) after \(endIndex) in \(number)")
-        entries.append(place)
+        entries.append(location)
     }
 
     mutating func truncate(from index: LogIndex) {

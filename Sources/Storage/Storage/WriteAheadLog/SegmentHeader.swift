@@ -2,8 +2,9 @@ import Primitives
 import Raft
 import Wire
 
-/// The first sector of a segment. It is synced before the file gets its name, and never written
-/// again. It has everything that a log needs to begin with this segment.
+/// The first sector of a segment, which is one of the Raft log's files. The header is synced before
+/// the file gets its name, and never written again. It has everything that the log needs to begin
+/// with this segment once the older ones are removed.
 struct SegmentHeader: Hashable {
     /// A whole sector, so that no append rewrites it.
     static let bytes = 512

@@ -1,3 +1,6 @@
+// Prepares the Raft log's next file (the *spare* segment) while the node is idle, and switches to
+// it when the current segment is full.
+
 package import Primitives
 import Raft
 import Wire

@@ -2,10 +2,11 @@ package import Primitives
 package import Raft
 import Wire
 
-/// Why the log can't be opened, written or read.
+/// Why the Raft log on disk (the write-ahead log) can't be opened, written or read. Its files are
+/// called segments.
 package enum WALError: Error, Hashable, Sendable {
     /// The disk failed. After a failed write or sync nothing is known about what the file holds
-    /// (Rebello et al., ATC 2020). The process must end, and the next start reads what is on the
+    /// (Rebello et al., ATC 2020). The process must end, and the next startup reads what is on the
     /// disk.
     case disk(DiskError)
     /// The disk is full, or refused for another temporary reason. Nothing is lost, so repeat the
@@ -29,7 +30,7 @@ package enum WALError: Error, Hashable, Sendable {
     case wrongNode(NodeID)
     /// The log of another incarnation of this node.
     case wrongIncarnation(Incarnation)
-    /// Entries up to here were cut away. A peer that lacks them needs a snapshot.
+    /// Entries up to here were removed by compaction. A peer that lacks them needs a snapshot.
     case compacted(LogPosition)
 }
 

@@ -1,3 +1,6 @@
+// Creates the Raft log's directory and first file, or opens an existing log at startup. The log's
+// files are called segments, and `LogRecovery` does the work of reading them.
+
 package import Primitives
 package import Raft
 package import Wire
@@ -38,7 +41,7 @@ extension WriteAheadLog {
         }
     }
 
-    /// Removes the spare segment of a log that is not open, because a start may need the space.
+    /// Removes the spare segment of a log that is not open, because startup may need the space.
     package static func removeSpare(in directory: String, _ disk: inout D) throws(WALError) {
         try onDisk { () throws(DiskError) in
             guard try disk.list(directory: directory).contains(SpareSegment.fileName) else {
@@ -91,8 +94,8 @@ extension WriteAheadLog {
         var start = metadata.last.index.next
         var space = options.tailBytesMax
         scan: for segment in segments.reversed() {
-            for place in segment.entries.reversed() {
-                space -= Int(place.dataBytes)
+            for location in segment.entries.reversed() {
+                space -= Int(location.dataBytes)
                 guard space >= 0 || start > committed.next else { break scan }
                 start = start.previous
             }

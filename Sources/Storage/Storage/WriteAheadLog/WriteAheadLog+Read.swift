@@ -1,10 +1,13 @@
+// Reads entries back from the Raft log's files, for example for a follower that is behind. Entries
+// that lie together in a file are fetched with one read.
+
 package import Primitives
 package import Raft
 
 extension WriteAheadLog {
     /// Returns the entries from `index` on, in order: as many as fit in `bytesMax` with 40 bytes of
     /// overhead each, but at least one. Returns none if the log ends before `index`. Throws
-    /// `compacted` when `index` was cut away, and `damaged` when the disk does not hold what was
+    /// `compacted` when `index` was compacted, and `damaged` when the disk does not hold what was
     /// written.
     package mutating func read(
         from index: LogIndex, bytesMax: Int
@@ -64,13 +67,13 @@ extension WriteAheadLog {
             throw .unreadable(segment.number, error)
         }
         var index = window.first
-        for place in window.places {
+        for location in window.places {
             let record = LogRecord.decode(
-                bytes, at: place.range.lowerBound - window.range.lowerBound, in: segment.number,
+                bytes, at: location.range.lowerBound - window.range.lowerBound, in: segment.number,
                 seed: seed)
             guard let record, let head = record.entryHead(in: bytes), head.position.index == index
             else {
-                throw .damaged(segment.number, offset: place.range.lowerBound, .record)
+                throw .damaged(segment.number, offset: location.range.lowerBound, .record)
             }
             entries.append(
                 Entry(

@@ -1,10 +1,13 @@
+// Restores files of the Raft log that somebody has deleted while the node was running. The node
+// still has them open, so it can copy their contents into new files.
+
 package import Primitives
 
 extension WriteAheadLog {
     private static var copiedBytesMax: Int { 1 << 20 }
 
     /// Whether a file of this log was deleted or renamed while it was open. The log then works as
-    /// before, because an open file needs no name, but the next start would lack it.
+    /// before, because an open file needs no name, but the next startup would lack it.
     package mutating func lacksFiles() -> Bool {
         (try? missingSegments())?.isEmpty == false
     }
@@ -16,18 +19,18 @@ extension WriteAheadLog {
             try disk.makeDirectory(directory)
             try disk.sync(directory: directory + "/..")
         }
-        // The newest first, because a start would take older files alone for the whole log.
-        for place in try missingSegments().reversed() {
+        // The newest first, because startup would take older files alone for the whole log.
+        for index in try missingSegments().reversed() {
             let copy = try Self.openSpare(in: directory, &disk)
             do throws(DiskError) {
-                try rewrite(segments[place], as: copy)
+                try rewrite(segments[index], as: copy)
             } catch {
                 disk.close(copy)
                 try? disk.remove(path(SpareSegment.fileName))
                 throw error
             }
-            disk.close(segments[place].file)
-            segments[place].file = copy
+            disk.close(segments[index].file)
+            segments[index].file = copy
             try disk.sync(directory: directory)
         }
     }

@@ -1,3 +1,7 @@
+package import Primitives
+package import Raft
+import Wire
+
 // Raft's log on disk. Every acknowledged write depends on this file's promise: once `sync` has
 // returned, everything that was appended before it survives a power failure.
 //
@@ -12,10 +16,6 @@
 //
 // A write that the disk refuses because it is full is different, because nothing is lost. The
 // records stay in the buffer, and the next `sync` writes the same bytes to the same place.
-
-package import Primitives
-package import Raft
-import Wire
 
 /// One thread owns the log, and its calls block. They throw `refused` if the disk is full, and
 /// `stopped` after an earlier failure.
@@ -138,7 +138,9 @@ package struct WriteAheadLog<D: Disk> {
             return try body(&self)
         } catch {
             guard case .disk(let cause) = error else { throw error }
-            if Mutant.failedWriteRetried.isPlanted, let done = try? body(&self) { return done }
+            if Mutant.failedWriteRetried.isPlanted {
+                if let done = try? body(&self) { return done }
+            }
             failure = cause
             throw error
         }
@@ -169,13 +171,14 @@ package struct WriteAheadLog<D: Disk> {
         }
         buffer.removeAll()
         if current.end + LogScan.terminator.count > fileEnd { preallocate(behind: current) }
-        if !Mutant.logNotSynced.isPlanted {
-            try onDisk { () throws(DiskError) in try disk.sync(current.file) }
-        }
+        var mustSync = true
+        plant(.logNotSynced) { mustSync = false }
+        if mustSync { try onDisk { () throws(DiskError) in try disk.sync(current.file) } }
         synced = current.end
     }
 
-    /// A full disk must not stop the log for their sake, so the next sync tries again.
+    /// Stores the doubt marks. A full disk must not stop the log for their sake, so the next sync
+    /// then tries again.
     private mutating func storeMarks() throws(WALError) {
         guard let marks = newMarks else { return }
         do {
@@ -275,5 +278,37 @@ struct LogMetadata: Hashable {
             return hardState.vote == nil || hardState.vote == state.vote
         }
         return state.term > hardState.term
+    }
+}
+
+/// The log's sizes, from the configuration.
+package struct WALOptions: Hashable, Sendable {
+    /// A segment ends before it would grow beyond this. A larger record gets a segment of its own.
+    package var segmentBytes: Int
+    /// How much data of the newest entries startup keeps in memory. Entries that aren't known to be
+    /// committed are always kept.
+    package var tailBytesMax: Int
+    /// The number of bytes that one call of `prepareSpare` writes and syncs.
+    package var zeroStepBytes: Int
+    /// When a file must grow, it gets this many zeros after its records, so that the next syncs
+    /// don't make it grow. With 0, it grows at every sync.
+    package var preallocatedBytes: Int
+
+    /// Startup reads a segment at once, and offsets in it have 32 bits.
+    static let segmentBytesMax = 1 << 30
+
+    package init(
+        segmentBytes: Int = 64 * 1_024 * 1_024, tailBytesMax: Int = 16 * 1_024 * 1_024,
+        zeroStepBytes: Int = 1_024 * 1_024, preallocatedBytes: Int = 256 * 1_024
+    ) {
+        invariant(
+            segmentBytes > SegmentHeader.bytes && segmentBytes <= Self.segmentBytesMax,
+            "segments of \(segmentBytes) bytes")
+        invariant(zeroStepBytes > 0, "steps of \(zeroStepBytes) bytes")
+        invariant(preallocatedBytes >= 0, "\(preallocatedBytes) bytes to preallocate")
+        self.segmentBytes = segmentBytes
+        self.tailBytesMax = tailBytesMax
+        self.zeroStepBytes = zeroStepBytes
+        self.preallocatedBytes = preallocatedBytes
     }
 }

@@ -81,7 +81,7 @@ private func booked(_ directory: TemporaryDirectory) throws -> [String] {
     }
 }
 
-/// Released programs wrote the seats of such orders again, and the next start reported them as
+/// Earlier versions wrote the seats of such orders again, and the next startup reported them as
 /// damage.
 @Suite struct StrayBookedSeatTests {
     private static let damage = "INSERT INTO booked_seats VALUES (1, 0, 1), (1, 1, 1)"

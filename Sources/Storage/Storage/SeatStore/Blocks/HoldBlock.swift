@@ -2,11 +2,13 @@ import Glibc
 import Inventory
 import Primitives
 
-/// One row of `hold_blocks`: holds with neighbouring numbers. They begin, end and are forgotten at
-/// about the same time, and one row costs SQLite as much as ten holds in it.
+/// One row of the SQLite table `hold_blocks`, which stores 16 holds with consecutive numbers. Such
+/// holds begin, end and are forgotten at about the same time, and a row costs SQLite as much as ten
+/// holds inside it.
 ///
 /// The text is a JSON array with a line for each hold, so that one can be changed without parsing
-/// the others: the hold's own array (`HoldRow+JSON.swift`), or `null` for one that is forgotten.
+/// the others. A line is the hold's own array (`HoldRow+JSON.swift`), or `null` for a forgotten
+/// hold.
 struct HoldBlock {
     /// More would make changing a single hold slower, because the others are rewritten with it.
     static let holdCount: UInt64 = 16
@@ -37,8 +39,8 @@ struct HoldBlock {
     var text: [UInt8] {
         var text: [UInt8] = []
         text.reserveCapacity(lines.reduce(1) { $0 + $1.count + 2 })
-        for (place, line) in lines.enumerated() {
-            text.append(Self.opening(ofLine: place))
+        for (index, line) in lines.enumerated() {
+            text.append(Self.opening(ofLine: index))
             text.append(contentsOf: line)
             text.append(UInt8(ascii: "\n"))
         }
@@ -46,20 +48,21 @@ struct HoldBlock {
         return text
     }
 
-    private static func opening(ofLine place: Int) -> UInt8 {
-        place == 0 ? UInt8(ascii: "[") : UInt8(ascii: ",")
+    private static func opening(ofLine index: Int) -> UInt8 {
+        index == 0 ? UInt8(ascii: "[") : UInt8(ascii: ",")
     }
 
     /// Whether no hold is left.
     var isEmpty: Bool { lines.allSatisfy { $0 == Self.nothing } }
 
-    /// A hold's place in its block, and the number of the block's first hold.
+    /// A hold's slot in its block.
     private static func place(of number: UInt64) -> Int { Int(number % holdCount) }
+    /// The number of the first hold in the same block.
     static func firstNumber(with number: UInt64) -> UInt64 { number - number % holdCount }
 
-    /// The previous content of the place where a hold is put.
+    /// What a slot contained before `put` stored a hold in it.
     enum Found {
-        /// The place is after the last line.
+        /// The slot is after the last line.
         case end
         case forgotten
         case sameHold
@@ -67,24 +70,24 @@ struct HoldBlock {
     }
 
     mutating func put(_ row: HoldRow) -> Found {
-        let place = Self.place(of: row.number)
+        let index = Self.place(of: row.number)
         let line = row.json
-        if place >= lines.count {
-            lines += repeatElement(Self.nothing, count: place - lines.count)
+        if index >= lines.count {
+            lines += repeatElement(Self.nothing, count: index - lines.count)
             lines.append(line)
             return .end
         }
-        let before = lines[place]
-        lines[place] = line
+        let before = lines[index]
+        lines[index] = line
         if before == Self.nothing { return .forgotten }
         return before.starts(with: line.prefix(Self.idSize)) ? .sameHold : .otherHold
     }
 
     /// False when the hold is not there.
     mutating func forget(_ number: UInt64) -> Bool {
-        let place = Self.place(of: number)
-        guard place < lines.count, lines[place] != Self.nothing else { return false }
-        lines[place] = Self.nothing
+        let index = Self.place(of: number)
+        guard index < lines.count, lines[index] != Self.nothing else { return false }
+        lines[index] = Self.nothing
         return true
     }
 }

@@ -2,7 +2,8 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// A hold as a JSON array. Its number follows from the array's place in the block.
+/// How a hold is stored in SQLite: as a JSON array with a fixed meaning for each position, inside a
+/// `HoldBlock`. The hold's number isn't stored, because it follows from the slot in the block.
 extension HoldRow {
     /// The columns of the view `holds`, in the order of the array.
     static let columns = [
@@ -26,7 +27,8 @@ extension HoldRow {
     var json: [UInt8] {
         withStrings { user, key in
             withSeats { requestedSeats, seats in
-                // Eight numbers; id and status together are shorter than three more.
+                // An upper bound of the size. There are eight numbers, and the id and the status
+                // together are shorter than three more.
                 let sizeMax =
                     JSONTupleWriter.sizeMax(strings: 2, ofBytes: user.count + key.count)
                     + JSONTupleWriter.sizeMax(lists: 2, ofSeats: requestedSeats.count + seats.count)
@@ -59,7 +61,7 @@ extension HoldRow {
         }
     }
 
-    /// Nil when this program never writes such a text.
+    /// Parses a hold's array. Nil if the text is not one that `json` could have written.
     init?(json: [UInt8], number: UInt64) {
         do throws(JSONError) {
             var values = try JSONTupleReader(json)

@@ -2,7 +2,8 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-// A JSON array in which each place has its own meaning. Nulls at its end are left out.
+// Writes and reads *tuples*: JSON arrays in which each position has its own meaning, such as
+// `["hold_…",3,"ann"]`. Nulls at the end of a tuple are left out.
 
 /// Writes the values in order into one buffer that is large enough for all of them, because a sale
 /// writes thousands of these a second.
@@ -76,8 +77,8 @@ struct JSONTupleWriter {
     mutating func add(_ seats: UnsafeBufferPointer<SeatIndex>) {
         start(sizeMax: 2 + 11 * seats.count)
         put(UInt8(ascii: "["))
-        for (place, seat) in seats.enumerated() {
-            if place > 0 { put(UInt8(ascii: ",")) }
+        for (index, seat) in seats.enumerated() {
+            if index > 0 { put(UInt8(ascii: ",")) }
             put(UInt64(seat.rawValue))
         }
         put(UInt8(ascii: "]"))

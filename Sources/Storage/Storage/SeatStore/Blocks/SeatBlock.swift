@@ -1,14 +1,15 @@
 import Inventory
 import Primitives
 
-/// One row of `seat_blocks`: neighbouring seats. Buyers want seats side by side, and one row costs
-/// SQLite as much as sixty seats in it.
+/// One row of the SQLite table `seat_blocks`, which stores 64 neighbouring seats. Buyers want seats
+/// side by side, and a row costs SQLite as much as sixty seats inside it.
 ///
-/// Each seat is a letter and two numbers of a fixed width, so that SQL can read one without the
-/// others. Digits are of base 64, from `0` to `o` in ASCII order, so a page holds twice as many
-/// seats as with decimal digits.
+/// Each seat has an *image* of 15 bytes: a letter for its state, 6 digits for its version and 8 for
+/// its hold's number. For example, `h00000100000005` is held, at version 1, by hold 5. The width is
+/// fixed, so that SQL can read one seat without the others. Digits are of base 64, from `0` to `o`
+/// in ASCII order, so a page holds twice as many seats as with decimal digits.
 struct SeatBlock {
-    /// A power of two, so that the lowest bits of a seat's key are its place here.
+    /// A power of two, so that the lowest bits of a seat's key are its slot in the block.
     static let seatCount = 64
     /// The positions of the state, the version and the hold in an image.
     static let letter = 0..<1
@@ -36,10 +37,10 @@ struct SeatBlock {
         self.bytes = bytes
     }
 
-    /// Nil when this program never writes such an image.
-    func image(at place: Int) -> SeatImage? {
+    /// The seat in this slot. Nil if its bytes are not ones that `put` could have written.
+    func image(at slot: Int) -> SeatImage? {
         bytes.withUnsafeBufferPointer { bytes in
-            let image = bytes.extracting(Self.range(of: place))
+            let image = bytes.extracting(Self.range(of: slot))
             guard let state = SeatState(letter: image[0]),
                 let version = Self.number(image.extracting(Self.version)),
                 version <= UInt32.max,
@@ -50,17 +51,17 @@ struct SeatBlock {
         }
     }
 
-    mutating func put(_ image: SeatImage, at place: Int) {
+    mutating func put(_ image: SeatImage, at slot: Int) {
         bytes.withUnsafeMutableBufferPointer { bytes in
-            let text = bytes.extracting(Self.range(of: place))
+            let text = bytes.extracting(Self.range(of: slot))
             text[0] = image.state.letter
             Self.put(UInt64(image.version), to: text.extracting(Self.version))
             Self.put(image.holdNumber, to: text.extracting(Self.hold))
         }
     }
 
-    private static func range(of place: Int) -> Range<Int> {
-        let start = place * imageSize
+    private static func range(of slot: Int) -> Range<Int> {
+        let start = slot * imageSize
         return start..<start + imageSize
     }
 
@@ -77,8 +78,8 @@ struct SeatBlock {
 
     private static func put(_ number: UInt64, to digits: UnsafeMutableBufferPointer<UInt8>) {
         var rest = number
-        for place in digits.indices.reversed() {
-            digits[place] = zero + UInt8(truncatingIfNeeded: rest & (1 << digitBits - 1))
+        for index in digits.indices.reversed() {
+            digits[index] = zero + UInt8(truncatingIfNeeded: rest & (1 << digitBits - 1))
             rest >>= digitBits
         }
         invariant(rest == 0, "INV-81: \(number) has more than \(digits.count) figures")
@@ -108,7 +109,7 @@ extension SeatState {
         }
     }
 
-    /// An SQL expression for the word that a letter stands for.
+    /// An SQL expression for the name of the state that a letter stands for.
     static func word(ofLetter letter: String) -> String {
         let cases = (available.rawValue...blocked.rawValue).compactMap { SeatState(rawValue: $0) }
             .map { "WHEN '\(Character(UnicodeScalar($0.letter)))' THEN '\($0.word)'" }

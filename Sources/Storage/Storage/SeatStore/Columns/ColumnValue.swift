@@ -2,8 +2,8 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-// How columns hold the inventory's types: times as milliseconds, ids as clients see them, hashes as
-// 16 bytes, seat lists as JSON, statuses as words.
+// How SQLite's columns hold the inventory's types: times as milliseconds, ids as clients see them,
+// hashes as 16 bytes, lists of seats as JSON, and statuses by name.
 
 /// A value that can be bound to a statement's next parameter.
 protocol Parameter {

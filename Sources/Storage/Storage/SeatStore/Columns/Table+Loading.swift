@@ -1,3 +1,5 @@
+// Loads a `Table`'s rows from SQLite, using the same list of columns that writes them.
+
 import Inventory
 
 extension Table {
@@ -47,22 +49,23 @@ extension Table {
     ) throws(StoreError) {
         let found = try select(piece.connection, in: piece.range)
         while try found.step() {
-            let place = try found.place(in: rows, by: number) { "no \(noun) \($0)" }
-            try read(found, into: &rows[place])
+            let index = try found.place(in: rows, by: number) { "no \(noun) \($0)" }
+            try read(found, into: &rows[index])
         }
     }
 }
 
 extension Statement {
-    /// Reads a number, and finds the row that has it. The rows must be sorted by their numbers.
+    /// Reads a number from the next column, and returns the index of the row that has it. The rows
+    /// must be sorted by their numbers. Throws `damaged` with `reason` if there is no such row.
     func place<Row, Number: ColumnValue & Comparable>(
         in rows: [Row], by number: (Row) -> Number, orReport reason: (Number) -> String
     ) throws(StoreError) -> Int {
         let wanted: Number = try read()
-        let place = rows.partitionIndex { number($0) >= wanted }
-        guard place < rows.count, number(rows[place]) == wanted else {
+        let index = rows.partitionIndex { number($0) >= wanted }
+        guard index < rows.count, number(rows[index]) == wanted else {
             throw damaged(reason(wanted))
         }
-        return place
+        return index
     }
 }

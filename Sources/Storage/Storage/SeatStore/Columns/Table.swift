@@ -2,6 +2,9 @@ import Primitives
 
 /// A table: its `CREATE` statement, and the field of `Row` that each column holds. The statements
 /// that insert, select and delete its rows follow from that list, and so do binding and loading.
+///
+/// For example, `try column("user_id", &row.user)` gives the column's name when the SQL is built,
+/// binds `row.user` when a row is written, and assigns it when a row is read.
 final class Table<Row: Sendable>: Sendable {
     /// Passes each field to `Columns`, in the order in which the `SELECT` returns them. When a
     /// row is loaded, this replaces the fields' values.
@@ -64,8 +67,8 @@ enum Columns {
         }
     }
 
-    /// Rejects the value that was just read unless it is sound. Values that are written always are.
-    func require(_ isSound: Bool, _ reason: @autoclosure () -> String) throws(StoreError) {
-        if case .reading(let statement) = self, !isSound { throw statement.damaged(reason()) }
+    /// While reading, reports the file as damaged unless the value that was just read is valid.
+    func require(_ isValid: Bool, _ reason: @autoclosure () -> String) throws(StoreError) {
+        if case .reading(let statement) = self, !isValid { throw statement.damaged(reason()) }
     }
 }

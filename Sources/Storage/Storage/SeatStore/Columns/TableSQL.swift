@@ -1,4 +1,4 @@
-/// The statements that follow from a table's list of columns.
+/// Builds a table's `INSERT`, `SELECT` and `DELETE` statements from its list of columns.
 struct TableSQL {
     /// How `insert` behaves if the table already has a row with the key.
     enum Conflict {
@@ -32,10 +32,11 @@ struct TableSQL {
         func names(_ roles: Columns.Role...) -> [String] {
             columns.filter { roles.contains($0.role) }.map(\.name)
         }
-        func list(_ words: [String]) -> String { words.joined(separator: ", ") }
+        func list(_ items: [String]) -> String { items.joined(separator: ", ") }
         let name = String(schema.dropFirst("CREATE TABLE ".count).prefix { $0 != " " })
         let key = names(.key, .position)
 
+        // A table without a key has only one row, whose `rowid` is 1.
         let targets = (key.isEmpty ? ["rowid"] : []) + columns.map(\.name)
         let values = (key.isEmpty ? ["1"] : []) + columns.map { _ in "?" }
         let into = "INTO \(name) (\(list(targets))) VALUES (\(list(values)))"

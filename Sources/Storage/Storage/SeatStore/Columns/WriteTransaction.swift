@@ -1,12 +1,15 @@
 import Inventory
 import Primitives
 
-/// The write that is in progress. Tables change their rows through it.
+/// The open transaction that writes a batch of changes to a shard's SQLite file. Tables change
+/// their rows through it. If a stored row contradicts the state in memory, it throws a
+/// `Disagreement`.
 struct WriteTransaction {
     let statements: PreparedStatements
     let shard: ShardID
+    /// The log entries that the batch covers, for error messages.
     let indexes: ClosedRange<LogIndex>
-    /// Called every few rows.
+    /// Called every few rows, so that the writing thread can do other work during a long batch.
     let betweenRows: () -> Void
 
     /// - Returns: false if the table kept a conflicting row.
@@ -66,7 +69,7 @@ struct WriteTransaction {
         .disagreement(Disagreement(fact: fact, shard: shard, event: event, indexes: indexes))
     }
 
-    /// A row that the schema forbids is a disagreement; other errors stay as they are.
+    /// Turns a violated constraint into a disagreement. Other errors stay as they are.
     func classified(_ error: StoreError) -> StoreError {
         switch error {
         case .sqlite(let failure) where failure.kind == .constraint:

@@ -3,10 +3,10 @@ import Primitives
 
 /// The formats of a shard's file, and how a file goes from one to the next.
 ///
-/// A file holds its `CREATE` statements byte for byte, comments included, and every start compares
-/// them. So the statements of a released format never change. Each later format is a further step,
-/// which a file takes when it first gets rows that need it. Until then the previous version can
-/// still open the file, so an upgrade can be undone.
+/// A file holds its `CREATE` statements byte for byte, comments included, and every startup
+/// compares them. So the statements of a released format never change. Each later format is a
+/// further step, which a file takes when it first gets rows that need it. Until then the previous
+/// version can still open the file, so an upgrade can be undone.
 package struct FileFormat: Sendable {
     /// The statements that the next format adds. They must not change the rows' content, or the
     /// digest would be wrong.
@@ -45,8 +45,9 @@ package struct FileFormat: Sendable {
             })
     }()
 
-    /// From level 11 on, each feature level has one format. A file takes it with the first field of
-    /// that level, because an older program would report the unknown field as damage.
+    /// The format for a feature level: 19 for level 11, and so on. From level 11 on, each level has
+    /// one format. A file is converted when it gets the first field of that level, because an older
+    /// program would report the unknown field as damage.
     private static func number(of level: FeatureLevel) -> Int { Int(level.rawValue) + 8 }
 
     /// The steps to format 9, format 10, and so on.
@@ -71,10 +72,10 @@ package struct FileFormat: Sendable {
         }
     }
 
-    /// The first format, from `found` on, that has space for the rows.
+    /// The lowest format, from `found` on, that has the tables for these rows.
     func number(for deltas: [ShardDelta], from found: Int) -> Int {
-        let last = steps.indices.last { place in
-            place >= found - Self.released && deltas.contains { steps[place].isNeeded($0.changes) }
+        let last = steps.indices.last { index in
+            index >= found - Self.released && deltas.contains { steps[index].isNeeded($0.changes) }
         }
         return last.map { Self.released + $0 + 1 } ?? found
     }

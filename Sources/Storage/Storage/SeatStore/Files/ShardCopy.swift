@@ -6,9 +6,10 @@ package enum CopyDecision: Hashable, Sendable {
     case end
 }
 
-/// One shard's rows as they were at one moment: a read transaction on a connection of its own,
-/// which sees that moment for as long as it lasts (sqlite.org/wal.html, "Concurrency"). It may be
-/// made on one thread and used on another.
+/// Copies a shard's SQLite file for a snapshot or a backup, while the node keeps writing to it.
+///
+/// It holds a read transaction on a connection of its own, and so sees the rows as they were when
+/// it began (sqlite.org/wal.html, "Concurrency"). It may be made on one thread and used on another.
 package final class ShardCopy {
     package let shard: ShardID
     /// The last log entry whose changes it has.
@@ -24,7 +25,8 @@ package final class ShardCopy {
     package let loadingBytes: Int
     private let source: Connection
 
-    /// The memory that `ShardStore.findDamage` needs for it: a piece, and the small tables.
+    /// The memory that `ShardStore.findDamage` needs for the file: 24 MiB for the rows that it
+    /// reads at once, and an estimate for the small tables, which it reads whole.
     package var checkingBytes: Int { shard.isSystem ? loadingBytes : 24 << 20 + loadingBytes / 32 }
 
     /// The number of bytes that one step copies.

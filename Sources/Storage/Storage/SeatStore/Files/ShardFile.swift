@@ -1,6 +1,7 @@
 import Primitives
 
-/// Opens and creates shards' files, with their settings, schema and identity.
+/// Opens or creates a shard's SQLite file, checks that it has the expected owner, format and
+/// schema, and applies the connection's settings.
 enum ShardFile {
     /// Throws `wrongFile` for the file of another cluster, node or shard, or of a newer version.
     /// - Returns: the file, and its format.
@@ -129,13 +130,15 @@ enum ShardFile {
         }
     }
 
+    /// Applies the settings for writing:
+    ///
     /// - `synchronous = NORMAL`: a commit is not synced. A power cut may undo the last transactions
     ///   as a whole (sqlite.org/pragma.html#pragma_synchronous), and the Raft log has them.
     /// - `wal_autocheckpoint = 0`: only `ShardStore.checkpoint` checkpoints, so that its end is
     ///   known.
     /// - `secure_delete = OFF`: Debian's library turns it on, and overwrites freed cells for
     ///   nothing. Only `AddedFieldsTable` needs it.
-    /// - `ignore_check_constraints = ON`: this program writes only words of enumerations and JSON
+    /// - `ignore_check_constraints = ON`: this program writes only names of enumerations and JSON
     ///   into these columns. The constraints are for other writers, and for SQLite's check of a
     ///   file.
     private static func configure(_ connection: Connection) throws(StoreError) {
@@ -152,6 +155,7 @@ enum ShardFile {
             PRAGMA secure_delete = OFF;
             PRAGMA ignore_check_constraints = ON;
             """)
+        // A first read makes SQLite open the WAL, which `syncIncrementally` needs.
         _ = try isEmpty(connection)
         try connection.syncIncrementally()
     }

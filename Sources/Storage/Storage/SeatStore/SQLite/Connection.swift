@@ -20,7 +20,8 @@ final class Connection {
     private let handle: OpaquePointer
     private var syncedFiles: [IncrementallySyncedFile] = []
 
-    /// SQLite refuses this once it is in use, and is only a little slower without it.
+    /// Turns off SQLite's memory statistics, once for the process. SQLite refuses that once it is
+    /// in use, and is then only a little slower.
     private static let countsNoMemory = holdfast_sqlite3_count_no_memory() == SQLITE_OK
 
     init(path: String, mode: StoreMode) throws(StoreError) {
@@ -163,7 +164,7 @@ final class Connection {
     /// The connection's latest error, which `code` announced.
     func failure(_ code: Int32, _ sql: String) -> StoreError {
         // After a failed sync the kernel may show pages that are not on the disk. Closing the last
-        // connection would copy them and remove the WAL, which the next start needs.
+        // connection would copy them and remove the WAL, which the next startup needs.
         leaveWAL()
         return .sqlite(
             SQLiteError(

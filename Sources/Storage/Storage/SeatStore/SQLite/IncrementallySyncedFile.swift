@@ -8,7 +8,8 @@ import Primitives
 ///
 /// This replaces the file's methods (sqlite.org/c3ref/io_methods.html), and must outlive the file.
 final class IncrementallySyncedFile {
-    /// The file's `pMethods` points to this. `present` comes first, because SQLite reads only that.
+    /// The file's `pMethods` points to this. The methods in use (`present`) must come first,
+    /// because SQLite reads the struct as a `sqlite3_io_methods`.
     private struct Methods {
         var present: sqlite3_io_methods
         let original: sqlite3_io_methods

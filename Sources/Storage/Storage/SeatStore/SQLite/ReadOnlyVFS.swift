@@ -46,7 +46,7 @@ enum ReadOnlyVFS {
         let opened = base.pointee.xOpen(
             base, isMissingWAL ? characters(of: "/dev/null") : path, file, reading, outFlags)
         // SQLite skips CHECK constraints of a database that it knows to be read-only, and would not
-        // notice damage to them that a start finds. So it is told that it may write. The descriptor
+        // notice damage to them that startup finds. So it is told that it may write. The descriptor
         // refuses writes all the same.
         if flags & SQLITE_OPEN_MAIN_DB != 0 { outFlags?.pointee = flags }
         return opened

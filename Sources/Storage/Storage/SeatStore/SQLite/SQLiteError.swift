@@ -68,8 +68,8 @@ extension SQLiteError.Kind {
 
     /// SQLITE_IOERR_SHMSIZE, a macro that Swift can't read: no space for the `-shm` file.
     private static let sharedMemoryTooSmall = SQLITE_IOERR | 19 << 8
-    /// Calls that may be repeated after a full disk: SQLITE_CANTOPEN, SQLITE_IOERR_WRITE, _TRUNCATE
-    /// and _SHMOPEN. No sync is among them.
+    /// The codes of calls that may be repeated once a full disk has space again: SQLITE_CANTOPEN,
+    /// SQLITE_IOERR_WRITE, _TRUNCATE and _SHMOPEN. A failed sync is never repeated.
     private static let repeatable = [
         SQLITE_CANTOPEN, SQLITE_IOERR | 3 << 8, SQLITE_IOERR | 6 << 8, SQLITE_IOERR | 18 << 8,
     ]

@@ -1,6 +1,7 @@
 import CSQLite
 
-/// A release of SQLite's library.
+/// A version of the SQLite library. Holdfast uses the system's library, so it checks that the
+/// version is new enough.
 package struct SQLiteVersion: Sendable, CustomStringConvertible {
     /// The value of `sqlite3_libversion_number`: 3037002 is 3.37.2.
     let number: Int32

@@ -1,8 +1,8 @@
 import Primitives
 import CSQLite
 
-/// A prepared statement. Parameters are bound and columns read in order, from the first. A count
-/// detects a parameter that is missing or bound twice.
+/// A prepared SQLite statement. Each `bind` fills the next parameter, and each read takes the next
+/// column, so callers pass no indexes. A count detects a parameter that is missing or bound twice.
 final class Statement {
     private let connection: Connection
     private let handle: OpaquePointer

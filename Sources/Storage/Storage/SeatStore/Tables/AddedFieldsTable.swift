@@ -2,7 +2,9 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// The fields of an event shard's rows that have no column in the row's own table.
+/// Stores the fields that were added to a row after its table was released, because a released
+/// table can't get new columns. Each row with such fields has one JSON object here. For example,
+/// (`events`, 3, `{"ends_at":…}`) has the end of event number 3.
 enum AddedFieldsTable: TableGroup {
     static let format = 13
     static let schema = """
@@ -16,6 +18,8 @@ enum AddedFieldsTable: TableGroup {
 
     static func isNeeded(for changes: RowChanges) -> Bool { changes.levelOfAddedFields > .first }
 
+    /// Writes the added fields of a batch's rows, and deletes those of deleted rows.
+    ///
     /// This table has people's names. SQLite leaves deleted and moved cells in the file, and
     /// backups copy whole pages, so every write here overwrites what it frees.
     static func saveAddedFields(
@@ -79,16 +83,16 @@ enum AddedFieldsTable: TableGroup {
             """)
         found.bind(word: Row.table)
         range.bind(to: found)
-        var place = 0
+        var index = 0
         while try found.step() {
             let (number, text) = (try UInt64(from: found), TextBytes(from: found))
-            while place < rows.count, rows[place].rowKey < .number(number) { place += 1 }
-            guard place < rows.count, rows[place].rowKey == .number(number) else {
+            while index < rows.count, rows[index].rowKey < .number(number) { index += 1 }
+            guard index < rows.count, rows[index].rowKey == .number(number) else {
                 found.rewind()
                 found.skip()
                 throw found.damaged("no row \(number) in \(Row.table)")
             }
-            try found.read(text, into: &rows[place])
+            try found.read(text, into: &rows[index])
         }
     }
 }
@@ -121,10 +125,10 @@ enum SystemFieldsTable: TableGroup {
         let found = try connection.prepare(
             "SELECT fields FROM system_fields WHERE table_name = ? AND row_key = ?")
         func loadFields<Row: ExtensibleRow>(into rows: inout [Row]) throws(StoreError) {
-            for place in rows.indices {
+            for index in rows.indices {
                 found.bind(word: Row.table)
-                let text: TextBytes? = try found.firstValue(for: rows[place].rowKey)
-                if let text { try found.read(text, into: &rows[place]) }
+                let text: TextBytes? = try found.firstValue(for: rows[index].rowKey)
+                if let text { try found.read(text, into: &rows[index]) }
             }
         }
         try loadFields(into: &image.venues)
@@ -133,6 +137,7 @@ enum SystemFieldsTable: TableGroup {
     }
 }
 
+/// Stores each row's added fields, or deletes them if none is set.
 private struct FieldsWriter: RowsVisitor {
     let insert, delete, deleteRange: Statement
 

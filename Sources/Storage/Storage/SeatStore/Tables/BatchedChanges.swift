@@ -1,7 +1,9 @@
 import Inventory
 import Primitives
 
-// Reduces a batch of deltas to the last state of each row, sorted as on disk.
+// Reduces a batch of changes to the last state of each row, sorted as on disk, so that each row is
+// written once. For example, a seat that was held and then booked in one batch becomes one step
+// from available to booked.
 
 /// A batch's effect on one seat: the image before its first change, and after its last.
 struct SeatStep {
@@ -16,7 +18,7 @@ struct SeatStep {
 func joinSeatChains(
     _ deltas: [ShardDelta], _ transaction: WriteTransaction
 ) throws(StoreError) -> [SeatStep] {
-    /// A change's place in the batch, which is sorted instead of the larger change.
+    /// A change's position in the batch. These are sorted instead of the changes, which are larger.
     struct Place: Comparable {
         var seat: UInt64
         var delta: Int32
@@ -25,29 +27,29 @@ func joinSeatChains(
             (a.seat, a.delta, a.change) < (b.seat, b.delta, b.change)
         }
     }
-    var places: [Place] = []
-    places.reserveCapacity(deltas.reduce(0) { $0 + $1.changes.seats.count })
+    var positions: [Place] = []
+    positions.reserveCapacity(deltas.reduce(0) { $0 + $1.changes.seats.count })
     for (delta, changes) in deltas.lazy.map(\.changes.seats).enumerated() {
-        for (position, change) in changes.enumerated() {
-            places.append(
+        for (offset, change) in changes.enumerated() {
+            positions.append(
                 Place(
                     seat: SeatAddress(eventNumber: change.eventNumber, seat: change.seat).key,
-                    delta: Int32(delta), change: Int32(position)))
+                    delta: Int32(delta), change: Int32(offset)))
         }
     }
-    places.sort()
+    positions.sort()
 
     var steps: [SeatStep] = []
-    steps.reserveCapacity(places.count)
+    steps.reserveCapacity(positions.count)
     var current: UInt64?
-    for place in places {
-        let change = deltas[Int(place.delta)].changes.seats[Int(place.change)]
+    for position in positions {
+        let change = deltas[Int(position.delta)].changes.seats[Int(position.change)]
         let address = SeatAddress(eventNumber: change.eventNumber, seat: change.seat)
         guard change.after.version == change.before.version &+ 1 else {
             throw transaction.disagreement(
                 .versionStep(address, from: change.before.version, to: change.after.version))
         }
-        if place.seat == current {
+        if position.seat == current {
             let end = steps[steps.count - 1].after
             guard end == change.before else {
                 throw transaction.disagreement(
@@ -57,13 +59,13 @@ func joinSeatChains(
         } else {
             steps.append(
                 SeatStep(address: address, before: change.before, after: change.after))
-            current = place.seat
+            current = position.seat
         }
     }
     return steps
 }
 
-/// A row's place in the batch.
+/// A row's position in the batch.
 private struct RowPlace {
     var number: UInt64
     var delta: Int
@@ -74,18 +76,18 @@ private struct RowPlace {
 func lastRows<Row>(
     _ deltas: [ShardDelta], _ rows: (RowChanges) -> [Row], number: (Row) -> UInt64
 ) -> [Row] {
-    var places: [RowPlace] = []
+    var positions: [RowPlace] = []
     for (delta, changes) in deltas.lazy.map(\.changes).enumerated() {
-        for (position, row) in rows(changes).enumerated() {
-            places.append(RowPlace(number: number(row), delta: delta, row: position))
+        for (offset, row) in rows(changes).enumerated() {
+            positions.append(RowPlace(number: number(row), delta: delta, row: offset))
         }
     }
-    places.sort { ($0.number, $0.delta, $0.row) < ($1.number, $1.delta, $1.row) }
+    positions.sort { ($0.number, $0.delta, $0.row) < ($1.number, $1.delta, $1.row) }
     var last: [RowPlace] = []
-    last.reserveCapacity(places.count)
-    for place in places {
-        if last.last?.number == place.number { last.removeLast() }
-        last.append(place)
+    last.reserveCapacity(positions.count)
+    for position in positions {
+        if last.last?.number == position.number { last.removeLast() }
+        last.append(position)
     }
     return last.map { rows(deltas[$0.delta].changes)[$0.row] }
 }

@@ -1,17 +1,23 @@
 import Inventory
 import Primitives
 
-/// Cross-checks `booked_seats` at a start. It must have the seats that are booked by their own
-/// rows, and the owners that the confirmed orders name. Takes one pass over a shard's pieces.
+/// Checks at startup that three records of who owns a seat agree: the table `booked_seats`, the
+/// states of the seats, and the orders.
+///
+/// Every seat whose state is `booked` must have a row in `booked_seats`, and no other seat may have
+/// one. That row must name the confirmed order that lists the seat. Pass each piece of the shard to
+/// `check`, and then call `finish`.
 struct BookedSeatsCheck {
-    /// Archived and purged events that have rows there. Released programs wrote those rows again
-    /// when one of the event's orders changed. The seats are no longer for sale.
+    /// Archived and purged events that still have rows in `booked_seats`. Earlier versions wrote
+    /// those rows again when one of the event's orders changed. They are ignored, because the seats
+    /// are no longer for sale.
     let strays: Set<UInt32>
     private let connection: Connection
     private let present: Set<UInt32>
-    /// In the order of event and seat. The order's number becomes zero once the order is found.
+    /// The rows of `booked_seats`, sorted by event and seat. A row's order number is set to zero
+    /// once that order has been seen.
     private var booked: [BookedSeat]
-    /// The first row whose seat hasn't been seen.
+    /// The index in `booked` of the first row whose seat hasn't been seen.
     private var next = 0
 
     init(of image: ShardImage, _ connection: Connection) throws(StoreError) {
@@ -26,7 +32,8 @@ struct BookedSeatsCheck {
         self.connection = connection
     }
 
-    /// Seats must come in the order of their events.
+    /// Checks the seats and orders in a piece of the shard. Pieces of seats must come in event
+    /// order.
     mutating func check(_ piece: ShardImage) throws(StoreError) {
         for (eventNumber, images) in piece.seats {
             for (position, image) in images.enumerated() where image.state == .booked {
@@ -44,11 +51,11 @@ struct BookedSeatsCheck {
         where order.status == .confirmed && present.contains(order.eventNumber) {
             for seat in order.seats {
                 let address = SeatAddress(eventNumber: order.eventNumber, seat: seat)
-                let place = booked.partitionIndex { $0.address.key >= address.key }
-                guard place < booked.count,
-                    booked[place] == BookedSeat(address: address, orderNumber: order.number)
+                let index = booked.partitionIndex { $0.address.key >= address.key }
+                guard index < booked.count,
+                    booked[index] == BookedSeat(address: address, orderNumber: order.number)
                 else { throw connection.damaged("order \(order.number) does not own \(address)") }
-                booked[place].orderNumber = 0
+                booked[index].orderNumber = 0
             }
         }
     }

@@ -1,8 +1,9 @@
 import Inventory
 import Primitives
 
-/// Sellers' payments, partly cancelled orders, failed refunds, prices of single seats, and the feed
-/// of changes.
+/// The SQLite tables that file format 9 added: sellers' payments, partly cancelled orders, failed
+/// refunds, prices of single seats, and the feed of changes. The first three add columns to rows of
+/// older tables, whose definitions can't change.
 enum CheckoutTables: TableGroup {
     static let format = 9
     static let schema = [

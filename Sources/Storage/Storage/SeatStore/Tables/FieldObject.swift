@@ -1,3 +1,6 @@
+// Reads a record's fields from the JSON that `FieldsJSON` has written. SQLite stores wishes that
+// way, and the fields that were added to released rows.
+
 import HTTPProtocol
 import Inventory
 import Primitives
@@ -60,10 +63,10 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
     private mutating func take(_ name: StaticString) -> JSONValue? {
         last = name
         let bytes = UnsafeBufferPointer(start: name.utf8Start, count: name.utf8CodeUnitCount)
-        let place = unread.firstIndex {
+        let index = unread.firstIndex {
             $0.key.utf8.count == bytes.count && $0.key.utf8.elementsEqual(bytes)
         }
-        return place.map { unread.remove(at: $0).value }
+        return index.map { unread.remove(at: $0).value }
     }
 
     private mutating func take<Value>(
@@ -147,14 +150,14 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
             .map { SeatIndex($0) }
         try require(value.count == elements.count)
     }
-    mutating func word<Word: RawRepresentable<UInt8>>(
-        _ name: StaticString, _ value: inout Word
+    mutating func word<Case: RawRepresentable<UInt8>>(
+        _ name: StaticString, _ value: inout Case
     ) throws(FieldFault) {
         value = try take(name) {
-            $0.integer.flatMap { UInt8(exactly: $0) }.flatMap { Word(rawValue: $0) }
+            $0.integer.flatMap { UInt8(exactly: $0) }.flatMap { Case(rawValue: $0) }
         }
     }
-    mutating func require(_ isSound: Bool) throws(FieldFault) {
-        guard isSound else { throw FieldFault(name: "\(last)") }
+    mutating func require(_ isValid: Bool) throws(FieldFault) {
+        guard isValid else { throw FieldFault(name: "\(last)") }
     }
 }

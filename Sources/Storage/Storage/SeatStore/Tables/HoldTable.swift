@@ -1,7 +1,8 @@
 import Inventory
 import Primitives
 
-/// Holds. This is the busiest table, so it has no index of ids. Holds are looked up in memory.
+/// The SQLite table for holds, which stores them in blocks of 16 (`HoldBlock`). It is the busiest
+/// table, so it has no index of ids. Holds are looked up in memory.
 enum HoldTable: OriginalTableGroup {
     static let schema = blocks.schema
 
@@ -21,7 +22,7 @@ enum HoldTable: OriginalTableGroup {
         try column("holds", &row.block)
     }
 
-    /// A query takes a second for each 100,000 holds in the file.
+    /// Views for people who inspect the file. A query takes a second for each 100,000 holds.
     static let views = """
         CREATE VIEW holds AS
             -- All that live, and ended ones for as long as a retry is answered.
@@ -45,7 +46,7 @@ enum HoldTable: OriginalTableGroup {
 
     private static var columns: String {
         HoldRow.columns.enumerated()
-            .map { place, name in "json_extract(value, '$[\(place)]') AS \(name)" }
+            .map { index, name in "json_extract(value, '$[\(index)]') AS \(name)" }
             .joined(separator: ",\n            ")
     }
 
@@ -56,8 +57,8 @@ enum HoldTable: OriginalTableGroup {
 
     /// An SQL expression for one of a hold's columns, in a query that has the hold's row.
     static func column(_ name: String, of hold: String, in block: String) -> String {
-        let place = HoldRow.columns.firstIndex(of: name) ?? { invariantFailure("no \(name)") }()
-        let path = "'$[' || (\(hold) % \(HoldBlock.holdCount)) || '][\(place)]'"
+        let index = HoldRow.columns.firstIndex(of: name) ?? { invariantFailure("no \(name)") }()
+        let path = "'$[' || (\(hold) % \(HoldBlock.holdCount)) || '][\(index)]'"
         return "json_extract(\(block).holds, \(path))"
     }
 
@@ -112,8 +113,8 @@ enum HoldTable: OriginalTableGroup {
     static func load(_ piece: Piece, into image: inout ShardImage) throws(StoreError) {
         guard piece.table == .holds else { return }
         try blocks.forEach(piece.connection, in: piece.range) { row, found throws(StoreError) in
-            for (place, line) in row.block.lines.enumerated() where line != HoldBlock.nothing {
-                let number = row.first + UInt64(place)
+            for (index, line) in row.block.lines.enumerated() where line != HoldBlock.nothing {
+                let number = row.first + UInt64(index)
                 guard let hold = HoldRow(json: line, number: number) else {
                     throw found.damaged("hold number \(number) can't be read")
                 }

@@ -1,7 +1,8 @@
 import Inventory
 import Primitives
 
-/// One row that says whose file this is, and which log entry its rows have reached.
+/// The table `meta` in each shard's SQLite file. Its only row says which cluster, node and shard
+/// the file belongs to, and which log entry its rows have reached.
 enum MetaTable {
     /// `PRAGMA application_id`, by which file(1) and this program recognise the file: "hfst".
     static let applicationID = 0x6866_7374

@@ -1,8 +1,10 @@
 import Inventory
 import Primitives
 
-/// Orders, and `booked_seats`: the seats that confirmed orders own. That table guards against an
-/// oversell independently of the seats' rows, because it is written from the orders' own lists.
+/// The SQLite tables for orders, and for the seats that confirmed orders own (`booked_seats`).
+///
+/// The primary key of `booked_seats` makes SQLite itself refuse to sell a seat twice. That check is
+/// independent of the seats' own rows, because the table is written from the orders' lists.
 enum OrderTable: OriginalTableGroup {
     static let schema = orders.schema + bookedSeats.schema
 

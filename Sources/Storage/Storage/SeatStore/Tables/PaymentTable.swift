@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-/// Payments. An order can have any number of them.
+/// The SQLite table for payments. Each attempt to pay for an order is one row.
 enum PaymentTable: OriginalTableGroup {
     static let schema = payments.schema
 

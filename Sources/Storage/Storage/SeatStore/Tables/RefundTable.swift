@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-/// Refunds: money that goes back to buyers.
+/// The SQLite table for refunds: the money that is due back to buyers, or has been returned.
 enum RefundTable: OriginalTableGroup {
     static let schema = refunds.schema
 

@@ -1,8 +1,12 @@
 import Inventory
 import Primitives
 
-/// Seats that were ever held or blocked, and their neighbours. They change only by compare-and-set.
-/// Any other seat of an event is available at version 0, and takes no space.
+/// The SQLite table for the states of seats, which stores them in blocks of 64 (`SeatBlock`). A
+/// block exists once one of its seats was held or blocked. Any other seat is available at version
+/// 0, and takes no space.
+///
+/// A seat changes only by compare-and-set: its stored *image* (state, version and hold) must be the
+/// one that the change started from.
 enum SeatTable: OriginalTableGroup {
     static let schema = blocks.schema
 
@@ -53,7 +57,7 @@ enum SeatTable: OriginalTableGroup {
         HoldTable.column(column, of: "s.hold_no", in: "h")
     }
 
-    /// A common table expression with the places in a row, to be joined with `seat_blocks`.
+    /// A common table expression with the slots 0…63 of a block, to be joined with `seat_blocks`.
     static var places: String {
         let values = (0..<SeatBlock.seatCount).map { "(\($0))" }.joined(separator: ", ")
         return "places (place) AS (VALUES \(values))"
@@ -71,13 +75,13 @@ enum SeatTable: OriginalTableGroup {
 
     /// An SQL expression for the number that these digits make.
     private static func number(_ range: Range<Int>) -> String {
-        range.map { place in
-            let bits = SeatBlock.digitBits * (range.upperBound - 1 - place)
-            return "(unicode(\(part(place..<place + 1))) - 48 << \(bits))"
+        range.map { offset in
+            let bits = SeatBlock.digitBits * (range.upperBound - 1 - offset)
+            return "(unicode(\(part(offset..<offset + 1))) - 48 << \(bits))"
         }.joined(separator: " + ")
     }
 
-    /// An SQL expression for a part of the image at `place`.
+    /// An SQL expression for some bytes of the image in the slot that the column `place` names.
     private static func part(_ range: Range<Int>) -> String {
         "substr(images, \(SeatBlock.imageSize) * place + \(range.lowerBound + 1), \(range.count))"
     }
@@ -140,9 +144,9 @@ enum SeatTable: OriginalTableGroup {
             let first = SeatAddress(key: row.key)
             while event < seats.count, seats[event].eventNumber < first.eventNumber { event += 1 }
             let isKnown = event < seats.count && seats[event].eventNumber == first.eventNumber
-            for place in 0..<SeatBlock.seatCount {
-                let seat = Int(first.seat.rawValue) + place
-                guard let image = row.block.image(at: place) else {
+            for slot in 0..<SeatBlock.seatCount {
+                let seat = Int(first.seat.rawValue) + slot
+                guard let image = row.block.image(at: slot) else {
                     throw found.damaged("seat \(seat) of event number \(first.eventNumber)")
                 }
                 guard image != .initial else { continue }

@@ -1,7 +1,8 @@
 import Inventory
 import Primitives
 
-/// The tables that a shard's file has in one format.
+/// Lists all tables of a shard's SQLite file, and saves and loads them in the right order. An
+/// instance has the tables that exist in one `FileFormat`.
 struct ShardTables {
     /// Groups are created, saved and loaded in this order, so a group may build on earlier ones.
     static let ofEvents: [any TableGroup.Type] = [

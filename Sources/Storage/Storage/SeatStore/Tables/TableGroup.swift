@@ -1,7 +1,10 @@
 import Inventory
 
-/// Tables that a file gets together, and the rows that belong in them. `ShardTables` lists all
-/// groups. A group implements only the functions that it needs.
+/// Related SQLite tables that one `FileFormat` adds to a shard's file, with the code that saves and
+/// loads their rows. `ShardTables` lists all groups. A group implements only the functions that it
+/// needs.
+///
+/// A write saves a *batch* of *deltas*, each with the row changes of some log entries.
 protocol TableGroup: SendableMetatype {
     /// The file format that added the tables.
     static var format: Int { get }

@@ -1,3 +1,7 @@
+// Splits a large table into *pieces*, which are ranges of keys, so that a shard can be loaded
+// without having all its rows in memory at once. With `rowsMax` 4,096, for example, 10,000 orders
+// are read in three pieces.
+
 import Inventory
 import Primitives
 
@@ -10,10 +14,13 @@ struct KeyRange {
 
     init(first: Int64 = .min, last: Int64 = .max) { (self.first, self.last) = (first, last) }
 
-    /// - Parameter keys: rising.
+    /// Exactly these keys.
+    /// - Parameter keys: sorted, without repetition.
     init(only keys: [Int64]) {
+        // Without keys, the range is from 1 to 0, which matches nothing.
         self.init(first: keys.first ?? 1, last: keys.last ?? 0)
-        only = last &- first &+ 1 == keys.count ? nil : keys
+        let hasNoGaps = last &- first &+ 1 == keys.count
+        only = hasNoGaps ? nil : keys
     }
 
     /// An SQL condition, whose parameters `bind` fills.
@@ -36,8 +43,9 @@ struct Piece {
 }
 
 extension GrowingTable {
-    /// The rows that a start reads. Unless some are shelved, the ranges cover all keys, so that
-    /// stray rows in related tables are found too.
+    /// The pieces of this table that startup reads. It skips cold orders, which are loaded on
+    /// demand. In a file without them, the ranges cover all keys, so that stray rows in related
+    /// tables are found too.
     /// - Parameter rowsMax: roughly how many rows a piece may have.
     func pieces(
         rowsMax: Int, _ connection: Connection, format: Int
@@ -61,6 +69,7 @@ extension GrowingTable {
         return pieces
     }
 
+    /// The file format that added the table.
     var firstFormat: Int {
         switch self {
         case .seats, .holds, .orders, .payments, .refunds: FileFormat.released
@@ -69,7 +78,8 @@ extension GrowingTable {
         }
     }
 
-    /// The table and column of the keys, and the number of rows that each key stands for.
+    /// The table and the column that have the keys, and an SQL expression for how many rows one key
+    /// counts as. Seats are loaded by whole events, and are so small that 16 count as one row.
     var keys: (table: String, key: String, weight: String) {
         switch self {
         case .seats: ("events", "event_no", "seat_count / 16")

@@ -1,8 +1,9 @@
 import Inventory
 import Primitives
 
-/// Exchanged seats, and orders that were handed over. A venue with aisles, accessible seats or
-/// standing places needs this format, too.
+/// The SQLite tables for the *terms* of holds and orders: details that few of them have, such as
+/// exchanged seats or a new holder. A venue with aisles, accessible seats or standing places needs
+/// this file format too, although it has no rows here.
 enum TermsTables: TableGroup {
     static let format = 12
     static let schema = holdTerms.schema + orderTerms.schema

@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-/// A record of who changed what in each event.
+/// The SQLite table for each event's log, the audit trail that says who changed what.
 enum EventLogTable: TableGroup {
     static let format = 13
     static let schema = log.schema

@@ -6,7 +6,7 @@ import Wire
 
 @testable import Storage
 
-struct CutTests {
+struct CompactionTests {
     typealias Fixture = LogFixture
 
     private func longLog() throws -> Fixture.Log {
@@ -17,8 +17,8 @@ struct CutTests {
     }
 
     /// The floor is the first entry that the shards have not made durable. Neither it nor any later
-    /// entry may be cut.
-    @Test func noEntryAtOrAboveTheFloorIsCut() throws {
+    /// entry may be compacted.
+    @Test func noEntryAtOrAboveTheFloorIsCompacted() throws {
         for floor in UInt64(1)...80 {
             var log = try longLog()
             try log.cut(below: LogIndex(floor))
@@ -52,7 +52,7 @@ struct CutTests {
         #expect(try log.read(from: log.base.index.next, bytesMax: 0).count == 1)
     }
 
-    @Test func optionalEntriesAreCutOnlyAboveTheSizeLimit() throws {
+    @Test func optionalEntriesAreCompactedOnlyAboveTheSizeLimit() throws {
         var log = try longLog()
         let bytes = log.bytes
         try log.cut(shouldGo: .zero, mayGo: LogIndex(70), bytesMax: bytes)
@@ -68,7 +68,7 @@ struct CutTests {
         #expect(try log.allEntries().last?.index == LogIndex(80))
     }
 
-    @Test func theCurrentSegmentIsNeverCut() throws {
+    @Test func theCurrentSegmentIsNeverCompacted() throws {
         var log = try longLog()
         try log.cut(below: LogIndex(1_000))
         #expect(log.segments.count == 1)
@@ -95,7 +95,7 @@ struct CutTests {
         }
     }
 
-    @Test func startFinishesInterruptedCutOfTruncatedSegments() throws {
+    @Test func startupFinishesInterruptedCompactionOfTruncatedSegments() throws {
         for operation in 1...12 {
             for seed in UInt64(0)..<10 {
                 var log = try Fixture.newLog()

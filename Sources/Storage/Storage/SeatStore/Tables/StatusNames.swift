@@ -1,6 +1,7 @@
 package import Inventory
 
-/// A status that the tables spell as a word. Raw values count from zero without a gap.
+/// A status that SQLite's tables store by name, such as `payment_pending`. Its raw values must
+/// count from zero without a gap, because a name is found by trying them in turn.
 package protocol StatusWord: RawRepresentable where RawValue == UInt8 {
     /// The same as in the HTTP API.
     var word: StaticString { get }

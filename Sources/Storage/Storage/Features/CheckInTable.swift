@@ -1,20 +1,25 @@
 import Inventory
 import Primitives
 
-/// Guests whom a scanner without a network let in with a cancelled ticket.
-enum VoidCheckInTable: TableGroup {
-    static let format = 18
+/// The SQLite table for check-ins, the ticket scans that have let a guest in. A `CheckInRow` has
+/// all of a seat's check-ins, and the table has one row for each. They are deleted when the event
+/// is archived.
+enum CheckInTable: TableGroup {
+    static let format = 14
     static let schema = checkIns.schema
 
     private static let checkIns = Table(
         """
-        CREATE TABLE void_check_ins (
+        CREATE TABLE check_ins (
             event_no       INTEGER NOT NULL,
             seat_no        INTEGER NOT NULL,
             check_in_no    INTEGER NOT NULL, -- from 0, among the seat's latest ones
+            order_no       INTEGER NOT NULL,
             admitted_at_ms INTEGER NOT NULL,
             gate           TEXT,
             scan_id        TEXT,
+            left_at_ms     INTEGER,
+            is_duplicate   INTEGER NOT NULL, -- 1 if the ticket was in use
             PRIMARY KEY (event_no, seat_no, check_in_no)
         ) STRICT, WITHOUT ROWID;
         """,
@@ -27,20 +32,20 @@ enum VoidCheckInTable: TableGroup {
         try column("event_no", &row.ticket.eventNumber, .key)
         try column("seat_no", &row.ticket.seat.rawValue, .key)
         try column("check_in_no", &row.number, .key)
+        try column("order_no", &row.ticket.orderNumber)
         try column("admitted_at_ms", &row.checkIn.at)
         try column("gate", &row.checkIn.gate)
         try column("scan_id", &row.checkIn.scanID)
+        try column("left_at_ms", &row.checkIn.leftAt)
+        try column("is_duplicate", &row.checkIn.isDuplicate)
     }
 
-    static func isNeeded(for changes: RowChanges) -> Bool {
-        changes.features.checkIns.contains { !$0.voids.isEmpty }
-    }
+    static func isNeeded(for changes: RowChanges) -> Bool { !changes.features.checkIns.isEmpty }
 
-    /// A seat never loses all of them before its event is archived.
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
-        for row in changes.features.checkIns where !row.voids.isEmpty {
+        for row in changes.features.checkIns {
             try transaction.delete(from: checkIns, row.eventNumber, row.seat.rawValue)
-            for (number, checkIn) in row.voids.enumerated() {
+            for (number, checkIn) in row.checkIns.enumerated() {
                 try transaction.save((row, number, checkIn), in: checkIns)
             }
         }
@@ -51,11 +56,14 @@ enum VoidCheckInTable: TableGroup {
     }
 
     static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
-        var rows = image.features.checkIns
+        var tickets: [CheckInRow] = []
         try checkIns.forEach(connection) { row, _ in
-            let place = rows.makePlace(for: row.ticket)
-            rows[place].voids.append(row.checkIn)
+            let last = tickets.last.map { ($0.eventNumber, $0.seat) }
+            if last?.0 != row.ticket.eventNumber || last?.1 != row.ticket.seat {
+                tickets.append(row.ticket)
+            }
+            tickets[tickets.count - 1].checkIns.append(row.checkIn)
         }
-        image.features.checkIns = rows
+        image.features.checkIns = tickets
     }
 }

@@ -1,9 +1,12 @@
 import Inventory
 import Primitives
 
-/// The waiting room's tables. A million people may join in a minute, so consecutive places share a
-/// row. No place is written twice, because its state follows from its number. Tickets and user
-/// digests are stored big-endian, whereas `ByteWriter` writes little-endian.
+/// The SQLite tables for waiting rooms: their settings, each buyer's *place*, and the groups of
+/// people who are admitted now.
+///
+/// A million people may join in a minute, so consecutive places share a row. No place is written
+/// twice, because its state follows from its number. Tickets and user digests are stored
+/// big-endian, so they are byte-swapped for `ByteWriter`, which writes little-endian.
 enum QueueTables: TableGroup {
     static let format = 10
     static let schema = queues.schema + blocks.schema + admissions.schema

@@ -1,4 +1,4 @@
-// Removes old entries from the front of the log, or replaces the whole log after a snapshot.
+// Compacts the log by removing old entries from its front, or replaces it after a snapshot.
 // (Removing entries from its end is called truncation.)
 //
 // This node no longer needs an entry once all shards' files durably contain its changes. But a
@@ -15,13 +15,12 @@ package import Raft
 package import Wire
 
 extension WriteAheadLog {
-    /// Cuts the log's beginning by removing whole segments that no shard and no snapshot needs.
-    /// `base` says how far the cut got. Term and vote are safe in the next segment's header. If
-    /// there is no spare segment, a removed file becomes the spare. After `refused`, the next call
-    /// continues the cut.
+    /// Compacts the log by removing whole segments that no shard and no snapshot needs. `base` says
+    /// how far it got. Term and vote are safe in the next segment's header. If there is no spare
+    /// segment, a removed file becomes the spare. After `refused`, the next call continues.
     /// - Parameters:
-    ///   - shouldGo: entries up to here are always removed.
-    ///   - mayGo: entries up to here are removed while the log has more than `bytesMax` bytes.
+    ///   - targetIndex: entries up to here are always removed.
+    ///   - safeIndex: entries up to here are removed while the log has more than `bytesMax` bytes.
     package mutating func cut(
         shouldGo: LogIndex, mayGo: LogIndex, bytesMax: Int
     ) throws(WALError) {
@@ -46,8 +45,8 @@ extension WriteAheadLog {
         segments.indices.last { mayBegin(at: $0) && segments[$0].base.index <= index }
     }
 
-    private func mayBegin(at place: Int) -> Bool {
-        segments[place].baseIsLive && segments[place].base.index >= metadata.base.index
+    private func mayBegin(at position: Int) -> Bool {
+        segments[position].baseIsLive && segments[position].base.index >= metadata.base.index
     }
 
     /// Each removal is synced before the next, so that a crash leaves no gap in the sequence.

@@ -1,6 +1,8 @@
 import Inventory
 
-/// Waiting lists and ballots, until their event is archived.
+/// The SQLite tables for wishes, which are buyers' standing requests for seats: each event's list,
+/// its wishes, and the seats that its ballot gives out (the *hall*). Each record is stored as one
+/// JSON text. The rows are deleted when the event is archived.
 enum WishTables: TableGroup {
     static let format = 15
     static let schema = lists.schema + wishes.schema + halls.schema

@@ -1,14 +1,19 @@
+// Finds damage in cold orders. These are the orders of archived events that stay in a shard's file
+// and are loaded only on demand. Startup doesn't read them, so it can't check them.
+//
+// A running node calls `advance` again and again, and checks up to 128 orders each time. Tools call
+// `checkAll` for a file that nobody writes. Tables and messages call cold orders "shelved".
+
 import Inventory
 import Primitives
 
-/// How far a check of a file's shelved orders has come, while the file keeps changing.
+/// How far a check of a file's cold orders has come, while the file keeps changing.
 package struct ShelfCheck: Sendable {
     fileprivate var lastOrder: UInt64 = 0
     fileprivate var lastEvent: UInt32 = 0
     package init() {}
 }
 
-// A start doesn't read shelved orders, so these checks find their damage.
 extension ShelfReader {
     /// Checks some orders and their keys, and at the end each event's list, in short transactions.
     /// - Returns: false once everything is checked.
@@ -16,8 +21,8 @@ extension ShelfReader {
         try inTransaction { () throws(StoreError) in
             let numbers = try shelvedNumbers(after: check.lastOrder, count: 128)
             if let last = numbers.last {
-                for past in try orders(numbers) {
-                    try checkKeys(past.keys + times(of: past), of: past)
+                for cold in try orders(numbers) {
+                    try checkKeys(cold.keys + times(of: cold), of: cold)
                 }
                 check.lastOrder = last
                 return true
@@ -35,14 +40,14 @@ extension ShelfReader {
 
     private typealias Keys = [(key: PastKey, rank: Int64)]
 
-    private func times(of past: PastOrder) throws(StoreError) -> Keys {
+    private func times(of cold: PastOrder) throws(StoreError) -> Keys {
         guard try format >= ShelvedTimesTable.format else { return [] }
-        return past.movementTimes.map { (.movements, $0.rawValue) }
+        return cold.movementTimes.map { (.movements, $0.rawValue) }
     }
 
-    private func checkKeys(_ keys: Keys, of past: PastOrder) throws(StoreError) {
+    private func checkKeys(_ keys: Keys, of cold: PastOrder) throws(StoreError) {
         for (key, rank) in keys {
-            let cursor = PastCursor(rank: rank, order: past.order.number)
+            let cursor = PastCursor(rank: rank, order: cold.order.number)
             guard try cursors(PastSearch(key, from: cursor, count: 1)) == [cursor] else {
                 throw connection.damaged("order \(cursor.order) has lost a key")
             }
@@ -58,12 +63,12 @@ extension ShelfReader {
             while true {
                 let numbers = try shelvedNumbers(after: last, count: ShardStore.rowsPerPiece)
                 guard let highest = numbers.last else { break }
-                for (past, digest) in try sealedOrders(numbers) {
-                    let sum = sums[past.order.eventNumber] ?? (0, 0)
-                    sums[past.order.eventNumber] = (sum.count + 1, sum.digest &+ digest)
-                    for key in ShelfTables.keys(of: past) { keySum &+= key.hash }
-                    try checkKeys(times(of: past), of: past)
-                    for (table, rows) in RowNumbers(past).byTable {
+                for (cold, digest) in try sealedOrders(numbers) {
+                    let sum = sums[cold.order.eventNumber] ?? (0, 0)
+                    sums[cold.order.eventNumber] = (sum.count + 1, sum.digest &+ digest)
+                    for key in ShelfTables.keys(of: cold) { keySum &+= key.hash }
+                    try checkKeys(times(of: cold), of: cold)
+                    for (table, rows) in RowNumbers(cold).byTable {
                         counts[table, default: 0] += rows.count
                     }
                 }
@@ -80,8 +85,8 @@ extension ShelfReader {
         }
     }
 
-    /// Each row must be present or shelved.
-    private func checkStrays(beside shelved: [GrowingTable: Int]) throws(StoreError) {
+    /// Checks that each row is either listed in `present_rows` or belongs to a cold order.
+    private func checkStrays(beside coldCounts: [GrowingTable: Int]) throws(StoreError) {
         for table in GrowingTable.allCases where table.isShelved {
             let name = table.keys.table
             let others = try connection.value(
@@ -89,7 +94,7 @@ extension ShelfReader {
                 SELECT (SELECT count(*) FROM \(name))
                     - (SELECT count(*) FROM present_rows WHERE table_name = '\(name)')
                 """)
-            guard others == "\(shelved[table] ?? 0)" else {
+            guard others == "\(coldCounts[table] ?? 0)" else {
                 throw connection.damaged("\(name) has rows that belong nowhere")
             }
         }

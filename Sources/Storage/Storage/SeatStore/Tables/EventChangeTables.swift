@@ -54,18 +54,20 @@ enum EventChangeTables: TableGroup {
         changes.events.contains { $0.terms != nil }
     }
 
-    /// A busy event's row is written repeatedly, usually with the same terms.
+    /// Writes the event's changes. A busy event's row is saved again and again, usually with the
+    /// same terms, so an `UPDATE` that changes nothing first checks whether this revision is
+    /// already stored.
     static func saveEvent(_ row: EventRow, _ transaction: WriteTransaction) throws(StoreError) {
         guard let terms = row.terms else { return }
-        let unchanged = try transaction.run(
+        let matchingRows = try transaction.run(
             "UPDATE event_terms SET revision = revision WHERE event_no = ? AND revision = ?",
             row.number, terms.revision.rawValue)
-        guard unchanged == 0 else { return }
+        guard matchingRows == 0 else { return }
         try EventTable.saveContent(of: row, transaction)
         try transaction.save(row, in: eventTerms)
         for former in terms.formerPrices {
-            for (place, price) in former.prices.enumerated() {
-                try transaction.save((row.number, former.lastHold, place, price), in: formerPrices)
+            for (index, price) in former.prices.enumerated() {
+                try transaction.save((row.number, former.lastHold, index, price), in: formerPrices)
             }
         }
     }
@@ -80,16 +82,16 @@ enum EventChangeTables: TableGroup {
     static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
         let terms = try eventTerms.select(connection)
         while try terms.step() {
-            let place = try terms.place(in: image.events, by: \.number) { "no event \($0)" }
-            try eventTerms.read(terms, into: &image.events[place])
+            let index = try terms.place(in: image.events, by: \.number) { "no event \($0)" }
+            try eventTerms.read(terms, into: &image.events[index])
         }
         let prices = try formerPrices.select(connection)
         while try prices.step() {
-            let place = try prices.place(in: image.events, by: \.number) { "no event \($0)" }
+            let index = try prices.place(in: image.events, by: \.number) { "no event \($0)" }
             var row = formerPrices.blank
             try formerPrices.read(prices, into: &row)
             // Append in place, so that a list of thousands of prices isn't copied for each price.
-            image.events[place].terms?.formerPrices.append(row.price, lastHold: row.lastHold)
+            image.events[index].terms?.formerPrices.append(row.price, lastHold: row.lastHold)
         }
     }
 }

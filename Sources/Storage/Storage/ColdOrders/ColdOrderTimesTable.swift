@@ -1,7 +1,9 @@
 import Inventory
 import Primitives
 
-/// Finds shelved orders for the ledger. A row too many only loads an order in vain.
+/// An index of the times at which money moved for cold orders, which are the orders of archived
+/// events that are loaded only on demand. The ledger uses it to find the orders for a span of time.
+/// An extra row is harmless, because it only loads an order that wasn't needed.
 enum ShelvedTimesTable: TableGroup {
     static let format = 19
     static let schema = """
@@ -28,6 +30,7 @@ enum ShelvedTimesTable: TableGroup {
             WHERE r.settled_at_ms IS NOT NULL
         ) CROSS JOIN shelved_orders USING (order_no) CROSS JOIN events USING (event_no)
         """
+    /// An SQL expression for the organization in an event's `owner`, or NULL if it has none.
     private static let organization =
         "nullif(substr(owner, 1, max(0, instr(owner, char(\(Owner.separator))) - 1)), '')"
 
@@ -41,18 +44,19 @@ enum ShelvedTimesTable: TableGroup {
         let delete = try statements.prepared("DELETE FROM shelved_times WHERE order_no = ?")
         for change in changes.past.orders {
             switch change {
-            case .shelve(let past):
-                for time in past.movementTimes {
-                    try insert.run(with: past.order.number, time, past.order.eventNumber)
+            case .shelve(let cold):
+                for time in cold.movementTimes {
+                    try insert.run(with: cold.order.number, time, cold.order.eventNumber)
                 }
-            case .unshelve(let past): try delete.run(with: past.order.number)
+            case .unshelve(let cold): try delete.run(with: cold.order.number)
             }
             transaction.betweenRows()
         }
     }
 
-    /// Takes the parameters of `ShelfReader.cursors`. Until the whole cluster is upgraded, files
-    /// lack the table, and this reads all their payments.
+    /// The query for orders by time. `ColdOrderReader.cursors` binds its parameters. Until the
+    /// whole cluster is upgraded, files lack the table, and the query reads all their payments
+    /// instead.
     static func query(for search: PastSearch, format found: Int) -> String {
         """
         SELECT DISTINCT at_ms, order_no FROM \(found < format ? "(\(olderRows))" : "shelved_times")

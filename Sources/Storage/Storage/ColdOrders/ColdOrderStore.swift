@@ -1,7 +1,55 @@
-import Inventory
-import Primitives
+// Reads cold orders from the shards' files. These are the orders of archived events that a node
+// doesn't keep in memory, and loads only when a request needs them.
+//
+// For example, a request names an order of last year's show. The node passes a `ColdOrderQuery` for
+// that id to `answer`, which returns the order with its payments and refunds. Tables and messages
+// call cold orders "shelved", and their checksum a "seal".
 
-/// Reads a shard's shelved orders, and checks each against its seal.
+package import Inventory
+package import Primitives
+
+/// Reads the cold orders of a node's files over connections of its own, while a `SeatStore` may
+/// keep writing. Only one thread may use it at a time.
+package final class Shelves {
+    private let directory: String
+    private var readers: [ShardID: ShelfReader] = [:]
+
+    /// Opens each file when it is first needed.
+    package init(directory: String) { self.directory = directory }
+
+    package func answer(_ query: PastQuery) throws(StoreError) -> PastAnswer {
+        try read(query.shard) { reader throws(StoreError) in try reader.read(query) }
+    }
+
+    /// Checks some more of the shard's cold orders.
+    /// - Returns: false once all are checked.
+    package func advance(_ check: inout ShelfCheck, in shard: ShardID) throws(StoreError) -> Bool {
+        try read(shard) { reader throws(StoreError) in try reader.advance(&check) }
+    }
+
+    /// After an error, the connection is dropped, because a statement may have been left halfway.
+    private func read<Value>(
+        _ shard: ShardID, _ body: (ShelfReader) throws(StoreError) -> Value
+    ) throws(StoreError) -> Value {
+        let reader =
+            if let open = readers.removeValue(forKey: shard) { open } else { try open(shard) }
+        let value = try body(reader)
+        readers[shard] = reader
+        return value
+    }
+
+    private func open(_ shard: ShardID) throws(StoreError) -> ShelfReader {
+        let connection = try Connection(path: "\(directory)/\(shard.name).sqlite", mode: .existing)
+        // See `ShardCopy`.
+        connection.leaveWAL()
+        // The kernel caches the pages anyway.
+        try connection.execute(
+            "PRAGMA busy_timeout = \(ShardFile.busyTimeoutMilliseconds); PRAGMA cache_size = -256")
+        return ShelfReader(connection, shard: shard)
+    }
+}
+
+/// Reads one shard's cold orders, and verifies each against its checksum.
 final class ShelfReader {
     let shard: ShardID
     let connection: Connection
@@ -16,7 +64,8 @@ final class ShelfReader {
         try inTransaction { () throws(StoreError) in try answer(query) } ?? PastAnswer(query)
     }
 
-    /// - Returns: nil if nothing was ever shelved in the file.
+    /// Runs `body` in a read transaction.
+    /// - Returns: nil if the file has never had cold orders.
     func inTransaction<Value>(_ body: () throws(StoreError) -> Value) throws(StoreError) -> Value? {
         try statements.prepared("BEGIN").run()
         defer { connection.rollBack() }
@@ -65,7 +114,8 @@ extension ShelfReader: PastFile {
         return found
     }
 
-    /// The table also has orders that aren't shelved. Those are in memory, or have been purged.
+    /// Finds the cold order that has this id of an order, payment or refund. Other orders are
+    /// skipped, because those are in memory or have been purged.
     private func order(withID key: PastKey, _ sql: StaticString) throws(StoreError) -> [PastCursor]
     {
         let group = try group
@@ -101,12 +151,13 @@ extension ShelfReader: PastFile {
     }
 
     func orders(_ numbers: [UInt64]) throws(StoreError) -> [PastOrder] {
-        try sealedOrders(numbers).map(\.past)
+        try sealedOrders(numbers).map(\.order)
     }
 
-    /// The orders with their digests.
-    func sealedOrders(_ numbers: [UInt64]) throws(StoreError) -> [(past: PastOrder, digest: UInt64)]
-    {
+    /// Loads the orders with their digests. Throws unless each one matches its stored checksum.
+    func sealedOrders(_ numbers: [UInt64]) throws(StoreError) -> [(
+        order: PastOrder, digest: UInt64
+    )] {
         let tables = ShardTables(of: shard, format: try format)
         var image = ShardImage(
             shard: shard, appliedIndex: .zero, clock: .zero, digest: 0, checksum: 0)
@@ -127,26 +178,26 @@ extension ShelfReader: PastFile {
             throw connection.damaged("some of the orders \(numbers.prefix(1))… are missing")
         }
         return try zip(rows, image.orders).map { row, order throws(StoreError) in
-            var past = PastOrder(order)
-            past.payments = row.payments.compactMap { image.payments.row($0, by: \.number) }
-            past.refunds = row.refunds.compactMap { image.refunds.row($0, by: \.number) }
-            past.terms = image.terms.holds.row(Int64(order.holdNumber), by: \.holdNumber)
-            past.prices = image.holdPrices.row(Int64(order.holdNumber), by: \.holdNumber)
-            past.linked = row.linked.map { UInt64(bitPattern: $0) }
-            let digest = past.digest
-            guard past.seal(digest: digest) == UInt64(bitPattern: row.seal),
-                past.isOf(shard, in: group),
+            var cold = PastOrder(order)
+            cold.payments = row.payments.compactMap { image.payments.row($0, by: \.number) }
+            cold.refunds = row.refunds.compactMap { image.refunds.row($0, by: \.number) }
+            cold.terms = image.terms.holds.row(Int64(order.holdNumber), by: \.holdNumber)
+            cold.prices = image.holdPrices.row(Int64(order.holdNumber), by: \.holdNumber)
+            cold.linked = row.linked.map { UInt64(bitPattern: $0) }
+            let digest = cold.digest
+            guard cold.seal(digest: digest) == UInt64(bitPattern: row.seal),
+                cold.isOf(shard, in: group),
                 row.event == order.eventNumber
             else { throw connection.damaged("order \(row.number) is not what was shelved") }
-            return (past, digest)
+            return (cold, digest)
         }
     }
 }
 
 extension Array {
-    /// The rows must be sorted by their numbers.
+    /// The row with this number, by binary search. The rows must be sorted by their numbers.
     fileprivate func row(_ wanted: Int64, by number: (Element) -> UInt64) -> Element? {
-        let place = partitionIndex { number($0) >= wanted }
-        return place < count && number(self[place]) == wanted ? self[place] : nil
+        let index = partitionIndex { number($0) >= wanted }
+        return index < count && number(self[index]) == wanted ? self[index] : nil
     }
 }

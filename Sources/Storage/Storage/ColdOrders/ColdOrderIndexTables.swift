@@ -1,8 +1,13 @@
 import Inventory
 import Primitives
 
-/// What a start and a query need to find rows without reading all of them. Shelved rows stay in
-/// their tables, so views and other readers of the file see no difference.
+/// The tables that index cold orders: the orders of archived events that a node loads only on
+/// demand. The tables call them "shelved".
+///
+/// A cold order's rows stay in their usual tables, so other readers of the file see no difference.
+/// For example, when order 7 becomes cold, its rows are struck from `present_rows`, the list of
+/// rows that startup reads. `shelved_orders` gets its checksum, `shelved_keys` lets queries find it
+/// by user or seat, and `shelved_events` gets its event's new totals.
 enum ShelfTables: TableGroup {
     static let format = 17
     static let schema =
@@ -86,7 +91,7 @@ enum ShelfTables: TableGroup {
 
         var hash: UInt64 {
             var hash = StableHash(seed: UInt64(kind))
-            for word in [key, rank] { hash.combine(UInt64(bitPattern: word)) }
+            for value in [key, rank] { hash.combine(UInt64(bitPattern: value)) }
             hash.combine(order)
             return hash.value
         }
@@ -118,11 +123,11 @@ enum ShelfTables: TableGroup {
     }
 
     /// The order's rows in `shelved_keys`. Its other keys have indexes in their own tables.
-    static func keys(of past: PastOrder) -> [Key] {
-        past.keys.filter { $0.key.ownIndex == nil }.map {
+    static func keys(of cold: PastOrder) -> [Key] {
+        cold.keys.filter { $0.key.ownIndex == nil }.map {
             Key(
                 key: $0.key.column, kind: $0.key.kind.rawValue, rank: $0.rank,
-                order: past.order.number)
+                order: cold.order.number)
         }
     }
 
@@ -144,12 +149,12 @@ enum ShelfTables: TableGroup {
         var newKeys: [Key] = []
         for change in changes.past.orders {
             switch change {
-            case .shelve(let past):
-                try shelve(past, transaction)
-                newKeys += keys(of: past)
-            case .unshelve(let past):
+            case .shelve(let cold):
+                try shelve(cold, transaction)
+                newKeys += keys(of: cold)
+            case .unshelve(let cold):
                 try insert(&newKeys, transaction)
-                try unshelve(past, transaction)
+                try unshelve(cold, transaction)
             }
             transaction.betweenRows()
         }
@@ -157,7 +162,8 @@ enum ShelfTables: TableGroup {
         for row in changes.past.events { try transaction.save(row, in: events) }
     }
 
-    /// In this order, each page is written once, even if the cache can't hold all of them.
+    /// Inserts the keys in sorted order, so that each page is written once, even if the cache can't
+    /// hold all of them.
     private static func insert(_ new: inout [Key], _ transaction: WriteTransaction)
         throws(StoreError)
     {
@@ -168,26 +174,26 @@ enum ShelfTables: TableGroup {
         new = []
     }
 
-    private static func shelve(_ past: PastOrder, _ transaction: WriteTransaction)
+    private static func shelve(_ cold: PastOrder, _ transaction: WriteTransaction)
         throws(StoreError)
     {
         let row = Order(
-            number: past.order.number, event: past.order.eventNumber,
-            payments: past.payments.map { Int64($0.number) },
-            refunds: past.refunds.map { Int64($0.number) }, linked: past.linked.map { Int64($0) },
-            seal: Int64(bitPattern: past.seal(digest: past.digest)))
+            number: cold.order.number, event: cold.order.eventNumber,
+            payments: cold.payments.map { Int64($0.number) },
+            refunds: cold.refunds.map { Int64($0.number) }, linked: cold.linked.map { Int64($0) },
+            seal: Int64(bitPattern: cold.seal(digest: cold.digest)))
         try transaction.save(row, in: orders)
-        try mark(RowNumbers(past), asPresent: false, transaction)
+        try mark(RowNumbers(cold), asPresent: false, transaction)
     }
 
-    private static func unshelve(_ past: PastOrder, _ transaction: WriteTransaction)
+    private static func unshelve(_ cold: PastOrder, _ transaction: WriteTransaction)
         throws(StoreError)
     {
-        try transaction.delete(from: orders, past.order.number)
-        for row in keys(of: past) {
+        try transaction.delete(from: orders, cold.order.number)
+        for row in keys(of: cold) {
             try transaction.delete(from: keys, row.key, row.kind, row.rank, row.order)
         }
-        try mark(RowNumbers(past), asPresent: true, transaction)
+        try mark(RowNumbers(cold), asPresent: true, transaction)
     }
 
     static func forget(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
@@ -212,7 +218,7 @@ enum ShelfTables: TableGroup {
         }
     }
 
-    /// The table's rows that aren't shelved.
+    /// The keys of the table's rows that startup reads, in pieces of at most `rowsMax`.
     static func presentPieces(
         of table: GrowingTable, rowsMax: Int, _ connection: Connection
     ) throws(StoreError) -> [KeyRange] {
@@ -229,7 +235,8 @@ enum ShelfTables: TableGroup {
         return numbers.isEmpty ? pieces : pieces + [KeyRange(only: numbers)]
     }
 
-    /// See `ShardImage.pastEventsOfFeed`.
+    /// For each row of the feed, the number of its order's event if the order is cold, or else
+    /// zero.
     static func eventsOfFeed(
         in range: KeyRange, _ connection: Connection
     ) throws(StoreError) -> [UInt32] {
@@ -245,7 +252,7 @@ enum ShelfTables: TableGroup {
     }
 }
 
-/// Numbers of rows in the tables that orders are shelved with.
+/// Row numbers in each of the tables that hold a part of an order.
 struct RowNumbers {
     let byTable: [(GrowingTable, [UInt64])]
 
@@ -259,16 +266,16 @@ struct RowNumbers {
         ]
     }
 
-    init(_ past: PastOrder) {
-        let hold = [past.order.holdNumber]
+    init(_ cold: PastOrder) {
+        let hold = [cold.order.holdNumber]
         self.init(
-            [past.order.number], past.payments.map(\.number), past.refunds.map(\.number),
-            past.terms == nil ? [] : hold, past.prices == nil ? [] : hold)
+            [cold.order.number], cold.payments.map(\.number), cold.refunds.map(\.number),
+            cold.terms == nil ? [] : hold, cold.prices == nil ? [] : hold)
     }
 }
 
 extension GrowingTable {
-    /// Whether its rows are shelved with their orders.
+    /// Whether the table's rows become cold together with their order.
     var isShelved: Bool {
         switch self {
         case .orders, .payments, .refunds, .holdPrices, .holdTerms: true
@@ -278,7 +285,8 @@ extension GrowingTable {
 }
 
 extension PastKey {
-    /// Half of the bits are enough, because a wrong match only loads an order too many.
+    /// The key as `shelved_keys` stores it. Half of the bits are enough, because a false match only
+    /// loads an order that wasn't needed.
     var column: Int64 { Int64(truncatingIfNeeded: bits) }
 
     /// For ids that their own table has an index for: a query for the order's number.

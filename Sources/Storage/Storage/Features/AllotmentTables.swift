@@ -1,7 +1,8 @@
 import Inventory
 import Primitives
 
-/// Allotments and their seats, until the event is archived.
+/// The SQLite tables for allotments, which are sets of seats that are kept for some buyers. Their
+/// rows are deleted when the event is archived.
 enum AllotmentTables: TableGroup {
     static let format = 12
     static let schema = allotments.schema + seats.schema
