@@ -1,10 +1,10 @@
 import API
 package import Primitives
+import Storage
 package import SystemIO
 import Wire
-import Storage
 
-/// The data directory of a configured node. Extensions implement its start-up, `holdfast init` and
+/// The data directory of a configured node. Extensions implement its startup, `holdfast init` and
 /// `holdfast restore`.
 package struct DataDirectory {
     package let configuration: NodeConfiguration
@@ -83,7 +83,8 @@ package struct DataDirectory {
         }
     }
 
-    /// Until the log names the members, the configuration does, so it must match what `init` saw.
+    /// Checks that the configuration still lists the members that `holdfast init` saw. Until the
+    /// log names the members, the configuration is their only source.
     func checkBootstrap(_ identity: DirectoryIdentity) throws(StartError) {
         let bootstrap = configuration.bootstrapMembers()
         guard identity.bootstrap != .none, identity.bootstrap.ids != bootstrap.ids else { return }
@@ -102,12 +103,13 @@ package struct DataDirectory {
         configuration.unusable("data_dir", path, reason)
     }
 
-    // MARK: markers for the next start
+    // MARK: markers for the next startup
 
-    /// Marks the directory as having a different log than the cluster. No other node knows what was
-    /// sold here, so the files are kept for inspection, but no node starts with them.
-    /// - Parameter index: where the logs part. Nil if they have nothing in common.
-    /// - Returns: the error that starts report from now on, or the error in writing the marker.
+    /// Marks the directory as *disowned*: its log differs from the cluster's. No other node knows
+    /// what was sold here, so the files are kept for inspection, but no node starts with them.
+    /// - Parameter index: the first entry at which the logs differ. Nil if they share nothing.
+    /// - Returns: the error that each startup reports from now on, or the error in writing the
+    ///   marker.
     package func disown(keepingEntriesFrom index: LogIndex? = nil) -> StartError {
         do throws(StartError) {
             try mark(DirectoryLayout.disownedName, index.map { "\($0.rawValue)" } ?? "")
@@ -135,10 +137,11 @@ package struct DataDirectory {
                 + "and run `holdfast init --join`. If the others are wrong, delete \(disownedFile)")
     }
 
-    /// Makes the next start treat the node's files as damaged.
+    /// Makes the next startup treat the node's files as damaged.
     package func distrust() throws(StartError) { try mark(DirectoryLayout.distrustedName) }
 
-    /// The next start takes the files of the snapshot that has arrived, and keeps the log.
+    /// Makes the next startup replace the shards' files with those of the downloaded snapshot, and
+    /// keep the log.
     package func requestRepair() throws(StartError) {
         var disk = PosixDisk()
         try failing(as: StartError.disk) { () throws(DiskError) in
@@ -146,6 +149,7 @@ package struct DataDirectory {
         }
     }
 
+    /// Writes a marker file into the directory.
     func mark(_ name: String, _ text: String = "") throws(StartError) {
         var disk = PosixDisk()
         try failing(as: StartError.disk) { () throws(DiskError) in
@@ -169,4 +173,49 @@ package struct DataDirectory {
         let voters = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace)
         return voters.isEmpty ? nil : voters.contains { $0 != "\(node)" }
     }
+}
+
+/// The layout of a node's data directory.
+///
+/// | | |
+/// |---|---|
+/// | `identity` | the directory's node; written last, so it implies the rest |
+/// | `wal/`, `shards/` | the log's segments, and a SQLite file for each shard |
+/// | `snapshots/`, `incoming/` | snapshots for other nodes, and from another node |
+/// | `lock` | held by the process that uses the directory |
+/// | `voters` | the voters when the node last ran |
+/// | `distrusted`, `disowned` | markers that the files must not be used: see below |
+/// | `new-cluster` | a node that waits for a cluster was told to found one |
+/// | `restored` | which backup the node began with, and whether its events were paused |
+/// | `trapped` | the entry at which the node trapped |
+/// | `dev-clock` | `holdfast dev` made the directory; the seconds that its clock is ahead |
+/// | `damaged/` | what `Repair` has set aside |
+/// | `identity.initialising`, `identity.restoring` | the node is being created, or restored |
+/// | `identity.after.…` | it is being repaired |
+package struct DirectoryLayout: Hashable, Sendable {
+    package let path: String
+
+    package init(_ path: String) { self.path = path }
+
+    /// Present if the node has found that its files can't be trusted. The next startup treats them
+    /// as damaged.
+    package static let distrustedName = "distrusted"
+    /// Present if the cluster has a different log. No startup uses the files.
+    package static let disownedName = "disowned"
+    /// Present if `holdfast dev` made the directory. No other node starts in it.
+    package static let devClockName = "dev-clock"
+    static let newClusterName = "new-cluster"
+    static let identityName = NodeConfiguration.identityFileName
+    static let votersName = "voters"
+    static let restoredName = "restored"
+    static let trappedName = "trapped"
+    /// While this file is in `incomingDirectory`, log and shards are being replaced.
+    static let installationPlanName = "plan"
+    static let repairName = "repair"
+
+    package var identityFile: String { "\(path)/\(Self.identityName)" }
+    package var logDirectory: String { "\(path)/wal" }
+    package var shardDirectory: String { "\(path)/shards" }
+    package var snapshotDirectory: String { "\(path)/snapshots" }
+    package var incomingDirectory: String { "\(path)/incoming" }
 }

@@ -3,8 +3,8 @@ package import Primitives
 package import Storage
 package import Wire
 
-/// The identity file, which permanently records the directory's node and its log's initial members.
-/// A node that joined a cluster has no initial members.
+/// The file `identity`, which permanently records the directory's node and its log's initial
+/// members. A node that joined an existing cluster has no initial members.
 package struct DirectoryIdentity: Hashable {
     package var node: NodeIdentity
     package var bootstrap: BootstrapMembers
@@ -78,8 +78,9 @@ package struct DirectoryIdentity: Hashable {
         return bytes + [UInt8(ascii: "\n")]
     }
 
-    /// Membership rows up to this index come from the cluster that a backup was taken from. The
-    /// next entry founds this cluster.
+    /// For a restored cluster, the backup's last index, and otherwise zero. Membership rows up to
+    /// this index come from the cluster that the backup was taken from. The next entry founds this
+    /// cluster.
     package var bootstrapIndex: LogIndex { bootstrap.state?.index ?? .zero }
 
     /// The identity that the shards' files carry.

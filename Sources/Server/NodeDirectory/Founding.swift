@@ -2,9 +2,11 @@ import Primitives
 import SystemIO
 import Wire
 
-// A cluster is founded once, on explicit request. A node that starts in an empty folder can't tell
-// whether it is new or its disk isn't mounted, so the record of the founding is kept beside the
-// node's configuration.
+// Founding a cluster means beginning its log, empty. That happens once, on explicit request,
+// because a second founding would sell every seat again.
+//
+// A node that starts in an empty folder can't tell whether it is new or its disk isn't mounted. So
+// the founding is recorded beside the node's configuration, such as in `node.json.began`.
 extension DataDirectory {
     /// Exists once the configured cluster has begun with this node, and stops `init` from founding
     /// it again.
@@ -28,8 +30,8 @@ extension DataDirectory {
     }
 
     /// Records that the cluster has begun, if this user may write the file. A service may write
-    /// only the file that its package created, so the command that runs at each of its starts never
-    /// founds a cluster anyway.
+    /// only the file that its package created. A missing record does no harm there, because the
+    /// command that runs before each start of the service never founds a cluster.
     package func recordFounding() {
         guard !hasClusterBegun else { return }
         var disk = PosixDisk()
@@ -38,7 +40,8 @@ extension DataDirectory {
         do throws(DiskError) {
             try disk.writeFile(name, in: Self.parent(of: foundingRecordPath), Array(text.utf8))
         } catch {
-            // A truncated record names no cluster, so it is written again.
+            // If no new file can be created, overwrite the existing one. That isn't atomic, but a
+            // truncated record names no cluster, so it would be written again.
             guard let file = try? disk.open(foundingRecordPath, mode: .existing) else { return }
             defer { disk.close(file) }
             try? disk.write(file, at: 0, Array(text.utf8))

@@ -3,7 +3,8 @@ import Storage
 import SystemIO
 import Wire
 
-/// How a node enters its cluster.
+/// How a new node enters its cluster. This file implements `holdfast init`, which creates the
+/// node's data directory.
 package enum NodeOrigin: Sendable {
     /// Founds the cluster with the other configured members. If the cluster is known to have begun
     /// already, the node has lost its data, and joins instead.
@@ -20,8 +21,8 @@ package enum Initialisation: Sendable {
     case made
     /// The cluster has already begun, so the node will get its data from the other members.
     case madeToReturn
-    /// The node already existed, and was waiting for a cluster. It founds one at its next start, or
-    /// at once if it is running.
+    /// The node already existed, and was waiting for a cluster. It founds one at its next startup,
+    /// or at once if it is running.
     case wasTold
     /// The node already existed, so nothing was done. A start script needn't know whether this is
     /// the first time. The text describes the node's origin.
@@ -29,8 +30,8 @@ package enum Initialisation: Sendable {
 }
 
 extension DataDirectory {
-    /// The identity's name until the rest is complete. While this file exists, everything here is
-    /// left over from an initialisation.
+    /// The identity file's name until the other files are complete. If a file with this name
+    /// exists, everything in the directory is left over from an interrupted initialisation.
     private static let initialisationDraftName = "\(DirectoryLayout.identityName).initialising"
 
     /// Creates a new node's directory: an empty log, empty shards, and finally the identity, which
@@ -39,15 +40,17 @@ extension DataDirectory {
     @discardableResult
     package func initialise(as origin: NodeOrigin) throws(StartError) -> Initialisation {
         if let identity = try presentIdentity() {
-            let waits =
+            let isWaitingForCluster =
                 identity.bootstrap == .none && hadOtherVoters(than: identity.node.node) == nil
-            guard origin == .newCluster, waits else { return .wasThere(identity.beginning) }
+            guard origin == .newCluster, isWaitingForCluster else {
+                return .wasThere(identity.beginning)
+            }
             try requireNewCluster()
             try mark(DirectoryLayout.newClusterName)
             return .wasTold
         }
         if origin == .newCluster { try requireNewCluster() }
-        let returns = origin == .bootstrapNode && hasClusterBegun
+        let isRejoining = origin == .bootstrapNode && hasClusterBegun
         var disk = PosixDisk()
         try makeFolders(&disk)
         let lock = try lock()
@@ -55,7 +58,7 @@ extension DataDirectory {
         try requireNoData(&disk)
         try removeTraces(&disk)
         let identity = newIdentity(
-            origin == .joiner || returns ? .none : configuration.bootstrapMembers())
+            origin == .joiner || isRejoining ? .none : configuration.bootstrapMembers())
         do throws(StartError) {
             try make(identity, &disk)
         } catch {
@@ -64,7 +67,7 @@ extension DataDirectory {
             throw error
         }
         _ = consume lock
-        return returns ? .madeToReturn : .made
+        return isRejoining ? .madeToReturn : .made
     }
 
     /// An identity for the configured node, with a new incarnation.
@@ -87,16 +90,16 @@ extension DataDirectory {
     /// identity syncs the directory's contents, but its own entry needs a sync of the parent.
     func makeFolders(_ disk: inout some Disk) throws(StartError) {
         do throws(DiskError) {
-            var above = [Self.parent(of: path)]
-            while let missing = above.last, (try? disk.list(directory: missing)) == nil,
+            var parents = [Self.parent(of: path)]
+            while let missing = parents.last, (try? disk.list(directory: missing)) == nil,
                 missing != Self.parent(of: missing)
             {
-                above.append(Self.parent(of: missing))
+                parents.append(Self.parent(of: missing))
             }
             for directory in [path, logDirectory, shardDirectory] {
                 try disk.makeDirectory(directory)
             }
-            for directory in above { try disk.sync(directory: directory) }
+            for directory in parents { try disk.sync(directory: directory) }
         } catch {
             throw unusable("\(error)")
         }
@@ -109,7 +112,8 @@ extension DataDirectory {
         return (isAbsolute ? "/" : "") + names.joined(separator: "/")
     }
 
-    /// A directory with data but no identity is refused too, because the file may have been lost.
+    /// Throws unless the directory is free for a new node. A directory with data but no identity is
+    /// refused too, because the identity file may have been lost.
     func requireNoData(_ disk: inout PosixDisk) throws(StartError) {
         let hasIdentity: Bool
         var hasData = false
@@ -153,7 +157,9 @@ extension DataDirectory {
         try removeRemains(of: Self.initialisationDraftName, &disk)
     }
 
-    /// Removes the draft last, because without it the remains would look like real data.
+    /// Removes the log and shards of an interrupted initialisation or restore.
+    /// - Parameter draft: the identity's temporary name, which marks the files as unfinished. That
+    ///   file is removed last, because without it the rest would look like real data.
     func removeRemains(
         of draft: String, _ disk: inout PosixDisk
     ) throws(StartError) {

@@ -48,14 +48,15 @@ package enum StartError: Error, Sendable, CustomStringConvertible {
     }
 }
 
-/// Runs `work`, and converts its error to the caller's error type.
+/// Runs `work`, and converts its error to the caller's error type. For example,
+/// `failing(as: StartError.disk) { … }` wraps a `DiskError` in a `StartError`.
 func failing<Cause: Error, Failure: Error, Result>(
-    as named: (Cause) -> Failure, _ work: () throws(Cause) -> Result
+    as wrap: (Cause) -> Failure, _ work: () throws(Cause) -> Result
 ) throws(Failure) -> Result {
     do {
         return try work()
     } catch {
-        throw named(error)
+        throw wrap(error)
     }
 }
 

@@ -2,8 +2,8 @@ package import Primitives
 import Storage
 package import SystemIO
 
-/// The directory of a stopped node, which can't be started while this value lives. All access is
-/// read-only.
+/// Read-only access to the data directory of a stopped node, for restores and inspection. It holds
+/// the directory's lock, so the node can't be started while this value lives.
 package struct StoppedNode: ~Copyable, Sendable {
     package let layout: DirectoryLayout
     private let lock: DirectoryLock?

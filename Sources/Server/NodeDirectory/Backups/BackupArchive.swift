@@ -1,9 +1,11 @@
 package import Primitives
 import SystemIO
 
-/// The layout of a backup file: a tar archive of the manifest, followed by the shards' files. The
-/// manifest determines every byte except the files' contents, so a reader knows what must be where,
-/// and never trusts the archive's own headers.
+/// The layout of a backup file: a tar archive that has the manifest first, and then the SQLite file
+/// of each shard. The manifest lists these files with their sizes and checksums.
+///
+/// The manifest determines every byte of the archive except the files' contents. So a reader knows
+/// what must be where, and never trusts the archive's own headers.
 package struct BackupArchive: Sendable {
     /// A consecutive part of the archive.
     package enum Piece: Hashable {
@@ -19,7 +21,8 @@ package struct BackupArchive: Sendable {
 
     package let manifest: SnapshotManifest
 
-    /// The bytes before the first file: the manifest and its header.
+    /// The bytes before the first shard's file: the manifest's tar header, the manifest, and
+    /// padding.
     var opening: [UInt8] { Self.opening(manifest.text, modifiedAt: manifest.clock) }
 
     private static func opening(_ text: [UInt8], modifiedAt: WallTime) -> [UInt8] {
@@ -58,8 +61,10 @@ package struct BackupArchive: Sendable {
     /// An upper bound on the manifest's size, for any number of shards.
     static let openingBytesMax = 16 * 1_024
 
-    /// - Parameter start: the archive's first `openingBytesMax` bytes, or all of a shorter one.
-    ///   Returns nil if they don't match `opening`.
+    /// Reads the manifest from the beginning of an archive. Returns nil if these bytes aren't the
+    /// `preamble` that belongs to that manifest.
+    /// - Parameter start: the archive's first `preambleBytesMax` bytes, or all of a shorter
+    ///   archive.
     init?(startingWith start: [UInt8]) {
         guard let bytes = TarHeader.bytes(in: start[...]), bytes > 0,
             let manifest = SnapshotManifest(
@@ -89,15 +94,15 @@ package struct BackupSource: Sendable {
         }
     }
 
-    /// A piece of one of the archive's files.
+    /// Reads up to `count` bytes of one of the archive's files.
     package mutating func read(
         _ file: SnapshotManifest.File, at offset: Int, count: Int
     ) throws(DiskError) -> [UInt8] {
-        guard let place = archive.manifest.files.firstIndex(of: file) else { return [] }
-        return try disk.read(handles[place], at: offset, count: count)
+        guard let index = archive.manifest.files.firstIndex(of: file) else { return [] }
+        return try disk.read(handles[index], at: offset, count: count)
     }
 
-    /// Call this exactly once, however much was read.
+    /// Closes the files. Call this exactly once, however much was read.
     package mutating func close() {
         for handle in handles { disk.close(handle) }
         handles = []

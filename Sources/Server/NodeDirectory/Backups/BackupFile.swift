@@ -1,6 +1,8 @@
 package import Primitives
 import SystemIO
 
+// Reads and verifies a backup file, and defines the errors of all backups.
+
 /// An error in reading or restoring a backup.
 package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The file doesn't begin like a backup of this version.
@@ -13,16 +15,17 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     case mixed(file: String, other: String, choices: [String])
     /// The file can't be read from this entry on.
     case damagedLog(file: String, at: LogIndex)
-    /// A closed file of the log lacks its end.
+    /// A log file has its final name, but lacks the marker that ends a complete file.
     case cutLog(file: String)
     /// The folder lacks these entries, but has later ones.
     case gap(folder: String, ClosedRange<LogIndex>)
     case noSnapshot(folder: String)
-    /// The requested point is before the first moment of the source, or after its last one.
+    /// The requested restore point is before the source's first moment.
     case beginsLater(LogMoment)
+    /// The requested restore point is after the source's last moment.
     case endsEarlier(LogMoment)
 
-    /// Whether a copy that was interrupted can have this error.
+    /// Whether an interrupted copy of a healthy backup can cause this error.
     var mayBeFromCopying: Bool {
         switch self {
         case .notABackup, .wrongLength, .damaged, .cutLog, .gap: true
@@ -61,6 +64,7 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     }
 }
 
+/// Reads a backup file (see `BackupArchive`), and verifies it against the manifest at its start.
 package struct BackupFile: ~Copyable {
     private let disk: PosixDisk
     private let file: FileHandle
@@ -118,37 +122,38 @@ package struct BackupFile: ~Copyable {
     /// Verifies every byte against the manifest.
     package func check() throws(BackupError) { try forEachPiece { _, _, _ in } }
 
-    /// Like `check`, but also passes each piece of a shard's file to `take`, with its offset.
+    /// Like `check`, but also passes each piece of a shard's file to `receive`, with its offset.
     func forEachPiece(
-        _ take: (SnapshotManifest.File, Int, [UInt8]) throws(DiskError) -> Void
+        _ receive: (SnapshotManifest.File, Int, [UInt8]) throws(DiskError) -> Void
     ) throws(BackupError) {
-        var place = 0
+        var archiveOffset = 0
         var part = SnapshotManifest.fileName
         for piece in archive.pieces {
             switch piece {
             case .bytes(let expected):
-                guard try read(at: place, expected.count) == expected else {
+                guard try read(at: archiveOffset, expected.count) == expected else {
                     throw .damaged(file: path, part: "the data around \(part)")
                 }
-                place += expected.count
+                archiveOffset += expected.count
             case .file(let file):
                 part = file.name
-                try forEachPiece(of: file, at: place, take)
-                place += file.bytes
+                try forEachPiece(of: file, at: archiveOffset, receive)
+                archiveOffset += file.bytes
             }
         }
     }
 
     private func forEachPiece(
-        of file: SnapshotManifest.File, at place: Int,
-        _ take: (SnapshotManifest.File, Int, [UInt8]) throws(DiskError) -> Void
+        of file: SnapshotManifest.File, at archiveOffset: Int,
+        _ receive: (SnapshotManifest.File, Int, [UInt8]) throws(DiskError) -> Void
     ) throws(BackupError) {
         var checksum = CRC32C()
         for offset in stride(from: 0, to: file.bytes, by: Self.pieceBytes) {
-            let bytes = try read(at: place + offset, min(Self.pieceBytes, file.bytes - offset))
+            let bytes = try read(
+                at: archiveOffset + offset, min(Self.pieceBytes, file.bytes - offset))
             checksum.update(bytes)
             try failing(as: BackupError.disk) { () throws(DiskError) in
-                try take(file, offset, bytes)
+                try receive(file, offset, bytes)
             }
         }
         guard checksum.value == file.checksum else { throw .damaged(file: path, part: file.name) }

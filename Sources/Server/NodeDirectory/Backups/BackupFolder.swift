@@ -4,17 +4,23 @@ package import Raft
 import Storage
 import SystemIO
 
-/// The folder that `holdfast backup --follow` keeps: snapshots, and the log after them. Reading it
-/// changes nothing and takes no lock, so that it can be a copy, or in use.
+/// Reads the folder that `holdfast backup --follow` keeps: snapshots, and the Raft log after them.
+/// Reading changes nothing and takes no lock, so the folder can be a copy, or in use.
 ///
-/// | | |
+/// | file | contents |
 /// |---|---|
 /// | `INDEX-TAG.tar` | a `BackupFile` up to that entry. The tag ties it to its history |
 /// | `INDEX.log` | a `LogFile` from that entry on. It replaces the rest of the file before it |
 /// | `INDEX.open.part` | the log's newest file, while it grows. Copies off site leave it out |
 ///
-/// A file with a final name never changes, and counts only if it is whole, as in PostgreSQL's WAL
-/// archive. So an interrupted copy restores at least what it did before. Other names are ignored.
+/// For example, take snapshots at the entries 100 and 500, and log files that begin at 101 and 420.
+/// A restore that stops before entry 450 unpacks the snapshot at 100, and replays 101 to 419 from
+/// the first log file and 420 to 449 from the second.
+///
+/// A file with a final name never changes, and counts only if it is complete, as in PostgreSQL's
+/// WAL archive. So an interrupted copy restores at least what it did before. Other names are
+/// ignored. A *history* is a cluster's life since it was founded or restored. All files must be
+/// from one history, because the same index means something else in another.
 package struct BackupFolder: Sendable {
     package struct Snapshot: Sendable {
         package let path: String
@@ -29,7 +35,7 @@ package struct BackupFolder: Sendable {
     }
 
     package let path: String
-    /// Nil if the folder has no files yet.
+    /// The cluster and history that the files belong to. Nil if the folder has no files yet.
     package private(set) var source: LogSource?
     /// Both lists are oldest first.
     package private(set) var snapshots: [Snapshot] = []
@@ -45,14 +51,15 @@ package struct BackupFolder: Sendable {
     package static let openSuffix = ".open.part"
     package static func name(ofOpenLogFrom first: LogIndex) -> String { digits(first) + openSuffix }
 
-    /// A manifest doesn't name its history, so the name does. The digest is mixed in, so that
-    /// another history's snapshot can't take this name either.
+    /// Returns a snapshot's file name. A manifest doesn't name its history, so the name's tag does.
+    /// The state's digest is mixed into the tag, so that another history's snapshot can't take this
+    /// name either.
     package static func name(of manifest: SnapshotManifest, from source: LogSource) -> String {
         let tag = source.history.rawValue ^ UInt32(truncatingIfNeeded: manifest.digest)
         return "\(digits(manifest.position.index))-\(Hex.encode(tag)).tar"
     }
 
-    /// Nil if the name has no tag.
+    /// Recovers the cluster and history from a snapshot's file name. Nil if the name has no tag.
     package static func source(of manifest: SnapshotManifest, named name: String) -> LogSource? {
         tag(in: name).map {
             let history = HistoryID($0 ^ UInt32(truncatingIfNeeded: manifest.digest))
@@ -85,14 +92,14 @@ package struct BackupFolder: Sendable {
     }
 
     /// Reads the beginning of each file, and checks that they all belong to one log.
-    /// - Parameter cluster: the id of the cluster whose files are wanted. A copy has those of two
-    ///   while it catches up with a restore.
+    /// - Parameter cluster: the id of the cluster whose files are wanted. After a restore, a copy
+    ///   of the folder has the files of two clusters until it has caught up.
     package init(_ path: String, of cluster: String? = nil) throws(BackupError) {
         self.path = path
         let names = try failing(as: BackupError.disk) { () throws(DiskError) in
             try Self.names(in: path)
         }
-        var (firstFile, stranger) = ("", String?.none)
+        var (firstFile, foreignFile) = ("", String?.none)
         for name in names {
             let file = "\(path)/\(name)"
             guard let found = try add(name, at: file) else { continue }
@@ -101,15 +108,17 @@ package struct BackupFolder: Sendable {
                 continue
             }
             if source == nil { (source, firstFile) = (found, file) }
-            if found != source { stranger = stranger ?? file }
+            if found != source { foreignFile = foreignFile ?? file }
         }
-        guard let stranger else { return }
+        guard let foreignFile else { return }
         var named: Set<ClusterID> = []
         let choices = snapshots.reversed().filter { named.insert($0.manifest.cluster).inserted }
             .map { "--cluster \($0.manifest.cluster.hex)   # has a snapshot of \($0.moment)" }
-        throw .mixed(file: stranger, other: firstFile, choices: choices.reversed())
+        throw .mixed(file: foreignFile, other: firstFile, choices: choices.reversed())
     }
 
+    /// Adds a file to `logs`, `snapshots` or `unreadable`.
+    /// - Returns: the log that the file belongs to, or nil if the file is ignored or unreadable.
     private mutating func add(_ name: String, at file: String) throws(BackupError) -> LogSource? {
         let rest = name.dropFirst(Self.indexDigits)
         guard let number = UInt64(name.prefix(Self.indexDigits)), number < 1 << 62 else {
@@ -139,11 +148,11 @@ package struct BackupFolder: Sendable {
     }
 
     /// Reads a whole file of the log. Anything beyond the size that a file can have is cut off.
-    package func log(at place: Int) throws(BackupError) -> LogFile {
-        let file = logs[place].path
-        guard let log = LogFile(try read(log: logs[place], count: LogFile.bytesMax)),
-            log.first == logs[place].first
-        else { throw .damagedLog(file: file, at: logs[place].first) }
+    package func log(at fileIndex: Int) throws(BackupError) -> LogFile {
+        let file = logs[fileIndex].path
+        guard let log = LogFile(try read(log: logs[fileIndex], count: LogFile.bytesMax)),
+            log.first == logs[fileIndex].first
+        else { throw .damagedLog(file: file, at: logs[fileIndex].first) }
         if log.needsClosing, !file.hasSuffix(Self.openSuffix),
             log.ending == .complete || log.ending == .torn
         {
@@ -152,7 +161,8 @@ package struct BackupFolder: Sendable {
         return log
     }
 
-    /// The backup program may have closed or removed the file since it was listed.
+    /// Reads the first `count` bytes of a log file. The backup program may have closed or removed
+    /// the file since it was listed, so this also tries the final name, and then returns no bytes.
     private func read(log: (path: String, first: LogIndex), count: Int) throws(BackupError)
         -> [UInt8]
     {
@@ -182,17 +192,20 @@ package struct BackupFolder: Sendable {
     package func entries(from index: LogIndex) throws(BackupError) -> [Entry] {
         let following = logs.indices.partitionIndex { logs[$0].first > index }
         let later = logs[following...].first?.first
-        if let place = logs[..<following].indices.last {
-            let file = try log(at: place)
+        if let fileIndex = logs[..<following].indices.last {
+            let file = try log(at: fileIndex)
             let entries = file.entries.filter { $0.index >= index && $0.index < later ?? file.next }
             guard entries.isEmpty else { return entries }
-            if file.ending == .damaged { throw .damagedLog(file: logs[place].path, at: file.next) }
+            if file.ending == .damaged {
+                throw .damagedLog(file: logs[fileIndex].path, at: file.next)
+            }
         }
-        let reached = snapshots.map(\.moment.index) + unreadable.map(\.index)
-        let resumptions = reached.filter { $0 >= index }.map(\.next) + [later].compactMap(\.self)
-        guard let resumed = resumptions.min() else { return [] }
+        let snapshotIndexes = snapshots.map(\.moment.index) + unreadable.map(\.index)
+        let laterStarts =
+            snapshotIndexes.filter { $0 >= index }.map(\.next) + [later].compactMap(\.self)
+        guard let nextAvailable = laterStarts.min() else { return [] }
         if let broken = unreadable.last, broken.index >= index { throw broken.error }
-        throw .gap(folder: path, index...resumed.previous)
+        throw .gap(folder: path, index...nextAvailable.previous)
     }
 
     /// Follows the log from a snapshot to `point`, which checks every entry on the way.
@@ -223,8 +236,10 @@ package struct BackupFolder: Sendable {
         return found
     }
 
-    /// Finds out how to restore `point`, and checks every byte that this needs.
-    /// - Returns: also a `flaw` if the way ends early, as it may in an interrupted copy.
+    /// Chooses the snapshot and the last entry for a restore to `point`, and checks every byte that
+    /// the restore needs. If an interrupted copy may have damaged the snapshot, an older one is
+    /// used.
+    /// - Returns: also a `flaw` if the log ends early, as it may in an interrupted copy.
     package func way(to point: RestorePoint) throws(BackupError) -> (
         snapshot: Snapshot, end: LogMoment, flaw: BackupError?
     ) {
@@ -289,7 +304,7 @@ struct FolderLog: EntrySource {
     let folder: BackupFolder
     var rest: ArraySlice<Entry> = []
 
-    /// An error shows in how far the reader gets. `walk` reports it.
+    /// Returns no entries instead of an error, so the replay ends early. `walk` reports the error.
     mutating func read(from index: LogIndex, bytesMax: Int) throws(WALError) -> [Entry] {
         rest = rest.drop { $0.index < index }
         if rest.first?.index != index {

@@ -2,7 +2,8 @@ package import Inventory
 package import Primitives
 package import Raft
 
-/// Identifies a log. A cluster that is founded again may keep its id, but has another history.
+/// Identifies a Raft log by its cluster and its history, which is the cluster's life since it was
+/// founded or restored. A cluster that is founded again may keep its id, but has another history.
 package struct LogSource: Hashable, Sendable {
     package var cluster: ClusterID
     package var history: HistoryID
@@ -34,7 +35,7 @@ package struct LogFile {
 
     package let source: LogSource
     package let first: LogIndex
-    /// Whether it has format 2.
+    /// Whether the file has format 2, and so is complete only if it ends with `closing`.
     let needsClosing: Bool
     /// The entries before the first one that can't be read.
     package private(set) var entries: [Entry] = []
@@ -43,7 +44,7 @@ package struct LogFile {
     package static let headBytes = 41
     /// A writer begins the next file once a file has this size. Readers hold a file in memory.
     package static let fullBytes = 2 << 20
-    /// Format 1 was full at half of this.
+    /// The largest file that is read. Writers of format 1 began the next file at half of this size.
     static let bytesMax = 32 << 20
     package static let closing = Array("HFCLOSED".utf8)
     private static let magic = Array("HFBACKUP".utf8)
@@ -81,7 +82,7 @@ package struct LogFile {
         }
     }
 
-    /// The entry without its data, and the place of its data.
+    /// Parses an entry's head. Returns the entry without its data, and the byte range of its data.
     private func head(in bytes: [UInt8], at offset: Int) -> (entry: Entry, data: Range<Int>)? {
         var reader = ByteReader(bytes, range: offset..<bytes.count)
         guard let index = try? reader.u64(), let term = try? reader.u64(), term <= Self.numberMax,
@@ -130,7 +131,7 @@ package struct LogFile {
         return writer.bytes
     }
 
-    /// By this, a node recognises a backup's last entries as its own.
+    /// A checksum over entries, by which a node recognises a backup's last entries as its own.
     package static func checksum(of entries: [Entry]) -> UInt32 {
         var checksum = CRC32C()
         for entry in entries {

@@ -27,8 +27,8 @@ struct TarHeader: Hashable {
             put(Self.octal(bytes, digits: 11), at: 124)
         } else {
             block[124] = 0x80
-            for place in 0..<8 {
-                block[135 - place] = UInt8(truncatingIfNeeded: bytes >> (8 * place))
+            for byteIndex in 0..<8 {
+                block[135 - byteIndex] = UInt8(truncatingIfNeeded: bytes >> (8 * byteIndex))
             }
         }
         put(Self.octal(Int(max(0, modifiedAt.rawValue) / 1_000), digits: 11), at: 136)

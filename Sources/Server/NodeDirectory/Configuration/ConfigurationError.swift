@@ -34,12 +34,12 @@ package struct ConfigurationError: Error, Hashable, Sendable, CustomStringConver
         if !key.isEmpty { text += ": \(key)" }
         if let value {
             text += " is \(value)"
-            let odd = TextPosition(
+            let suspiciousPosition = TextPosition(
                 in: Array(value.utf8),
                 ofFirst: { character in
                     character != " " && character.isBlank || character.isTypographicQuote
                 })
-            if let odd, let character = odd.character {
+            if let suspiciousPosition, let character = suspiciousPosition.character {
                 text += ", which contains \(character.title)"
             }
         }

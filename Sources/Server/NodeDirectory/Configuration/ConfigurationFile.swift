@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Primitives
 
-/// A configuration file, and the files that it refers to.
+/// Parses a node's configuration file, and reads the secret files that it refers to.
 struct ConfigurationFile {
     let path: String
     let contents: FileContents
@@ -21,12 +21,14 @@ struct ConfigurationFile {
         return ConfigurationObject(file: self, path: "", members: members)
     }
 
+    /// Parses the bytes. If they are malformed, tries again with what `normalizedJSON` makes of
+    /// them.
     private func value(in bytes: [UInt8]) throws(ConfigurationError) -> JSONValue {
         do {
             return try JSONValue(parsing: bytes, dialect: .configuration)
         } catch {
-            if case .malformed = error.reason, let meant = normalizedJSON(bytes) {
-                return try value(in: meant)
+            if case .malformed = error.reason, let normalized = normalizedJSON(bytes) {
+                return try value(in: normalized)
             }
             throw self.error(error.path, nil, .malformed(error.explanation(in: bytes)))
         }

@@ -3,7 +3,8 @@ import Primitives
 // Configuration strings with a required form: addresses, URLs, hexadecimal numbers, secrets.
 
 extension ConfigurationObject {
-    /// 32 random hexadecimal digits. An example's zeros are rejected.
+    /// Reads an id of 32 hexadecimal digits. All zeros are rejected, because the example
+    /// configurations use them as a placeholder.
     mutating func randomID(_ key: String) throws(ConfigurationError) -> UInt128 {
         guard let bytes = Hex.decode(try text(key).utf8), bytes.count == 16 else {
             throw error(key, .badForm(expected: "32 lowercase hexadecimal digits"))
@@ -19,8 +20,8 @@ extension ConfigurationObject {
         return number
     }
 
-    /// A SHA-256 digest as 64 hexadecimal digits. One that begins with 32 zeros is an example's
-    /// placeholder.
+    /// Reads a SHA-256 digest of 64 hexadecimal digits. A digest that begins with 32 zeros is
+    /// rejected, because it is the placeholder of the example configurations.
     mutating func digest(_ key: String) throws(ConfigurationError) -> Digest256 {
         guard let bytes = Hex.decode(try text(key).utf8), bytes.count == 32 else {
             // The value isn't shown, because it may be the key itself.
@@ -88,7 +89,7 @@ extension ConfigurationObject {
             key, try file.secret(key: keyPath(key), in: path), in: file.resolve(path))
     }
 
-    /// An error never shows the secret.
+    /// Checks that a secret is long enough. The error never shows the secret.
     func checkedSecret(
         _ key: String, _ secret: SavedSecret, in path: String
     ) throws(ConfigurationError) -> ConfiguredSecret {
@@ -102,6 +103,7 @@ extension ConfigurationObject {
         return ConfiguredSecret(saved: secret, file: path)
     }
 
+    /// Whether the text is `host` or `host:port`.
     private func isAuthority(_ text: Substring) -> Bool {
         let hasPort = text.hasSuffix("]") == false && text.contains(":")
         return hasPort ? isAddress(text, ports: 1...65_535) : isHost(text)

@@ -31,18 +31,18 @@ extension NodeConfiguration {
             }
             try object.finish()
         }
-        for (place, text) in try root.texts("trusted_proxies").enumerated() {
+        for (index, text) in try root.texts("trusted_proxies").enumerated() {
             guard let network = IPNetwork(text) else {
                 throw root.error(
-                    "trusted_proxies[\(place)]",
+                    "trusted_proxies[\(index)]",
                     .badForm(expected: "an address, or a network such as 10.0.0.0/8 or fd00::/8"))
             }
             callRules.trustedProxies.append(network)
         }
-        for (place, text) in try root.texts("cors_origins").enumerated() {
+        for (index, text) in try root.texts("cors_origins").enumerated() {
             guard let origin = WebOrigin(text) else {
                 throw root.error(
-                    "cors_origins[\(place)]",
+                    "cors_origins[\(index)]",
                     .badForm(
                         expected: "an origin as browsers send it, such as https://shop.example"))
             }

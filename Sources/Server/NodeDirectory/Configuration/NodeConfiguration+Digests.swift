@@ -3,6 +3,8 @@ import Inventory
 import NodeCore
 import Primitives
 
+/// Some settings should be the same on all members (`SharedSetting`). Nodes exchange digests of
+/// these settings, so that they can report a difference without revealing a value.
 extension NodeConfiguration {
     /// A digest of each `SharedSetting`. It depends on the value and not on its spelling, and must
     /// stay the same in later versions.
@@ -16,6 +18,8 @@ extension NodeConfiguration {
         }
     }
 
+    /// The setting's value as a canonical text. The cluster secret has no text, because it is the
+    /// key of its own digest.
     private func value(of setting: SharedSetting) -> String {
         func list(_ items: [String]) -> String { Set(items).sorted().joined(separator: "\n") }
         let ttl = api.holdTTL
@@ -50,7 +54,9 @@ extension NodeConfiguration {
         }
     }
 
-    /// A file with white space around its secret has further readings after the secret itself.
+    /// One line for each secret of buyers' tokens. If a secret's file has white space around the
+    /// secret, `tokenSecrets` has several readings of that file. Only the first, the secret itself,
+    /// counts here.
     private var tokenValues: [String] {
         Dictionary(grouping: api.tokenSecrets) {
             "\($0.id)\t\($0.organization ?? "")\t\($0.audience ?? "")"

@@ -10,6 +10,8 @@ import Telemetry
 import Wire
 import Storage
 
+/// Reads a node's configuration file. Each setting has one line, with its key, its allowed range,
+/// and the property that stores it. A missing key keeps that property's default.
 extension NodeConfiguration {
     /// The shortest secret, in bytes.
     static let secretBytesMin = 16
@@ -94,7 +96,8 @@ extension NodeConfiguration {
         try ttl.read("max", 1...86_400, into: &api.holdTTL.maxSeconds)
         try root.read(
             "replay_window_seconds", 60...604_800, into: &core.expiryStep.replayWindowSeconds)
-        // One shard has space for 8 GiB (`EndedHolds`), and live holds may still end.
+        // The maximum is 6 GiB, because one shard can store 8 GiB of released and expired holds
+        // (`EndedHolds`), and holds that are live now may still be added.
         try root.read(
             "ended_holds_bytes_max", 1_048_576...6_442_450_944, into: &core.endedHoldBytesMax)
         try root.read("seats_per_hold_max", 1...100, into: &api.seatsPerRequestMax)
@@ -175,8 +178,8 @@ extension NodeConfiguration {
         try root.read("open_sales", into: &api.openSales)
         try root.read("open_reads", into: &api.openReads)
         try root.read("sends_mail", into: &api.sendsMail)
-        api.watched = try root.texts("watch").map { word throws(ConfigurationError) in
-            guard let program = WatchedProgram(rawValue: word) else {
+        api.watched = try root.texts("watch").map { watchedName throws(ConfigurationError) in
+            guard let program = WatchedProgram(rawValue: watchedName) else {
                 throw root.error(
                     "watch", .badForm(expected: "a list of backup, mail, webhooks or offsite"))
             }
@@ -205,7 +208,8 @@ extension NodeConfiguration {
             core.freshnessInterval, Milliseconds(core.stalenessMax.rawValue / 4))
         api.stalenessMax = core.stalenessMax
         api.forwardedBytesMax = ForwardSender.bodyBytesMax
-        // With `own`, the file doesn't name the former provider.
+        // With `own`, webhooks of a former provider may still arrive. The file doesn't say which
+        // provider that was, so the secret is accepted for each of them.
         let senders =
             payments.provider == .own ? [.simulated, .stripe, .razorpay] : [payments.provider]
         api.webhookSecrets = (payments.webhookSecret?.saved.readings ?? []).flatMap { secret in
@@ -214,7 +218,8 @@ extension NodeConfiguration {
         server.http.bodyBytesMax = api.bodyBytesMax
     }
 
-    /// Raft counts in ticks of the core's clock. Each value is at least one tick.
+    /// The Raft configuration. Raft counts time in ticks, so each duration is rounded down to whole
+    /// ticks, but to at least one.
     private var raft: RaftConfiguration {
         func ticks(_ span: Milliseconds) -> Int {
             max(1, Int(span.rawValue / NodeCoreConfiguration.tick.rawValue))
@@ -257,16 +262,17 @@ extension ConfigurationObject {
         return NodeID(UInt16(id))
     }
 
-    /// Surrounding spaces aren't part of the folder's name, unless a version 0.1 node is there.
+    /// Reads `data_dir`, without surrounding spaces. Version 0.1 took such spaces as part of the
+    /// folder's name, so they are kept if that folder has a node.
     fileprivate mutating func dataDirectory() throws(ConfigurationError) -> String {
         let text = try text("data_dir")
-        let former = file.resolve(text)
+        let untrimmedPath = file.resolve(text)
         var name = text.unicodeScalars[...]
         while name.last?.isBlank == true { name.removeLast() }
         name = name.drop(while: \.isBlank)
-        let isPlain = name.isEmpty || name.count == text.unicodeScalars.count
-        let identity = "\(former)/\(NodeConfiguration.identityFileName)"
-        guard !isPlain, (try? file.contents(identity)) == nil else { return former }
+        let needsNoTrimming = name.isEmpty || name.count == text.unicodeScalars.count
+        let identity = "\(untrimmedPath)/\(NodeConfiguration.identityFileName)"
+        guard !needsNoTrimming, (try? file.contents(identity)) == nil else { return untrimmedPath }
         return file.resolve(String(name))
     }
 

@@ -114,7 +114,7 @@ extension NodeConfiguration {
     private func checkKeys(_ root: ConfigurationObject) throws(ConfigurationError) {
         for (position, key) in api.keys.enumerated() {
             let earlier = api.keys[..<position]
-            // The name would claim an organization.
+            // The separator would make a part of the name read as an organization (see `Owner`).
             guard !key.name.utf8.contains(Owner.separator) else {
                 throw root.error("api_keys", .inconsistent("a name contains the character U+001F"))
             }

@@ -1,14 +1,14 @@
 package import API
-import HTTPProtocol
 package import HTTPConnections
+import HTTPProtocol
 import Inventory
 package import NodeCore
 package import Primitives
 import Raft
+package import Storage
 import SystemIO
 package import Telemetry
 package import Wire
-package import Storage
 
 /// A node's validated configuration. The manual's `Settings.md` explains every key. An optional
 /// setting has its default where it is stored, either here or in a component's configuration.
@@ -60,16 +60,18 @@ package struct NodeConfiguration: Equatable, Sendable {
     /// The number of inventory shards, excluding the system shard.
     package var shardCount: Int { api.shardCount }
 
-    /// The node's thread needs one processor, and its log and files need another. Four HTTP threads
-    /// bring it more writes than it can decide. Each has its own seat maps, and malloc maps 64 MiB
-    /// for it, so a small memory gets fewer.
+    /// The default number of HTTP threads. The node's thread needs one processor, and its log and
+    /// files need another. Four HTTP threads already deliver more writes than the node's thread can
+    /// handle. Each thread has its own seat maps, and malloc maps 64 MiB for it, so there is at
+    /// most one thread for each GiB of memory.
     package static func httpLoops(processors: Int, memoryBytes: @autoclosure () -> Int) -> Int {
         processors <= 2 ? 0 : min(processors / 2, memoryBytes() >> 30, defaultHTTPLoopsMax)
     }
 
     static let defaultHTTPLoopsMax = 4
 
-    /// The peer protocol versions of the release that this node acts as.
+    /// The peer protocol versions that this node offers. A node that is limited to feature level 3
+    /// offers only those of the release that had this level.
     package var peerVersions: ProtocolVersionRange {
         core.featureLevel == .third ? .released : .supported
     }
@@ -83,7 +85,7 @@ package struct NodeConfiguration: Equatable, Sendable {
         return bootstrap
     }
 
-    /// Settings that work but are probably unintended. They are logged at start-up.
+    /// Settings that work but are probably unintended. They are logged at startup.
     package var warnings: [String] {
         var warnings: [String] = []
         // Once the cluster has begun, its log has the members, and this list may be outdated.
@@ -118,7 +120,7 @@ package struct NodeConfiguration: Equatable, Sendable {
         [clusterSecret, otherClusterSecret, payments.webhookSecret].compactMap(\.self)
     }
 
-    /// Judges by the URL alone, because a name may later resolve differently.
+    /// Decides by the URL's text alone, because a name may later resolve differently.
     private static func isOnThisMachine(_ url: String) -> Bool {
         guard let host = HTTPURL(url)?.host.lowercased() else { return false }
         let address = SocketAddress(host.contains(":") ? "[\(host)]:0" : "\(host):0")
@@ -148,7 +150,7 @@ package struct PaymentSettings: Hashable, Sendable {
     package var url: String?
     /// Signs the provider's webhooks. If nil, no webhook is accepted.
     package var webhookSecret: ConfiguredSecret?
-    /// The limit on calls to the payment program that are under way.
+    /// The limit on calls to the payment program that are in flight.
     package var callsMax = 4_096
 }
 
@@ -165,4 +167,30 @@ package enum PaymentProviderKind: String, CaseIterable, Sendable {
 
     package static let simulationWarning =
         "payments are simulated, so anybody who may buy gets tickets for free"
+}
+
+extension NodeConfiguration {
+    /// The lowest of `memory_bytes_max` and the system's current memory limits.
+    package var memoryLimit: Int { MemoryLimits(configured: memoryBytesMax).lowest }
+
+    /// Shrinks each queue, buffer and cache to a fraction of `bytesMax`, the memory limit. On a
+    /// small machine they would otherwise fill the memory faster than a leader can refuse new
+    /// holds, and followers can't refuse at all.
+    package mutating func fitBuffers(into bytesMax: Int) {
+        let rowBytes = 256
+        core.writeBehindRowsMax = min(core.writeBehindRowsMax, bytesMax / 8 / rowBytes)
+        core.writeBehindRowsEarly = min(core.writeBehindRowsEarly, core.writeBehindRowsMax / 2)
+        core.raft.tailBytesMax = min(core.raft.tailBytesMax, max(1 << 20, bytesMax / 128))
+        core.past.cachedBytesMax = min(core.past.cachedBytesMax, bytesMax / 32)
+        let bytesPerThread = bytesMax / 32 / max(1, httpLoops)
+        server.outputBytesTotalMax = min(server.outputBytesTotalMax, 2 * bytesPerThread)
+        server.inputBytesTotalMax = max(
+            bytesPerThread, min(bytesMax / 32, 2 * api.venueBodyBytesMax))
+        // Every HTTP thread keeps the seats of the same streamed events. So this limit isn't
+        // divided among the threads, which would allow fewer events.
+        let followedShare = min(bytesMax / 32, bytesPerThread * Self.defaultHTTPLoopsMax)
+        api.followedBytesMax = min(api.followedBytesMax, followedShare)
+        api.documentBytesCachedMax = min(api.documentBytesCachedMax, bytesPerThread)
+        api.seatMapSeatsCachedMax = min(api.seatMapSeatsCachedMax, bytesPerThread / 16)
+    }
 }

@@ -3,10 +3,11 @@ import Storage
 package import SystemIO
 package import Telemetry
 
-// Starting on a full disk. A start writes little: the log's last batch, and the memory that SQLite
-// shares with readers of its files.
+// Lets a node that starts on a full disk wait for space. A startup writes little: the log's last
+// batch, and the memory that SQLite shares with readers of its files.
 extension DataDirectory {
-    /// For each shard's `-shm` file (sqlite.org/walformat.html, "The WAL-Index File Format").
+    /// The size of each shard's `-shm` file (sqlite.org/walformat.html, "The WAL-Index File
+    /// Format").
     private static let shardBytes = 32_768
     /// An estimate for the log's last batch, if its size isn't known.
     private static let logBytes = 262_144
@@ -17,19 +18,19 @@ extension DataDirectory {
         _ found: DirectoryIdentity, _ logger: Logger
     ) throws(StartError) -> RecoveredNode<PosixDisk> {
         var found = found
-        var told: Int?
+        var loggedMissing: Int?
         while true {
             do throws(StartError) {
                 return try foundClusterIfRequested(recoverOrReplace(found, logger))
             } catch {
                 guard error.isFullDisk else { throw error }
                 let missing = bytesMissing(after: error)
-                if missing != told {
+                if missing != loggedMissing {
                     logger.error(
                         "the disk is full; startup is waiting for free space",
                         ["missing_bytes": .integer(Int64(missing)), "reason": "\(error)"])
                 }
-                told = missing
+                loggedMissing = missing
             }
             SystemClock.sleep(until: SystemClock.monotonicNow() + .seconds(1))
             // The node may have been replaced before the space ran out.
@@ -37,7 +38,8 @@ extension DataDirectory {
         }
     }
 
-    /// The extra space that a start needs. 0 means unknown, because a per-user limit applies.
+    /// The extra bytes that a startup needs. The result is 0 if that is unknown, as when a per-user
+    /// quota applies.
     private func bytesMissing(after error: StartError) -> Int {
         guard let free = try? FileSystem.freeBytes(at: path) else { return 0 }
         let shards = (configuration.shardCount + 1) * Self.shardBytes

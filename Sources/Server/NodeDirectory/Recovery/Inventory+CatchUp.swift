@@ -24,18 +24,20 @@ extension CatchUpError: CustomStringConvertible {
     }
 }
 
+/// Replays the Raft log on an `Inventory`, the state of all shards. The shards' files are written
+/// one at a time, so after a stop they may be at different log indexes.
 extension Inventory {
     /// The bytes of entries to read at once.
     private static var replayBytes: Int { 4 << 20 }
 
     /// Brings every shard to the entry `goal`, which must be known to be committed, or to the log's
     /// end if that comes first. Shards that are ahead stay where they are.
-    /// - Parameters:
-    ///   - files: those that the inventory was loaded from. Nil if it has all of their rows.
-    ///   - wants: whether to apply the entry. If not, the replay ends before it.
+    /// - Parameter files: the files that the inventory was loaded from, for reading cold orders.
+    ///   Nil if the inventory has all of their rows in memory.
+    /// - Parameter shouldApply: whether to apply the entry. If not, the replay ends before it.
     package mutating func catchUp(
         to goal: LogIndex, from log: inout some EntrySource, files: Shelves? = nil,
-        while wants: (Entry) -> Bool = { _ in true }
+        while shouldApply: (Entry) -> Bool = { _ in true }
     ) throws(CatchUpError) {
         while smallestAppliedIndex < goal {
             let entries: [Entry]
@@ -47,28 +49,29 @@ extension Inventory {
             }
             guard !entries.isEmpty else { return }
             for entry in entries where entry.index <= goal {
-                guard wants(entry) else { return }
+                guard shouldApply(entry) else { return }
                 try replay(entry, files: files)
             }
         }
     }
 
-    /// Applies an entry, after it has loaded the shelved orders that the entry needs.
+    /// Applies an entry. If the entry needs cold orders (orders of archived events, which are kept
+    /// only on disk), they are loaded from `files` first.
     package mutating func replay(_ entry: Entry, files: Shelves?) throws(CatchUpError) {
-        var failure: StoreError?
+        var loadError: StoreError?
         do throws(CommandCodecError) {
             try replay(entry) { query in
                 guard let files else { invariantFailure("no files for \(query)") }
                 do throws(StoreError) {
                     return try files.answer(query)
                 } catch {
-                    failure = error
+                    loadError = error
                     return nil
                 }
             }
         } catch {
             throw .unreadableEntry(entry.index, error)
         }
-        if let failure { throw .store(failure) }
+        if let loadError { throw .store(loadError) }
     }
 }

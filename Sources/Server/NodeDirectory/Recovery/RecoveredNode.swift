@@ -6,13 +6,18 @@ package import Storage
 package import SystemIO
 import Wire
 
-/// A node's state on disk after recovery. Every shard has all that is known to be committed.
+/// Loads a node's state at startup: opens the shards' files and the Raft log, and brings all shards
+/// to the same log index.
+///
+/// For example, if the files are at the indexes 90 and 100 and the log ends at 105, entry 100 must
+/// have been committed. So the first shard applies 91 to 100 at once. Entries 101 to 105 are left
+/// to Raft.
 package struct RecoveredNode<D: Disk> {
     package private(set) var identity: DirectoryIdentity
     package private(set) var inventory: Inventory
     package let restored: RestoredLog
     package private(set) var log: WriteAheadLog<D>
-    /// For the thread that will own it.
+    /// The shards' open files, to be passed to the storage thread.
     package let store: HandOver<SeatStore>
     /// The last damaged log segment that was removed because it was no longer needed.
     let removedSegment: SegmentNumber?
@@ -22,7 +27,8 @@ package struct RecoveredNode<D: Disk> {
     ) throws(StartError) {
         self.identity = identity
         var disk = disk
-        // The spare's space may be all that is free.
+        // The spare is a log file that was allocated in advance. On a full disk, its space may be
+        // all that the startup can get.
         try? WriteAheadLog.removeSpare(in: directory.logDirectory, &disk)
         try failing(as: StartError.disk) { () throws(DiskError) in
             try Self.syncWALsAgain(in: directory.shardDirectory, &disk)
@@ -74,9 +80,9 @@ package struct RecoveredNode<D: Disk> {
     /// Whether the node has received nothing from any cluster.
     var isEmpty: Bool { restored.last == .zero && inventory.largestAppliedIndex == .zero }
 
-    /// After a failed sync, the kernel returns bytes that it will never write. SQLite would copy
-    /// them into the database, and a power failure could leave that half done. So they are
-    /// rewritten and synced before SQLite opens the file.
+    /// Rewrites and syncs SQLite's WAL files before SQLite opens them. After a failed sync, the
+    /// kernel returns bytes that it will never write. SQLite would copy them into the database, and
+    /// a power failure could leave that half done.
     private static func syncWALsAgain(
         in directory: String, _ disk: inout D
     ) throws(DiskError) {
@@ -94,8 +100,9 @@ package struct RecoveredNode<D: Disk> {
         }
     }
 
-    /// The log's files up to the damaged one, if all their entries are durable in every shard's
-    /// file. A running node would eventually have removed them. Nil if the damage can't be located.
+    /// Describes the log files that may be dropped to get past a damaged one: all up to the damaged
+    /// file, provided that their entries are durable in every shard's file. A running node would
+    /// eventually have removed them. Nil if the damage can't be located.
     private static func dispensableFiles(
         of error: WALError, _ files: SeatStore
     ) -> DispensableFiles? {
@@ -104,7 +111,8 @@ package struct RecoveredNode<D: Disk> {
         return DispensableFiles(last: segment, durable: files.durableIndex)
     }
 
-    /// A node that is limited to a level below the cluster's would halt at the next entry.
+    /// Refuses to start if `feature_level_max` is below the cluster's feature level, because the
+    /// node would halt at the next entry.
     private func checkLevel(_ configuration: NodeConfiguration) throws(StartError) {
         let (reached, allowed) = (inventory.appliedLevel, configuration.core.featureLevel)
         guard reached > allowed else { return }
@@ -114,7 +122,8 @@ package struct RecoveredNode<D: Disk> {
                 "the cluster is already at level \(reached.rawValue) and can't go back"))
     }
 
-    /// Once the cluster is bootstrapped, the log defines the members.
+    /// Checks that this version can read every list of members in the files and the log. If the
+    /// cluster hasn't recorded its members yet, checks the configuration's list instead.
     private func checkMembers(_ directory: DataDirectory) throws(StartError) {
         let newer = "the list of members was written by a newer version"
         if inventory.members != nil, inventory.membership == nil {
@@ -146,4 +155,47 @@ package struct RecoveredNode<D: Disk> {
             }
         }
     }
+}
+
+/// The file `trapped`, which names the log entry that a node was applying when it trapped (crashed
+/// on a failed check). The node writes the file as its last act, so a kill or a power failure
+/// leaves none.
+package struct TrappedEntry: Hashable, Sendable {
+    package var index: LogIndex
+    /// The command's index within the entry, from 0.
+    package var command: Int
+
+    package init(index: LogIndex, command: Int) {
+        self.index = index
+        self.command = command
+    }
+
+    /// Returns nil if the directory has no such file.
+    package init?(in directory: DirectoryLayout) {
+        let bytes = (try? readFile(Self.file(in: directory))) ?? []
+        let fields = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace)
+        guard fields.count == 2, let index = UInt64(fields[0]), let command = UInt32(fields[1]),
+            1...UInt64(Int64.max) ~= index
+        else { return nil }
+        self.init(index: LogIndex(index), command: Int(command))
+    }
+
+    package func write(to directory: DirectoryLayout) {
+        var disk = PosixDisk()
+        let text = Array("\(index.rawValue) \(command)\n".utf8)
+        try? disk.writeFile(DirectoryLayout.trappedName, in: directory.path, text)
+    }
+
+    package static func remove(from directory: DirectoryLayout) {
+        var disk = PosixDisk()
+        try? disk.remove(file(in: directory))
+    }
+
+    private static func file(in directory: DirectoryLayout) -> String {
+        "\(directory.path)/\(DirectoryLayout.trappedName)"
+    }
+
+    /// The runbook's page, as the package installs it.
+    package static let runbook =
+        "Sources/Documentation/Operations/Runbook/Restore.md#an-entry-that-stops-every-node"
 }

@@ -6,12 +6,21 @@ import SystemIO
 import Telemetry
 import Wire
 
-// A node with damaged files may have forgotten its vote, or entries that it acknowledged. It sets
-// the files aside and starts over like a node that has lost its data, so it doesn't vote until it
-// has caught up from the others.
+// Recovers from damaged files at startup. A node with damaged files may have forgotten its vote, or
+// entries that it acknowledged. So it sets the files aside and starts over like a node that has
+// lost its data, and doesn't vote until it has caught up from the others.
+//
+// The empty node is the *successor*. It has the same node id, but a new *incarnation*, the random
+// number that identifies one life of a node's data. For example, if node 2 finds a damaged shard:
+//
+// 1. It writes the successor's identity to `identity.after.<old incarnation>`.
+// 2. It moves the files in `wal` and `shards` to `damaged`, and creates empty ones.
+// 3. It renames the successor's file to `identity`.
+//
+// After a crash between these steps, the next startup finds the successor's file, and finishes.
 extension DataDirectory {
-    /// The file with the successor's identity, kept until the replacement is finished. Every start
-    /// of the damaged node resumes with it, and no other node's start does.
+    /// The name of the file with the successor's identity. The name contains the old incarnation,
+    /// so every startup of the damaged node resumes the replacement, and no other node's does.
     private static func successorName(after identity: DirectoryIdentity) -> String {
         "\(successorPrefix)\(Hex.encode(identity.node.incarnation.rawValue))"
     }
@@ -45,7 +54,8 @@ extension DataDirectory {
         }
     }
 
-    /// SQLite also reports a file as damaged when the disk fails a read (sqlite.org/rescode.html,
+    /// Opens the node's files, and reads them again if SQLite reports damage. SQLite also reports a
+    /// file as damaged when the disk fails a read (sqlite.org/rescode.html,
     /// SQLITE_IOERR_CORRUPTFS). Trusting the first report would give up a healthy node over a
     /// transient fault, or the whole cluster if two nodes share a disk. Real damage is repeatable.
     private func openWithRetries(
@@ -68,6 +78,7 @@ extension DataDirectory {
         return try open(identity, logger)
     }
     private static let openingsMax = 10
+    /// Damage counts as real once the same error has been repeated this many times.
     private static let repeatsBelieved = 2
 
     private func open(
@@ -122,8 +133,9 @@ extension DataDirectory {
         return successor
     }
 
-    /// Files from an earlier repair may be removed if the node has rejoined its peers since,
-    /// because they have everything that it had. Otherwise, the files may be the only copy.
+    /// Empties the folder `damaged`. Files from an earlier repair may be removed if the node has
+    /// rejoined its peers since, because the peers have everything that it had. Otherwise, the
+    /// files may be the only copy, so their folder is renamed.
     private func prepareDamagedDirectory(
         _ identity: DirectoryIdentity, _ disk: inout PosixDisk
     ) throws(DiskError) {
@@ -177,8 +189,9 @@ extension DataDirectory {
         }
     }
 
-    /// Moves the identity last. Once it has moved, any files in the way belong to an interrupted
-    /// new start, not to the damaged node.
+    /// Moves the damaged log and shards to the folder `damaged`, and then writes the old identity
+    /// there. If that identity is there already, the move was finished before. Any files in `wal`
+    /// and `shards` then belong to an interrupted successor, and are deleted.
     private func setAside(
         _ identity: DirectoryIdentity, _ disk: inout PosixDisk
     ) throws(DiskError) {

@@ -2,7 +2,8 @@ package import Primitives
 package import Raft
 import Wire
 
-/// An entry of the log, and the log's time after it.
+/// An entry's position in the Raft log, and the log's time after that entry. The log's time is the
+/// latest timestamp that a leader has given to an entry.
 package struct LogMoment: Hashable, Sendable, CustomStringConvertible {
     package var position: LogPosition
     package var time: WallTime
@@ -21,7 +22,7 @@ extension LogMoment {
     }
 }
 
-/// Where a restoration stops.
+/// Where a restore stops: at the end of the source, or as `--before` or `--until` says.
 package enum RestorePoint: Hashable, Sendable {
     case end
     /// This entry is the first one that is left out.
@@ -44,7 +45,8 @@ package enum RestorePoint: Hashable, Sendable {
     }
 }
 
-/// Stops a replay of the log at its point, and tells its owner how far it is.
+/// Controls the replay of a log during a restore. It stops the replay at the restore point, and
+/// reports the progress.
 package final class LogReplay {
     package let point: RestorePoint
     /// The entry that is being applied, so that a trap can be blamed on it.
@@ -61,7 +63,7 @@ package final class LogReplay {
         self.progress = progress
     }
 
-    /// - Returns: whether the entry is to be applied.
+    /// Call this before applying an entry. Returns false if the entry is beyond the restore point.
     func begin(_ entry: Entry, of last: LogIndex) -> Bool {
         hasStopped = !point.includes(LogMoment(entry, after: .zero))
         guard !hasStopped else { return false }
@@ -70,5 +72,6 @@ package final class LogReplay {
         return true
     }
 
+    /// Records that no entry is being applied, so that a later trap isn't blamed on one.
     func pause() { applying = nil }
 }

@@ -6,6 +6,18 @@ import Storage
 import SystemIO
 import Wire
 
+// This file has the steps of `holdfast restore` that all kinds of source share. A restore creates
+// a node of a new cluster, whose log continues where the source ends.
+//
+// For example, with a backup that ends at entry 500:
+//
+// 1. `identity.restoring` is written, which marks the directory as unfinished.
+// 2. The shards' files are unpacked, and must match the backup's digest (a hash of the state).
+// 3. The state is *amended*, which means changed without a log entry: events on sale are paused,
+//    because seats that were sold after entry 500 are free again.
+// 4. An empty log is created, whose first entry will be 501.
+// 5. The files are read as at a startup, and `identity.restoring` is renamed to `identity`.
+
 /// Whether a cluster restored from a backup starts selling at once. The raw values are stored in
 /// the file `restored`.
 package enum SalesAfterRestoration: String, Sendable {
@@ -25,25 +37,28 @@ package struct Restoration: Sendable {
     package var index: LogIndex
     package var time: WallTime
     package var pausedEvents: [NamedEvent] = []
-    /// The events whose `cancel_at` was cleared.
+    /// The events whose scheduled cancellation (`cancel_at`) was cleared.
     package var sparedEvents: [NamedEvent] = []
-    /// Set if the restoration stopped early. It has none of the changes above.
+    /// The state as the source had it, without the changes above. Set only if `--before` or
+    /// `--until` was given, so that the caller can replay and list the entries that were left out.
     package var stateBeforeLeftOutEntries: Inventory?
-    /// Why a folder couldn't be restored as far as it goes.
+    /// The error that ended a restore from a folder early, such as a gap in an interrupted copy.
     package var flaw: BackupError?
     /// How far the old log's clock was ahead of this machine's, if it was set back.
     package var clockLead: Milliseconds?
 }
 
 extension DataDirectory {
-    /// The identity's name until the rest is complete. Renaming it ends a restoration. While this
-    /// file exists, everything here is left over from one.
+    /// The identity file's name until the restore is complete. If a file with this name exists,
+    /// everything in the directory is left over from an interrupted restore.
     static let restorationDraftName = "\(DirectoryLayout.identityName).restoring"
 
     /// Creates the node from the shards' files that `fill` puts in place. After an error, none of
     /// them is left.
-    /// - Parameter repairKey: the digest of the key that alone may trade until it is revoked.
-    /// - Parameter point: nil if the source is a file, after which anything may have happened.
+    /// - Parameter repairKey: the digest of the key of `--repair`. Until that key is revoked, no
+    ///   other key may sell.
+    /// - Parameter point: where the restore stops. Nil if the source is a single backup file, which
+    ///   can't show what happened after it.
     /// - Parameter mismatch: the error if the files don't have the digest that `fill` returns.
     func restore(
         _ sales: SalesAfterRestoration, _ repairKey: Digest256?, to point: RestorePoint?,
@@ -71,6 +86,7 @@ extension DataDirectory {
         return restoration
     }
 
+    /// Checks that the configuration has a new cluster id, and as many shards as the source.
     func checkPurpose(_ cluster: ClusterID, _ shardCount: Int) throws(StartError) {
         guard cluster != configuration.clusterID else {
             throw configuration.unusable(
@@ -112,6 +128,7 @@ extension DataDirectory {
 
     // MARK: provenance
 
+    /// The contents of the file `restored`: the source's index and digest, and the options.
     private static func text(
         of source: BootstrapState, _ sales: SalesAfterRestoration, _ repairKey: Digest256?
     ) -> [UInt8] {
@@ -123,7 +140,9 @@ extension DataDirectory {
         "\(source.index) \(Hex.encode(source.digest)) "
     }
 
-    /// Pausing has changed the state, so its own digest no longer identifies the source.
+    /// Records the source and the options in the file `restored`, so that a repeated command can be
+    /// recognised. The node's own digest doesn't identify the source, because pausing events
+    /// changes the state.
     func note(
         source: BootstrapState, _ sales: SalesAfterRestoration, _ repairKey: Digest256?,
         _ disk: inout PosixDisk
@@ -139,20 +158,21 @@ extension DataDirectory {
         from source: BootstrapState, _ sales: SalesAfterRestoration, _ repairKey: Digest256?
     ) throws(StartError) -> Bool {
         guard let bytes = try? readFile(identityFile) else { return false }
-        // A node of the old cluster isn't a configuration error.
+        // If a node of the old cluster is here, say so. `identity()` would blame the configuration.
         if let former = DirectoryIdentity(bytes), former.node.cluster != configuration.clusterID {
             throw existingNodeError
         }
         let identity = try identity()
-        let note = try? readFile("\(path)/\(DirectoryLayout.restoredName)")
-        // Versions that didn't write this note paused nothing.
-        guard let note, note.starts(with: Self.text(of: source).utf8) else {
+        let record = try? readFile("\(path)/\(DirectoryLayout.restoredName)")
+        // Earlier versions didn't write the file `restored`. They paused nothing, so their identity
+        // still has the source's digest.
+        guard let record, record.starts(with: Self.text(of: source).utf8) else {
             return identity.bootstrap.state == source && repairKey == nil
         }
-        if note == Self.text(of: source, sales, repairKey) { return true }
+        if record == Self.text(of: source, sales, repairKey) { return true }
         let other: SalesAfterRestoration = sales == .paused ? .unchanged : .paused
         let difference =
-            note == Self.text(of: source, other, repairKey)
+            record == Self.text(of: source, other, repairKey)
             ? "\(sales == .paused ? "with" : "without") --open" : "with another --repair, or none"
         throw unusable(
             "was restored from this backup \(difference). To restore it again, first move its "
@@ -190,8 +210,9 @@ extension DataDirectory {
         if mayLackEntries || restoration.clockLead != nil || repairKey != nil {
             var hasRepairKey = true
             let amended = try amendFiles(identity, digest) { inventory in
-                // These come first, because every member must make them at the same time. A
-                // cancellation may have been taken back later, and its refunds would be final.
+                // Setting the clock back comes last, because every member must make the other
+                // changes at the same log time. Scheduled cancellations are cleared, because one
+                // may have been taken back in a lost entry, and its refunds would be final.
                 if mayLackEntries {
                     restoration.sparedEvents = inventory.clearScheduledCancellations()
                 }
@@ -209,7 +230,9 @@ extension DataDirectory {
             }
             digest = amended
         }
-        // The digest leaves out ended holds. Members that differ in them must refuse each other.
+        // Setting the clock back affects ended holds, which the digest leaves out. The digest is
+        // inverted in that case, so that a member that has set its clock back and one that hasn't
+        // refuse each other.
         let origin = restoration.clockLead == nil ? digest : ~digest
         identity.bootstrap = configuration.bootstrapMembers(
             with: BootstrapState(index: position.index, digest: origin))
@@ -228,7 +251,8 @@ extension DataDirectory {
         return restoration
     }
 
-    /// The state before any amendment waits in this folder, because two may not fit into memory.
+    /// A copy of the files from before they were amended. It waits on disk, because two states may
+    /// not fit into memory.
     private var unamendedShards: String { "\(path)/unamended" }
 
     private func unamendedState(_ identity: DirectoryIdentity) throws(StartError) -> Inventory {
@@ -282,7 +306,7 @@ extension DataDirectory {
         }
     }
 
-    /// Reads everything as a start does, which recomputes the digest and the seal of each file.
+    /// Reads everything as a startup does, which recomputes the digest and each file's checksum.
     private func digestAtStart(of identity: DirectoryIdentity) throws(StartError) -> UInt64 {
         trimMalloc()
         let node = try RecoveredNode(self, identity, on: PosixDisk(), bytesMax: 0)

@@ -4,11 +4,18 @@ import Storage
 import SystemIO
 import Wire
 
-/// Creates a bootstrap member's directory from each kind of source. The new cluster's log continues
-/// where the source ends, and its members are those in the configuration. All bootstrap members
-/// must use the same source, which their handshakes check. An interrupted restoration leaves no
-/// node, and the next call starts over.
+/// Restores a node from each kind of source: a backup file, a backup folder, or the directory of a
+/// stopped node. Each function puts the shards' files in place, and `Restoration.swift` does the
+/// rest.
+///
+/// For example, if a folder has a snapshot at entry 500 and the log up to 620, the snapshot is
+/// unpacked and 501 to 620 are applied to it. The new cluster's log then begins with entry 621.
+///
+/// The new cluster's members are those in the configuration. All of them must use the same source,
+/// which their handshakes check. An interrupted restore leaves no node, and the next call starts
+/// over.
 extension DataDirectory {
+    /// Restores from a backup file.
     /// - Returns: nil if the node was already restored from this file. It is then left as it is.
     package func restore(
         from file: borrowing BackupFile, sales: SalesAfterRestoration, repairKey: Digest256? = nil
@@ -27,18 +34,19 @@ extension DataDirectory {
         }
     }
 
-    /// Checks every byte that it needs before it writes anything.
+    /// Restores from a backup folder. Checks every byte that it needs before it writes anything.
     package func restore(
         from folder: BackupFolder, sales: SalesAfterRestoration, repairKey: Digest256? = nil,
         _ replay: LogReplay = LogReplay()
     ) throws(StartError) -> Restoration {
-        let way = try failing(as: StartError.backup) { () throws(BackupError) in
+        let plan = try failing(as: StartError.backup) { () throws(BackupError) in
             try folder.way(to: replay.point)
         }
-        let file = try Self.file(way.snapshot.path)
-        let goal = way.end.position
-        // A flaw shows that something happened later, whatever the operator believes.
-        let sales = way.flaw == nil ? sales : .paused
+        let file = try Self.file(plan.snapshot.path)
+        let goal = plan.end.position
+        // If the folder's log breaks off, later entries existed. So sales are paused even if the
+        // operator passed `--open`.
+        let sales = plan.flaw == nil ? sales : .paused
         let first = file.manifest
         try checkPurpose(first.cluster, first.shardCount)
         let damage = BackupError.damaged(file: file.path, part: "the state's digest")
@@ -47,24 +55,24 @@ extension DataDirectory {
             try unpack(file, &disk)
             let owner = newIdentity(.none).store
             var log = FolderLog(folder: folder)
-            let salvage = try failing(as: StartError.store) { () throws(StoreError) in
+            let replayed = try failing(as: StartError.store) { () throws(StoreError) in
                 try SeatStore.adopt(directory: shardDirectory, by: owner)
                 return try SeatStore(directory: shardDirectory, identity: owner, mode: .existing)
                     .salvage(&log, upTo: goal, of: owner.node, replay)
             }
-            guard salvage.position == goal else {
+            guard replayed.position == goal else {
                 throw .unreadableEntry(
-                    salvage.position.index.next,
+                    replayed.position.index.next,
                     reason: "a newer version wrote it, or its file was removed just now")
             }
-            return salvage.manifest(of: first.cluster)
+            return replayed.manifest(of: first.cluster)
         }
-        restoration.flaw = way.flaw
+        restoration.flaw = plan.flaw
         return restoration
     }
 
-    /// Takes a stopped node's files, and everything readable in its log. The directory is only
-    /// read. Equal directories give equal bootstrap members.
+    /// Restores from a stopped node's files, and everything readable in its log. The directory is
+    /// only read. Members that are restored from equal directories get the same state.
     package func restore(
         from node: borrowing StoppedNode, sales: SalesAfterRestoration, repairKey: Digest256? = nil,
         _ replay: LogReplay = LogReplay()
@@ -81,11 +89,11 @@ extension DataDirectory {
         var caveat = ""
         var restoration = try restore(sales, repairKey, to: replay.point, else: .distrusted) {
             (disk) throws(StartError) in
-            let salvage = try copyState(from: layout, source, replay, &disk)
-            let end = LogMoment(position: salvage.position, time: salvage.clock)
+            let replayed = try copyState(from: layout, source, replay, &disk)
+            let end = LogMoment(position: replayed.position, time: replayed.clock)
             do throws(BackupError) { try replay.point.require(end) } catch { throw .backup(error) }
-            if !replay.hasStopped || salvage.reach.isDamaged { caveat = "\n\(salvage.reach)" }
-            return salvage.manifest(of: source.node.cluster)
+            if !replay.hasStopped || replayed.reach.isDamaged { caveat = "\n\(replayed.reach)" }
+            return replayed.manifest(of: source.node.cluster)
         }
         restoration.summary += caveat
         return restoration
@@ -118,7 +126,7 @@ extension DataDirectory {
         try failing(as: StartError.disk) { () throws(DiskError) in
             var old = PosixDisk(for: .reading)
             try disk.makeDirectory(target)
-            // SQLite rebuilds the WAL's index.
+            // The `-shm` files aren't copied, because SQLite rebuilds them.
             for name in try old.list(directory: source)
             where name.hasSuffix(".sqlite") || name.hasSuffix(".sqlite-wal") {
                 try disk.copy("\(source)/\(name)", on: &old, to: "\(target)/\(name)")
@@ -186,7 +194,8 @@ extension DirectoryLayout {
     }
 }
 
-// The entries that a restoration has left out. Both functions throw if they can't read to the end.
+// These functions read the entries that a restore has left out, so that the command can list them.
+// Both throw if they can't read to the end.
 
 extension StoppedNode {
     package func forEachEntry(after index: LogIndex, _ body: (Entry) throws -> Void) throws {

@@ -3,8 +3,9 @@ package import Raft
 import SystemIO
 package import Wire
 
-/// A snapshot that this node is downloading into its own folder, one part at a time. Progress
-/// survives the loss of the connection, the source or this process.
+/// A snapshot that this node is downloading from another member, one piece at a time: first the
+/// manifest, which lists the files, and then each shard's file. Progress survives the loss of the
+/// connection, the source or this process.
 package struct SnapshotDownload<D: Disk> {
     /// The marker file that is written once every file has arrived and been checked.
     static var wholeName: String { "whole" }
@@ -12,7 +13,7 @@ package struct SnapshotDownload<D: Disk> {
     private enum Stage {
         /// The manifest hasn't arrived yet.
         case unknown
-        /// `filesDone` files are complete, and the next has arrived up to `offset`. → whole
+        /// `filesDone` files are complete, and the next has arrived up to `offset`.
         case fetching(SnapshotManifest, filesDone: Int, offset: Int)
         case whole(SnapshotManifest)
     }
@@ -91,7 +92,8 @@ package struct SnapshotDownload<D: Disk> {
         let size = try disk.size(file)
         disk.close(file)
         let expected = manifest.files[present - 1].bytes
-        // Requests its last piece again, so that its end is noticed.
+        // Even if the file has its full size, request its last byte again, because only the arrival
+        // of a file's end triggers its check.
         stage = .fetching(
             manifest, filesDone: present - 1, offset: max(0, min(size, expected - 1)))
     }
@@ -145,13 +147,14 @@ package struct SnapshotDownload<D: Disk> {
         do throws(DiskError) {
             try disk.sync(file)
         } catch {
-            // After a failed write, the data would look written. Neither the next sync nor the
-            // checksum would notice.
+            // After a failed sync, the data would still look written. Neither the next sync nor the
+            // checksum would notice, so start over.
             try? forget()
             throw error
         }
         guard try disk.checksum(of: path) == (expected.bytes, expected.checksum) else {
-            // Another source's snapshot of the same index has other files.
+            // The pieces may come from two members, whose files for the same index differ. Start
+            // over.
             try forget()
             return .more
         }

@@ -5,9 +5,11 @@ import Storage
 import SystemIO
 import Wire
 
-/// Replaces a node's log and shards with a downloaded snapshot, before the node starts. The plan is
-/// written first, and every later start resumes it, so a crash at any moment leaves either the old
-/// state or the new one.
+/// Replaces a node's log and shards with a downloaded snapshot, during startup.
+///
+/// The *plan* is a small file that says how the new log begins: after which entry, and with which
+/// term and vote. The plan is written first, and every later startup resumes it, so a crash at any
+/// moment leaves either the old state or the new one.
 struct SnapshotInstallation {
     private static let planName = DirectoryLayout.installationPlanName
 
@@ -16,8 +18,8 @@ struct SnapshotInstallation {
     private var disk = PosixDisk()
     private var folder: String { directory.incomingDirectory }
 
-    /// - Returns: the installed snapshot's position. Nil if there was no snapshot, or this node no
-    ///   longer needs it.
+    /// Installs the downloaded snapshot, if there is a complete one.
+    /// - Returns: its position. Nil if there was no snapshot, or this node no longer needs it.
     static func finish(
         _ directory: DataDirectory, _ identity: DirectoryIdentity
     ) throws(StartError) -> LogPosition? {
@@ -46,8 +48,10 @@ struct SnapshotInstallation {
 
     // MARK: the plan
 
-    /// Returns nil if the log already has everything in the snapshot. If a repair was asked for,
-    /// the files are then replaced without a plan, because any mix of old and new files is valid.
+    /// Writes the plan. Returns nil if the log already has everything in the snapshot.
+    ///
+    /// In that case the snapshot may have been fetched to repair damaged files. This function then
+    /// replaces the files without a plan, because any mix of old and new files is valid.
     private mutating func makePlan() throws(StartError) -> LogBeginning? {
         let manifest = try readManifest()
         guard manifest.cluster == identity.node.cluster else { return nil }
@@ -57,18 +61,19 @@ struct SnapshotInstallation {
                 directory: directory.shardDirectory, identity: identity.store, mode: .existing
             ).shards.reduce(LogIndex.zero) { max($0, $1.appliedIndex) }
         }
-        var isContinued = false
+        var logContinuesSnapshot = false
         let beginning = try failing(as: directory.logError) {
             () throws(WALError) -> LogBeginning? in
             let (log, _) = try WriteAheadLog.open(
                 disk: &disk, directory: directory.logDirectory, identity: identity.node,
                 options: directory.configuration.log, committed: committed)
             defer { log.close() }
-            isContinued = log.continues(manifest.position)
+            logContinuesSnapshot = log.continues(manifest.position)
             return log.beginning(after: manifest.position)
         }
-        let repairs = isContinued && FileSystem.exists("\(folder)/\(DirectoryLayout.repairName)")
-        guard beginning != nil || repairs else { return nil }
+        let isRepair =
+            logContinuesSnapshot && FileSystem.exists("\(folder)/\(DirectoryLayout.repairName)")
+        guard beginning != nil || isRepair else { return nil }
         try failing(as: StartError.store) { () throws(StoreError) in
             try SeatStore.adopt(directory: folder, by: identity.store)
         }
@@ -134,7 +139,7 @@ struct SnapshotInstallation {
 
     // MARK: carrying it out
 
-    /// Each step may have been done already.
+    /// Replaces the log, and then the shards' files. Each step may have been done before a crash.
     private mutating func carryOut(_ plan: LogBeginning) throws(StartError) {
         try failing(as: directory.logError) { () throws(WALError) in
             try WriteAheadLog.replace(

@@ -16,7 +16,8 @@ package struct SnapshotManifest: Hashable, Sendable {
     }
 
     static let fileName = "manifest"
-    /// The files' format minus 4, so a version that can't read the files rejects the manifest.
+    /// The manifest formats that this version reads. A manifest's format is that of the shards'
+    /// files minus 4, so a version that can't read the files also rejects the manifest.
     private static let formats =
         Int64(FileFormat.released - 4)...Int64(FileFormat.present.number - 4)
 
@@ -65,13 +66,13 @@ package struct SnapshotManifest: Hashable, Sendable {
         self.clock = clock
         self.digest = digest
         files = []
-        for (place, element) in elements.enumerated() {
-            let isLast = place == elements.count - 1
+        for (fileIndex, element) in elements.enumerated() {
+            let isLast = fileIndex == elements.count - 1
             guard let bytes = element["bytes"]?.integer.flatMap({ Int(exactly: $0) }),
                 (1...Self.fileBytesMax).contains(bytes),
                 let checksum = element["crc32c"]?.text.flatMap({ UInt32($0, radix: 16) })
             else { return nil }
-            let shard = isLast ? ShardID.system : ShardID(UInt8(place))
+            let shard = isLast ? ShardID.system : ShardID(UInt8(fileIndex))
             files.append(File(shard: shard, bytes: bytes, checksum: checksum))
         }
         guard text == bytes else { return nil }

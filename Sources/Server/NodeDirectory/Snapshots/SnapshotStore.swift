@@ -5,6 +5,8 @@ package import Storage
 import SystemIO
 package import Wire
 
+// This file creates snapshots of a node's shards, and serves their pieces to other members.
+
 /// An error in creating, sending or receiving a snapshot. The node continues without it.
 package enum SnapshotError: Error, CustomStringConvertible {
     case store(StoreError)
@@ -50,7 +52,7 @@ package enum SnapshotError: Error, CustomStringConvertible {
 package struct SnapshotStore {
     private struct Snapshot {
         var manifest: SnapshotManifest
-        var place: Place
+        var slot: Place
         var usedAt: MonotonicTime
     }
 
@@ -60,7 +62,8 @@ package struct SnapshotStore {
         case odd
     }
 
-    /// A snapshot that isn't requested for this long is removed, because it pins the log.
+    /// A snapshot that isn't requested for this long is removed, because it keeps the log from
+    /// being compacted.
     private static let idleMax = Milliseconds.seconds(300)
 
     private var disk = PosixDisk()
@@ -74,13 +77,13 @@ package struct SnapshotStore {
     package init(directory: String, owner: StoreIdentity) throws(DiskError) {
         self.directory = directory
         self.owner = owner
-        for place in Place.allCases {
-            try disk.makeDirectory(folder(place))
-            try disk.empty(folder(place))
+        for slot in Place.allCases {
+            try disk.makeDirectory(folder(slot))
+            try disk.empty(folder(slot))
         }
     }
 
-    private func folder(_ place: Place) -> String { "\(directory)/\(place.rawValue)" }
+    private func folder(_ slot: Place) -> String { "\(directory)/\(slot.rawValue)" }
 
     /// Downloaders need the log from this index on. Nil if there is no snapshot.
     package var oldest: LogIndex? { snapshots.first?.manifest.position.index }
@@ -97,15 +100,15 @@ package struct SnapshotStore {
         {
             try remove(idle)
         }
-        let taken = snapshots.last?.place
-        let place = Place.allCases.first { $0 != taken } ?? .even
+        let taken = snapshots.last?.slot
+        let slot = Place.allCases.first { $0 != taken } ?? .even
         var files: [SnapshotManifest.File] = []
         do throws(SnapshotError) {
             for copy in copies {
-                files.append(try writeSnapshot(copy, into: folder(place), betweenPieces))
+                files.append(try writeSnapshot(copy, into: folder(slot), betweenPieces))
             }
         } catch {
-            try? disk.empty(folder(place))
+            try? disk.empty(folder(slot))
             throw error
         }
         // Matches `Inventory.digest`, which has its shards in this order.
@@ -115,8 +118,8 @@ package struct SnapshotStore {
             cluster: owner.cluster, position: position,
             clock: copies.map(\.clock).max() ?? .zero, digest: digest.value, files: files,
             fileFormat: copies.map(\.format).max() ?? FileFormat.released)
-        snapshots.append(Snapshot(manifest: manifest, place: place, usedAt: now()))
-        return (manifest, folder(place))
+        snapshots.append(Snapshot(manifest: manifest, slot: slot, usedAt: now()))
+        return (manifest, folder(slot))
     }
 
     private mutating func writeSnapshot(
@@ -139,39 +142,39 @@ package struct SnapshotStore {
         return SnapshotManifest.File(shard: shard, bytes: bytes, checksum: checksum)
     }
 
-    /// Withdraws the newest snapshot, and applies the log's tail to it for a backup. It is
-    /// withdrawn because a member must not get entries that may never be committed. Its files stay
-    /// until `clear`.
+    /// Turns the newest snapshot into a backup of a node without a leader, by applying `tail`, the
+    /// log's entries after the snapshot. The snapshot is no longer offered to members, because they
+    /// must not get entries that may never be committed. Its files stay until `clear`.
     /// - Returns: its new manifest, and how far it reaches.
     package mutating func salvage(
         _ tail: [Entry], from folder: String
     ) throws(SnapshotError) -> (manifest: SnapshotManifest, reach: LogReach)? {
         guard var manifest = snapshots.popLast()?.manifest else { return nil }
         var tail = tail
-        let salvage: Salvage
+        let replayed: Salvage
         do throws(StoreError) {
-            salvage = try SeatStore(directory: folder, identity: owner, mode: .existing)
+            replayed = try SeatStore(directory: folder, identity: owner, mode: .existing)
                 .salvage(
                     &tail, upTo: tail.last?.position ?? manifest.position, of: owner.node)
         } catch {
             throw SnapshotError(error)
         }
-        manifest.position = salvage.position
-        manifest.clock = salvage.clock
-        manifest.digest = salvage.digest
-        for place in manifest.files.indices {
-            manifest.files[place] = try describe(manifest.files[place].shard, in: folder)
+        manifest.position = replayed.position
+        manifest.clock = replayed.clock
+        manifest.digest = replayed.digest
+        for index in manifest.files.indices {
+            manifest.files[index] = try describe(manifest.files[index].shard, in: folder)
         }
-        return (manifest, salvage.reach)
+        return (manifest, replayed.reach)
     }
 
-    /// Withdraws the newest snapshot, so that it doesn't keep the log from being cut.
+    /// Stops offering the newest snapshot, so that it doesn't keep the log from being compacted.
     package mutating func withdrawNewest() { _ = snapshots.popLast() }
 
     /// Removes a withdrawn snapshot's files. Readers that have them open can continue.
     package mutating func clear(_ folder: String) { try? disk.empty(folder) }
 
-    /// Reads a copy as a start would. This node works from memory, so it doesn't notice if a
+    /// Reads a copy as a startup would. This node works from memory, so it doesn't notice if a
     /// shard's file is corrupted later. Other nodes would adopt the corruption, and backups would
     /// contain it.
     private func check(_ path: String, _ shard: ShardID) throws(SnapshotError) {
@@ -190,10 +193,10 @@ package struct SnapshotStore {
         }
     }
 
-    private mutating func remove(_ slot: Int) throws(SnapshotError) {
-        let snapshot = snapshots.remove(at: slot)
+    private mutating func remove(_ index: Int) throws(SnapshotError) {
+        let snapshot = snapshots.remove(at: index)
         try failing(as: SnapshotError.disk) { () throws(DiskError) in
-            try disk.empty(folder(snapshot.place))
+            try disk.empty(folder(snapshot.slot))
         }
     }
 
@@ -207,12 +210,12 @@ package struct SnapshotStore {
             guard let newest = snapshots.last else { return .notReady }
             return .bytes(newest.manifest.text)
         case .file(let shard, let index, let offset):
-            guard let slot = snapshots.firstIndex(where: { $0.manifest.position.index == index }),
-                let file = snapshots[slot].manifest.files.first(where: { $0.shard == shard })
+            guard let found = snapshots.firstIndex(where: { $0.manifest.position.index == index }),
+                let file = snapshots[found].manifest.files.first(where: { $0.shard == shard })
             else { return .gone }
-            snapshots[slot].usedAt = now
+            snapshots[found].usedAt = now
             return .bytes(
-                try read("\(folder(snapshots[slot].place))/\(file.name)", at: offset))
+                try read("\(folder(snapshots[found].slot))/\(file.name)", at: offset))
         }
     }
 

@@ -5,7 +5,11 @@ package import Raft
 package import Storage
 import SystemIO
 
-/// The state that one node's files and log yield together, without a leader's confirmation.
+/// The result of replaying one node's log on its files, without a leader to say which entries are
+/// committed. Restores use this, and so do backups of a node that has no leader.
+///
+/// For example, if the files are at entry 100 and the log ends at 105, the result is the state at
+/// 105. Its `reach` warns that 101 to 105 may never have been committed.
 package struct Salvage: Hashable, Sendable {
     package var reach: LogReach
     /// The position of every file.
@@ -22,8 +26,8 @@ package struct Salvage: Hashable, Sendable {
 }
 
 extension SeatStore {
-    /// Rows are written after this many bytes of entries, because rows that wait take many
-    /// times their entries' size.
+    /// Changed rows are written to the files after this many bytes of entries, because rows in
+    /// memory take many times the size of their entries.
     private static var replayedBytesMax: Int { 512 << 10 }
     /// The WALs are emptied less often, because that waits for the disk.
     private static var savesPerCheckpoint: Int { 32 }
@@ -51,7 +55,8 @@ extension SeatStore {
                     return bytes <= Self.replayedBytesMax && replay.begin(entry, of: end.index)
                 }
             } catch {
-                // An error of the log shows in how far the inventory gets.
+                // An error of the log isn't thrown. The replay ends there, and `reach` reports how
+                // far it got.
                 if case .store(let error) = error { throw error }
             }
             replay.pause()
@@ -99,7 +104,8 @@ extension SeatStore {
 
     /// Loads each shard at its own applied index.
     func restoredInventory() throws(StoreError) -> Inventory {
-        // In pieces, and without what an earlier step has freed, to need no more than the node.
+        // To need no more memory than a running node, return freed memory to the system first, and
+        // read the rows in pieces (`bytesMax: 0`).
         trimMalloc()
         var restored = try loadShards(bytesMax: 0)
         var inventory = Inventory(shardCount: restored.count - 1)
