@@ -2,14 +2,14 @@ import NodeCore
 import Primitives
 import SystemIO
 
-/// The backups that a node is serving. The limit is two, because each uses disk and network
-/// bandwidth. A slow reader uses hardly any, but could block other backups for hours, so it keeps
-/// its slot only while no other client wants it.
+/// Tracks the backups that a node is sending to clients. The limit is two, because each uses disk
+/// and network bandwidth. A slow reader uses hardly any, but could block other backups for hours,
+/// so it keeps its slot only while no other client wants it.
 struct ActiveBackups {
     private struct Backup {
         let id: RequestID
         let pipe: BytePipe
-        /// As of the last check.
+        /// The pipe's byte counts at the last check.
         var progress = (waiting: 0, taken: 0)
         var isSlow = false
     }
@@ -21,10 +21,10 @@ struct ActiveBackups {
     static let bytesMin = 5 << 20
 
     private var backups: [Backup] = []
-    /// Backups that have been displaced, but haven't ended yet.
+    /// Backups that have lost their slot to another client, but whose threads haven't ended yet.
     private var displaced: Set<RequestID> = []
 
-    /// Whether a timer calls `watch`.
+    /// Whether a timer calls `checkProgress`.
     var isWatched = false
     var isEmpty: Bool { backups.isEmpty }
 
@@ -47,7 +47,7 @@ struct ActiveBackups {
         return displaced.remove(id) != nil
     }
 
-    /// Call this once per `interval`.
+    /// Finds out which readers are slow. Call this once per `interval`.
     mutating func watch() {
         for index in backups.indices {
             let (before, now) = (backups[index].progress, backups[index].pipe.progress)

@@ -5,7 +5,7 @@ import SystemIO
 
 /// How a client's backup ended.
 enum BackupEnding: Sendable {
-    /// The client's connection has accepted all of it.
+    /// The client's connection has accepted the whole archive.
     case given(LogPosition, bytes: Int, in: Milliseconds)
     case failed(reason: String)
 }

@@ -7,17 +7,17 @@ import SystemIO
 
 /// The backups that wait for their snapshot, on the thread that makes it.
 struct WaitingBackups {
-    /// A client's order, with the node's state at that moment.
+    /// A client's request, with the node's state at that moment.
     struct Request: Sendable {
         var order: BackupOrder
-        /// The applied index when the order arrived. The backup must include it.
+        /// The applied index when the request arrived. The backup must include it.
         var appliedIndex: LogIndex
         /// The log beyond that index, if no leader could confirm the commit index. Otherwise nil.
         var tail: [Entry]?
         /// Nil if no leader has ever told this node the commit index.
         var staleness: Milliseconds?
 
-        /// Refuses the order, because there will be no snapshot.
+        /// Refuses the request, because there will be no snapshot.
         /// - Returns: the backup's result.
         func refuse(because error: SnapshotError) -> BackupEnding {
             if case .noMemory = error {
@@ -43,8 +43,8 @@ struct WaitingBackups {
 
     mutating func append(_ request: Request) { requests.append(request) }
 
-    /// The entries after `position` that a waiting leaderless backup needs. Nil if no backup needs
-    /// them, or a leader has since changed this node's log.
+    /// The entries after `position` that a waiting backup needs, because no leader has confirmed
+    /// its state. Nil if no backup needs them, or a leader has since changed this node's log.
     func tail(behind position: LogPosition) -> [Entry]? {
         for case (let index, let tail?) in requests.map({ ($0.appliedIndex, $0.tail) })
         where index == position.index || tail.contains(where: { $0.position == position }) {
@@ -53,15 +53,15 @@ struct WaitingBackups {
         return nil
     }
 
-    /// Passes a new snapshot to the waiting backups. A snapshot that began before an order arrived
-    /// may be too old for it, in which case another one is on its way.
+    /// Passes a new snapshot to the waiting backups. A snapshot that began before a request arrived
+    /// may be too old for it, in which case another snapshot is on its way.
     /// - Parameter reach: set for a snapshot that no leader has confirmed.
     mutating func begin(
         _ manifest: SnapshotManifest, in folder: String, reaching reach: LogReach? = nil
     ) {
-        let begun = reach?.committed ?? manifest.position.index
-        let ready = requests.filter { $0.appliedIndex <= begun }
-        requests.removeAll { $0.appliedIndex <= begun }
+        let snapshotIndex = reach?.committed ?? manifest.position.index
+        let ready = requests.filter { $0.appliedIndex <= snapshotIndex }
+        requests.removeAll { $0.appliedIndex <= snapshotIndex }
         for request in ready {
             let id = request.order.id
             do {
@@ -80,7 +80,7 @@ struct WaitingBackups {
         }
     }
 
-    /// Refuses all orders, because there will be no snapshot.
+    /// Refuses all requests, because there will be no snapshot.
     mutating func refuseAll(because error: SnapshotError) {
         for request in requests { finish(request.order.id, request.refuse(because: error)) }
         requests = []

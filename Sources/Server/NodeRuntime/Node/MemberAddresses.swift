@@ -3,10 +3,11 @@ import NodeDirectory
 import Primitives
 import Raft
 import SystemIO
+import Telemetry
 
-/// Looks for members at the addresses in the log, then at those in the configuration. If all
-/// members moved before the log recorded it, they couldn't otherwise elect a leader to record their
-/// new addresses.
+/// Finds the addresses at which to connect to the other members: first the one in the Raft log,
+/// then those in the configuration. The latter matter if all members moved before the log recorded
+/// it. They couldn't otherwise elect a leader to record their new addresses.
 struct MemberAddresses {
     private let own: NodeID
     private let configured: [MemberAddress]
@@ -27,8 +28,9 @@ struct MemberAddresses {
     /// Another member, and every known `host:port` for it, starting with the log's.
     typealias Place = (node: NodeID, strings: [String])
 
-    /// A joining node knows no members yet, so it dials those in its configuration. A leader that
-    /// has reached it may listen at another address than it connects from.
+    /// Returns the members to connect to. A joining node knows no members yet, so it uses those in
+    /// its configuration. It can't rely on a leader's incoming connection, because the leader may
+    /// listen at another address than it connects from.
     func places(of membership: ClusterMembership) -> [Place] {
         if membership.members.isEmpty {
             return configured.filter { $0.id != own }.map { ($0.id, [$0.raftAddress]) }
@@ -42,24 +44,24 @@ struct MemberAddresses {
         }
     }
 
-    /// Returns nil if a name server would have to be asked.
-    static func numeric(_ places: [Place]) -> Endpoints? {
+    /// Parses the addresses. Returns nil if any is a name, for which a name server has to be asked.
+    static func numeric(_ targets: [Place]) -> Endpoints? {
         var endpoints = Endpoints()
-        for place in places {
-            let addresses = place.strings.compactMap { SocketAddress($0) }
-            guard addresses.count == place.strings.count else { return nil }
-            endpoints.peers.append(PeerEndpoint(node: place.node, addresses: addresses))
+        for target in targets {
+            let addresses = target.strings.compactMap { SocketAddress($0) }
+            guard addresses.count == target.strings.count else { return nil }
+            endpoints.peers.append(PeerEndpoint(node: target.node, addresses: addresses))
         }
         return endpoints
     }
 
     /// Also resolves names, which may take seconds.
-    static func resolve(_ places: [Place]) -> Endpoints {
+    static func resolve(_ targets: [Place]) -> Endpoints {
         var endpoints = Endpoints()
         endpoints.areNamed = true
-        for place in places {
+        for target in targets {
             var addresses: [SocketAddress] = []
-            for text in place.strings {
+            for text in target.strings {
                 do throws(AddressError) {
                     addresses += try SocketAddress.resolve(text).filter { !addresses.contains($0) }
                 } catch {
@@ -67,8 +69,54 @@ struct MemberAddresses {
                 }
             }
             guard !addresses.isEmpty else { continue }
-            endpoints.peers.append(PeerEndpoint(node: place.node, addresses: addresses))
+            endpoints.peers.append(PeerEndpoint(node: target.node, addresses: addresses))
         }
         return endpoints
+    }
+}
+
+/// Keeps the connections to peers in line with the cluster's members.
+extension Node {
+    private static let nameRetry = Milliseconds.seconds(5)
+
+    /// Dials the members of a membership. Names are resolved on a separate thread, so that a slow
+    /// name server can't delay the node's heartbeats.
+    func dial(_ membership: ClusterMembership) {
+        self.membership = membership
+        if !membership.members.isEmpty {
+            post(.voters(membership.voterSets.voters, areOfLog: membership.isBootstrapped))
+        }
+        membershipNumber += 1
+        lookUp()
+    }
+
+    private func lookUp() {
+        let (targets, number, inbox) = (addresses.places(of: membership), membershipNumber, inbox)
+        if let endpoints = MemberAddresses.numeric(targets) { return take(endpoints, of: number) }
+        let thread = try? Thread.start(name: "holdfast-names") {
+            _ = inbox.offer(.resolved(MemberAddresses.resolve(targets), membership: number))
+        }
+        if thread == nil { retry(number) }
+    }
+
+    /// Passes resolved addresses to the mesh, unless the members have changed during the lookup.
+    func take(_ endpoints: MemberAddresses.Endpoints, of number: Int) {
+        guard number == membershipNumber else { return }
+        mesh?.setPeers(endpoints.peers)
+        if !endpoints.unresolved.isEmpty {
+            logger.warn(
+                "members' addresses can't be resolved",
+                ["reason": "\(endpoints.unresolved.joined(separator: "; "))"])
+        }
+        if endpoints.areNamed { retry(number) }
+    }
+
+    /// Resolves names again while a member is unreachable, because it may have moved.
+    private func retry(_ number: Int) {
+        loop.schedule(after: Self.nameRetry) { [weak self] in
+            guard let self, number == membershipNumber else { return }
+            let areAllConnected = mesh?.connectedPeers == addresses.places(of: membership).count
+            if areAllConnected { retry(number) } else { lookUp() }
+        }
     }
 }

@@ -5,8 +5,12 @@ import SystemIO
 import Telemetry
 import Wire
 
-// Guards against a member that lost its data and was initialised as if the cluster were new. It
-// would found its own cluster and sell the same seats. But the other members still dial it.
+// Guards against a member that lost its data and was then initialised as the only node of a new
+// cluster. It would found its own cluster and sell the same seats again. But the other members
+// still connect to it, so it listens for a moment before it begins, and exits if one does.
+//
+// The *bootstrap node* is the member that began a cluster's log. Two logs with different bootstrap
+// nodes have nothing in common.
 extension Node {
     /// The longest that a member takes to redial this node, even after an unanswered attempt.
     private static var listeningTime: Milliseconds {
@@ -22,14 +26,15 @@ extension Node {
         phase = .listening(until: loop.now + Self.listeningTime)
     }
 
-    /// The next start founds the cluster, unless one has added this node by then.
+    /// Restarts a waiting node that was told to found a cluster. The startup founds it, unless an
+    /// existing cluster has added this node by then.
     func foundCluster() {
         guard membership.members.isEmpty, isRunning else { return }
         logger.info("restarting to create a cluster, as requested")
         end(.restart)
     }
 
-    /// Once the bootstrap node is certain, new connections announce it. It never changes.
+    /// Once the bootstrap node is known, new connections announce it. It never changes.
     func learnBootstrapNode() {
         guard let mesh, mesh.origin.bootstrapNode == nil,
             let bootstrapNode = core.raft.bootstrapNode

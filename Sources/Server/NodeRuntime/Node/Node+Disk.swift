@@ -1,10 +1,13 @@
 import NodeCore
 import Telemetry
 
+/// How a node reacts to a full disk. It keeps running, reports the impairment, and refuses requests
+/// for a *flush*, which wait until all changed rows are in the shards' files.
 extension Node {
     // MARK: a temporarily full disk
 
-    /// The writer retries, and the node keeps running.
+    /// Records that the disk rejects writes to a file. The writer retries, and the node keeps
+    /// running.
     func noteFullDisk(for file: StoredFile, _ reason: String, isOutOfSpace: Bool) {
         filesWithoutSpace.insert(file)
         logger.error(
@@ -32,7 +35,8 @@ extension Node {
         !filesWithoutSpace.contains(.log) && !filesWithoutSpace.contains(.shards)
     }
 
-    /// The log can work without its spare file.
+    /// Tells the core what doesn't work. A failure to preallocate the log's next file doesn't
+    /// count, because the log can work without that.
     func reportImpairments() {
         var impairments: [Impairment] = []
         if !canFlush { impairments.append(.diskFull) }
@@ -42,7 +46,7 @@ extension Node {
 
     // MARK: waiting requests
 
-    /// A flush never waits on a full disk.
+    /// Keeps a flush request until the rows are written. On a full disk, refuses it at once.
     func awaitFlush(_ request: RequestID) {
         flushes.append(request)
         if !canFlush { refuseFlushes(.storageFull) }

@@ -5,8 +5,11 @@ import Primitives
 import Raft
 import Telemetry
 
+/// Turns the events that the core reports, such as a new leader or a settled payment, into log
+/// lines and metrics.
 extension Node {
-    /// Refunds that become due together, as when an event is cancelled, share a line.
+    /// Logs the events of one iteration. If many refunds become due together, as when a show is
+    /// cancelled, they share one line.
     func note(_ events: [NodeEvent]) {
         guard !events.isEmpty else { return }
         let dueCount = events.count { $0.isDueRefund }
@@ -15,7 +18,7 @@ extension Node {
         for event in events where !(isSummedUp && event.isDueRefund) { note(event) }
     }
 
-    /// The limit per iteration.
+    /// If more refunds than this become due in one iteration, they share a line.
     private static let refundLinesMax = 8
 
     /// Logs one line per event, and updates the metrics that count events.
@@ -143,7 +146,8 @@ extension Node {
         ids.map { "\($0)" }.joined(separator: ", ")
     }
 
-    /// Logs the ids that people search by. A provider may echo the request, including its token.
+    /// Logs a failed call to the provider, with the ids that people search by. The payment's token
+    /// is removed from the reason, because a provider may echo the request.
     private func unanswered(_ subject: PaymentDriver.Subject, _ reason: String) {
         let message: StaticString = "payment provider gave no usable response"
         switch subject {
@@ -189,7 +193,8 @@ extension Node {
         switch status {
         case .succeeded:
             metrics.payments[.succeeded].add()
-            // The buyer may never ask again.
+            // Paid seats no longer count towards the quota of unpaid seats. Release them here,
+            // because the buyer may never ask for the order again.
             handler?.limiter?.giveBackSeats(
                 of: core.inventory.payment(payment).flatMap { core.inventory.order($0.order) })
         case .declined: metrics.payments[.declined].add()

@@ -5,6 +5,7 @@ import Raft
 import SystemIO
 import Telemetry
 
+/// Copies the node's current state into its metrics, once in each iteration.
 extension Node {
     /// How often the money of all events is added up.
     private static let moneyInterval = Milliseconds.seconds(1)
@@ -37,7 +38,7 @@ extension Node {
         countOrders(&core)
     }
 
-    /// Visits every event.
+    /// Updates the gauges for money. This visits every event, so it runs only once a second.
     private func countMoney(_ core: inout NodeCore) {
         metrics.needs.paymentsOverdue.set(Int64(core.inventory.overduePaymentCount))
         metrics.feedChanges.set(Int64(core.inventory.feedCount))
@@ -47,5 +48,41 @@ extension Node {
         metrics.money[.refundDue].set(ledger.total.due)
         metrics.money[.sold].set(ledger.total.sold)
         metrics.unbalancedEvents.set(Int64(ledger.unbalancedEvents))
+    }
+}
+
+extension PeerMetrics {
+    /// Copies the counters of the connections to peers into these metrics.
+    func show(_ mesh: PeerMesh) {
+        let counters = mesh.counters
+        connected.set(Int64(mesh.connectedPeers))
+        framesSent.show(counters.framesSent)
+        framesReceived.show(counters.framesReceived)
+        framesDropped[.notConnected].show(counters.framesUnconnected)
+        framesDropped[.queueFull].show(counters.framesShed)
+        framesDropped[.tooLong].show(counters.framesTooLong)
+        framesMalformed.show(counters.malformedFrames)
+        bytesSent.show(counters.bytesSent)
+        bytesReceived.show(counters.bytesReceived)
+        connectionsLost.show(counters.connectionsLost)
+        dialsFailed.show(counters.dialsFailed)
+        peersRejected.show(counters.peersRejected)
+    }
+}
+
+extension Node {
+    func updateWaitingRoomGauges(_ inventory: Inventory) {
+        let people = inventory.queueCounts
+        metrics.waitingRooms[.waiting].set(Int64(people.waiting))
+        metrics.waitingRooms[.admitted].set(Int64(people.admitted))
+        metrics.pendingDraws.set(Int64(people.pendingDraws))
+    }
+}
+
+extension Node {
+    func updateWishGauges(_ inventory: Inventory) {
+        let counts = inventory.wishCounts
+        metrics.waitingWishes.set(Int64(counts.waiting))
+        metrics.pendingBallots.set(Int64(counts.pendingDraws))
     }
 }

@@ -1,11 +1,15 @@
 import Inventory
 import NodeCore
 import Primitives
+import Storage
 import SystemIO
 import Telemetry
 
+/// Measures the node's memory use, and reports it to the core, which refuses new work near the
+/// limit.
 extension Node {
-    /// At full speed, a sale takes a few megabytes in this time.
+    /// The time between two measurements. At full speed, a sale allocates a few megabytes in this
+    /// time.
     private static let memoryInterval = Milliseconds(50)
 
     /// Measures the memory now, and then periodically.
@@ -23,6 +27,7 @@ extension Node {
         }
     }
 
+    /// Takes the core `inout`, because Swift would otherwise copy it for the read.
     private static func reservedBytes(_ core: inout NodeCore) -> Int {
         core.inventory.reservedBytes
     }
@@ -38,5 +43,31 @@ extension Node {
         case .scarce: logger.warn("memory is low, so the cluster rejects new work", fields)
         case .exhausted: logger.error("memory is full, so the cluster only finishes work", fields)
         }
+    }
+}
+
+/// Metrics and errors of cold orders. These are the orders of archived events, which stay in the
+/// shards' files and are loaded only when needed.
+extension Node {
+    func notePastUnreadable(_ error: StoreError) {
+        if error.isDamage {
+            metrics.storage.filesDamaged.set(1)
+            reportImpairments()
+            handle(.pastDamaged)
+        }
+        guard pastLogThrottle.admit("\(error)", at: loop.now) != nil else { return }
+        logger.error("orders of past events can't be read", ["reason": "\(error)"])
+    }
+
+    /// Updates the gauges for orders, once a second. If many orders have left memory, asks for the
+    /// freed memory to be returned to the system, because until then it counts as used.
+    func countOrders(_ core: inout NodeCore) {
+        let count = core.inventory.orderCountInMemory
+        metrics.memory.orders.set(Int64(count))
+        metrics.storage.shelvedOrders.set(Int64(core.inventory.shelvedOrderCount))
+        ordersAtLastTrim = max(ordersAtLastTrim, count)
+        guard ordersAtLastTrim - count > max(1_000, count / 8) else { return }
+        ordersAtLastTrim = count
+        _ = shelfInbox.offer(.trimMemory)
     }
 }

@@ -14,12 +14,14 @@ extension Node: ForwardingPeers {
 }
 
 extension Node {
-    /// Twice the interval of gossip.
+    /// Twice the interval of gossip, the status message that every node sends to its peers.
     private static let formerLeaderSilenceMax = Milliseconds(500)
 
-    /// Tells the request handlers who leads. A former leader that is alive still answers the
-    /// requests that were forwarded to it. A silent one's requests are given up, because its links
-    /// take seconds to time out, and callers could ask the new leader meanwhile.
+    /// Tells the request handlers who leads.
+    ///
+    /// A former leader that is alive still answers the requests that were forwarded to it. If a
+    /// peer stays silent, the handlers give up the requests that they forwarded to it. Its
+    /// connections would take seconds to time out, and callers could ask the new leader meanwhile.
     func announce(leader: NodeID) {
         for handler in handlers { handler.leads(leader) }
         let announcedAt = loop.now
@@ -53,7 +55,8 @@ extension Node: PeerReceiver {
         case .snapshotPiece(let piece):
             _ = snapshotInbox.offer(.take(piece))
         case .forwardRequest(let request):
-            // A node that is ending may not wait for another thread's answer.
+            // A node that is ending handles the request on its own thread, because it may be gone
+            // before another thread has answered.
             let link: (any HandlerInterface)? = isRunning ? forwards.link(for: request) : nil
             (link ?? handler)?.receiveForward(request, from: peer.node, at: loop.now)
         case .forwardResponse(let response):

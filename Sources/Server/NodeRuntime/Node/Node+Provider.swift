@@ -7,7 +7,7 @@ import Primitives
 import SystemIO
 import Telemetry
 
-/// The payment provider, and its configured `host:port`.
+/// A node's link to the payment program, which talks to the payment provider on the node's behalf.
 struct ProviderLink {
     enum Client {
         case onThisThread(PaymentClient)
@@ -15,13 +15,14 @@ struct ProviderLink {
     }
 
     let address: String
-    /// As in the configuration.
+    /// The provider's name, as in the configuration.
     let kind: String
     let client: Client
 }
 
 extension NodeConfiguration {
-    /// How buyers pay if no payment program has a say in it.
+    /// The description of the payment form that pages show, if the configuration alone determines
+    /// it. Nil if the payment program has to be asked.
     var paymentForm: PaymentForm? {
         payments.url == nil || payments.provider == .own
             ? PaymentForm(ofProvider: payments.provider.rawValue) : nil
@@ -29,15 +30,16 @@ extension NodeConfiguration {
 }
 
 extension Node {
-    /// How often the name is resolved again, because its address may change.
+    /// How often the payment program's name is resolved again, because its address may change.
     private static let providerLookupInterval = Milliseconds.seconds(10)
-    /// Also how soon a node notices that the payment program is gone while nobody pays.
+    /// How often the payment program is asked for its form. This is also how soon a node notices
+    /// that the program is gone while nobody pays.
     private static let formInterval = Milliseconds.seconds(20)
-    /// After a call without an answer. An alert counts these.
+    /// How soon it is asked again after a call without an answer. An alert counts these calls.
     private static let formRetryInterval = Milliseconds.seconds(5)
 
-    /// Names are resolved on a separate thread, so that an unavailable name server can't delay a
-    /// node's start or its heartbeats.
+    /// Looks up the payment program's address. Names are resolved on a separate thread, so that an
+    /// unavailable name server can't delay a node's startup or its heartbeats.
     func findProvider() {
         guard let provider else { return }
         let (text, inbox) = (provider.address, inbox)
@@ -82,10 +84,11 @@ extension Node {
     }
 
     /// Periodically asks the payment program how pages should show its provider's form. Without an
-    /// answer, pages keep the last one.
+    /// answer, pages keep the last form.
     func learnPaymentForm() {
-        // With `own`, a payment program is missed only while a former provider has work left.
-        // Without a program, refunds are an incident of their own, because a person can pay them.
+        // With the provider `own`, the shop takes the money itself. A payment program is then
+        // needed only while a former provider has open payments or refunds. If there is no program,
+        // refunds are reported as a separate incident, because a person can pay them.
         if core.takesOwnPayments {
             let work = core.inventory.workOfProvider
             guard work.payments > 0 || work.refunds > 0 && provider != nil else {
@@ -115,6 +118,7 @@ extension Node {
         notePaymentIncident(failure, askAgainIn: Self.formInterval)
     }
 
+    /// Records what is wrong with payments, if anything, and schedules the next call for the form.
     private func notePaymentIncident(
         _ incident: String?, askAgainIn delay: Milliseconds = Node.formRetryInterval
     ) {

@@ -7,6 +7,9 @@ import SystemIO
 import Telemetry
 import Wire
 
+/// The node's part in snapshots and backups. A snapshot is a copy of all shards at one log index,
+/// for a member that is too far behind. A backup is a snapshot that is sent to a client. The
+/// snapshot thread does the work, and reports here.
 extension Node {
     /// Handles a report from the snapshot thread. Most reports are for peers.
     func take(_ report: SnapshotReport) {
@@ -45,8 +48,9 @@ extension Node {
         }
     }
 
-    /// This node's memory is correct, so others can follow it. But members that need its files
-    /// would wait for ever, so a node with intact files should lead.
+    /// Reports that a shard's file is damaged. This node's memory is correct, so others can follow
+    /// it. But members that need a snapshot of its files would wait for ever, so it hands the
+    /// leadership to another node.
     private func noteDamage(_ reason: String) {
         metrics.storage.filesDamaged.set(1)
         reportImpairments()
@@ -61,37 +65,39 @@ extension Node {
     /// How long a leader may take to confirm this node's state.
     private static let confirmationTimeout = Milliseconds.seconds(5)
 
-    /// The backup contains everything acknowledged so far, if a leader confirms that this node has
-    /// it. Without a leader, it contains everything in this node's log.
-    func backUp(_ order: BackupOrder) {
-        if let query = order.query { return logOrders.append((query, order)) }
-        backUp(order, askedAt: loop.now)
+    /// Starts a backup, or queues a read of the log. The backup contains everything acknowledged so
+    /// far, if a leader confirms that this node has it. Without a leader, it contains everything in
+    /// this node's log.
+    func backUp(_ backup: BackupOrder) {
+        if let query = backup.query { return logOrders.append((query, backup)) }
+        backUp(backup, askedAt: loop.now)
     }
 
-    private func backUp(_ order: BackupOrder, askedAt: MonotonicTime) {
-        guard backups.hasSpace else { return order.refuse(.busy) }
+    private func backUp(_ backup: BackupOrder, askedAt: MonotonicTime) {
+        guard backups.hasSpace else { return backup.refuse(.busy) }
         let isConfirmed = core.freshAsOf.map { $0 >= askedAt } ?? false
-        // A leader that has just died still counts as the leader for a moment.
+        // Wait for a leader's confirmation, but not for long, because a leader that has just died
+        // still counts as the leader for a moment.
         if isRunning, !isConfirmed, core.raft.leader != nil,
             loop.now < askedAt + Self.confirmationTimeout
         {
             loop.schedule(after: Milliseconds(20)) { [weak self] in
-                self?.backUp(order, askedAt: askedAt)
+                self?.backUp(backup, askedAt: askedAt)
             }
             return
         }
         let (applied, last) = (core.appliedIndex, core.raft.lastPosition.index)
         guard applied > .zero || !isConfirmed && last > .zero else {
-            return order.refuse(.nothingYet)
+            return backup.refuse(.nothingYet)
         }
         let request = WaitingBackups.Request(
-            order: order, appliedIndex: applied,
+            order: backup, appliedIndex: applied,
             tail: isConfirmed ? nil : Array(core.raft.entries(from: applied.next, through: last)),
             staleness: core.staleness)
         guard isRunning, snapshotInbox.offer(.backUp(request)) else {
-            return order.refuse(.unavailable)
+            return backup.refuse(.unavailable)
         }
-        backups.begin(order.id, into: order.pipe)
+        backups.begin(backup.id, into: backup.pipe)
         if !backups.isWatched { watchBackups() }
     }
 
@@ -105,7 +111,7 @@ extension Node {
     }
 
     private func take(_ ending: BackupEnding, of id: RequestID) {
-        let hasGivenWay = backups.end(id)
+        let wasDisplaced = backups.end(id)
         switch ending {
         case .given(let position, let bytes, let span):
             metrics.storage.backups[.given].add()
@@ -118,7 +124,8 @@ extension Node {
         case .failed(let reason):
             metrics.storage.backups[.failed].add()
             let cause =
-                hasGivenWay ? "the client read too slowly while another client was waiting" : reason
+                wasDisplaced
+                ? "the client read too slowly while another client was waiting" : reason
             logger.warn("backup failed", ["reason": "\(cause)"])
         }
     }

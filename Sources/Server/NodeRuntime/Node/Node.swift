@@ -32,11 +32,11 @@ final class Node {
         case failed
         /// Its files differ from what it acknowledged, or from the other nodes'.
         case distrusted
-        /// A failure that must stay visible in its metrics.
+        /// Memory and files disagree about a seat. That must stay visible in the node's metrics.
         case oversold
         /// The node restarts from a downloaded snapshot.
         case restart
-        /// The same, but only to replace damaged files.
+        /// The node restarts from a snapshot only to replace damaged files.
         case repair
         /// The cluster that this node bootstrapped, or was about to, already exists without it.
         case disowned
@@ -46,23 +46,23 @@ final class Node {
 
     enum Phase {
         /// The node would be a new cluster's only member, and stays passive until it is clear that
-        /// no cluster exists. → running, ended
+        /// no cluster exists. Next: `running` or `ended`.
         case listening(until: MonotonicTime)
         case running
         /// Told to stop. Hands over leadership, but serves clients as before until load balancers
-        /// have noticed. → draining, ended
+        /// have noticed. Next: `draining` or `ended`.
         case leaving
         /// Told to stop, or unfit to continue. Hands over leadership, and finishes requests in
-        /// progress until the deadline. → ended
+        /// progress until the deadline. Next: `quarantined` or `ended`.
         case draining(until: MonotonicTime, Ending)
-        /// No longer a member. Serves its metrics, and answers everything else with 503. → ended
+        /// No longer a member. Serves its metrics, and answers all else with 503. Next: `ended`.
         case quarantined(until: MonotonicTime)
         case ended(Ending)
     }
 
     let cluster: ClusterID
     let loop: EventLoop
-    // Unchecked, because these values can't call back into this class.
+    // Exclusivity isn't checked, because these values can't call back into this class.
     @exclusivity(unchecked) var core: NodeCore
     @exclusivity(unchecked) private var effects = Effects()
     let logger: Logger
@@ -79,7 +79,7 @@ final class Node {
     private let storageInbox: Mailbox<StorageTask>
     let snapshotInbox: Mailbox<SnapshotTask>
     let shelfInbox: Mailbox<ShelfTask>
-    /// The most orders that were in memory since it was last trimmed.
+    /// The most orders that were in memory since freed memory was last returned to the system.
     var ordersAtLastTrim = 0
     var pastLogThrottle = LogThrottle(intervalMax: .seconds(3_600))
     /// Downloaders of a snapshot need the log from this index on.
@@ -87,7 +87,7 @@ final class Node {
     /// Whether a snapshot is being created. A new request gets it, or asks again afterwards.
     var isMakingSnapshot = false
     var backups = ActiveBackups()
-    var logOrders: [(query: LogQuery, order: BackupOrder)] = []
+    var logOrders: [(query: LogQuery, backup: BackupOrder)] = []
     var backupLag = BackupLag()
     let health: SharedHealth
     var checks = HealthChecks()
@@ -95,8 +95,8 @@ final class Node {
     private var arrivals: [NodeRequest] = []
     /// Answers that have yet to be delivered.
     private var replies: [Reply] = []
-    /// Whether the core has had input since its last iteration. Sending answers may uncover
-    /// requests.
+    /// Whether the core has had input since its last iteration. Sending an answer can cause that,
+    /// by letting a connection's next request through.
     private var hasNewInput = false
     private var backlogRows = 0
     /// When the money gauges were last set.
@@ -114,27 +114,20 @@ final class Node {
 
     private(set) var mesh: PeerMesh?
     let addresses: MemberAddresses
-    /// The members that this node dials, and the number of earlier memberships.
+    /// The members that this node connects to, and the number of earlier memberships.
     var membership = ClusterMembership.unknown
     var membershipNumber = 0
     /// The handler on this thread. If there are HTTP loops, it gets only a few forwarded requests.
     private(set) var handler: RequestHandler?
-    /// By number: first `handler`, then those of the loops.
+    /// All request handlers by number: first `handler`, then those of the HTTP threads.
     private(set) var handlers: [any HandlerInterface] = []
     @exclusivity(unchecked) var forwards = ForwardRouter([])
     /// The number of draining handlers that still owe answers.
     var handlersToDrain = 0
-    /// If nil, payments stay as they are.
+    /// The payment program. If nil, no payment or refund is ever sent to a provider.
     let provider: ProviderLink?
     /// Nil unless this is the node of `holdfast dev`.
     var devClock: DevClock?
-
-    /// How long a stop waits for requests under way.
-    private static let drainTimeout = Milliseconds.seconds(3)
-    /// How long a node whose rows or state can't be trusted waits for another to lead.
-    static let handOverTimeout = Milliseconds.seconds(1)
-    /// How long a node that has counted an oversell stays scrapeable: the usual scrape interval.
-    private static let quarantine = Milliseconds.seconds(15)
 
     init(
         of cluster: ClusterID, loop: EventLoop, core: NodeCore, logger: Logger,
@@ -187,10 +180,10 @@ final class Node {
     }
 
     func iterate() {
-        let mustGoOn =
+        let hasWork =
             isMember && (hasNewInput || Self.hasWorkLeft(&core))
             || !arrivals.isEmpty || requests.count > 0 || !replies.isEmpty
-        loop.iterate(waitingAtMost: mustGoOn ? .zero : NodeCoreConfiguration.tick)
+        loop.iterate(waitingAtMost: hasWork ? .zero : NodeCoreConfiguration.tick)
         inbox.drain(into: &messages)
         for message in messages { take(message) }
         // After the messages, so that everything a loop sent before it drained has arrived.
@@ -220,67 +213,6 @@ final class Node {
     func catchUp(to time: WallTime) -> Bool {
         defer { handle(.iteration) }
         return core.catchUp(to: time, &effects)
-    }
-
-    // MARK: ending
-
-    /// Hands over leadership, finishes requests in progress, then ends. A second call stops
-    /// waiting.
-    /// - Parameter delay: how long clients are still served.
-    func stop(after delay: Milliseconds) {
-        switch phase {
-        case .running where delay > .zero:
-            logger.info("stopping", ["delay_ms": .integer(delay.rawValue)])
-            phase = .leaving
-            for handler in handlers { handler.announceEnd(in: delay) }
-            administer(.transferLeadership(to: nil))
-            loop.schedule(after: delay) { [weak self] in
-                if let self, case .leaving = phase { stop(after: .zero) }
-            }
-        case .running, .leaving:
-            if case .running = phase { logger.info("stopping") }
-            handlersToDrain = handlers.count
-            for handler in handlers { handler.drain() }
-            leave(.stopped, within: Self.drainTimeout)
-        case .listening: end(.stopped)
-        case .quarantined: end(.oversold)
-        case .draining, .ended: break
-        }
-    }
-
-    func leave(_ ending: Ending, within span: Milliseconds) {
-        if case .listening = phase { return end(ending) }
-        guard isRunning else { return }
-        administer(.transferLeadership(to: nil))
-        phase = .draining(until: loop.now + span, ending)
-    }
-
-    /// The id of the node's own requests to the core. No request handler uses it.
-    private static let ownRequest = RequestID(.max)
-
-    /// Sends the core a request whose answer is ignored.
-    func administer(_ operation: AdministrativeOperation) {
-        handle(.request(ClientRequest(id: Self.ownRequest, operation: .administer(operation))))
-    }
-
-    private func drain(until: MonotonicTime, _ ending: Ending) {
-        let isAlone = core.raft.voterSets.members.count == 1
-        let isDone =
-            handlersToDrain == 0 && core.requestsUnderWay == 0 && (isAlone || !core.isLeading)
-        guard isDone || loop.now >= until else { return }
-        switch ending {
-        case .stopped, .failed, .distrusted, .repair, .restart, .disowned, .onlyCopy: end(ending)
-        case .oversold:
-            phase = .quarantined(until: loop.now + Self.quarantine)
-            mesh?.close()
-            abandonClients()
-        }
-    }
-
-    func end(_ ending: Ending) {
-        if case .ended = phase { return }
-        phase = .ended(ending)
-        mesh?.close()
     }
 
     // MARK: inputs
@@ -352,7 +284,7 @@ final class Node {
         switch request {
         case .submit(let request): submit(request)
         case .forward(let request, let leader): forward(request, to: leader)
-        case .backUp(let order): backUp(order)
+        case .backUp(let backup): backUp(backup)
         }
     }
 
@@ -386,8 +318,8 @@ final class Node {
         learnBootstrapNode()
         for write in effects.writes { post(.write(write)) }
         for fetch in effects.fetches { post(.fetch(fetch)) }
-        if let cut = effects.logCut { post(.cut(cut)) }
-        while let (query, order) = logOrders.popLast() { readLog(query, for: order) }
+        if let compaction = effects.logCut { post(.cut(compaction)) }
+        while let (query, backup) = logOrders.popLast() { readLog(query, for: backup) }
         handOverRows()
         if !effects.pastQueries.isEmpty { _ = shelfInbox.offer(.read(effects.pastQueries)) }
         if let position = effects.snapshot, !isMakingSnapshot {
@@ -478,7 +410,8 @@ final class Node {
         return false
     }
 
-    /// Runs before effects are carried out, so that the core's reaction is among them.
+    /// Tells the core how many changed rows wait for the storage thread. Runs before effects are
+    /// carried out, so that the core's reaction is among them.
     private func countRows() {
         guard !effects.deltas.isEmpty else { return }
         backlogRows += effects.deltas.reduce(0) { $0 + $1.changes.count }

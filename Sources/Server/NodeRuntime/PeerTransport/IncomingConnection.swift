@@ -2,8 +2,9 @@ import Primitives
 import SystemIO
 import Wire
 
-/// An authenticated peer's connection to this node. This node sends only receipts on it. Its
-/// frames go over its own `OutgoingLink`.
+/// An authenticated peer's connection to this node, over which the peer's frames arrive. This node
+/// sends only *receipts* on it: single bytes that tell the peer that its data is being read. This
+/// node's own frames go over its `OutgoingLink`.
 final class IncomingConnection {
     var peer: NodeID { instance.node }
     let instance: NodeInstance
@@ -79,7 +80,8 @@ final class IncomingConnection {
         }
     }
 
-    /// Any bytes earn a receipt, so that a slow link survives a frame that takes long.
+    /// Sends a receipt for any bytes, not only for whole frames, so that a slow link survives a
+    /// frame that takes long.
     private func sendReceiptIfDue() {
         guard let due = nextReceiptAt, due <= context.loop.now else { return }
         nextReceiptAt = context.loop.now + context.limits.receiptInterval
@@ -98,8 +100,8 @@ final class IncomingConnection {
     }
 
     private func end(_ loss: PeerLoss) {
-        // A proxy may not pass the close on. A peer that expects no receipts dials again if it gets
-        // one.
+        // A proxy may not pass the close on. So an older peer, which expects no receipts, is sent
+        // one, because an unexpected byte makes it reconnect.
         if loss == .silent, nextReceiptAt == nil { try? socket.send([PeerSession.receipt]) }
         close()
         lost(self, loss)

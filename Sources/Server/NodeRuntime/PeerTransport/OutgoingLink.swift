@@ -4,7 +4,11 @@ import Wire
 
 /// This node's link to one peer. It connects, authenticates, sends frames, and reconnects whenever
 /// the connection ends or hangs.
+///
+/// The peer answers with *receipts*, single bytes which show that it still reads. An *incarnation*
+/// identifies one life of a node's data, so a node that was wiped has a new one.
 final class OutgoingLink {
+    /// The link's state. In the comments, an arrow names the phases that can follow.
     private enum Phase {
         /// Until the timer fires, or the peer connects to this node. → connecting, closed
         case waiting(TimerID)
@@ -83,8 +87,8 @@ final class OutgoingLink {
         isWritable = true
     }
 
-    /// The peer has connected to this node, so it can probably be reached now. A link to another
-    /// incarnation of it leads to the wrong process.
+    /// The peer has connected to this node, so it can probably be reached now. If the link is open
+    /// to another incarnation of the peer, it leads to the wrong process, and is closed.
     func peerConnected(_ peer: InboundPeer) {
         inbound = peer
         switch phase {
@@ -186,7 +190,8 @@ final class OutgoingLink {
         case .unfinished:
             phase = .handshaking(socket, handshake, timeout: timeout)
         case .established(let session):
-            // A machine that was replaced may run again at the address that the log still has.
+            // Refuse an incarnation other than the one that has connected to this node. A machine
+            // that was replaced may run again at the address that the log still has.
             if let inbound, inbound.instance != session.peerInstance {
                 return fail(.inUse(peer.node))
             }
@@ -217,8 +222,9 @@ final class OutgoingLink {
     // MARK: sending
 
     func send(_ frame: PeerFrame) -> SendOutcome {
-        // The answer would arrive over the peer's own connection. When a leader is killed, that
-        // connection often ends first. A request sent after that would have an unknown outcome.
+        // Forward a request only while the peer's own connection is open, because the answer would
+        // arrive over it. When a leader is killed, that connection often ends first. A request sent
+        // after that would have an unknown outcome.
         if case .forwardRequest = frame, inbound == nil { return .dropped(.notConnected) }
         return queue?.append(frame, sentAt: SystemClock.wallNow()) ?? .dropped(.notConnected)
     }
@@ -278,4 +284,32 @@ final class OutgoingLink {
         wait(backoff.wait(&context.random))
         context.receiver.peerLost(peer.node, .sending, loss)
     }
+}
+
+/// Exponential backoff. Each wait is randomly shortened by up to half, so that peers that are cut
+/// off together don't reconnect together.
+struct Backoff {
+    private let least: Milliseconds
+    private let most: Milliseconds
+    private var next: Milliseconds
+
+    /// - Parameter least: at least 1 ms, and at most `most`.
+    init(from least: Milliseconds, to most: Milliseconds) {
+        invariant(
+            least > .zero && least <= most,
+            "a backoff from \(least.rawValue) ms to \(most.rawValue) ms")
+        self.least = least
+        self.most = most
+        next = least
+    }
+
+    /// How long to wait before the next attempt.
+    mutating func wait(_ random: inout PRNG) -> Milliseconds {
+        let whole = Int(next.rawValue)
+        next = min(next + next, most)
+        return Milliseconds(Int64(random.next(in: (whole + 1) / 2...whole)))
+    }
+
+    /// After a success, the next failure starts from the shortest wait again.
+    mutating func reset() { next = least }
 }

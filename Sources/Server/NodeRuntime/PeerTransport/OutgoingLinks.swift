@@ -5,8 +5,9 @@ import Wire
 /// A peer that has a connection to this node.
 struct InboundPeer {
     let instance: NodeInstance
-    /// The address that the peer says it listens at, if any. After a move, this node doesn't have
-    /// that address yet. The log will supply it, but only once the peer is answered.
+    /// The address that the peer says it listens at, if any. After the peer has moved, this is the
+    /// only way to reach it. The log will supply the new address, but only once this node can
+    /// answer the peer.
     let address: SocketAddress?
 }
 

@@ -2,8 +2,8 @@ import Primitives
 import SystemIO
 import Wire
 
-/// Accepts the peers' connections. An unauthenticated one costs a socket and a few hundred bytes.
-/// Only a few are allowed, each for a short time.
+/// Accepts the peers' connections, and authenticates them. An unauthenticated connection costs a
+/// socket and a few hundred bytes. Only a few are allowed, each for a short time.
 final class PeerAcceptor {
     private final class UnauthenticatedConnection {
         let socket: PeerSocket
@@ -15,6 +15,8 @@ final class PeerAcceptor {
         }
     }
 
+    /// Whether connections are accepted. In the comments, an arrow names the states that can
+    /// follow.
     private enum Acceptance {
         /// → paused, closed
         case accepting(Registration)
@@ -99,8 +101,8 @@ final class PeerAcceptor {
     }
 
     private func beginHandshake(_ socket: PeerSocket) throws(SystemError) {
-        // The oldest makes space, unless it can finish its handshake now. Peers need only a moment
-        // for theirs, so a flood of connections doesn't keep them out.
+        // At the limit, the oldest connection is closed, unless it can finish its handshake now.
+        // Peers need only a moment for theirs, so a flood of connections doesn't keep them out.
         if unauthenticated.count == context.limits.unauthenticatedMax {
             advance(unauthenticated[0])
         }
@@ -171,8 +173,9 @@ final class PeerAcceptor {
                 address: session.peerPort == 0 ? nil : address?.with(port: session.peerPort)))
     }
 
-    /// Whether another incarnation of the node is connected, and has the better claim to its id. A
-    /// replaced machine that boots again must not push out its successor.
+    /// Whether an existing connection keeps the node id against a new one from another incarnation
+    /// (the same id with other data). It does while it is alive, unless only the new one is a
+    /// member. So a replaced machine that boots again can't push out its successor.
     private func isInUse(_ older: IncomingConnection, _ instance: NodeInstance) -> Bool {
         guard older.instance != instance, older.isAlive else { return false }
         return context.receiver.isMember(older.instance) || !context.receiver.isMember(instance)

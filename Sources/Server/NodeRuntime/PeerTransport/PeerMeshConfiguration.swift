@@ -16,7 +16,7 @@ package struct PeerEndpoint: Hashable, Sendable {
 /// A mesh's settings for this node and its peers.
 package struct PeerMeshConfiguration: Sendable {
     package var identity: NodeIdentity
-    /// See `LogOrigin`.
+    /// How this node's log began. Peers whose logs began differently are rejected.
     package var origin: LogOrigin
     package var secret: ClusterSecret
     /// The other members, excluding this node.
@@ -42,11 +42,11 @@ package struct PeerMeshConfiguration: Sendable {
 
 /// Size and time limits for peers and for unauthenticated connections.
 package struct PeerLimits: Hashable, Sendable {
-    /// Bytes of appends and short forwards that may wait for one peer. Long forwards have a limit
-    /// of their own, `ForwardSender.waitingBytesMax`.
+    /// The limit on bytes of appends and short forwarded requests that wait for one peer. Long
+    /// forwarded requests have a limit of their own, `ForwardSender.waitingBytesMax`.
     package var bulkBytesMax = 8 << 20
     /// Space reserved for small frames, so that heartbeats, votes and responses are still sent when
-    /// there is no space for bulk.
+    /// `bulkBytesMax` is used up.
     package var urgentBytesMax = 256 << 10
     /// The first wait after a failed connection; it doubles up to `backoffMax`.
     package var backoffMin = Milliseconds(50)
@@ -57,10 +57,11 @@ package struct PeerLimits: Hashable, Sendable {
     /// after as long without a receipt, or without the kernel's acknowledgement. Peers must send
     /// more often than this.
     package var silenceTimeout = Milliseconds.seconds(5)
-    /// The shortest time between two receipts on a connection.
+    /// The shortest time between two receipts on a connection. A receipt is a single byte by which
+    /// the receiver shows that it still reads.
     package var receiptInterval = Milliseconds(200)
-    /// If a peer was heard this recently, another incarnation of it is rejected, unless that one is
-    /// a member and the connected one is not.
+    /// If a peer was heard this recently, another incarnation of it (the same node id with other
+    /// data) is rejected, unless that one is a member and the connected one is not.
     package var presenceTimeout = Milliseconds.seconds(1)
     /// The limit on unauthenticated connections. Another one closes the oldest.
     package var unauthenticatedMax = 32

@@ -2,6 +2,8 @@ package import Primitives
 package import SystemIO
 package import Wire
 
+// What a `PeerMesh` reports to its owner: frames, connections that begin and end, and counters.
+
 /// Which way a connection carries frames. Each node connects to the others to send to them, so two
 /// nodes have two connections, and one may be up without the other.
 package enum PeerDirection: Hashable, Sendable {
@@ -17,7 +19,8 @@ package enum PeerLoss: Error, Hashable, Sendable {
     case broken(SystemError)
     /// The peer sent bytes that aren't a valid frame.
     case malformed(FrameError)
-    /// The peer sent something other than receipts on a connection that this node has made.
+    /// The peer sent something other than receipts (one-byte acknowledgements) on a connection that
+    /// this node has opened.
     case unexpectedBytes
     /// Nothing arrived for `PeerLimits.silenceTimeout`.
     case silent
@@ -100,7 +103,7 @@ package enum SendOutcome: Hashable, Sendable {
         case notConnected
         /// Too much is already queued for this peer.
         case queueFull
-        /// A forward beyond `ForwardSender.messageBytesMax`.
+        /// A forwarded request or response that exceeds `ForwardSender.messageBytesMax`.
         case tooLong
     }
 }
@@ -115,7 +118,7 @@ package struct PeerCounters: Hashable, Sendable {
     package var framesUnconnected: UInt64 = 0
     /// Frames dropped because the queue was full.
     package var framesShed: UInt64 = 0
-    /// Forwards dropped because they were beyond `ForwardSender.messageBytesMax`.
+    /// Forwarded messages dropped because they exceeded `ForwardSender.messageBytesMax`.
     package var framesTooLong: UInt64 = 0
     /// Connections closed because of an invalid frame.
     package var malformedFrames: UInt64 = 0

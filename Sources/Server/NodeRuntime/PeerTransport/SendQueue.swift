@@ -3,10 +3,14 @@ import Raft
 import SystemIO
 import Wire
 
-/// The frames that wait to be sent to one peer. Small ones go straight to the output. Bulk (appends
-/// and short forwards) waits until there is little in the output, and long forwards are cut into
-/// chunks that are sent in between. So a heartbeat never waits for more than a frame or two of
-/// bulk.
+/// The frames that wait to be sent to one peer. There are three kinds:
+///
+/// - *Urgent* frames, such as votes and heartbeats, are small, and go straight to the output.
+/// - *Bulk*, mostly appends and short forwarded requests, waits until there is little in the
+///   output.
+/// - Long forwarded requests and responses are cut into chunks, which are sent in between.
+///
+/// So a heartbeat never waits for more than a frame or two of bulk.
 struct SendQueue {
     /// Bulk is moved to the output while less than this waits there.
     private static let outputBytesUsual = FrameHeader.bodyBytesMax
@@ -17,6 +21,7 @@ struct SendQueue {
     private static let refillsMax = 4
 
     private let encoder: FrameEncoder
+    /// Writes each frame's integrity code, which depends on the frame's position in the connection.
     private var codes: FrameCodes
     private let bulkBytesMax: Int
     private var output: OutputBuffer
@@ -38,7 +43,8 @@ struct SendQueue {
         codes = FrameCodes(protection)
         forwards = ForwardSender(encoder: encoder)
         bulkBytesMax = limits.bulkBytesMax
-        // Bulk exceeds its share by less than one frame.
+        // Bulk fills the output to `outputBytesUsual` plus less than one frame. The rest of this
+        // limit is for urgent frames.
         output = OutputBuffer(
             byteLimit: 2 * Self.outputBytesUsual + Self.gatherBytesMax + limits.urgentBytesMax)
     }
@@ -59,6 +65,7 @@ struct SendQueue {
                 encoder.encode(message, sentAt: sentAt, into: &$0)
             }
         case .gossip(var gossip):
+            // Leave out the fields that the peer's protocol version doesn't have.
             if !encoder.isAuthenticated { gossip.memberList = nil }
             if version < ProtocolVersionRange.receipted { gossip.memory = nil }
             if version < ProtocolVersionRange.comparing { gossip.settings = nil }
@@ -171,7 +178,9 @@ struct SendQueue {
         }
     }
 
-    /// The codes count frames, so they can only be written here, where nothing overtakes a frame.
+    /// Adds the frames' integrity codes, and moves them to the output. A code depends on the
+    /// frame's position, so it can only be written here, where no other frame can overtake it any
+    /// more.
     private mutating func moveToOutput(_ frames: inout [UInt8]) {
         codes.writeCode(into: &frames)
         let isTaken = output.offer(frames)

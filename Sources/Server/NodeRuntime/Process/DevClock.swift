@@ -11,7 +11,7 @@ package protocol DevHost: AnyObject {
     func takeListener() -> ListeningSocket?
     /// - Parameter isReady: whether the node can answer any request.
     func didIterate(isReady: Bool)
-    /// Stores how far the clock is ahead, for the next start.
+    /// Stores how far the clock is ahead, for the next startup.
     func save(lead: Milliseconds) throws
     /// Makes the simulated provider do what is due, and answer the calls that it keeps waiting.
     func hurryProvider()
@@ -20,17 +20,20 @@ package protocol DevHost: AnyObject {
     var areWebhooksFlushed: Bool { get }
 }
 
-/// Carries out `POST /dev/clock`, one request after the other.
+/// Carries out `POST /dev/clock`, one request after the other. With that call, a test sets the
+/// clock of `holdfast dev` forward, for example to let a hold expire.
 ///
 /// It sets the wall clock of the node's loop forward, which the only node of a cluster follows. The
-/// monotonic clock stays as it is, so no timeout fires, and the core sees no gap.
+/// monotonic clock stays as it is, so no timeout fires, and the core sees no gap. The clock moves
+/// in jumps, and the work that has become due is done after each. The request is answered once that
+/// work is in the log, and its webhooks are sent.
 package final class DevClock {
     private struct Advance {
         let request: PendingRequest
         /// How far the clock is ahead afterwards.
         let lead: Milliseconds
         let deadline: MonotonicTime
-        /// The wall clock at the start, and then after the latest jump.
+        /// The wall clock when the request began, and then after the latest jump.
         var reached: WallTime?
         var hasJumped = false
         var hasPolledProvider = false
@@ -40,9 +43,10 @@ package final class DevClock {
 
     /// The log's clock counts nanoseconds in 64 bits, so it must stay well before the year 2262.
     package static let leadMax = Milliseconds.seconds(Int64(ClockAdvance.secondsMax))
-    /// Work may be stuck, for example on a full disk.
+    /// After this time, a request gives up waiting, because work may be stuck, as on a full disk.
     private static let timeout = Milliseconds.seconds(60)
-    /// The receiver may be unable to answer before the test's call has returned.
+    /// The wait for webhooks is short, because their receiver may be unable to answer before the
+    /// test's call has returned.
     private static let webhookTimeout = Milliseconds.seconds(3)
     private static let recentCallsMax = 1_024
 
@@ -50,7 +54,8 @@ package final class DevClock {
     /// How far the clock is ahead once all accepted requests are done.
     private(set) var lead: Milliseconds
     private var advances: [Advance] = []
-    /// A client repeats a call that takes long, which must not advance the clock again.
+    /// The ids of recent calls. A client repeats a call that takes long, and that must not advance
+    /// the clock again.
     private var recentCalls: [CallID] = []
 
     package init(lead: Milliseconds, host: any DevHost) {
@@ -58,6 +63,7 @@ package final class DevClock {
         self.host = host
     }
 
+    /// Accepts a request to advance the clock.
     /// - Returns: the refusal, or nil if `drive` will answer the request.
     func begin(advancingBy span: Milliseconds, for request: PendingRequest) -> HTTPResponse? {
         let call = request.attempt?.call

@@ -88,7 +88,8 @@ struct NodeAssembly {
         } catch {
             throw .system(error)
         }
-        // Last, because a founder's core must get no input while it listens for a cluster.
+        // This comes last, because it gives the core an input. By now, a node that first listens
+        // for an existing cluster is in the phase `listening`, in which its core gets none.
         node.watchMemory(
             MemoryGauge(configured: configuration.memoryBytesMax), for: mailboxes.memory)
         return Product(node: node, loops: loops, http: addresses.http, raft: addresses.raft)

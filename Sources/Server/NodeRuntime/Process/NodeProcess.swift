@@ -1,14 +1,15 @@
-import API
-package import NodeDirectory
+package import API
 import HTTPConnections
 import NodeCore
+package import NodeDirectory
 import Primitives
 import Raft
 import Storage
 package import SystemIO
 package import Telemetry
 
-/// A node as a process, from its configuration to its orderly exit.
+/// Runs a node as a process: recovers its data, starts its threads, handles signals, and decides
+/// how the process exits.
 package final class NodeProcess {
     package let logger: Logger
     private let lock: DirectoryLock
@@ -76,8 +77,8 @@ package final class NodeProcess {
                     in: DirectoryLayout(directory.path).shardDirectory,
                     shardCount: recovered.identity.shardCount, mailboxes),
             ]
-            for (place, loop) in product.loops.enumerated() {
-                threads.append(try HTTPLoop.start(place + 1, loop))
+            for (offset, loop) in product.loops.enumerated() {
+                threads.append(try HTTPLoop.start(offset + 1, loop))
             }
             self.threads = threads
         } catch {
@@ -148,8 +149,8 @@ package final class NodeProcess {
             return .exit(1)
         }
         let ending = node.run()
-        // The rest is quick. If a disk hangs, one more signal ends the process. But `holdfast dev`
-        // has yet to remove its files.
+        // The rest is quick, but if a disk hangs, one more signal should end the process.
+        // `holdfast dev` keeps signals blocked, because it has yet to remove its files.
         if node.devClock == nil { StopSignal.unblock() }
         mailboxes.close()
         for thread in threads { thread.join() }
@@ -211,13 +212,14 @@ package final class NodeProcess {
         }
     }
 
-    /// The first signal stops the node gracefully. A supervisor's signal waits for load balancers,
-    /// and a person's doesn't. A second signal ends that wait. One more interrupt ends the process
-    /// at once.
+    /// Handles the stop signals. SIGTERM, a supervisor's signal, first waits for load balancers to
+    /// notice, and a second signal ends that wait. SIGINT, a person's signal, doesn't wait. A
+    /// SIGINT while the node finishes its requests ends the process at once.
     private func watchSignals() throws(SystemError) {
         _ = try node.loop.register(signals.descriptor, for: .read) { [unowned self] _ in
             while let signal = try? signals.next() {
-                // No load balancer needs notice, and a test doesn't wait for open connections.
+                // `holdfast dev` ends at once, because it has no load balancer, and a test
+                // shouldn't have to wait for open connections.
                 guard node.devClock == nil else { return node.end(.stopped) }
                 switch signal {
                 case .hangUp: break
@@ -235,4 +237,66 @@ package final class NodeProcess {
 
     /// The exit status that shells report for a process that SIGINT ended.
     private static let interrupted: Int32 = 130
+}
+
+/// Divides the process's limit on open file descriptors. The node's own files come first, and then
+/// its clients. Calls to the payment program get the rest, and whatever the clients aren't using.
+struct DescriptorBudget {
+    let clientsMax: Int
+    /// For clients and payments together.
+    let sharedMax: Int
+
+    /// Clients and payments each get this many, however low the limit is.
+    private static let shareMin = 16
+
+    init(_ configuration: NodeConfiguration, limit: Int) {
+        let loops = configuration.httpLoops
+        // Subtract 64 for peers and the log, and 10 for each shard's files and their copies.
+        let sockets = limit - 64 - 10 * (configuration.shardCount + 1)
+        // Clients leave this many to payments and the HTTP threads. Operators have chosen their
+        // limits by this reserve, so it must not grow.
+        let reserve = 256 + 3 * loops
+        clientsMax = min(configuration.server.connectionsMax, max(Self.shareMin, sockets - reserve))
+        // An HTTP loop has three epoll sets, a wakeup, and a listener for IPv4 and for IPv6.
+        sharedMax = max(clientsMax + Self.shareMin, sockets - 6 * loops - RefundShare.callsMax)
+    }
+
+    func makeAllowance() -> ConnectionAllowance {
+        ConnectionAllowance(connectionsMax: clientsMax, descriptorsMax: sharedMax)
+    }
+}
+
+extension ProgramVersion {
+    /// The version of the running program.
+    package static var running: ProgramVersion {
+        ProgramVersion(
+            version: ProgramBuild.version, commit: ProgramBuild.commit,
+            peerProtocol: FormatVersions.peerProtocol, commands: FormatVersions.commands,
+            files: FormatVersions.files)
+    }
+
+    /// The labels of the metric that identifies the running program.
+    var labels: [MetricLabelPair] {
+        [
+            MetricLabelPair("version", version), MetricLabelPair("commit", commit),
+            MetricLabelPair("peer_protocol", peerProtocol),
+            MetricLabelPair("commands", "\(commands)"), MetricLabelPair("files", "\(files)"),
+        ]
+    }
+}
+
+extension ProcessMetrics {
+    /// Refreshes the metrics from the system before they are shown. Unavailable ones keep their
+    /// value.
+    func measure() {
+        processorTime.show(ProcessUsage.processCPUNanoseconds())
+        if let stat = ProcessStat(of: "self") {
+            residentBytes.set(Int64(stat.residentBytes))
+            virtualBytes.set(Int64(stat.virtualBytes))
+            // Set only once, because a clock correction must not look like a restart.
+            if startedAt.value == 0 { startedAt.set(ProcessUsage.startedAt(stat).rawValue) }
+        }
+        if let open = ProcessUsage.openDescriptors() { openDescriptors.set(Int64(open)) }
+        if let limit = try? ProcessUsage.descriptorsMax() { descriptorsMax.set(Int64(limit)) }
+    }
 }

@@ -2,10 +2,10 @@ package import NodeDirectory
 import API
 import SystemIO
 
-/// Predicts the errors of a start with a new configuration, as far as possible while the node
-/// still runs with the old one.
+/// The checks of `holdfast check`. They predict the errors of a startup with a new configuration,
+/// as far as possible while the node still runs with the old one.
 package struct StartCheck {
-    /// Reasons why the start would fail.
+    /// Reasons why the startup would fail.
     package private(set) var errors: [String] = []
     /// Things that an operator should know first.
     package private(set) var warnings: [String]
@@ -14,7 +14,8 @@ package struct StartCheck {
 
     package init(_ configuration: NodeConfiguration) {
         warnings = configuration.warnings
-        // A node logs this only if the provider is on another machine, so trials start quietly.
+        // `configuration.warnings` has this only if the provider is on another machine, so that
+        // trials start quietly. An explicit check always mentions it.
         let simulation = PaymentProviderKind.simulationWarning
         if configuration.payments.provider == .simulated, !warnings.contains(simulation) {
             warnings.append(simulation)
@@ -50,7 +51,7 @@ package struct StartCheck {
         }
     }
 
-    /// The files in `data_dir` that a start must read and write, but that this user can't.
+    /// The files in `data_dir` that a startup must read and write, but that this user can't.
     private static func unusableFiles(of configuration: NodeConfiguration) -> [String] {
         let layout = DirectoryLayout(configuration.dataDirectory)
         var disk = PosixDisk(for: .reading)
@@ -69,7 +70,8 @@ package struct StartCheck {
         }
     }
 
-    /// Nil if this machine has the address. The port may be in use by the node itself.
+    /// Why the node couldn't listen at this address, or nil if it could. This tries another port,
+    /// because the configured one may be in use by the node itself.
     private static func listenError(at address: String) -> String? {
         do {
             _ = try ListeningSocket(at: SocketAddress.resolve(address).map { $0.with(port: 0) })

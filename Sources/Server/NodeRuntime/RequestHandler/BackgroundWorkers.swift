@@ -1,12 +1,12 @@
 import Primitives
 import SystemIO
 
-/// Runs work on separate threads if it could delay a heartbeat, because the loop that needs the
-/// results may be the node's.
+/// Runs slow work on short-lived threads, and its completion handlers on the caller's thread. The
+/// caller's loop may be the node's, where slow work would delay heartbeats.
 final class BackgroundWorkers<Result: Sendable> {
     typealias Work = @Sendable () -> Result
 
-    /// Further work waits.
+    /// The limit on threads. Further work waits.
     private static var countMax: Int { 4 }
 
     private let results: Mailbox<(number: Int, result: Result)>
@@ -22,10 +22,10 @@ final class BackgroundWorkers<Result: Sendable> {
 
     var isIdle: Bool { underWay == 0 }
 
-    /// - Parameter goOn: called by `finish`, on the caller's thread.
-    func start(_ work: @escaping Work, then goOn: @escaping (Result) -> Void) {
+    /// - Parameter completion: called by `finish`, on the caller's thread.
+    func start(_ work: @escaping Work, completion: @escaping (Result) -> Void) {
         lastNumber += 1
-        successors[lastNumber] = goOn
+        successors[lastNumber] = completion
         waiting.append((lastNumber, work))
         startWaiting()
     }

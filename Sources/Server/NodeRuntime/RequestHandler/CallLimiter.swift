@@ -8,11 +8,12 @@ import Synchronization
 import SystemIO
 import Telemetry
 
-/// The quotas of a node's callers. All request handlers share them, so a client has one quota
-/// whichever thread serves its connection.
+/// Enforces the rate limits of the setting `limits`. All request handlers share the quotas, so a
+/// client has one quota whichever thread serves its connection.
 final class CallLimiter: Sendable {
     private let quotas: Mutex<CallQuotas>
     private let metrics: NodeMetrics
+    /// Whether there is a limit on the seats that a caller may hold without paying.
     let countsSeats: Bool
 
     /// Returns nil if there are no limits, so that no call needs checking.
@@ -34,7 +35,8 @@ final class CallLimiter: Sendable {
         return problem.map { response(to: incoming, $0) }
     }
 
-    /// The refusal of a call that exceeds a quota chosen by its body. Nil if it is admitted.
+    /// Checks the quotas that depend on the request's body, such as those by user. Returns the
+    /// refusal, or nil if the call is admitted.
     func refusal(
         of operation: Operation, _ incoming: Incoming, from peer: IPAddress?, at now: MonotonicTime
     ) -> HTTPResponse? {
@@ -42,13 +44,15 @@ final class CallLimiter: Sendable {
         return problem.map { response(to: incoming, $0) }
     }
 
-    /// The refusal that replaces the answer to a report without an effect. Nil if the answer stays.
+    /// Counts an *idle report*: a call that reported a payment or refund, but changed nothing.
+    /// Returns the refusal that replaces its answer, or nil if the answer stays.
     func refusal(ofIdleReport incoming: Incoming, at now: MonotonicTime) -> HTTPResponse? {
         quotas.withLock { $0.take(idleReport: incoming, at: now) }
             .map { response(to: incoming, $0) }
     }
 
-    /// The refusal of a request for too many unpaid seats. Nil if it is admitted.
+    /// Charges a request's seats to the caller's quota of unpaid seats. Returns the refusal, or nil
+    /// if the request is admitted.
     func takeSeats(
         of operation: Operation, for request: inout PendingRequest, from peer: IPAddress?,
         at now: MonotonicTime
@@ -64,6 +68,7 @@ final class CallLimiter: Sendable {
         }
     }
 
+    /// Corrects the charge of `takeSeats` once the answer shows which seats the request really got.
     /// - Returns: the refusal that replaces the answer. Nil if the answer stays.
     func settleSeats(of request: inout PendingRequest, with answer: Answer) -> HTTPResponse? {
         if case .outcome(.order(let order, _)) = answer { giveBackSeats(of: order) }
@@ -72,6 +77,7 @@ final class CallLimiter: Sendable {
         return seats.refusal(after: answer).map { response(to: request.incoming, $0) }
     }
 
+    /// Returns a paid order's seats to the quota of unpaid seats.
     func giveBackSeats(of order: @autoclosure () -> OrderView?) {
         guard countsSeats, let order = order() else { return }
         quotas.withLock { $0.giveBackSeats(of: order) }
@@ -91,7 +97,7 @@ final class CallLimiter: Sendable {
 }
 
 extension RequestHandler {
-    /// Whether the user may make this call. If not, sends the refusal.
+    /// Whether the call is within the quotas that depend on its body. If not, sends the refusal.
     func isTaken(_ decision: Decision, _ incoming: Incoming, _ origin: Origin) -> Bool {
         guard let limiter else { return true }
         guard case .submit(let operation) = decision else {
@@ -107,7 +113,7 @@ extension RequestHandler {
         return false
     }
 
-    /// Whether a report without an effect gets its answer. If not, sends the refusal.
+    /// Whether a report that changed nothing gets its answer. If not, sends the refusal.
     func isTaken(idleReport incoming: Incoming, _ origin: Origin) -> Bool {
         guard let refusal = limiter?.refusal(ofIdleReport: incoming, at: loop.now) else {
             return true
@@ -129,12 +135,13 @@ extension RequestHandler {
         return false
     }
 
-    /// The other end of the connection over which the request has reached the cluster.
+    /// The address from which a caller without a key has reached the cluster. Nil for other
+    /// callers.
     func sender(of incoming: Incoming, _ origin: Origin) -> IPAddress? {
         guard incoming.caller == .anonymous else { return nil }
-        guard case .client(let place) = origin else { return incoming.head.forwardedSender }
+        guard case .client(let slot) = origin else { return incoming.head.forwardedSender }
         // Clients that have hung up share one quota, or hanging up would escape the limit.
-        return IPAddress(server?.clientAddress(of: place.connection) ?? .ipv4(0, port: 0))
+        return IPAddress(server?.clientAddress(of: slot.connection) ?? .ipv4(0, port: 0))
     }
 }
 

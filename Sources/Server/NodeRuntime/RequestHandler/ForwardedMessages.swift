@@ -5,13 +5,16 @@ import Primitives
 import Raft
 package import Wire
 
+/// A follower forwards a client's whole HTTP request to the leader, and passes the leader's
+/// response back. This file converts between HTTP messages and the frames that carry them.
 extension ForwardRequest {
     /// Converts a client's request for the leader. Drops values that aren't UTF-8, which mean
     /// nothing to the API.
     /// - Parameter tag: the request's name in this node's log, which the leader then uses too.
     package init(_ head: RequestHead, body: [UInt8], id: UInt64, tag: RequestTag? = nil) {
         var headers = ForwardHeaders(capacity: 768)
-        // This line comes first, because the client may have sent an id that is unusable.
+        // This header comes first, so that it wins over an unusable id that the client may have
+        // sent.
         tag?.withDrawnText { text in
             Self.requestIDHeader.withUTF8Buffer { headers.append($0, text) }
         }
@@ -27,7 +30,7 @@ extension ForwardRequest {
     private static let requestIDHeader: StaticString = "x-request-id"
     fileprivate static let senderHeader: StaticString = "holdfast-sender"
 
-    /// Tells the leader the other end of the client's connection.
+    /// Adds the header that tells the leader the client's address.
     mutating func name(sender: IPAddress?) {
         guard let sender else { return }
         headers.append(Self.senderHeader.description, "\(sender.high) \(sender.low)")
@@ -35,7 +38,8 @@ extension ForwardRequest {
 
     fileprivate static let stampHeader: StaticString = "holdfast-stamp"
 
-    /// Tells the leader when the attempt's caller was last known to wait.
+    /// Adds the header that tells the leader when the caller was last known to wait for this
+    /// attempt. The moment is given as a term and a round of heartbeats, not as a time.
     mutating func add(_ stamp: LeadershipStamp) {
         headers.append(
             Self.stampHeader.description, "\(stamp.term.rawValue) \(stamp.round.rawValue)")
@@ -81,12 +85,13 @@ extension ForwardRequest {
 }
 
 extension RequestHead {
-    /// Only to be trusted if a peer has forwarded the request.
+    /// The client's address. Only to be trusted if a peer has forwarded the request.
     var forwardedSender: IPAddress? {
         numbers(in: ForwardRequest.senderHeader).map { IPAddress(high: $0, low: $1) }
     }
 
-    /// Only to be trusted if a peer has forwarded the request.
+    /// When the client was last known to wait. Only to be trusted if a peer has forwarded the
+    /// request.
     var forwardedStamp: LeadershipStamp? {
         numbers(in: ForwardRequest.stampHeader).map {
             LeadershipStamp(term: Term($0), round: ReadRound($1))
@@ -117,7 +122,8 @@ extension ForwardResponse {
 }
 
 extension ForwardHeaders {
-    /// Nil if a header is malformed, or would frame the message.
+    /// The headers in HTTP's form. Nil if one is malformed, or is a framing header such as
+    /// `Content-Length`.
     fileprivate var block: HeaderBlock? {
         var block = HeaderBlock(capacity: wireBytes + 2 * count)
         return allSatisfy { block.add(received: $0, $1) } ? block : nil

@@ -5,6 +5,9 @@ import Primitives
 import SystemIO
 import Wire
 
+// The node's side of the connection to its HTTP threads: the messages that it sends to their
+// request handlers, and the choice of a thread for a forwarded request.
+
 /// The calls of `HandlerInterface`, as messages to a request handler on another thread.
 enum HandlerMessage: Sendable {
     case reply(Reply)
@@ -21,8 +24,8 @@ enum HandlerMessage: Sendable {
     case drain
 }
 
-/// The node's proxy for a request handler on another thread. An iteration's messages are sent with
-/// one swap.
+/// The node's proxy for a request handler on another thread. It collects an iteration's messages,
+/// and sends them in one batch.
 final class HandlerLink: HandlerInterface {
     private let inbox: Mailbox<HandlerMessage>
     private var outgoing: [HandlerMessage] = []
@@ -80,5 +83,31 @@ extension RequestHandler {
         case .announceEnd(let delay): announceEnd(in: delay)
         case .drain: drain()
         }
+    }
+}
+
+/// Spreads the requests that peers forward to this leader over its HTTP threads. A load balancer
+/// sends two thirds of all writes to followers, and parsing and answering a write costs more than
+/// deciding it.
+///
+/// Peers can't be told to wait, so the mailboxes must not grow with what they send. The node's own
+/// request handler therefore keeps large requests, and those for a thread that is far behind.
+struct ForwardRouter {
+    private let links: [HandlerLink]
+    private var count = 0
+
+    /// A thread gets this many requests in a row, so that a small batch wakes only one thread.
+    private static let runLength = 16
+    private static let requestBytesMax = 8_192
+    static let waitingMessagesMax = 8_192
+
+    init(_ links: [HandlerLink]) { self.links = links }
+
+    /// Nil if the request stays on the node's thread.
+    mutating func link(for request: ForwardRequest) -> HandlerLink? {
+        guard !links.isEmpty, request.payloadBytes <= Self.requestBytesMax else { return nil }
+        count = (count + 1) % (Self.runLength * links.count)
+        let link = links[count / Self.runLength]
+        return link.waitingCount < Self.waitingMessagesMax ? link : nil
     }
 }

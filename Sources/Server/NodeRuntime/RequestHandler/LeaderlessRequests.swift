@@ -3,17 +3,18 @@ import HTTPProtocol
 import NodeCore
 import Primitives
 
-/// Clients' requests that found no leader, during an election or right after a start. They had no
+/// Clients' requests that found no leader, during an election or right after startup. They had no
 /// effect, so they are resubmitted once there is a leader. Otherwise, each planned restart of a
 /// leader would fail some requests, because proxies don't retry writes.
 struct LeaderlessRequests {
     private var requests: [PendingRequest] = []
-    /// A start counts too, because the other nodes may have a leader.
+    /// When there last was a leader. This node's startup counts too, because the other nodes may
+    /// have one.
     private var lastLed: MonotonicTime
 
-    /// By then, an election is over, and an unanswered request is too old.
+    /// How long a request may wait. By then, an election is over, and the request is too old.
     private static let timeout = Milliseconds.seconds(2)
-    /// All of them are resubmitted at once.
+    /// The limit on waiting requests, because all of them are resubmitted at once.
     private static let countMax = 1_024
 
     init(since start: MonotonicTime) { lastLed = start }
@@ -22,7 +23,7 @@ struct LeaderlessRequests {
 
     /// Keeps a request, unless it has waited long enough, or there has been no leader for so long
     /// that none is likely soon.
-    /// - Parameter led: when there last was a leader.
+    /// - Parameter leaderSeenAt: when there last was a leader.
     /// - Returns: whether the request is kept. If not, the caller must answer it.
     mutating func keep(
         _ request: PendingRequest, led: MonotonicTime?, at now: MonotonicTime

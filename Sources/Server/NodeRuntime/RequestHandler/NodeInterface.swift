@@ -17,8 +17,8 @@ package protocol NodeInterface: AnyObject {
     /// Forwards a request to the leader. Its answer follows, or a notice that nothing was sent. The
     /// leader may also be lost, or never answer.
     func forward(_ request: ForwardRequest, to leader: NodeID)
-    /// Creates a backup for a client. The order itself carries the result to the request handler.
-    func backUp(_ order: BackupOrder)
+    /// Creates a backup for a client. The request itself carries the result to the request handler.
+    func backUp(_ backup: BackupOrder)
     /// The request handler has finished draining, and owes no more answers.
     func handlerDrained()
 }
@@ -43,6 +43,7 @@ protocol HandlerInterface: AnyObject {
     func learn(_ form: PaymentForm)
     /// The keys that the cluster has issued.
     func learn(_ keyring: Keyring)
+    /// The current term and the correction of this machine's clock.
     func learn(_ view: ClusterView)
     /// The node will drain after this delay. `/readyz` reports that at once, and after half of the
     /// delay, connections close with their next answer. Everything else continues.
@@ -57,4 +58,35 @@ protocol HandlerInterface: AnyObject {
 /// Receives a request handler's answers to requests that peers forwarded.
 protocol ForwardingPeers: AnyObject {
     func answer(_ response: ForwardResponse, to peer: NodeID)
+}
+
+/// The calls that the request handlers make to their node.
+extension Node: NodeInterface {
+    /// Passes a request to the core. A node that can't trust its rows or its identity refuses it.
+    func submit(_ request: ClientRequest) {
+        switch phase {
+        case .running, .leaving, .draining(_, .stopped):
+            handle(.request(request))
+            if case .administer(.flush) = request.operation { awaitFlush(request.id) }
+        case .listening: refuse(request.id, .noLeader)
+        case .draining, .quarantined, .ended:
+            // Other nodes know a leader, but none can answer for this node.
+            if case .administer = request.operation { return refuse(request.id, .ending) }
+            refuse(request.id, .noLeader)
+        }
+    }
+
+    func forward(_ request: ForwardRequest, to leader: NodeID) {
+        if case .queued? = mesh?.send(.forwardRequest(request), to: leader) { return }
+        let id = RequestID(request.id)
+        handler(of: id)?.notForwarded(id)
+    }
+
+    func handlerDrained() { handlersToDrain -= 1 }
+
+    /// The handler that owns a request. Nil for the node's own requests, and for invalid numbers
+    /// from a peer.
+    func handler(of request: RequestID) -> (any HandlerInterface)? {
+        request.handler < handlers.count ? handlers[request.handler] : nil
+    }
 }

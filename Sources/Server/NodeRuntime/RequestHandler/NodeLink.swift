@@ -4,13 +4,17 @@ import Primitives
 import SystemIO
 import Wire
 
+// An HTTP thread's side of the connection to the node. A request handler on such a thread can't
+// call the node, so its calls travel through the node's mailboxes.
+
 /// A message to the node from a request handler on another thread.
 enum NodeRequest: Sendable {
     case submit(ClientRequest)
     case forward(ForwardRequest, to: NodeID)
     case backUp(BackupOrder)
 
-    /// How early it is shed under load. A forwarded request may be a payment.
+    /// The request's priority, which decides how early it is refused under load. A forwarded
+    /// request gets the highest, because it may be a payment.
     fileprivate var precedence: Precedence {
         switch self {
         case .submit(let request): request.operation.precedence
@@ -36,7 +40,7 @@ final class NodeLink: NodeInterface, ForwardingPeers {
         outgoing.append(.forward(request, to: leader))
     }
 
-    func backUp(_ order: BackupOrder) { outgoing.append(.backUp(order)) }
+    func backUp(_ backup: BackupOrder) { outgoing.append(.backUp(backup)) }
 
     func handlerDrained() { report(.handlerDrained) }
 
@@ -76,8 +80,8 @@ final class NodeLink: NodeInterface, ForwardingPeers {
                 Reply(id: request.id, answer: .unavailable(.overloaded), freshAsOf: nil))
         case .forward(let request, _):
             handler.notForwarded(RequestID(request.id), .overloaded)
-        case .backUp(let order):
-            order.refuse(.unavailable)
+        case .backUp(let backup):
+            backup.refuse(.unavailable)
         }
     }
 }

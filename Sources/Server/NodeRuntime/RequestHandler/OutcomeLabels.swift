@@ -3,6 +3,7 @@ import Inventory
 import NodeCore
 import Telemetry
 
+/// Counts the answers to holds, purchases and joins of a waiting room in the metrics, by outcome.
 extension RequestHandler {
     func count(_ answer: Answer, _ endpoint: Endpoint) {
         switch endpoint {
@@ -54,6 +55,23 @@ extension PurchaseOutcome {
         case .outcome, .tokenMissing, .events, .layout, .seatMap, .orders, .eventOrders, .changes,
             .unfinished, .changesForgotten, .status, .holds, .feature, .unknownSeats,
             .transferFailed, .membershipChangeFailed:
+            self = .refused
+        }
+    }
+}
+
+extension JoinOutcome {
+    /// How a request for a place in a waiting room ended.
+    init(_ answer: Answer) {
+        switch answer {
+        case .outcome(.feature(.waitingRoom(.ticket(_, .first)))): self = .accepted
+        case .outcome(.feature(.waitingRoom(.ticket(_, .replayed)))): self = .replayed
+        case .notLeader: self = .redirected
+        case .unavailable: self = .unavailable
+        case .outcomeUnknown: self = .unknown
+        case .outcome, .paymentUnderWay, .paymentAwaits, .tokenMissing, .events, .layout, .seatMap,
+            .orders, .eventOrders, .changes, .unfinished, .changesForgotten, .status, .holds,
+            .feature, .unknownSeats, .transferFailed, .membershipChangeFailed:
             self = .refused
         }
     }

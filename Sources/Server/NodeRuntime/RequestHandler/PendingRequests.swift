@@ -5,12 +5,15 @@ import NodeCore
 import Primitives
 import SystemIO
 
+// The requests that a request handler has passed to the core or to the leader, and whose answers it
+// still owes.
+
 /// Where an answer goes.
 enum Origin: Sendable {
     case client(ResponsePlace)
     /// A peer forwarded the request, so it isn't forwarded again.
     case peer(NodeID, forward: UInt64)
-    /// All subscribers of the event's seats on this handler.
+    /// No client has asked. The handler polls an event's seats for all its subscribers.
     case subscribers(EventID)
 }
 
@@ -27,17 +30,19 @@ struct PendingRequest {
     var body: [UInt8]
     var startedAt: MonotonicTime
     var waiting = Waiting.forCore
-    /// The pages so far of a multi-page answer.
+    /// The pages so far of an answer that is a table, such as an export of orders.
     var table: [[UInt8]] = []
     /// Reserved for its body and its answer, until it is answered.
     var memory: [MemoryBudget.Grant] = []
-    /// Whether it counts as under way in the handler's `scheduler`.
+    /// Whether it counts as in flight in the handler's `scheduler`.
     var hasSlot = false
     /// Whether a part of its answer was sent.
     var isStreaming = false
     /// Whether its answer has waited for other nodes to learn a change of keys.
     var wasDelayed = false
+    /// What it has been charged to the quota of unpaid seats.
     var seats: SeatCharge?
+    /// Set if the client has given the call an id, by which the leader recognises its retries.
     var attempt: Attempt?
 
     func attributed(_ operation: Operation) -> Operation {
@@ -46,8 +51,9 @@ struct PendingRequest {
     }
 }
 
-/// One request handler's requests in progress. Ids are never reused, even by the next process, so
-/// that its clients can't get answers that a leader still owes to this one's.
+/// One request handler's requests in progress. Ids are never reused. They begin at a random number,
+/// so that after a restart, no client gets an answer that a leader still owes to the former
+/// process.
 struct PendingRequests {
     private let handler: Int
     private let firstGeneration = UInt64.random(in: 0..<1 << 31)
@@ -89,10 +95,10 @@ struct PendingRequests {
     }
 
     /// Removes and returns the matching requests.
-    mutating func removeAll(where fits: (PendingRequest) -> Bool) -> [PendingRequest] {
+    mutating func removeAll(where matches: (PendingRequest) -> Bool) -> [PendingRequest] {
         var removed: [PendingRequest] = []
         for slot in slots.indices {
-            guard let request = slots[slot].request, fits(request) else { continue }
+            guard let request = slots[slot].request, matches(request) else { continue }
             if let request = remove(id(slot)) { removed.append(request) }
         }
         return removed
@@ -103,8 +109,9 @@ struct PendingRequests {
     }
 }
 
-/// From the lowest bit: 26 bits for the slot, 7 for the request handler, and 31 for the generation,
-/// which wraps after two billion requests in one slot.
+/// A request's id names its handler and its slot there. From the lowest bit: 26 bits for the slot,
+/// 7 for the request handler, and 31 for the generation, which counts the slot's uses and wraps
+/// after two billion.
 extension RequestID {
     private static let slotBits = 26
     private static let handlerBits = 7

@@ -10,7 +10,8 @@ struct ReadScheduler<Read> {
         var waiting = Ring<(read: Read, since: MonotonicTime)>(capacity: 1 << 16)
         var underWay = 0
         var underWayMax = 1
-        /// The longest of the recent steps.
+        /// The cost of one step of a read: the longest recent one, decaying by an eighth with each
+        /// step.
         var nanoseconds: UInt64 = 0
         var restsUntil = MonotonicTime.zero
 
@@ -27,21 +28,22 @@ struct ReadScheduler<Read> {
     static var waitMax: Milliseconds { .seconds(2) }
 
     private var lanes: [Lane]
-    /// The lanes rest one after the other, so together they get half of the thread at most.
+    /// When the last pause ends. The lanes pause one after the other, so together they get half of
+    /// the thread at most.
     private var restsUntil = MonotonicTime.zero
     private(set) var waitingCount = 0
 
-    /// - Parameter limits: for each lane, how many of its reads may be under way if they are cheap.
+    /// - Parameter limits: for each lane, how many of its reads may be in flight if they are cheap.
     init(limits: [Int]) { lanes = limits.map { Lane(underWayMax: $0) } }
 
-    /// Whether a new read may begin. If so, it counts as under way.
+    /// Whether a new read may begin. If so, it counts as in flight.
     mutating func begin(in lane: Int, at now: MonotonicTime) -> Bool {
         guard lanes[lane].waiting.isEmpty, lanes[lane].hasSpace(at: now) else { return false }
         lanes[lane].underWay += 1
         return true
     }
 
-    /// - Returns: false if too many are waiting.
+    /// Queues a read. Returns false if too many are waiting.
     mutating func wait(_ read: Read, in lane: Int, at now: MonotonicTime) -> Bool {
         guard lanes[lane].waiting.offer((read, now)) else { return false }
         waitingCount += 1
@@ -55,7 +57,8 @@ struct ReadScheduler<Read> {
         rest(from: start, to: end, in: lane)
     }
 
-    /// Records work for a lane that says nothing about the cost of its next read.
+    /// Makes the lane pause for as long as its work has taken, if that was a time slice or more.
+    /// Unlike `spend`, this doesn't change the estimated cost of the lane's next read.
     mutating func rest(from start: MonotonicTime, to end: MonotonicTime, in lane: Int) {
         let span = min(end.nanoseconds - start.nanoseconds, Self.stepNanosecondsMax)
         guard span >= Self.sliceNanoseconds else { return }
@@ -65,7 +68,7 @@ struct ReadScheduler<Read> {
 
     mutating func end(in lane: Int) { lanes[lane].underWay -= 1 }
 
-    /// Takes the reads that may begin now, which then count as under way, and those that have
+    /// Takes the reads that may begin now, which then count as in flight, and those that have
     /// waited for too long.
     mutating func next(at now: MonotonicTime) -> (begun: [Read], refused: [Read]) {
         var (begun, refused) = ([Read](), [Read]())

@@ -6,35 +6,42 @@ import Raft
 import Synchronization
 import SystemIO
 
+// Keeps repeated calls from taking effect twice or too late, and shares the node's view of the
+// cluster with its request handlers.
+
 /// What a request handler needs to know of the cluster. It may be out of date.
 struct ClusterView: Hashable, Sendable {
     var stamp = LeadershipStamp.none
-    /// `NodeCore.clockCorrection`
+    /// What to add to this machine's clock to get the cluster's time (`NodeCore.clockCorrection`).
     var clockCorrection = Milliseconds.zero
 }
 
-// The handler's part in making an answer final. `NodeCore+Attempts.swift` explains the whole.
+// A client may send one call several times, and each of these is an *attempt*. An attempt that the
+// client has given up on must not take effect later. So the handler gives each attempt a *stamp*,
+// which names a term and a round of heartbeats at which the client was still connected.
+// `NodeCore+Attempts.swift` explains what the leader does with it.
 extension RequestHandler {
-    /// The time for keys. A machine with a wrong clock must not reject them.
+    /// The cluster's time, by which keys expire. A machine with a wrong clock must not reject them.
     var wallTime: WallTime { loop.instant.wall + cluster.clockCorrection }
-    /// The same for tokens and signatures, whose senders know nothing of `POST /dev/clock`.
+    /// The same without the jumps of `POST /dev/clock`. This is the time for tokens and signatures,
+    /// whose senders know nothing of such jumps.
     var realTime: WallTime { loop.realWall + cluster.clockCorrection }
 
     /// A moment at which the attempt's caller was still waiting. Nil if it has given up.
     func stamp(for incoming: Incoming, from origin: Origin) -> LeadershipStamp? {
         switch origin {
-        case .client(let place):
-            server?.hasClientClosed(place.connection) == false ? cluster.stamp : nil
+        case .client(let slot):
+            server?.hasClientClosed(slot.connection) == false ? cluster.stamp : nil
         // Followers of earlier versions send no stamp.
         case .peer, .subscribers: incoming.head.forwardedStamp ?? cluster.stamp
         }
     }
 
     /// Decodes a request for a new API key. The leader answers all attempts of a call with the key
-    /// that the first one created, so they must all draw the same secret.
+    /// that the first one created, so they must all generate the same secret.
     ///
-    /// A later leader doesn't know that answer. It gets another secret, because the key may have
-    /// been revoked since.
+    /// A later leader doesn't know that answer. So the secret also depends on the term, because the
+    /// first key may have been revoked since.
     func decodeNewKey(
         _ incoming: inout Incoming, _ body: [UInt8], call: CallID, from origin: Origin
     ) -> Decision {
@@ -49,12 +56,13 @@ extension RequestHandler {
     }
 }
 
-/// The sources of the secrets that recent calls have drawn for new API keys.
+/// Remembers the random seed of each recent call for a new API key, so that a retry of the call
+/// generates the same secret.
 final class KeySecrets: Sendable {
     private let sources = Mutex<[CallID: (source: HMACSHA256, usedAt: MonotonicTime)]>([:])
 
-    /// A little longer than the leader remembers the answer. After that, a caller who reuses the
-    /// id must not bring a revoked key back.
+    /// How long a seed is kept: a little longer than the leader remembers the answer. After that, a
+    /// caller who reuses the call's id must not bring a revoked key back.
     private static let lifetime = Milliseconds.seconds(75)
 
     func source(for call: CallID, at now: MonotonicTime) -> HMACSHA256 {
@@ -70,10 +78,12 @@ final class KeySecrets: Sendable {
 }
 
 extension Node {
-    /// Within one term, the handlers' view needn't be exact, and each message wakes their threads.
+    /// How often the handlers get a new view within one term. It needn't be exact, and each message
+    /// wakes their threads.
     private static let viewInterval = Milliseconds(100)
 
-    /// Call this before replies are delivered, so that no reply is of a later term than the view.
+    /// Passes the current `ClusterView` to the request handlers. Call this before replies are
+    /// delivered, so that no reply is of a later term than the view.
     func shareView(_ core: inout NodeCore) {
         let isNewTerm = core.raft.leader != nil && core.raft.term != sharedView.stamp.term
         guard isNewTerm || viewSharedAt + Self.viewInterval <= loop.now else { return }

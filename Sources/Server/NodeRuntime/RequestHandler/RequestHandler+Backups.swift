@@ -5,7 +5,8 @@ import NodeCore
 import Primitives
 import SystemIO
 
-/// A backup is created and read on other threads, and reaches its client through a pipe.
+/// Serves backups and pages of the Raft log. A backup is created and read on other threads, and
+/// reaches its client through a pipe.
 extension RequestHandler {
     func backUp(_ query: LogQuery?, _ incoming: Incoming, _ origin: Origin) {
         let request = PendingRequest(
@@ -17,7 +18,7 @@ extension RequestHandler {
             }
             incoming.enter(.core, at: loop.now)
             let id = pending.insert(request)
-            if let order = backups.order(id, query) { return node.backUp(order) }
+            if let backup = backups.order(id, query) { return node.backUp(backup) }
             _ = pending.remove(id)
         }
         refuse(request, .unavailable)
@@ -29,10 +30,12 @@ extension RequestHandler {
             since: request.startedAt)
     }
 
-    func take(_ news: BackupUpdate) {
-        guard let request = pending.remove(news.order.id) else { return news.order.pipe.abandon() }
-        switch news.beginning {
-        case .archive(let view): begin(view, news.order.pipe, request)
+    func take(_ update: BackupUpdate) {
+        guard let request = pending.remove(update.order.id) else {
+            return update.order.pipe.abandon()
+        }
+        switch update.beginning {
+        case .archive(let view): begin(view, update.order.pipe, request)
         case .log(let page):
             finish(
                 request.incoming.log(page, at: loop.instant.wall), request.incoming, request.origin,
@@ -42,9 +45,9 @@ extension RequestHandler {
     }
 
     private func begin(_ view: BackupView?, _ pipe: BytePipe, _ request: PendingRequest) {
-        guard case .client(let place) = request.origin, let server else { return pipe.abandon() }
+        guard case .client(let slot) = request.origin, let server else { return pipe.abandon() }
         let response = request.incoming.backup(view, of: decoder.configuration.clusterID)
         observe(response, to: request.incoming, request.origin, since: request.startedAt)
-        server.respond(at: place, with: response, StreamedBody(from: pipe, bytes: view?.bytes))
+        server.respond(at: slot, with: response, StreamedBody(from: pipe, bytes: view?.bytes))
     }
 }

@@ -5,17 +5,19 @@ import NodeCore
 import Primitives
 import SystemIO
 
-/// Answers that take several queries to the core: long tables, and long polls for changes.
+/// Handles the answers that take several queries to the core: long tables, long polls for changes,
+/// and streams of an event's seats.
 extension RequestHandler {
     /// How often long polls are checked for changes, and how many may wait.
     private static let feedInterval = Milliseconds(100)
     private static let feedReadersMax = 1_000
-    /// The budget for new streams refills in this time.
+    /// How often a waiting stream tries again. The budget for new streams refills in this time.
     private static let streamRetryInterval = Milliseconds(100)
     private static let streamWaitMax = Milliseconds.seconds(2)
 
-    /// Requests a table's next page, or checks again for the change that a reader awaits.
-    /// - Returns: false if the answer is complete.
+    /// Continues a request that this answer doesn't complete. For example, it requests a table's
+    /// next page, or polls again for the change that a reader awaits.
+    /// - Returns: false if the answer is complete, and the caller should send it.
     func continuesPaging(_ request: PendingRequest, after answer: Answer) -> Bool {
         if continuesList(request, after: answer) { return true }
         if continuesWithKeys(request, after: answer) { return true }
@@ -65,8 +67,10 @@ extension RequestHandler {
         }
     }
 
+    /// Adds a page's rows to the request's table. Then asks for the `next` page, or sends the
+    /// table.
     private func add(_ rows: [UInt8], to request: PendingRequest, then next: Operation?) {
-        // Twice the size, because the pages are joined at the end.
+        // Reserve twice the size, because the pages are joined at the end.
         guard let grant = memory.reserve(2 * rows.count) else {
             return respond(to: request, with: .unavailable(.memoryFull))
         }
@@ -77,7 +81,8 @@ extension RequestHandler {
     }
 
     /// Refuses a new stream for which there is no space, without querying the core. If only the
-    /// budget is used up, the stream waits, because thousands reconnect at once after a restart.
+    /// byte budget is used up, the stream waits instead, because thousands reconnect at once after
+    /// a restart.
     /// - Returns: false if the request may go on now.
     func holdsBackStream(_ request: PendingRequest) -> Bool {
         let incoming = request.incoming
@@ -108,7 +113,7 @@ extension RequestHandler {
             respond(to: request, with: refusal)
             return true
         }
-        // A live body would delay the node's shutdown.
+        // A stream that began now would delay the node's shutdown.
         guard !isEnding else {
             respond(to: request, with: .unavailable(.noLeader))
             return true
@@ -116,12 +121,12 @@ extension RequestHandler {
         if holdsBackStream(request) { return true }
         switch request.origin {
         case .subscribers: subscribers.tell(view, of: event)
-        case .client(let place) where subscribers.reserveSpace(for: event, view):
+        case .client(let slot) where subscribers.reserveSpace(for: event, view):
             observe(
                 request.incoming.streamResponse, to: request.incoming, request.origin,
                 since: request.startedAt)
-            subscribers.add(place, request.incoming, event, view)
-            watchKey(ofStream: place, request.incoming)
+            subscribers.add(slot, request.incoming, event, view)
+            watchKey(ofStream: slot, request.incoming)
         case .client, .peer:
             finish(
                 request.incoming.streamRefusal, request.incoming, request.origin,

@@ -5,12 +5,14 @@ import Primitives
 import SystemIO
 import Wire
 
-/// Requests that go to the leader, and those that peers send here.
+/// Forwards clients' requests to the leader, and handles the requests that peers forward to this
+/// node.
 extension RequestHandler {
     func forward(_ request: PendingRequest, to leader: NodeID) {
         var request = request
         if request.attempt != nil {
-            // The leader may have changed since the first stamp.
+            // Stamp the attempt again, because the leader may have changed since the first stamp.
+            // There is no stamp if the client has hung up.
             guard let stamp = stamp(for: request.incoming, from: request.origin) else {
                 let (incoming, start) = (request.incoming, request.startedAt)
                 return finish(incoming.withdrawn, incoming, request.origin, since: start)
@@ -63,12 +65,13 @@ extension RequestHandler {
         }
     }
 
-    /// Fails the forwarded requests whose leader and deadline match. Their outcome is unknown.
-    func giveUp(where fits: (NodeID, MonotonicTime) -> Bool) {
+    /// Gives up the forwarded requests whose leader and deadline match. Their clients are told that
+    /// the outcome is unknown.
+    func giveUp(where matches: (NodeID, MonotonicTime) -> Bool) {
         guard forwardedCount > 0 else { return }
         let lost = pending.removeAll { request in
             guard case .forLeader(let leader, let until) = request.waiting else { return false }
-            return fits(leader, until)
+            return matches(leader, until)
         }
         for request in lost {
             forwardedCount -= 1
@@ -84,7 +87,7 @@ extension RequestHandler {
         if answer.lacksLeader, case .forLeader(let former, _) = request.waiting,
             leaderless.keep(request, led: loop.now, at: loop.now)
         {
-            // Its successor may already be known.
+            // The former leader's successor may already be known.
             if let leader, leader != former { leads(leader) }
             return
         }

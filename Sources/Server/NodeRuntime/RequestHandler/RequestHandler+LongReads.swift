@@ -1,11 +1,13 @@
 import API
 import HTTPConnections
+import HTTPProtocol
 import NodeCore
 import Primitives
 import SystemIO
 import Telemetry
 
-/// A request whose answer may take milliseconds to build.
+/// A request whose answer may take milliseconds to build. Such reads wait for a slot in the
+/// `ReadScheduler`, so that many at once don't keep the sale waiting.
 struct LongRead {
     /// Nil for metrics, which need no core.
     var operation: Operation?
@@ -20,8 +22,9 @@ extension ReadScheduler {
 }
 
 extension PendingRequest {
-    /// Each endpoint has a second lane for the reads that would hold up its others: linearizable
-    /// ones, which also wait for a leader, searches for events, and new streams.
+    /// The request's queue in the scheduler. Each endpoint has two. The second is for the reads
+    /// that would hold up the others: linearizable reads, which also wait for a leader, searches
+    /// for events, and new streams.
     fileprivate var lane: Int {
         var isSlow = incoming.consistency != .local || incoming.isSearch
         if incoming.endpoint == .followEvent, case .client = origin { isSlow = true }
@@ -29,7 +32,7 @@ extension PendingRequest {
     }
 }
 
-/// Many large reads at once must not keep the sale waiting.
+/// Begins, queues and refuses long reads.
 extension RequestHandler {
     func schedule(_ read: LongRead) {
         if holdsBackStream(read.request) { return }
@@ -39,6 +42,7 @@ extension RequestHandler {
         if !scheduler.wait(read, in: lane, at: loop.now) { refuse(read) }
     }
 
+    /// Schedules a read of a list, or adds the request to an equal read that is waiting.
     func shareSlot(_ operation: Operation, for request: PendingRequest) {
         request.incoming.enter(.queue, at: loop.now)
         guard let group = sharedLists.join(request) else { return }
@@ -53,14 +57,15 @@ extension RequestHandler {
         scheduler.rest(from: start, to: loop.exactNow, in: request.lane)
     }
 
-    /// Unread answers to slow clients may take a share of the spare memory. Their arrays may have
-    /// twice the capacity that they use.
+    /// Whether there is memory for another large answer. Answers that slow clients haven't read yet
+    /// may take a share of the spare memory. Their arrays may have twice the capacity that they
+    /// use.
     var hasSpaceForOutput: Bool {
         let bytes = server?.outputBytes ?? 0
         return bytes < 1 << 20 || memory.hasSpace(for: 4 * bytes)
     }
 
-    /// Called at the end of each iteration of the loop.
+    /// Begins the reads that may begin now. Called at the end of each iteration of the loop.
     func beginWaitingReads() {
         guard scheduler.waitingCount > 0 else { return }
         let (begun, refused) = scheduler.next(at: loop.now)
@@ -81,7 +86,8 @@ extension RequestHandler {
         for request in requests { respond(to: request, with: .unavailable(.noLeader)) }
     }
 
-    /// Releases a read's slot after `answer`, which makes the response.
+    /// Runs `answer`, which makes the response, records how long that took, and frees the read's
+    /// slot.
     func releaseSlot(of request: consuming PendingRequest, _ answer: (PendingRequest) -> Void) {
         request.hasSlot = false
         let (lane, start) = (request.lane, loop.exactNow)
@@ -115,5 +121,49 @@ extension RequestHandler {
             incoming.endpoint == .metrics
             ? incoming.metrics(metrics.prometheusText()) : incoming.lastDay(metrics.lastDay.json())
         finish(response, incoming, request.origin, since: request.startedAt)
+    }
+}
+
+/// Lets equal requests for a list of events share one slot in the `ReadScheduler` and one query of
+/// the core, so that a crowd needs no more slots than one reader. A request joins only a read that
+/// is still waiting, so its answer is as fresh as one of its own.
+struct SharedLists {
+    /// The requests that have joined a read.
+    final class Group {
+        fileprivate let query: ArraySlice<UInt8>
+        fileprivate(set) var requests: [PendingRequest] = []
+
+        fileprivate init(_ query: ArraySlice<UInt8>) { self.query = query }
+    }
+
+    /// The limit on a group's size. A group is answered in one step, which must not keep the sale
+    /// waiting.
+    private static let groupSizeMax = 256
+
+    /// The groups that requests can still join, by query string.
+    private var open: [ArraySlice<UInt8>: Group] = [:]
+    /// The groups whose reads are with the core.
+    var underWay: [RequestID: Group] = [:]
+
+    /// Whether the request may share an answer. One with a key that was issued through the API may
+    /// not, because that key may see other events than the public does.
+    static func mayShare(_ incoming: Incoming) -> Bool {
+        incoming.endpoint == .listEvents && incoming.issued == nil && !incoming.hasUnconfirmedKey
+    }
+
+    /// - Returns: nil if the request has joined a read. Otherwise, a new group for its own read.
+    mutating func join(_ request: PendingRequest) -> Group? {
+        let query = request.incoming.head.query ?? []
+        if let group = open[query], group.requests.count < Self.groupSizeMax {
+            group.requests.append(request)
+            return nil
+        }
+        open[query] = Group(query)
+        return open[query]
+    }
+
+    /// Lets no more requests join the group, because its read no longer waits.
+    mutating func close(_ group: Group) {
+        if open[group.query] === group { open[group.query] = nil }
     }
 }

@@ -11,7 +11,8 @@ extension RequestHandler {
     private static let ordinaryBodyBytesMax = 4_096
     /// The memory needed to decode a body, per byte of the body.
     private static let bytesPerBodyByte = 24
-    /// The memory for a hall's document: from the minimum for any hall, up to a million seats.
+    /// The memory for decoding a venue's document: from the minimum for any venue, up to a million
+    /// seats.
     private static let hallBytes = 4 << 20...48 << 20
 
     /// Decodes a large body on another thread. That includes every venue, because even a short body
@@ -21,11 +22,11 @@ extension RequestHandler {
         _ incoming: Incoming, _ body: [UInt8], from origin: Origin, at now: WallTime,
         isRepeated: Bool
     ) -> Bool {
-        let isHall = incoming.endpoint.takesHall
-        guard isHall || body.count > Self.ordinaryBodyBytesMax else { return false }
+        let isVenue = incoming.endpoint.takesHall
+        guard isVenue || body.count > Self.ordinaryBodyBytesMax else { return false }
         var bytes = body.count * Self.bytesPerBodyByte
-        // If memory is tight, one hall at a time gets all spare memory.
-        if isHall {
+        // If memory is tight, one venue at a time gets all spare memory.
+        if isVenue {
             bytes += max(
                 Self.hallBytes.lowerBound, min(Self.hallBytes.upperBound, memory.spareBytes - bytes)
             )
@@ -35,7 +36,7 @@ extension RequestHandler {
             finish(refusal, incoming, origin, since: loop.now)
             return true
         }
-        guard isHall || body.count >= Self.bodyBytesMin else { return false }
+        guard isVenue || body.count >= Self.bodyBytesMin else { return false }
         let decoder = decoder
         incoming.enter(.decode, at: loop.now)
         bodies.start {
@@ -44,7 +45,7 @@ extension RequestHandler {
             let decision = decoder.decode(
                 &incoming, body: body, at: now, random: { random.nextUInt128() })
             return DecodedBody(decision: decision, incoming: incoming)
-        } then: { [weak self] decoded in
+        } completion: { [weak self] decoded in
             self?.goOn(
                 with: decoded.decision, decoded.incoming, body, origin, isRepeated: isRepeated,
                 keeping: grant)
@@ -52,10 +53,11 @@ extension RequestHandler {
         return true
     }
 
-    /// Renders a large hall's document on another thread, once for all requests that await it.
+    /// Renders a large venue's document on another thread, once for all requests that await it.
     func sendLargeDocument(_ document: LargeDocument, for request: PendingRequest, _ reply: Reply) {
         var request = request
-        // A write has reserved its memory before it took effect.
+        // Reserve memory unless the request has some, as a write does from before it took effect,
+        // or another request is already rendering this document.
         if request.memory.isEmpty, awaited[document.key] == nil {
             guard let grant = memory.reserve(document.bytesMax) else {
                 return respond(to: request, with: .unavailable(.memoryFull))
@@ -83,7 +85,7 @@ extension RequestHandler {
             rows.reserveCapacity(table.reduce(0) { $0 + $1.count })
             for piece in table { rows += piece }
             return rows
-        } then: { [weak self] rows in
+        } completion: { [weak self] rows in
             self?.finish(request, rows)
         }
     }

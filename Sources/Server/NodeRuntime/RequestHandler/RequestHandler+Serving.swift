@@ -1,12 +1,14 @@
 import API
-package import HTTPProtocol
 package import HTTPConnections
+package import HTTPProtocol
 import NodeCore
 import PaymentProtocol
 import Primitives
 import SystemIO
 import Telemetry
 
+/// The calls that the HTTP server makes for each request: first with its head, so that a request
+/// can be refused before its body is read, and then with the whole request.
 extension RequestHandler: HTTPService {
     package func screen(_ head: RequestHead, on connection: ConnectionID) -> Screening {
         if let refusal = refusalUnderOverload(of: head) { return .reject(refusal) }
@@ -27,11 +29,11 @@ extension RequestHandler: HTTPService {
         }
     }
 
-    package func respond(to request: IncomingRequest, at place: ResponsePlace) {
-        guard let incoming = admitted[place.connection.slot].take() else {
-            invariantFailure("INV-75: \(place) has a request that was not admitted")
+    package func respond(to request: IncomingRequest, at slot: ResponsePlace) {
+        guard let incoming = admitted[slot.connection.slot].take() else {
+            invariantFailure("INV-75: \(slot) has a request that was not admitted")
         }
-        take(incoming, request.body, from: .client(place), since: loop.now)
+        take(incoming, request.body, from: .client(slot), since: loop.now)
     }
 
     package func errorResponse(to error: RequestError, head: RequestHead?) -> HTTPResponse {
@@ -54,9 +56,10 @@ extension RequestHandler: HTTPService {
 extension RequestHandler {
     func learn(_ form: PaymentForm) { pages.paymentForm = form }
 
-    /// This comes before a hold's token and body are read, so that a refusal costs little.
+    /// Returns the refusal if the request is for a new hold, and the `HoldGate` is closed. This
+    /// comes before the hold's token and body are read, so that a refusal costs little.
     func refusalUnderOverload(of head: RequestHead) -> HTTPResponse? {
-        // Purchases may be waiting for a bank, so they are no sign of a queue.
+        // Purchases don't count, because they may be waiting for a bank and not in a queue.
         let requests = pending.count - pending.purchaseCount + loop.backlog.count
         guard gate.isClosed(requests: requests, at: loop.now), decoder.endpoint(of: head) == .hold
         else { return nil }
@@ -66,9 +69,52 @@ extension RequestHandler {
         return counted(response, of: head)
     }
 
+    /// Tells the `HoldGate` how long a hold has taken, including its wait in the socket.
     func noteDelay(of endpoint: Endpoint, _ status: HTTPStatus, since start: MonotonicTime) {
         guard endpoint == .hold, status == .created || status == .conflict else { return }
         let delay = loop.now.milliseconds(since: start) + loop.backlog.wait
         gate.noteHoldAnswered(after: delay, at: loop.now)
+    }
+}
+
+/// Refuses new holds while they would slow down the purchases of buyers who already have seats.
+///
+/// A limit on a queue's length can't do this, because it depends on the machine how long that queue
+/// takes, and because most requests wait in their sockets. So the gate watches delays, as CoDel
+/// does (RFC 8289): a burst is harmless, but a delay that lasts means that too much is let in.
+///
+/// It watches only the delays of holds. They pass through the same queues as purchases, but never
+/// wait for a bank, and refusing holds wouldn't make a bank any faster.
+struct HoldGate {
+    /// A hold is late after this time. A purchase waits up to three times as long as a hold, and
+    /// should take less than 2 s.
+    private static let delayMax = Milliseconds(250)
+    /// With fewer requests in flight, a delay comes from a slow disk, not from a queue.
+    private static let requestsMin = 128
+    /// The gate closes once all holds have been late for this long.
+    private static let toleratedSpan = Milliseconds(100)
+
+    /// The times of the first and last answer in the current run of late answers.
+    private var lateAnswers: (first: MonotonicTime, last: MonotonicTime)?
+    /// The gate closes only until this time, shortly after the latest purchase. If nobody pays,
+    /// holds may as well wait.
+    private var hasBuyersUntil = MonotonicTime.zero
+
+    mutating func notePurchase(at now: MonotonicTime) { hasBuyersUntil = now + .seconds(5) }
+
+    mutating func noteHoldAnswered(after delay: Milliseconds, at now: MonotonicTime) {
+        guard delay > Self.delayMax else { return lateAnswers = nil }
+        // A long pause without any answer begins a new run.
+        let first = lateAnswers.flatMap {
+            now < $0.last + Self.delayMax + Self.delayMax ? $0.first : nil
+        }
+        lateAnswers = (first ?? now, now)
+    }
+
+    func isClosed(requests: Int, at now: MonotonicTime) -> Bool {
+        guard let late = lateAnswers, now < hasBuyersUntil, requests >= Self.requestsMin else {
+            return false
+        }
+        return late.last >= late.first + Self.toleratedSpan && now < late.last + Self.delayMax
     }
 }

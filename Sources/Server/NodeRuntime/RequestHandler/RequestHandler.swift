@@ -29,7 +29,7 @@ package final class RequestHandler {
     let decoder: RequestDecoder
     private let description: LazyDescription
     var pages: WebPages
-    // Unchecked, because these values can't call back into this class.
+    // Exclusivity isn't checked, because these values can't call back into this class.
     @exclusivity(unchecked) var renderer: ResponseRenderer
     let metrics: NodeMetrics
     /// Nil if there are no limits.
@@ -64,12 +64,14 @@ package final class RequestHandler {
     /// The requests that wait for each large document being rendered.
     var awaited: [DocumentKey: [(request: PendingRequest, reply: Reply)]] = [:]
     var backups: AwaitedBackups
-    /// The screened heads of the requests whose bodies are being read, by connection slot.
+    /// The admitted requests whose bodies are still being read, by connection slot.
     @exclusivity(unchecked) var admitted: [Incoming?] = []
     /// This handler's share of the gauge of connections.
     private var countedConnections = 0
-    /// Requests that wait for the leader's answer. The sweep is idle if there are none.
+    /// The number of requests that wait for the leader's answer. If it is 0, `giveUp` needn't
+    /// search.
     var forwardedCount = 0
+    /// The number of long polls that are waiting for a change.
     var feedReaderCount = 0
     /// The number of clients that are receiving a public list.
     var listReaderCount = 0
@@ -83,6 +85,7 @@ package final class RequestHandler {
     var mayLead: Bool { leader == nil || leader == decoder.configuration.node }
     private(set) var state = State.serving
 
+    /// In the comments, an arrow names the states that can follow.
     enum State {
         /// → leaving, draining
         case serving
@@ -162,9 +165,10 @@ package final class RequestHandler {
 
     // MARK: requests
 
-    /// - Parameters:
-    ///   - start: when the request arrived.
-    ///   - isRepeated: the core has seen it before, and it already counts towards the quota.
+    /// Decodes an admitted request whose body has arrived, and acts on it.
+    /// - Parameter start: when the request arrived.
+    /// - Parameter isRepeated: the core has seen it before, and it already counts towards the
+    ///   quota.
     func take(
         _ incoming: consuming Incoming, _ body: [UInt8], from origin: Origin,
         since start: MonotonicTime, isRepeated: Bool = false
@@ -255,6 +259,7 @@ package final class RequestHandler {
         }
     }
 
+    /// Submits an operation to the core. A long read first waits for the scheduler.
     func ask(_ operation: Operation, for request: PendingRequest) {
         if case .read = operation, request.incoming.endpoint.isScheduled,
             !request.incoming.hasUnconfirmedKey
@@ -268,7 +273,7 @@ package final class RequestHandler {
         _ operation: Operation, for request: PendingRequest,
         sharedWith group: SharedLists.Group? = nil
     ) {
-        // The node may end before there is an answer.
+        // After draining, the node may end before there is an answer.
         if case .drained = state {
             for other in group?.requests ?? [] { respond(to: other, with: .unavailable(.noLeader)) }
             return respond(to: request, with: .unavailable(.noLeader))
@@ -300,6 +305,7 @@ package final class RequestHandler {
         }
     }
 
+    /// Records a response in the quotas, the metrics and the request log, and sends it.
     func finish(
         _ response: HTTPResponse, _ incoming: Incoming, _ origin: Origin,
         since start: MonotonicTime
@@ -312,12 +318,13 @@ package final class RequestHandler {
 
     func give(_ response: HTTPResponse, to origin: Origin) {
         switch origin {
-        case .client(let place):
-            server?.respond(at: place, with: response)
+        case .client(let slot):
+            server?.respond(at: slot, with: response)
         case .peer(let peer, let forward):
             peers?.answer(ForwardResponse(response, id: forward), to: peer)
         case .subscribers(let event):
-            // Without a leader nothing changes, and usually there is a new one soon.
+            // A 503 means that there is no leader. The streams stay open, because without a leader
+            // nothing changes, and usually there is a new one soon.
             if response.status == .serviceUnavailable {
                 subscribers?.miss(event)
             } else {
@@ -330,6 +337,7 @@ package final class RequestHandler {
         respond(to: request, with: Reply(id: RequestID(0), answer: answer, freshAsOf: nil))
     }
 
+    /// Does the periodic work: timeouts of forwarded requests, expired keys, and retries.
     private func scheduleSweep() {
         loop.schedule(after: Self.sweepInterval) { [weak self] in
             guard let self else { return }
@@ -344,7 +352,7 @@ package final class RequestHandler {
 }
 
 extension RequestHandler: HandlerInterface {
-    /// Does nothing if the request is no longer pending.
+    /// Answers the request that the core's reply is for. Does nothing if it is no longer pending.
     package func receiveReply(_ reply: Reply) {
         guard var request = pending.remove(reply.id) else { return }
         if reply.providerMilliseconds > 0 {
@@ -381,7 +389,7 @@ extension RequestHandler: HandlerInterface {
         }
         switch request.origin {
         case .peer, .subscribers:
-            // At most one hop. Nothing was appended, so the forwarder retries.
+            // A request is forwarded at most once. Nothing was appended, so the forwarder retries.
             respond(to: request, with: .unavailable(.noLeader))
         case .client:
             if decoder.shouldForward(request.incoming, bodyBytes: request.body.count, to: hint) {
@@ -392,7 +400,8 @@ extension RequestHandler: HandlerInterface {
         }
     }
 
-    /// Acts in a separate iteration, because the node is in the middle of one.
+    /// Resubmits the requests that found no leader. That happens in a separate iteration, because
+    /// the node is in the middle of one.
     func leads(_ leader: NodeID) {
         self.leader = leader
         guard !leaderless.isEmpty else { return }
@@ -447,7 +456,7 @@ extension RequestHandler: HandlerInterface {
         beginWaitingReads()
         bodies.finish()
         documents.finish()
-        for news in backups.takeUpdates() { take(news) }
+        for update in backups.takeUpdates() { take(update) }
         if let server {
             server.flush()
             metrics.httpConnections.add(Int64(server.connectionCount - countedConnections))

@@ -33,7 +33,8 @@ final class RequestLog: Sendable {
     }
 
     static let slowThreshold = Milliseconds.seconds(2)
-    /// It takes a system call to learn whether a caller has left, so faster requests don't ask.
+    /// A request that takes this long is checked for whether its caller has hung up. Faster
+    /// requests aren't, because the check takes a system call.
     static let abandonedThreshold = Milliseconds(500)
 
     private let logger: Logger
@@ -136,11 +137,11 @@ extension RequestHandler {
         // This is the node's own poll for an event's subscribers.
         case .subscribers?: return
         case .peer(let peer, _)?: line.forwarder = peer
-        case .client(let place)?:
+        case .client(let slot)?:
             line.hasCallerLeft =
                 (line.lasts(beyond: RequestLog.abandonedThreshold)
                     || response.status == .requestTimeout)
-                && server?.hasClientClosed(place.connection) == true
+                && server?.hasClientClosed(slot.connection) == true
         case nil: break
         }
         requestLog.write(line.reason, at: now) { line.fields }

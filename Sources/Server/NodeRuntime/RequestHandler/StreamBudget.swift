@@ -2,21 +2,23 @@ import Inventory
 import Primitives
 import Synchronization
 
-/// The bytes that all streams of a node may send. Its threads share it, and supply the time.
+/// Limits the bytes that a node sends to clients that stream an event's seats. Its threads share
+/// the budget, and supply the time. A *piece* is one message of a stream.
 ///
 /// A token bucket sets the hard limit. But streams shouldn't stay near that limit, because they
-/// take their time from the sale, and an edge serves a busy event's map for less. So when changes
-/// keep taking more than a quarter of the budget, the most expensive events become *hot*, and have
-/// no streams for a while.
+/// take their time from the sale, and a caching proxy serves a busy event's map for less. So when
+/// changes keep taking more than a quarter of the budget, the most expensive events become *hot*,
+/// and have no streams for a while.
 final class StreamBudget: Sendable {
     private struct State {
-        /// Negative after a piece that was larger than what was left.
+        /// The tokens in the bucket. Negative after a piece that was larger than what was left.
         var bytes: Int
         var filledAt = MonotonicTime.zero
         /// The bytes of each event's recent changes. They are halved every second, so they add up
         /// to two seconds of a steady flow.
         var demands: [EventID: Int] = [:]
-        /// The events that had too large a demand at the last review, and what was left of it.
+        /// The events whose demand was too large at the last review, each with its demand after the
+        /// halving. An event becomes hot if it is still too large, and has grown, at the next.
         var suspects: [EventID: Int] = [:]
         var hotUntil: [EventID: MonotonicTime] = [:]
         var reviewedAt = MonotonicTime.zero
@@ -24,7 +26,8 @@ final class StreamBudget: Sendable {
 
     /// Counted for each piece, for the headers of its chunk and its packet.
     private static let overheadBytes = 128
-    /// Larger pieces leave a quarter of the bucket to quiet events. New streams leave half of it.
+    /// The largest piece that may empty the bucket. Larger pieces leave a quarter of it to quiet
+    /// events, and new streams leave half of it.
     private static let quietBytesMax = 1_024
     private static let hotTime = Milliseconds.seconds(30)
 
@@ -69,6 +72,7 @@ final class StreamBudget: Sendable {
         }
     }
 
+    /// Refills the bucket, and then runs `body` under the lock.
     private func use<Value: Sendable>(
         at now: MonotonicTime, _ body: (inout State) -> Value
     ) -> Value {
@@ -85,12 +89,14 @@ final class StreamBudget: Sendable {
         }
     }
 
+    /// Once a second, finds the events that become hot, and halves all demands.
     private func review(_ state: inout State, at now: MonotonicTime) {
         let idleSeconds = now.milliseconds(since: state.reviewedAt).rawValue / 1_000 - 1
         state.reviewedAt = now
         state.hotUntil = state.hotUntil.filter { $0.value > now }
         var demands = state.demands.mapValues { $0 >> idleSeconds }
         for event in state.hotUntil.keys { demands[event] = nil }
+        // Demands cover two seconds, so half of `bytesPerSecond` is a quarter of the budget.
         var excess = demands.values.reduce(0, +) - bytesPerSecond / 2
         let suspects = exchange(&state.suspects, with: [:])
         if excess > 0 {

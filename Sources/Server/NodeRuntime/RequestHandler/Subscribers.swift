@@ -4,10 +4,12 @@ import Inventory
 import Primitives
 import SystemIO
 
-/// The clients on one loop that follow the seats of events. Changes are batched, encoded once per
-/// event, and sent to a few clients per iteration, so that other work doesn't wait. With many
-/// subscribers, or little `StreamBudget`, a round takes longer, and the next one carries more
-/// changes.
+/// Streams the seats of events to the clients of one loop.
+///
+/// The subscribers of one event are its *audience*. In each *round*, the core is queried for the
+/// event's seats, and their changes are encoded once, as a *piece*. The piece is sent to a few
+/// clients per iteration, so that other work doesn't wait. With many subscribers, or little
+/// `StreamBudget`, a round takes longer, and the next one carries more changes.
 final class Subscribers {
     private final class Audience {
         let event: EventID
@@ -16,14 +18,14 @@ final class Subscribers {
         /// The memory reserved for this audience.
         let bytes: Int
         var stream: EventStream
-        /// The first piece for newcomers. It has all seats, so they share it.
+        /// The first piece for new subscribers. It has all seats, so they share it.
         var beginning: LivePiece?
         var places: [ResponsePlace] = []
         var round = Round.over
         /// Subscribers that joined during a round, and already have its changes.
         var newcomers: [ResponsePlace] = []
         var toldAt: MonotonicTime
-        /// When the core last knew the seats.
+        /// When the core last answered with the seats.
         var knownAt: MonotonicTime
 
         init(_ event: EventID, _ incoming: Incoming, _ view: SeatMapView, at now: MonotonicTime) {
@@ -45,12 +47,14 @@ final class Subscribers {
         }
     }
 
+    /// The state of an audience's round. In the comments, an arrow names the states that can
+    /// follow.
     private enum Round {
-        /// → asking
+        /// → querying
         case over
-        /// Waiting for the core's seats. → telling, over
+        /// Waiting for the core's seats. → sending, idle
         case asking
-        /// `count` subscribers have received the piece. → over
+        /// `count` subscribers have received the piece. → idle
         case telling(LivePiece, count: Int)
     }
 
@@ -72,9 +76,10 @@ final class Subscribers {
     private static let interval = Milliseconds(150)
     /// An idle connection gets a keep-alive after this time.
     private static let silenceMax = Milliseconds.seconds(15)
-    /// After this long without contact, another node may know more than this one.
+    /// Streams end if the core hasn't answered for this long, because another node may know more.
     private static let stalenessLimit = Milliseconds.seconds(10)
-    /// A round that lacks budget looks again after the first time, and ends after the second.
+    /// A round that lacks budget tries again after `budgetInterval`. After `budgetWaitMax`, its
+    /// streams end.
     private static let budgetInterval = Milliseconds(20)
     private static let budgetWaitMax = Milliseconds.seconds(1)
     private static let notifiedAtOnceMax = 256
@@ -82,7 +87,7 @@ final class Subscribers {
     private static let queriedAtOnceMax = 256
     private let bytesMax: Int
 
-    /// - Parameter ask: queries the core for the event's seats, and leads to `tell` or `end`.
+    /// - Parameter ask: queries the core for the event's seats, and leads to `publish` or `end`.
     init(
         _ loop: EventLoop, _ server: HTTPServer<RequestHandler>, bytesMax: Int,
         budget: StreamBudget, ask: @escaping (EventID, Incoming) -> Void
@@ -94,7 +99,8 @@ final class Subscribers {
         self.ask = ask
     }
 
-    /// The seats' states, twice as text for newcomers and once as a map, and the last changes.
+    /// The memory that an audience needs: the seats' states twice as text for new subscribers and
+    /// once as a map, and the last changes.
     private static func bytes(for view: SeatMapView) -> Int { 4_096 + 6 * view.states.count }
 
     /// Whether a new client has a chance, so that it is worth querying the core.
@@ -109,18 +115,18 @@ final class Subscribers {
     }
 
     /// Sends the seat map to a new subscriber, for which space is reserved.
-    func add(_ place: ResponsePlace, _ incoming: Incoming, _ event: EventID, _ view: SeatMapView) {
-        guard server.begin(at: place, with: incoming.streamResponse) else { return }
+    func add(_ client: ResponsePlace, _ incoming: Incoming, _ event: EventID, _ view: SeatMapView) {
+        guard server.begin(at: client, with: incoming.streamResponse) else { return }
         let audience =
             audiences[event] ?? begin(Audience(event, incoming, view, at: loop.now))
         let piece = audience.beginning(for: incoming)
         budget.spend(piece.byteCount, at: loop.now)
-        guard send(piece, to: place) else { return }
+        guard send(piece, to: client) else { return }
         count += 1
         if case .telling = audience.round {
-            audience.newcomers.append(place)
+            audience.newcomers.append(client)
         } else {
-            audience.places.append(place)
+            audience.places.append(client)
         }
     }
 
@@ -137,9 +143,9 @@ final class Subscribers {
         guard let audience = audiences[event] else { return }
         audience.knownAt = loop.now
         let isSilent = audience.toldAt + Self.silenceMax <= loop.now
-        let news = audience.stream.advance(to: view)
-        if news != nil { audience.beginning = nil }
-        guard let piece = news ?? (isSilent ? EventStream.comment : nil) else {
+        let changes = audience.stream.advance(to: view)
+        if changes != nil { audience.beginning = nil }
+        guard let piece = changes ?? (isSilent ? EventStream.comment : nil) else {
             audience.round = .over
             return
         }
@@ -160,7 +166,7 @@ final class Subscribers {
     func end(_ event: EventID) {
         guard let audience = remove(event) else { return }
         audience.round = .over
-        for place in audience.places + audience.newcomers { server.end(at: place) }
+        for client in audience.places + audience.newcomers { server.end(at: client) }
     }
 
     private func remove(_ event: EventID) -> Audience? {
@@ -174,18 +180,19 @@ final class Subscribers {
         for event in audiences.keys { end(event) }
     }
 
+    /// Sends the round's piece to the next few subscribers, and drops those that can't take it.
     private func goOn(_ audience: Audience) {
-        guard case .telling(let piece, let told) = audience.round else { return }
-        let due = min(Self.notifiedAtOnceMax, audience.places.count - told)
+        guard case .telling(let piece, let sentCount) = audience.round else { return }
+        let due = min(Self.notifiedAtOnceMax, audience.places.count - sentCount)
         guard
             let granted = budget.grant(
                 piece.byteCount, times: due, for: audience.event, at: loop.now),
             granted == due || loop.now < audience.toldAt + Self.budgetWaitMax
         else { return self.end(audience.event) }
-        let end = told + granted
-        var kept = told
-        for place in audience.places[told..<end] where send(piece, to: place) {
-            audience.places[kept] = place
+        let end = sentCount + granted
+        var kept = sentCount
+        for client in audience.places[sentCount..<end] where send(piece, to: client) {
+            audience.places[kept] = client
             kept += 1
         }
         audience.places.removeSubrange(kept..<end)
@@ -201,8 +208,8 @@ final class Subscribers {
         }
     }
 
-    private func send(_ piece: LivePiece, to place: ResponsePlace) -> Bool {
-        server.append(piece, at: place, bytesMax: EventStream.bytesBehindMax)
+    private func send(_ piece: LivePiece, to client: ResponsePlace) -> Bool {
+        server.append(piece, at: client, bytesMax: EventStream.bytesBehindMax)
     }
 
     private func scheduleRound() {

@@ -1,8 +1,12 @@
 import Primitives
 import Wire
 
-/// The outstanding requests for a snapshot's parts, in order. The window is hardly larger than the
-/// link can hold, because data queued on a slow link delays the votes and heartbeats behind it.
+/// The requests for pieces of a snapshot that are in flight, in order, and the window that limits
+/// their number. The window is hardly larger than the link can hold, because data queued on a slow
+/// link delays the votes and heartbeats behind it.
+///
+/// For example, if a round trip takes 100 ms on an idle link, and 200 ms with 8 requests in flight,
+/// the window shrinks to 4. While answers hardly queue, it grows by one.
 struct PieceRequests {
     private struct Request {
         let part: SnapshotPart
@@ -18,7 +22,7 @@ struct PieceRequests {
     /// How many requests may be in flight.
     private(set) var countMax = 1
 
-    /// Half of what may be queued for a peer.
+    /// The largest window: half of the bytes that may be queued for a peer.
     private static let countLimit = 32
     /// How long answers may queue behind each other on the link.
     private static let waitMax = Milliseconds(50)

@@ -6,6 +6,11 @@ import Storage
 import SystemIO
 import Wire
 
+// The thread that creates snapshots, serves them to other members, and downloads them. A snapshot
+// is a copy of all shards at one log index. A member needs one if the leader's log no longer has
+// the entries that it lacks. It is sent in parts: first the manifest, which lists the files, and
+// then pieces of each file.
+
 /// A task for the snapshot thread.
 enum SnapshotTask: Sendable {
     /// Copy every shard as it is at this position.
@@ -16,7 +21,7 @@ enum SnapshotTask: Sendable {
     case need(LogIndex, from: NodeID)
     /// A peer's answer.
     case take(SnapshotPiece)
-    /// This node caught up from the log before the snapshot arrived.
+    /// Discard the download, because this node caught up from the log before the snapshot arrived.
     case forget(LogPosition)
     /// A client wants a backup.
     case backUp(WaitingBackups.Request)
@@ -26,12 +31,14 @@ enum SnapshotTask: Sendable {
 
 /// A message from the snapshot thread to the node.
 enum SnapshotReport: Sendable {
-    /// A snapshot is needed, and no existing one will do.
+    /// The node should start a snapshot, because no existing one will do.
     case wanted
-    /// The log is needed from this index on. Nil if no snapshot needs it.
+    /// Existing snapshots need the log from this index on. Nil if there is none.
     case keeps(LogIndex?)
     case made(LogPosition, bytes: Int)
+    /// Send this request for a part to a peer.
     case ask(SnapshotPart, of: NodeID)
+    /// Send this piece to the peer that has asked for it.
     case answer(SnapshotPiece, to: NodeID)
     case received(bytes: Int)
     /// A complete, checked snapshot is on this node's disk.
@@ -62,7 +69,8 @@ enum SnapshotThread {
     }
 
     /// Refuses all backups and snapshots for a few seconds after a failure. Other tasks are
-    /// dropped, because waiting copies would pin the shards' WALs.
+    /// dropped. They aren't left in the mailbox, because waiting copies would keep SQLite from
+    /// emptying the shards' WALs.
     private static func refuseBackups(
         because error: SnapshotError, _ inbox: Mailbox<SnapshotTask>,
         _ outbox: Mailbox<NodeMessage>
@@ -102,9 +110,11 @@ private struct SnapshotWorker {
     /// The peer that this node downloads a snapshot from, if known.
     private var source: NodeID?
     private var requests = PieceRequests()
+    /// The index that was last reported with `logNeeded`.
     private var kept: LogIndex?
     /// Whether a member waits for the next snapshot.
     private var isAwaited = false
+    /// The earliest time at which members' requests may start another snapshot.
     private var mayWantAt = MonotonicTime.zero
     /// After a failure, nothing is requested until this time.
     private var restsUntil = MonotonicTime.zero
@@ -139,7 +149,7 @@ private struct SnapshotWorker {
     mutating func run() {
         var tasks: [SnapshotTask] = []
         while true {
-            switch inbox.wait(into: &tasks, atMost: rest) {
+            switch inbox.wait(into: &tasks, atMost: waitTime) {
             case .messages, .timedOut: break
             case .closed: return
             }
@@ -170,7 +180,8 @@ private struct SnapshotWorker {
         }
     }
 
-    /// A copy must not take space that the sale needs.
+    /// Throws if these bytes would leave too little disk space, because a snapshot must not take
+    /// space that the sale needs.
     private func requireSpace(for bytes: Int) throws(SnapshotError) {
         // If the free space is unknown, a full disk will show up as a write error.
         guard let free = try? FileSystem.freeBytes(at: directory),
@@ -183,7 +194,8 @@ private struct SnapshotWorker {
         guard memory.hasSpace(for: bytes) else { throw .noMemory(needed: bytes) }
     }
 
-    private var rest: Milliseconds {
+    /// How long to wait for tasks before there is other work.
+    private var waitTime: Milliseconds {
         guard source != nil, !due.isEmpty else { return Self.tidyInterval }
         return max(.zero, pace.dueAt.milliseconds(since: SystemClock.monotonicNow()))
             + Milliseconds(1)
@@ -215,7 +227,8 @@ private struct SnapshotWorker {
         }
     }
 
-    /// One snapshot serves all requests.
+    /// Asks the node for a snapshot on behalf of a member. One snapshot serves all requests, so
+    /// this asks only every few seconds.
     private mutating func want() {
         isAwaited = true
         let now = SystemClock.monotonicNow()
@@ -236,7 +249,7 @@ private struct SnapshotWorker {
                 at: position, copies, now: { SystemClock.monotonicNow() }
             ) {
                 pace.moved(ShardCopy.bytesAtOnce, at: SystemClock.monotonicNow())
-                Self.rest(until: pace.dueAt, whileOpen: inbox)
+                Self.sleep(until: pace.dueAt, whileOpen: inbox)
                 return inbox.isClosed ? .end : .goOn
             }
             report(.made(position, bytes: made.manifest.bytes))
@@ -260,8 +273,8 @@ private struct SnapshotWorker {
         }
     }
 
-    /// A slow copy must not delay the node's shutdown.
-    private static func rest(until time: MonotonicTime, whileOpen inbox: Mailbox<SnapshotTask>) {
+    /// Sleeps in short steps, so that a slow copy doesn't delay the node's shutdown.
+    private static func sleep(until time: MonotonicTime, whileOpen inbox: Mailbox<SnapshotTask>) {
         while !inbox.isClosed {
             let now = SystemClock.monotonicNow()
             guard now < time else { return }
@@ -272,7 +285,7 @@ private struct SnapshotWorker {
     private mutating func need(_ index: LogIndex, from peer: NodeID) throws(SnapshotError) {
         if let whole = download.whole {
             guard whole.index <= index else { return report(.arrived(whole)) }
-            // The snapshot arrived too late.
+            // The snapshot arrived too late, because the node now needs a newer one.
             do { try download.forget() } catch { throw .disk(error) }
         }
         let now = SystemClock.monotonicNow()
@@ -325,6 +338,6 @@ private struct SnapshotWorker {
         }
     }
 
-    /// If the node's mailbox is full, the node is about to end anyway.
+    /// Sends a report to the node. If its mailbox is full, the node is about to end anyway.
     private func report(_ report: SnapshotReport) { _ = outbox.offer(.snapshot(report)) }
 }

@@ -16,7 +16,7 @@ final class HTTPLoop {
     private var payments: (inbox: Mailbox<PaymentTask>, client: PaymentClient)?
     private var paymentTasks: [PaymentTask] = []
 
-    /// Timers and mailboxes end a wait before this.
+    /// The longest wait for events. Timers and mailboxes usually end it earlier.
     private static let waitMax = Milliseconds.seconds(1)
 
     /// Creates all of a node's loops. They share the listener's port and one connection limit.
@@ -71,7 +71,7 @@ final class HTTPLoop {
 
     private func iterate() -> Mailbox<HandlerMessage>.State {
         loop.iterate(waitingAtMost: node.isEmpty ? Self.waitMax : .zero)
-        // First, so that the node works while this thread writes.
+        // Post the requests first, so that the node works while this thread writes its answers.
         node.post(for: handler)
         payments?.inbox.drain(into: &paymentTasks)
         for task in paymentTasks { payments?.client.take(task, report: node.report) }
@@ -79,10 +79,10 @@ final class HTTPLoop {
     }
 
     private func takeMessages() -> Mailbox<HandlerMessage>.State {
-        let prospect = inbox.drain(into: &messages)
+        let inboxState = inbox.drain(into: &messages)
         for message in messages { handler.take(message) }
         node.post(for: handler)
         handler.flush()
-        return prospect
+        return inboxState
     }
 }

@@ -4,11 +4,12 @@
 //
 // The thread uses group commit. It takes all writes that have gathered while the disk was busy,
 // syncs once, and sends one report. A sync costs about as much for one hold as for fifty, so under
-// load the thread also rests for up to 1 ms to let more gather. It doesn't rest after a small
+// load the thread also pauses for up to 1 ms to let more gather. It doesn't pause after a small
 // batch, so a quiet node pays nothing for this.
 //
 // Writes come first in each batch, because clients are waiting for them. Reads for lagging members
-// and backups follow, and then cuts. The next segment is prepared only while the log is idle.
+// and backups follow, and then compaction. The next segment, the *spare*, is preallocated only
+// while the log is idle.
 //
 // If the disk is full, the thread keeps retrying the write. If a write fails in any other way, the
 // thread reports that and ends, and so does the node.
@@ -52,7 +53,7 @@ struct LogThread {
     private let outbox: Mailbox<NodeMessage>
     private let metrics: StorageMetrics
     private var fullDisk: FullDiskWatch
-    /// The watch for the preallocated segment.
+    /// Reports a full disk separately for the preallocated segment.
     private var fullDiskForSpare: FullDiskWatch
     /// Entries up to here may be removed from the front of the log.
     private var dispensable = LogIndex.zero
@@ -104,17 +105,17 @@ struct LogThread {
             switch inbox.wait(into: &tasks, atMost: timeout ?? Self.fileCheckInterval) {
             case .messages:
                 timeout = Self.idleAfter
-                let rested = try writeLogTasks(tasks)
+                let pauseEnd = try writeLogTasks(tasks)
                 try fetch(tasks)
                 try answerReads(tasks)
-                for case .cut(let cut) in tasks { try carryOut(cut) }
-                SystemClock.sleep(until: rested)
+                for case .cut(let compaction) in tasks { try carryOut(compaction) }
+                SystemClock.sleep(until: pauseEnd)
             case .timedOut:
                 if timeout != nil { timeout = try useIdleTime() }
             case .closed:
                 checkFiles()
-                // Otherwise, damage to the last batch would look like a torn tail at the next
-                // start.
+                // Append a record after the last batch. Otherwise, damage to that batch would look
+                // like a torn write at the next startup.
                 return try attemptBackgroundWrite { (log) throws(WALError) in
                     try log.appendIdleMark()
                 }
@@ -122,12 +123,14 @@ struct LogThread {
         }
     }
 
-    /// Without its identity, the whole directory may be gone on purpose, so nothing is rewritten.
+    /// Checks that the node's files still exist, and rewrites log files that were deleted. If the
+    /// identity is missing, the whole directory may be gone on purpose, so nothing is rewritten.
     private mutating func checkFiles() {
         filesCheckedAt = SystemClock.monotonicNow()
         let layout = DirectoryLayout(space.path)
         var loss: FileLoss? = wereFilesDeleted ? .repaired : nil
-        // Looks twice, so that a change of permissions in between isn't taken for a deletion.
+        // The identity is checked twice, so that a change of permissions in between isn't taken for
+        // a deletion.
         let hasIdentity = FileSystem.exists(layout.identityFile)
         if let refusal = FileLoss.ofAccess(to: layout) {
             loss = refusal
@@ -141,8 +144,9 @@ struct LogThread {
         fileLoss = loss
     }
 
-    /// - Returns: after a large batch, the time by which the disk has rested three times as long as
-    ///   it worked.
+    /// Appends all writes among the tasks, syncs once, and reports them as durable.
+    /// - Returns: the time until which the thread should pause. After a large batch, that is three
+    ///   times as long as the sync took, within `syncIntervalMax`. Otherwise it is in the past.
     private mutating func writeLogTasks(_ tasks: [LogTask]) throws(WALError) -> MonotonicTime {
         var bytes: Int?
         for case .write(let write) in tasks {
@@ -157,8 +161,8 @@ struct LogThread {
         post(.durable(report))
         metrics.show(log)
         guard bytes >= Self.busyBatchBytes else { return .zero }
-        let rested = MonotonicTime(nanoseconds: start.nanoseconds + 4 * duration)
-        return min(rested, start + Self.syncIntervalMax)
+        let pauseEnd = MonotonicTime(nanoseconds: start.nanoseconds + 4 * duration)
+        return min(pauseEnd, start + Self.syncIntervalMax)
     }
 
     /// Blocks while the disk is full. Nothing is reported as durable before it is, and a node that
@@ -196,32 +200,35 @@ struct LogThread {
 
     private mutating func fetch(_ tasks: [LogTask]) throws(WALError) {
         for case .fetch(let fetch) in tasks {
-            // Entries that were cut meanwhile can't be sent, so the member will get a snapshot.
+            // Entries that were compacted meanwhile can't be sent, so the member will get a
+            // snapshot.
             let isKept = fetch.from > log.base.index
             post(
                 .fetched(fetch, isKept ? try read(from: fetch.from, bytesMax: fetch.bytesMax) : []))
         }
     }
 
-    /// Answers one read between two syncs, so that readers can't hold up the sale.
+    /// Answers the backup program's reads. Only one is answered between two syncs, and the others
+    /// are refused, so that readers can't hold up the sale.
     private mutating func answerReads(_ tasks: [LogTask]) throws(WALError) {
         var isBusy = false
         for case .read(let request) in tasks {
             guard !isBusy else {
-                request.order.refuse(.unavailable)
+                request.backup.refuse(.unavailable)
                 continue
             }
             isBusy = true
             if let claim = request.claim {
                 guard try matches(claim, upTo: request.after) else {
-                    request.order.refuse(.diverged)
+                    request.backup.refuse(.diverged)
                     continue
                 }
                 if let saved = claim.saved { post(.backupMatched(saved)) }
             }
-            let hasNews = log.base.index..<max(log.base.index, request.applied) ~= request.after
+            let hasNewEntries =
+                log.base.index..<max(log.base.index, request.applied) ~= request.after
             let entries =
-                hasNews ? try read(from: request.after.next, bytesMax: LogRead.bytesMax) : []
+                hasNewEntries ? try read(from: request.after.next, bytesMax: LogRead.bytesMax) : []
             request.answer(with: entries, base: log.base.index)
         }
     }
@@ -238,8 +245,9 @@ struct LogThread {
         return LogFile.checksum(of: own) == tail.checksum
     }
 
-    /// Unreadable entries don't harm this node, which has applied them. Once their rows are
-    /// durable, the log drops them, and the member takes a snapshot.
+    /// Reads entries, or returns none if their segment is damaged. That doesn't harm this node,
+    /// which has applied them. Once their rows are durable, the log drops them, and a member that
+    /// needs them takes a snapshot.
     private mutating func read(from index: LogIndex, bytesMax: Int) throws(WALError) -> [Entry] {
         do throws(WALError) {
             return try log.read(from: index, bytesMax: bytesMax)
@@ -252,16 +260,17 @@ struct LogThread {
         }
     }
 
-    private mutating func carryOut(_ cut: LogCut) throws(WALError) {
-        dispensable = cut.mayGo
+    private mutating func carryOut(_ compaction: LogCut) throws(WALError) {
+        dispensable = compaction.mayGo
         let (base, bytesMax) = (log.base, space.bytesMax)
         try attemptBackgroundWrite { (log) throws(WALError) in
-            try log.cut(shouldGo: cut.shouldGo, mayGo: cut.mayGo, bytesMax: bytesMax)
+            try log.cut(shouldGo: compaction.shouldGo, mayGo: compaction.mayGo, bytesMax: bytesMax)
         }
         if log.base != base { post(.logCut(log.base)) }
         metrics.show(log)
     }
 
+    /// Does a step of background work.
     /// - Returns: the delay until there is more to do. Nil means after the next write.
     private mutating func useIdleTime() throws(WALError) -> Milliseconds? {
         try attemptBackgroundWrite { (log) throws(WALError) in try log.appendIdleMark() }

@@ -23,13 +23,14 @@ struct NodeMailboxes {
     let loops: [Loop]
     /// Read by the first HTTP loop. Nil if there is none.
     let payments: Mailbox<PaymentTask>?
-    /// The node updates it, and every thread takes from it.
+    /// The memory for large requests. The node updates it, and every thread reserves from it.
     let memory = MemoryBudget()
     let health: SharedHealth
 
-    /// Raft's windows and the write-behind limit keep far fewer messages under way.
+    /// The capacity of the mailboxes that must never fill up. Raft's windows and the write-behind
+    /// limit keep far fewer messages in flight.
     private static let capacity = 1 << 20
-    /// A sender that finds no space retries.
+    /// The snapshot thread's capacity is small, because a sender that finds no space retries.
     private static let snapshotTasksMax = 256
 
     init(requestsMax: Int, loopCount: Int, health: SharedHealth = SharedHealth())

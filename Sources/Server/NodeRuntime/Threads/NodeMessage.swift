@@ -10,23 +10,28 @@ import Wire
 
 /// A message to the node's thread from its other threads.
 enum NodeMessage: Sendable {
+    /// These writes to the log have been synced.
     case durable(DurabilityReport)
+    /// Entries that were read from the log for a member that is behind.
     case fetched(LogFetch, [Entry])
-    /// The log begins after this entry now.
+    /// The log was compacted, and now begins after this entry.
     case logCut(LogPosition)
     case logFailed(WALError)
-    /// Members that need this part of the log can't be sent it.
+    /// A part of the log can't be read, so it can't be sent to members that need it.
     case logUnreadable(WALError)
     /// Nil if the node may use its files again.
     case filesLost(FileLoss?)
     /// Writes to this file are waiting, and are being retried.
     case diskFull(for: StoredFile, reason: String, isOutOfSpace: Bool)
     case diskHasSpace(for: StoredFile)
-    /// On the file system of the data directory.
+    /// The free space on the file system of the data directory.
     case freeSpace(bytes: Int)
-    /// Rows that write-behind has stored.
+    /// This many changed rows have been written to the shards' files.
     case stored(rows: Int)
+    /// This shard's file now has new cold orders: orders of archived events, which are kept on
+    /// disk.
     case shelved(ShardID)
+    /// The results of reading cold orders.
     case past([PastAnswer], failed: [PastQuery])
     case pastUnreadable(StoreError)
     case flushed(RequestID)
@@ -48,4 +53,33 @@ enum NodeMessage: Sendable {
     case answer(ForwardResponse, to: NodeID)
     /// An HTTP loop has finished draining, and owes no more answers.
     case handlerDrained
+}
+
+/// Tells the node when one kind of file temporarily can't be written, usually because the disk is
+/// full, and when it can again. The writer retries meanwhile.
+struct FullDiskWatch {
+    private let file: StoredFile
+    private let outbox: Mailbox<NodeMessage>
+    private let metrics: StorageMetrics
+    private var isTold = false
+
+    init(_ file: StoredFile, _ outbox: Mailbox<NodeMessage>, _ metrics: StorageMetrics) {
+        self.file = file
+        self.outbox = outbox
+        self.metrics = metrics
+    }
+
+    /// - Parameter isOutOfSpace: whether the cause is certainly a lack of space.
+    mutating func writeFailed(because reason: String, isOutOfSpace: Bool = false) {
+        metrics.diskRefusals[file].add()
+        guard !isTold else { return }
+        isTold = true
+        _ = outbox.offer(.diskFull(for: file, reason: reason, isOutOfSpace: isOutOfSpace))
+    }
+
+    mutating func writeSucceeded() {
+        guard isTold else { return }
+        isTold = false
+        _ = outbox.offer(.diskHasSpace(for: file))
+    }
 }

@@ -10,7 +10,7 @@ import Telemetry
 /// A task for the storage thread.
 enum StorageTask: Sendable {
     case write(ShardDelta)
-    /// Answered once everything before it is in the files.
+    /// A flush request, which is answered once everything before it is in the files.
     case mark(RequestID)
     /// A snapshot begins here. Earlier tasks have brought every file to this position.
     case copy(LogPosition)
@@ -18,7 +18,8 @@ enum StorageTask: Sendable {
     case voters([NodeID], areOfLog: Bool)
 }
 
-/// The write-behind thread. It writes everything that has accumulated in one transaction per shard.
+/// The thread that writes changed rows to the shards' SQLite files, some time after they changed in
+/// memory (write-behind). It writes everything that has accumulated in one transaction per shard.
 /// It runs at low priority, because nothing waits for it. It also measures the free disk space,
 /// because it can afford to block on a hanging disk.
 struct StorageThread {
@@ -33,13 +34,13 @@ struct StorageThread {
     private var voters: [NodeID]?
     /// Whether this node knows no members yet, and so may be told to found a cluster.
     private var waitsForCluster = true
-    /// Whether a venue has been imported since memory was last returned. Reading and answering a
-    /// large one takes many times the memory that it keeps.
+    /// Whether a venue has been imported since freed memory was last returned to the system.
+    /// Importing a large venue takes many times the memory that it keeps.
     private var hasImported = false
     /// Rows that haven't been written to the files yet, in order.
     private var unwritten: [ShardDelta] = []
     private var fullDisk: FullDiskWatch
-    /// Why they weren't written.
+    /// Why `unwritten` couldn't be written.
     private var writeError: StoreError?
 
     /// How often a shard is checkpointed.
@@ -97,7 +98,8 @@ struct StorageThread {
         }
     }
 
-    /// Data that doesn't fit on a full disk stays in the WAL.
+    /// Checkpoints the shard that has waited longest. Data that doesn't fit on a full disk stays in
+    /// the WAL.
     private mutating func checkpoint() throws(StoreError) {
         guard let shard = unsettled.first else { return }
         unsettled.removeFirst()
@@ -112,14 +114,15 @@ struct StorageThread {
         }
     }
 
-    /// A failed transaction has changed nothing, so transient errors are waited out.
+    /// Reports a transient error, such as a full disk, and throws any other. A failed transaction
+    /// has changed nothing, so it can be repeated later.
     private mutating func awaitSpace(after error: StoreError) throws(StoreError) {
         guard case .sqlite(let cause) = error, cause.kind.isTransient else { throw error }
         writeError = error
         fullDisk.writeFailed(because: "\(error)")
     }
 
-    /// Retried while the disk is full.
+    /// Records the voters in the directory. If that fails, as on a full disk, a later call retries.
     private mutating func noteVoters() {
         guard let voters else { return }
         do throws(DiskError) {
@@ -147,27 +150,27 @@ struct StorageThread {
             case .copy(let position):
                 try writeDeltas()
                 beginCopies(position)
-            case .voters(let voters, let areOfLog):
+            case .voters(let voters, let isFromLog):
                 self.voters = voters
                 waitsForCluster = false
-                if areOfLog { directory.recordFounding() }
+                if isFromLog { directory.recordFounding() }
             }
         }
         try writeDeltas()
-        // Otherwise, the node has already refused the waiting requests.
+        // If rows are left, the disk is full, and the node has already refused the flush requests.
         guard unwritten.isEmpty else { return }
         for mark in marks { _ = mailboxes.node.offer(.flushed(mark)) }
     }
 
     private mutating func take(_ delta: ShardDelta) {
-        let place = store.place(of: delta.shard)
+        let index = store.place(of: delta.shard)
         if !delta.changes.venueParts.isEmpty { hasImported = true }
-        metrics.shardRowsWritten[place].add(UInt64(delta.changes.count))
+        metrics.shardRowsWritten[index].add(UInt64(delta.changes.count))
         unwritten.append(delta)
     }
 
-    /// Rows wait if the disk is full. The log has all of them, and the node accepts no more entries
-    /// than it has space for.
+    /// Writes the waiting rows. If the disk is full, they keep waiting. The log has all of them,
+    /// and the node accepts no more entries than it has space for.
     private mutating func writeDeltas() throws(StoreError) {
         guard !unwritten.isEmpty else { return }
         let before = unwrittenRows
@@ -177,8 +180,8 @@ struct StorageThread {
                 let deltas = unwritten.filter { $0.shard == shard }
                 try store[shard].write(deltas, betweenRows: betweenRows)
                 unwritten.removeAll { $0.shard == shard }
-                let place = store.place(of: shard)
-                if !unsettled.contains(place) { unsettled.append(place) }
+                let index = store.place(of: shard)
+                if !unsettled.contains(index) { unsettled.append(index) }
                 if deltas.contains(where: \.changes.past.shelves) {
                     _ = mailboxes.node.offer(.shelved(shard))
                 }
@@ -192,8 +195,9 @@ struct StorageThread {
 
     private var unwrittenRows: Int { unwritten.reduce(0) { $0 + $1.changes.count } }
 
-    /// On a small machine, writing a second's rows at once would occupy a processor long enough to
-    /// delay holds. So they are written in steps with pauses, as long as no other task is waiting.
+    /// Returns the function to call between rows, which pauses now and then. On a small machine,
+    /// writing a second's rows at once would occupy a processor long enough to delay holds. There
+    /// are no pauses while another task is waiting.
     private func pauses() -> () -> Void {
         var workingSince = SystemClock.monotonicNow()
         return {
@@ -206,7 +210,8 @@ struct StorageThread {
         }
     }
 
-    /// Failing to begin a snapshot doesn't stop the node.
+    /// Opens a read transaction on each shard's file, and passes these to the snapshot thread. A
+    /// failure doesn't stop the node.
     private func beginCopies(_ position: LogPosition) {
         var copies: [ShardCopy] = []
         do throws(StoreError) {

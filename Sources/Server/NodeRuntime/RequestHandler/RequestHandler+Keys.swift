@@ -6,12 +6,15 @@ import NodeCore
 import Primitives
 import SystemIO
 
-/// A request handler's copy of the issued keys, and the streams that were opened with them.
+/// A request handler's copy of the *issued* API keys, and the streams that were opened with them.
+/// Issued keys are created through the API and stored in the Raft log, unlike those in the
+/// configuration file.
 struct HandlerKeys {
     fileprivate var keyring = Keyring()
-    /// By the connection's slot, so a stream that has ended is replaced by a later one.
-    fileprivate var streams: [Int: (place: ResponsePlace, key: KeyID)] = [:]
-    /// When the next stream may have to end.
+    /// The key of each open stream, by its connection's slot. The entry of a stream that has ended
+    /// stays until a later stream replaces it.
+    fileprivate var streams: [Int: (response: ResponsePlace, key: KeyID)] = [:]
+    /// The earliest time at which a stream's key may expire.
     fileprivate var checkAt = WallTime(.max)
 }
 
@@ -20,10 +23,10 @@ extension RequestHandler {
     /// this long, so that the client's next call finds the change on every connected node.
     private static let keyChangeDelay = Milliseconds(250)
 
-    /// - Parameters:
-    ///   - keysAreCurrent: whether this node knows every key that was issued before the request
-    ///     arrived.
-    ///   - tag: the request's id, if it was admitted before.
+    /// Checks a request's route and key.
+    /// - Parameter keysAreCurrent: whether this node knows every key that was issued before the
+    ///   request arrived.
+    /// - Parameter tag: the request's id, if it was admitted before.
     func admit(
         _ head: RequestHead, keysAreCurrent: Bool = false, as tag: RequestTag? = nil
     ) -> RequestDecoder.Admission {
@@ -43,7 +46,9 @@ extension RequestHandler {
         endStreamsOfInvalidKeys()
     }
 
-    /// Admits a request again once this node knows all keys, and delays answers about keys.
+    /// Handles two kinds of answer that can't be sent at once. If the request had a key that this
+    /// node didn't know, the node is now up to date, so the request is admitted again. If the
+    /// request has issued or revoked a key, its answer waits for `keyChangeDelay`.
     /// - Returns: false if the answer can be sent now.
     func continuesWithKeys(_ request: PendingRequest, after answer: Answer) -> Bool {
         guard case .outcome = answer else { return false }
@@ -66,8 +71,10 @@ extension RequestHandler {
         return true
     }
 
-    /// A key may be revoked between a request's head and its body. The core doesn't check the keys
-    /// of operators' calls.
+    /// Checks the request's key again, and refuses the request if the key is no longer valid. A key
+    /// may be revoked between a request's head and its body, and the core doesn't check the keys of
+    /// operators' calls.
+    /// - Returns: whether the request has been dealt with.
     func refusesLostKey(_ incoming: Incoming, from origin: Origin, since start: MonotonicTime)
         -> Bool
     {
@@ -91,9 +98,9 @@ extension RequestHandler {
         }
     }
 
-    func watchKey(ofStream place: ResponsePlace, _ incoming: Incoming) {
+    func watchKey(ofStream responseSlot: ResponsePlace, _ incoming: Incoming) {
         guard let key = incoming.issued?.issuedKey else { return }
-        keys.streams[place.connection.slot] = (place, key)
+        keys.streams[responseSlot.connection.slot] = (responseSlot, key)
         let end = keys.keyring[key].map { $0.content.expiresAt ?? WallTime(.max) } ?? .zero
         keys.checkAt = min(keys.checkAt, end)
     }
@@ -107,14 +114,15 @@ extension RequestHandler {
                 keys.checkAt = min(keys.checkAt, key.content.expiresAt ?? WallTime(.max))
             } else {
                 keys.streams[slot] = nil
-                server?.end(at: stream.place)
+                server?.end(at: stream.response)
             }
         }
     }
 }
 
 extension Node {
-    /// Call this before replies are delivered, so that no reply is newer than its handler's keys.
+    /// Passes the issued keys to the request handlers if they have changed. Call this before
+    /// replies are delivered, so that no reply is newer than its handler's keys.
     func shareKeys(_ core: inout NodeCore) {
         let keyring = core.inventory.keyring
         guard keyring.digest != sharedKeysDigest else { return }

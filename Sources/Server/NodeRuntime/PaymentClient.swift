@@ -2,21 +2,34 @@ package import HTTPConnections
 package import HTTPProtocol
 import Inventory
 package import NodeCore
+import NodeDirectory
 package import PaymentProtocol
 package import Primitives
 package import SystemIO
 
-/// Makes the core's calls to the payment provider over HTTP, on the given loop. Every call
-/// completes once, within twice the timeout for each of its requests. Anything but the provider's
-/// clear answer about the requested payment is `unknown`.
+/// Makes the core's calls to the payment program over HTTP, on the given loop. That program talks
+/// to the payment provider. Every call completes once, within twice the timeout for each of its
+/// requests.
+///
+/// A wrong conclusion could free seats that are paid for. So anything but the provider's clear
+/// answer about the requested payment is `unknown`, and a call that certainly had no effect is
+/// `notTaken`. For example, when a payment is created:
+///
+/// | response | result |
+/// |---|---|
+/// | 200 with this payment | `payment` |
+/// | 402 from the provider | `refused`, as declined |
+/// | 402 from a proxy, 500, or a timeout | `unknown` |
+/// | 429, or no connection | `notTaken` |
 package final class PaymentClient {
     private let payments: HTTPClient
     /// A separate pool, so that refunds, which nobody waits for, never delay a payment.
     private let refunds: HTTPClient
     private let host: HTTPHost
     private let timeout: Milliseconds
-    /// What a restored cluster has asked for, until the answer is final. Otherwise a refund that is
-    /// pending would count as a forgotten one.
+    /// The refunds that a restored cluster has requested, until the answer is final. A retry must
+    /// send the same terms. If they were calculated again, the pending refund itself would count as
+    /// one that the restore has lost.
     private var openRefunds: [RefundID: RefundTerms] = [:]
     private static let openRefundsMax = 100_000
 
@@ -37,7 +50,7 @@ package final class PaymentClient {
             loop: loop, addresses: addresses, connectionsMax: connectionsMax,
             waitingMax: waitingMax)
         payments.allowance = allowance
-        // Otherwise each former leader would keep thousands of the program's connections.
+        // Close idle connections. Otherwise each former leader would keep thousands of them open.
         payments.idleMax = .seconds(30)
         refunds = HTTPClient(
             loop: loop, addresses: addresses, connectionsMax: RefundShare.callsMax,
@@ -65,7 +78,13 @@ package final class PaymentClient {
         }
     }
 
-    /// A restored cluster's refund. The payment shows whether the program counts forgotten refunds.
+    /// Sends a restored cluster's refund. The old cluster may have made this refund already, in
+    /// entries that the restore has lost.
+    ///
+    /// This first reads the payment. If its answer says that the payment program accounts for such
+    /// refunds itself, the whole refund is sent. Otherwise, only the part is sent that the
+    /// provider's refunded total doesn't cover yet.
+    /// - Parameter settled: the payment's refunds that this cluster knows to be complete.
     private func reconcile(
         _ refund: RefundView, with settled: [SettledRefund],
         completion: @escaping (ProviderResult) -> Void
@@ -182,8 +201,8 @@ extension ProviderCall.Request {
         }
     }
 
-    /// The call's result. A refusal frees seats, so it must really come from the provider. So must
-    /// the answer that the payment is unknown.
+    /// Interprets the response to this call. A refusal frees seats, so it counts only if it really
+    /// comes from the provider. The same holds for the answer that the payment is unknown.
     /// - Parameter terms: what was sent for a refund, if that may differ from the refund.
     fileprivate func result(
         of answer: Result<ClientResponse, HTTPClientError>, to terms: RefundTerms? = nil
@@ -199,10 +218,10 @@ extension ProviderCall.Request {
             return success(response.body, terms) ?? .unknown(reason: "unexpected response")
         }
         let body = try? JSONValue(parsing: response.body)
-        let (isProvidersWord, detail) = ProviderProblem.read(body, status: response.status)
+        let (isFromProvider, detail) = ProviderProblem.read(body, status: response.status)
         let reason = "status \(response.status): \(detail.prefix(200))"
         if response.status == 429 { return .notTaken(reason: reason) }
-        guard isProvidersWord else { return .unknown(reason: reason) }
+        guard isFromProvider else { return .unknown(reason: reason) }
         switch (self, response.status) {
         case (.create, 400), (.create, 422): return .refused(reason: reason)
         case (.create, 402): return .refused(reason: reason, cause: .declined)
@@ -210,12 +229,14 @@ extension ProviderCall.Request {
         // The refund stays due, and is retried.
         case (.refund, 402): return .refused(reason: reason, cause: .insufficientFunds)
         case (.refund, 422): return .refused(reason: reason)
-        // Also applies to a create. Calling that payment absent would create it again at once.
+        // This includes a 404 for a create. If that counted as `absent`, the core would create the
+        // payment again at once.
         default: return .unknown(reason: reason)
         }
     }
 
-    /// Nil unless the body is about the requested payment, or the whole refund.
+    /// Interprets a 200 response. Nil unless the body is about the requested payment, or about the
+    /// requested refund in its full amount.
     private func success(_ body: [UInt8], _ terms: RefundTerms?) -> ProviderResult? {
         switch self {
         case .create, .confirm, .cancel, .fetch:
@@ -243,5 +264,35 @@ extension PaymentDetails {
         return PaymentPurpose(
             description: eventName, order: order.text, event: event.text,
             reference: shopReference ?? "")
+    }
+}
+
+/// Work for the payment client. It is a value that can be sent between threads, because the client
+/// runs on the first HTTP thread if there is one.
+enum PaymentTask: Sendable {
+    case useAddresses([SocketAddress])
+    case call(ProviderCall)
+    case askForForm(provider: String)
+}
+
+extension PaymentClient {
+    /// Nil if there is no payment program.
+    convenience init?(
+        _ settings: PaymentSettings, on loop: EventLoop, _ allowance: ConnectionAllowance
+    ) {
+        guard let url = settings.url.flatMap({ HTTPURL($0) }) else { return nil }
+        self.init(
+            loop: loop, addresses: [], host: url.authority, connectionsMax: settings.callsMax,
+            allowance: allowance)
+    }
+
+    /// - Parameter report: gets the task's result, if it has one, on the client's thread.
+    func take(_ task: PaymentTask, report: @escaping (NodeMessage) -> Void) {
+        switch task {
+        case .useAddresses(let addresses): call(at: addresses)
+        case .call(let call): perform(call) { report(.providerAnswered($0, $1)) }
+        case .askForForm(let provider):
+            askForForm(of: provider) { report(.paymentForm($0, incident: $1)) }
+        }
     }
 }

@@ -3,9 +3,9 @@ import NodeCore
 import Primitives
 import SystemIO
 
-/// A client's request for a backup, passed from its request handler to the threads that create it.
-/// The handler is notified once that the backup begins or is refused. The rest goes through the
-/// pipe.
+/// A client's request for a backup, passed from its request handler to the threads that create the
+/// backup. The handler gets one update, which says that the backup begins or is refused. The
+/// archive's bytes then go through the pipe.
 package struct BackupOrder: Sendable {
     let id: RequestID
     /// Set if the client wants a page of the log instead of an archive.
@@ -13,7 +13,7 @@ package struct BackupOrder: Sendable {
     let pipe: BytePipe
     fileprivate let news: Mailbox<BackupUpdate>
 
-    /// The archive follows in the pipe.
+    /// Tells the request handler that the archive follows in the pipe.
     func begin(_ view: BackupView) { tell(.archive(view)) }
 
     func send(log page: [UInt8]) { tell(.log(page)) }
@@ -55,7 +55,8 @@ struct AwaitedBackups {
         news = Mailbox(capacity: Self.awaitedMax, wakeup: wakeup)
     }
 
-    /// Returns nil if the request handler has no space for another backup.
+    /// Creates the request for a backup. Returns nil if the request handler has no space for
+    /// another.
     mutating func order(_ id: RequestID, _ query: LogQuery? = nil) -> BackupOrder? {
         guard awaited < Self.awaitedMax, let pipe = pipe() else { return nil }
         awaited += 1

@@ -1,24 +1,30 @@
 import API
 import Inventory
 import NodeCore
+import NodeDirectory
 import Primitives
 import Raft
+import Synchronization
 import SystemIO
 import Telemetry
 import Wire
 
 /// What a node remembers between two checks of its health.
+///
+/// Each check collects *findings*: things that are wrong now. A finding that lasts becomes an
+/// *incident*, which an operator has to act on. Nodes post their incidents on a `HealthBoard`,
+/// which they share with their peers, and `GET /health` shows it.
 struct HealthChecks {
     /// Why payments don't work, as of the last call to the payment program.
     var paymentIncident: String?
-    /// What has happened to the files that the next start needs. After a deletion, only a
+    /// What has happened to the files that the next startup needs. After a deletion, only a
     /// restart ends it.
     var fileLoss: FileLoss?
     fileprivate var findings = FindingTimes()
     fileprivate var sharedAt = MonotonicTime.zero
     /// When a check last found no leader.
     fileprivate var leaderlessAt: MonotonicTime?
-    /// When each host last dialled as a node of a cluster that this one was restored from.
+    /// When each host last connected as a node of the cluster that this one was restored from.
     fileprivate var oldNodes: [String: MonotonicTime] = [:]
 
     static let formerProgramSilence =
@@ -32,8 +38,9 @@ struct HealthChecks {
     fileprivate static let oldNodeSilenceMax = Milliseconds.seconds(30)
     private static let oldNodesMax = 16
 
-    /// Only the new cluster acts on such a meeting. The old one can't tell its successor from a
-    /// rehearsal, and neither side is authenticated, so nobody stops selling.
+    /// Records that a node of the cluster from before a restore has tried to connect. Only the new
+    /// cluster reports this, because the old one can't tell its successor from a rehearsal of a
+    /// restore. Neither cluster stops selling, because neither side is authenticated.
     mutating func didHearOldNode(at address: SocketAddress, now: MonotonicTime) {
         let host = String(address.with(port: 0).description.dropLast(":0".count))
         if oldNodes[host] != nil || oldNodes.count < Self.oldNodesMax { oldNodes[host] = now }
@@ -74,8 +81,9 @@ extension Node {
         }
     }
 
-    /// A link that drops large packets still delivers a heartbeat on each new connection. Such a
-    /// moment with a leader doesn't count, unless it brings this node up to date.
+    /// Whether this node has no leader, or has had one only for a moment. A link that drops large
+    /// packets still delivers a heartbeat on each new connection. Such a moment with a leader
+    /// doesn't count, unless it brings this node up to date.
     private var lacksLeader: Bool {
         guard core.raft.leader != nil else { return true }
         guard let last = checks.leaderlessAt else { return false }
@@ -86,11 +94,14 @@ extension Node {
     private func findingsOfNode() -> [Finding] {
         let node = "Node \(core.raft.id)"
         var findings = core.impairments.map {
-            let isOfAll = [.storageFull, .memoryFull, .logClockAhead, .stateDisputed].contains($0)
-            let mayPass = [.overloaded, .logStalled, .writesStalled, .clockDiffers].contains($0)
+            let affectsAllNodes = [.storageFull, .memoryFull, .logClockAhead, .stateDisputed]
+                .contains($0)
+            let mayBeTransient = [.overloaded, .logStalled, .writesStalled, .clockDiffers].contains(
+                $0)
             return Finding(
-                code: $0.code, detail: "\(isOfAll ? "" : "\(node): ")\($0.detail) \($0.advice)",
-                patience: mayPass ? Finding.moment : .zero)
+                code: $0.code,
+                detail: "\(affectsAllNodes ? "" : "\(node): ")\($0.detail) \($0.advice)",
+                patience: mayBeTransient ? Finding.moment : .zero)
         }
         findings += checks.oldNodes.keys.sorted().map { host in
             Finding(
@@ -156,12 +167,73 @@ extension Node {
                     + "nothing, and check that the provider's webhook sends disputes.")
     }
 
-    /// One for each organization, because a cancelled show may have thousands of refunds.
+    /// Returns one finding for each organization that has such refunds. A finding for each refund
+    /// would be too many, because a cancelled show may have thousands.
     private func findings(about refunds: some Sequence<RefundID>, _ detail: String) -> [Finding] {
         Set(refunds.compactMap { core.inventory.owner(of: $0) }).sorted().map {
             Finding(
                 code: HealthCode.refundsBlocked.rawValue, organization: Owner($0).organization,
                 detail: detail)
+        }
+    }
+}
+
+/// The `HealthBoard` behind a lock, so that a node and all its request handlers can share it.
+final class SharedHealth: Sendable {
+    private let board: Mutex<HealthBoard>
+
+    init(watching programs: [WatchedProgram] = []) {
+        let now = Instant(monotonic: SystemClock.monotonicNow(), wall: SystemClock.wallNow())
+        board = Mutex(HealthBoard(watching: programs, since: now))
+    }
+
+    func use<Value: Sendable>(_ body: (inout HealthBoard) -> Value) -> Value {
+        board.withLock { body(&$0) }
+    }
+}
+
+/// Describes files that a running node has lost, and that its next startup needs.
+enum FileLoss: Equatable, Sendable {
+    /// The node has written the log's files again, or somebody has put the files back.
+    case repaired
+    case log
+    case identity
+    /// The file may still be there, but the node may not use it.
+    case inaccessible(path: String, errno: Int32)
+
+    /// Checks that the node may access the directory's main parts. Nil if it may access all that
+    /// exist.
+    static func ofAccess(to layout: DirectoryLayout) -> FileLoss? {
+        let paths = [layout.path, layout.identityFile, layout.logDirectory, layout.shardDirectory]
+        for path in paths {
+            let isFolder = path != layout.identityFile
+            if let errno = FileSystem.accessError(at: path, isFolder: isFolder) {
+                return .inaccessible(path: path, errno: errno)
+            }
+        }
+        return nil
+    }
+
+    var summary: StaticString {
+        switch self {
+        case .repaired, .log, .identity: "files were deleted"
+        case .inaccessible: "files can't be used"
+        }
+    }
+
+    var advice: String {
+        let danger =
+            "so this node can't start again. Don't restart it before you have read \"Deleted "
+            + "files\" in the runbook."
+        return switch self {
+        case .repaired:
+            "Its Raft log or its identity was deleted, but is back in place. Nothing is lost. Stop "
+                + "whatever deletes files in its `data_dir`, and then restart the node."
+        case .log: "Files of its Raft log were deleted and can't be written again, \(danger)"
+        case .identity: "The file `identity` in its `data_dir` was deleted, \(danger)"
+        case .inaccessible(let path, let errno):
+            "It can't use \(path): \(SystemError.text(errno)). Check the owner, the permissions "
+                + "and the disk: see \"Files that the node can't use\" in the runbook."
         }
     }
 }

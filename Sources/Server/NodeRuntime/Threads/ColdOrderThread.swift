@@ -3,15 +3,18 @@ import Primitives
 import Storage
 import SystemIO
 
-/// A task for the shelf's thread.
+/// A task for the thread that reads cold orders.
 enum ShelfTask: Sendable {
     case read([PastQuery])
     /// Many orders have left memory, so it can be given back to the system.
     case trimMemory
 }
 
-/// Reads shelved orders for the node, over connections of its own, so that no read waits for a
-/// write. While it is idle, it checks all of them again and again.
+/// The thread that reads cold orders for the node. These are the orders of archived events, which
+/// stay in the shards' files and are loaded only when needed.
+///
+/// It has its own SQLite connections, so that no read waits for a write. While it is idle, it
+/// checks all cold orders for damage, and begins again an hour later.
 struct ShelfThread {
     private let shelves: Shelves
     private let shardCount: Int
@@ -22,7 +25,7 @@ struct ShelfThread {
         (self.shelves, self.shardCount, self.mailboxes) = (shelves, shardCount, mailboxes)
     }
 
-    /// The check works for one part of the time in this many.
+    /// After each step, the check pauses for this many times as long as the step took.
     private static let checkShare: Int64 = 20
     private static let firstCheckDelay = Milliseconds.seconds(2)
     private static let checkInterval = Milliseconds.seconds(3_600)
@@ -39,7 +42,7 @@ struct ShelfThread {
     }
 
     private mutating func run() {
-        // The start has freed the rows that it read.
+        // Return the memory of the rows that were read at startup.
         trimMalloc()
         var tasks: [ShelfTask] = []
         var checkAt = SystemClock.monotonicNow() + Self.firstCheckDelay
@@ -60,7 +63,8 @@ struct ShelfThread {
         }
     }
 
-    /// Stops early if the node has enough to do with the answers. It asks for the rest again.
+    /// Answers the queries. Stops early once the answers have as many orders as the node can handle
+    /// at once. The node asks for the rest again.
     private func read(_ queries: [PastQuery]) {
         var (answers, failed, orderCount) = ([PastAnswer](), [PastQuery](), 0)
         for query in queries where orderCount < PastQuery.ordersMax {
@@ -76,17 +80,17 @@ struct ShelfThread {
         _ = mailboxes.node.offer(.past(answers, failed: failed))
     }
 
-    /// - Returns: the time until the next step.
+    /// Does one step of the check for damage, and returns the time until the next step.
     private mutating func advanceCheck() -> Milliseconds {
         let (shard, began) = (ShardID(UInt8(check.shard)), SystemClock.monotonicNow())
-        var goesOn = false
+        var hasMore = false
         do throws(StoreError) {
-            goesOn = try shelves.advance(&check.progress, in: shard)
+            hasMore = try shelves.advance(&check.progress, in: shard)
         } catch {
             _ = mailboxes.node.offer(.pastUnreadable(error))
         }
-        if !goesOn { check = ((check.shard + 1) % shardCount, ShelfCheck()) }
-        if !goesOn, check.shard == 0 { return Self.checkInterval }
+        if !hasMore { check = ((check.shard + 1) % shardCount, ShelfCheck()) }
+        if !hasMore, check.shard == 0 { return Self.checkInterval }
         let spent = SystemClock.monotonicNow().milliseconds(since: began)
         return Milliseconds((spent.rawValue + 1) * Self.checkShare)
     }
