@@ -8,7 +8,7 @@ import PaymentPrograms
 import SystemIO
 import Telemetry
 
-/// `holdfast COMMAND …`.
+/// The commands of the program `holdfast`, grouped as its help shows them.
 enum CommandLineProgram {
     static var tree: CommandTree {
         CommandTree(
@@ -79,11 +79,31 @@ enum CommandLineProgram {
         // files.
         if ["dev", "init", "check", "serve", "restore", "verify", "history", "state"].contains(
             arguments.first),
-            let fault = FormatVersions.libraryFault
+            let problem = FormatVersions.libraryFault
         {
-            writeToStandardError("holdfast: \(fault)\n")
+            writeToStandardError("holdfast: \(problem)\n")
             return ExitCode.failure
         }
         return tree.run(arguments)
+    }
+}
+
+/// The program's entry point. It contains no closures, because they would belong to the main actor
+/// and crash on other threads.
+@main
+struct Holdfast {
+    static func main() {
+        exitAtOnce(CommandLineProgram.run(Array(CommandLine.arguments.dropFirst())))
+    }
+}
+
+/// The option `--config FILE`, which several commands share.
+extension Parameter {
+    static let configuration = option("--config FILE", "the node's configuration").required
+}
+
+extension ParsedArguments {
+    var configuration: NodeConfiguration {
+        get throws { try NodeConfiguration(file: try needed("--config")) }
     }
 }

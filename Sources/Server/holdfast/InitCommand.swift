@@ -2,7 +2,7 @@ import CommandSupport
 import NodeDirectory
 import SystemIO
 
-/// `holdfast init --config FILE`.
+/// `holdfast init --config FILE`, which creates a new node's data directory.
 enum InitCommand {
     private static let description = """
         Creates the node's identity, an empty log and empty shards in the configuration's
@@ -63,7 +63,7 @@ enum InitCommand {
                 + "should be mounted there, mount it before you start the node"
         case .wasTold:
             "\(node) in \(folder) will create the cluster once all members are set up and running"
-        case .wasThere(let beginning): "\(node) is already in \(folder), created \(beginning)"
+        case .wasThere(let origin): "\(node) is already in \(folder), created \(origin)"
         }
     }
 }

@@ -3,7 +3,7 @@ import HTTPProtocol
 import NodeDirectory
 import SystemIO
 
-/// `holdfast dev`.
+/// `holdfast dev`, which runs a single node for development and tests, without any setup.
 enum DevCommand {
     private static let description = """
         Runs one real node, without rate limits, until SIGINT or SIGTERM. Pages on localhost may
@@ -43,13 +43,14 @@ enum DevCommand {
     }
 
     private static func run(_ options: DevOptions) throws -> Int32 {
-        // From here on, a signal waits for the node, so that the folder is always removed.
+        // Block the stop signals until the node handles them, so that the folder is always removed.
         StopSignal.block()
         FileSystem.hideNewFiles()
         let listener = try listen(options)
         let path = try options.directory ?? DevFolder.makeTemporaryPath()
         defer {
-            // The sender of webhooks may save its cursor meanwhile.
+            // Try three times, because the webhook sender may write its cursor file during the
+            // removal.
             for _ in 0..<3 where options.directory == nil { FileSystem.removeAll(path) }
         }
         let folder = try DevFolder(path, isTemporary: options.directory == nil)
@@ -69,7 +70,7 @@ struct DevOptions {
     let addresses: [SocketAddress]
     let payments: PaymentProviderKind
     let webhookReceiver: String?
-    /// Nil for a temporary one.
+    /// Nil for a temporary folder.
     let directory: String?
 
     init(_ arguments: ParsedArguments) throws(UsageError) {

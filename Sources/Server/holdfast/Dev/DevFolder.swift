@@ -12,10 +12,11 @@ final class DevFolder {
     /// The node locks the folder too, but only after the keys are written.
     private let lock: DirectoryLock
     let keys: (admin: String, seller: String, buyer: String)
-    /// How far the clock was ahead when the last run ended.
+    /// How far the node's clock was ahead of real time when the last run ended.
     let lead: Milliseconds
 
-    // Both secrets follow from keys that can do at least as much, so a test needs no files.
+    // The secrets for webhooks and tokens are derived from keys that can do at least as much, so a
+    // test that has the keys needn't read any files.
     let webhookSecret: String
     var tokenSecret: String { keys.buyer }
     static let tokenKeyID = "dev"
@@ -79,6 +80,7 @@ final class DevFolder {
             "hook-secret", else: "whsec_" + Base64.encode(Array(keys.seller.utf8)))
     }
 
+    /// Throws if the folder may belong to a real node, whose files `holdfast dev` would overwrite.
     private static func requireNoNode(in path: String) throws(CommandFailure) {
         let names = FileSystem.names(in: path)
         guard !names.contains(clockName) else { return }

@@ -11,8 +11,9 @@ import Primitives
 import SystemIO
 import Telemetry
 
-/// The process of `holdfast dev`. The simulated provider shares the node's thread, and so its
-/// clock. The sender of webhooks has threads of its own.
+/// Runs everything that `holdfast dev` starts in one process: the node, the simulated payment
+/// provider and the webhook sender. The provider shares the node's thread, and so its clock. The
+/// webhook sender has threads of its own.
 final class DevProcess: DevHost {
     private let options: DevOptions
     private let folder: DevFolder
@@ -22,13 +23,14 @@ final class DevProcess: DevHost {
     private var webhooks: DevWebhooks?
     private var logger: Logger?
     private var hasAnnounced = false
-    /// For the peers' port and the provider's notices, which no other process uses.
+    /// A random secret for the peers' port and the provider's webhooks. No other process uses
+    /// these.
     private let secret = Array(NewCluster.random(24).utf8)
 
     /// Where this machine reaches the node.
     private var url: String {
-        let isAny = ["0.0.0.0:0", "[::]:0"].contains(address.with(port: 0).description)
-        return isAny ? "http://127.0.0.1:\(address.port)" : "http://\(address)"
+        let listensEverywhere = ["0.0.0.0:0", "[::]:0"].contains(address.with(port: 0).description)
+        return listensEverywhere ? "http://127.0.0.1:\(address.port)" : "http://\(address)"
     }
 
     init(_ options: DevOptions, in folder: DevFolder, listener: consuming ListeningSocket) {
@@ -50,13 +52,13 @@ final class DevProcess: DevHost {
         let node = try NodeProcess(configuration, devClock: DevClock(lead: folder.lead, host: self))
         logger = node.logger
         if options.payments == .simulated {
-            let notices = ServerURL("\(url)/payments/webhooks/simulated")
+            let webhookURL = ServerURL("\(url)/payments/webhooks/simulated")
             provider = try ProviderService(
                 loop: node.loop,
                 configuration: ProviderConfiguration(
                     listen: [], directory: "\(folder.path)/provider",
                     webhookSecret: SavedSecret(file: secret),
-                    webhookURLs: notices.map { [$0] } ?? []),
+                    webhookURLs: webhookURL.map { [$0] } ?? []),
                 listener: providerListener.take())
         }
         if let receiver = options.webhookReceiver {

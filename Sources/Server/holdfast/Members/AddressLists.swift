@@ -6,7 +6,7 @@ import SystemIO
 /// keys anywhere.
 struct AddressLists {
     let members: [ClusterStatus.Member]
-    /// The folder that has been updated.
+    /// The cluster's folder (`--dir`), if the command has updated one.
     let folder: SiteFolder?
 
     var text: String {

@@ -3,7 +3,8 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Follows a learner until it votes, prints its progress, and finds out why it makes none.
+/// Waits until a newly added node has caught up and votes. Until then it is a Raft learner. This
+/// type prints the node's progress, and finds the likely reason if there is none.
 struct CatchUp {
     /// What a node's metrics say about its connections to other nodes.
     private struct Traffic {
@@ -31,31 +32,34 @@ struct CatchUp {
     }
 
     private let node: Newcomer
+    /// The client, and the time limit of `--wait`.
     private let patience: Patience
-    /// From before the node was added.
+    /// The node's traffic from before it was added.
     private let initial: Traffic?
     private var latest: Traffic?
     /// The smallest number of entries that the node has lacked.
     private var lackedMin = Int64.max
-    /// A node restarts to install a snapshot, and doesn't answer in the meantime.
+    /// Extra time to wait after a snapshot has arrived. A node restarts to install a snapshot, and
+    /// doesn't answer in the meantime.
     private var installationTime = Milliseconds.zero
 
     /// Fewer bytes between two polls are only heartbeats.
     private static let transferBytesMin: Int64 = 16_384
-    /// A slow disk.
+    /// The assumed speed of installing a snapshot, which is that of a slow disk.
     private static let installedBytesPerSecond: Int64 = 10 << 20
     /// A connected node gets this many times `--wait`, because the leader may be writing a snapshot
     /// for it.
     private static let connectedFactor: Int64 = 4
 
     /// Call this before you add the node.
-    init(of node: Newcomer, _ patience: Patience) {
-        (self.node, self.patience) = (node, patience)
-        initial = Traffic(of: node.url, patience.client)
+    init(of node: Newcomer, _ startupRetry: Patience) {
+        (self.node, self.patience) = (node, startupRetry)
+        initial = Traffic(of: node.url, startupRetry.client)
         latest = initial
     }
 
-    /// - Parameter look: returns the cluster's status.
+    /// Polls twice a second until the node votes. Throws if it stops answering or making progress.
+    /// - Parameter poll: returns the cluster's status.
     /// - Returns: the status in which the node votes and the replaced member is gone.
     mutating func awaitVote(
         replacing replaced: String?, look: () -> ClusterStatus?
@@ -89,19 +93,21 @@ struct CatchUp {
         }
     }
 
-    /// True also if the metrics don't tell.
+    /// Whether the node exchanges data with the members. Also true if its metrics can't be read.
     private var isConnected: Bool {
         guard let initial, let latest else { return true }
         return latest.connected > 0 && latest.receivedBytes != initial.receivedBytes
     }
 
-    /// - Returns: whether the node has come closer. Keeping its distance isn't enough.
+    /// Prints the node's progress.
+    /// - Returns: whether the node lacks fewer entries than ever before, or is receiving a
+    ///   snapshot.
     private mutating func reportProgress(_ match: Int64, of commit: Int64) -> Bool {
         let earlier = latest
         latest = Traffic(of: node.url, patience.client) ?? earlier
-        let lacked = max(commit, 0) - max(min(match, commit), 0)
-        if lacked < lackedMin {
-            lackedMin = lacked
+        let lag = max(commit, 0) - max(min(match, commit), 0)
+        if lag < lackedMin {
+            lackedMin = lag
             writeToStandardOutput("node \(node.id) has \(match) of \(commit) entries\n")
             return true
         }
@@ -114,7 +120,7 @@ struct CatchUp {
         return true
     }
 
-    /// Completes the sentence "node 4 …".
+    /// Explains why the node doesn't catch up. The text completes the sentence "node 4 …".
     private func obstacle(after seconds: Int64) -> String {
         let own: ClusterStatus
         do throws(CommandFailure) {

@@ -72,15 +72,15 @@ enum ClusterCommand {
             parameters: parameters + [wait, .url, .operatorKey, .json.ignored], examples: [example]
         ) { arguments in
             let folder = arguments.value("--dir").map(SiteFolder.init)
-            let patience = try Patience(arguments, seconds: 30)
-            try run(MemberChanges(patience, arguments.url, folder), arguments.words)
+            let retry = try Patience(arguments, seconds: 30)
+            try run(MemberChanges(retry, arguments.url, folder), arguments.words)
             return ExitCode.success
         }
     }
 
     private static func status(_ arguments: ParsedArguments) throws -> Int32 {
-        let patience = try Patience(arguments, seconds: 10)
-        let (client, status) = (patience.client, try patience.clusterStatus(at: arguments.url))
+        let retry = try Patience(arguments, seconds: 10)
+        let (client, status) = (retry.client, try retry.clusterStatus(at: arguments.url))
         switch arguments.form {
         case .json: writeToStandardOutput(json: status.bytes)
         case .text:
@@ -104,7 +104,8 @@ enum ClusterCommand {
 }
 
 extension ClusterCommand {
-    /// Names members without data, which look healthy but can't elect a leader.
+    /// If there is no leader, names the members that have no data. They look healthy, but can't
+    /// help to elect a leader.
     private static func explanation(of status: ClusterStatus, _ client: ClusterClient) -> String {
         guard status.leader == nil else { return "" }
         let empty = client.emptyMembers(of: status)
@@ -123,8 +124,8 @@ extension [(node: String, status: ClusterStatus)] {
         var groups: [(thing: Thing, nodes: String)] = []
         for (node, status) in self {
             for thing in things(status) {
-                if let place = groups.firstIndex(where: { $0.thing == thing }) {
-                    groups[place].nodes += ", node \(node)"
+                if let index = groups.firstIndex(where: { $0.thing == thing }) {
+                    groups[index].nodes += ", node \(node)"
                 } else {
                     groups.append((thing, "node \(node)"))
                 }

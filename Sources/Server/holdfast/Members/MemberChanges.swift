@@ -3,18 +3,19 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Changes the cluster's members, and waits until each change is complete.
+/// Implements `holdfast cluster add`, `replace`, `remove` and `transfer`. Each calls the cluster's
+/// HTTP API, and waits until the change is complete.
 struct MemberChanges {
     private let patience: Patience
     /// The URL of any member.
     private let url: String
-    /// `--dir`.
+    /// The cluster's folder (`--dir`), in which the change is recorded too.
     private let folder: SiteFolder?
 
     private var client: ClusterClient { patience.client }
 
-    init(_ patience: Patience, _ url: String, _ folder: SiteFolder?) {
-        self.patience = patience
+    init(_ retry: Patience, _ url: String, _ folder: SiteFolder?) {
+        self.patience = retry
         self.url = url
         self.folder = folder
     }
@@ -44,8 +45,8 @@ struct MemberChanges {
         try reportAdded(node.id, replacing: replaced, to: status)
     }
 
-    /// The cluster's status. The member at `url` may be the one that is replaced, and then it knows
-    /// no leader any more.
+    /// Returns the cluster's status. If the member at `url` knows no leader, asks the new node
+    /// instead, because that member may be the one that has just been replaced.
     private func look(orAt node: Newcomer) -> ClusterStatus? {
         let status = try? client.clusterStatus(at: url)
         guard status?.leader == nil, let other = try? client.clusterStatus(at: node.url),
@@ -69,9 +70,9 @@ struct MemberChanges {
         }
     }
 
-    /// The cluster's status if an earlier call has already made the replacement. Throws if the node
-    /// votes alongside the one that it should replace, because that call's last step takes only a
-    /// moment.
+    /// Returns the cluster's status if an earlier run of the command has already made the
+    /// replacement, and nil if the new node doesn't vote yet. If both nodes vote, the earlier run's
+    /// last step may still be in flight. It takes only a moment, so this throws after five seconds.
     private func finishedReplacement(
         of replaced: String, by node: Newcomer, in cluster: ClusterStatus
     ) throws(CommandFailure) -> ClusterStatus? {
@@ -98,15 +99,17 @@ struct MemberChanges {
             object.field("raft_address", introduction.raftAddress)
             object.field("replaces", replaced)
         }
-        // Ask a leader that has moved directly, because the others redirect to its old address.
+        // If the node is the leader and has a new address, ask it directly, because the others
+        // redirect to its old address.
         let leads = node.status.role == "leader" && cluster.member(node.id) != nil
         let target = "\(leads ? node.url : url)/cluster/members"
         _ = try client.answer(
             to: .init(method: .post, url: target, body: body, repetition: .always))
     }
 
-    /// Removes a new learner, so that it can't take a member's place later, when nobody watches.
-    /// - Returns: a sentence about the members.
+    /// Removes a new learner that failed to catch up, so that it can't replace a member later, when
+    /// nobody watches.
+    /// - Returns: a sentence about the members, for the error message.
     private func withdraw(_ node: Newcomer, isNew: Bool, replacing replaced: String?) -> String {
         let advice = "To give up, run `holdfast cluster remove \(node.id)`"
         guard let cluster = look(orAt: node) else { return advice }
@@ -129,7 +132,7 @@ struct MemberChanges {
         }
     }
 
-    /// Nil without `--dir`.
+    /// Prepares the change to the cluster's folder. Nil without `--dir`.
     private func siteMembers(
         of cluster: ClusterStatus, adding added: String? = nil, removing removed: String?
     ) throws(CommandFailure) -> SiteMembers? {
@@ -138,7 +141,7 @@ struct MemberChanges {
         return try SiteMembers(ids, ofCluster: cluster.cluster, in: folder)
     }
 
-    /// Updates the folder, and prints the lists that are left to the operator.
+    /// Updates the folder, and prints the lists of addresses that the operator has to update.
     private func record(_ cluster: ClusterStatus, without removed: String?) throws(CommandFailure) {
         do {
             try siteMembers(of: cluster, removing: removed)?.write()

@@ -1,7 +1,7 @@
 import CommandSupport
 import HTTPProtocol
 
-/// A running node that an operator wants to add.
+/// A running node that an operator wants to add to a cluster, and the checks that it can join.
 struct Newcomer {
     /// As the operator typed it.
     let url: String
@@ -9,14 +9,14 @@ struct Newcomer {
 
     var id: String { status.node }
 
-    init(at url: String, _ patience: Patience) throws(CommandFailure) {
+    init(at url: String, _ retry: Patience) throws(CommandFailure) {
         self.url = url
         do throws(CommandFailure) {
-            var status = try patience.status(of: url)
+            var status = try retry.status(of: url)
             // Until its first tick, a node reports level 1 instead of its own.
-            patience.wait(for: "\(url) to start") {
+            retry.wait(for: "\(url) to start") {
                 guard status.members.isEmpty, status.featureLevel == 1 else { return true }
-                status = (try? patience.client.status(of: url)) ?? status
+                status = (try? retry.client.status(of: url)) ?? status
                 return false
             }
             self.status = status
@@ -72,15 +72,15 @@ struct Newcomer {
                 + "another folder, and run `holdfast init --join` on it")
     }
 
-    /// Such a node would exit at the first entry that it can't read, and by then it may have taken
-    /// another member's vote.
+    /// Throws if the node doesn't support the cluster's feature level. Such a node would exit at
+    /// the first entry that it can't read, and by then it may have replaced a voter.
     private func checkLevel(against cluster: ClusterStatus) throws(CommandFailure) {
         guard let needed = cluster.featureLevel else { return }
         let commands = status.document?["program"]?["commands"]?.integer
         // A node that knows no members reports the highest level that it accepts.
         let accepted = status.members.isEmpty ? status.featureLevel : nil
         guard let level = accepted ?? commands, level < needed else { return }
-        let fault =
+        let problem =
             if let commands, commands >= needed {
                 "has feature_level_max \(level), but the cluster is at feature level \(needed); "
                     + "raise or remove that setting, and restart the node"
@@ -88,7 +88,7 @@ struct Newcomer {
                 "is too old: it supports feature level \(commands ?? level), but the cluster is "
                     + "at \(needed); upgrade it to the members' version"
             }
-        throw CommandFailure("the node at \(url) \(fault)")
+        throw CommandFailure("the node at \(url) \(problem)")
     }
 }
 

@@ -1,4 +1,5 @@
-/// Tells nginx and HAProxy the nodes of each group. The rules that choose a group are in
+/// Writes the files that tell the edge (nginx or HAProxy in front of the nodes) the nodes of each
+/// group. Groups are separate clusters behind one address. The rules that choose a group are in
 /// `cluster-configs/edge`, and they use the names that these files define.
 struct EdgeFiles {
     /// `HOST:PORT` of the nodes, by group.
@@ -41,8 +42,8 @@ struct EdgeFiles {
     }
 
     private static func upstream(_ name: String, _ servers: [String]) -> String {
-        // The cache's zone is called `holdfast`. A zone needs eight pages, and on Arm a page can
-        // have 64 KiB.
+        // The zone can't be called `holdfast`, because the cache's zone has that name. Its size is
+        // above 1 MiB, because a zone needs eight pages, and on Arm a page can have 64 KiB.
         """
         upstream \(name) {
             zone \(name == "holdfast" ? "holdfast_nodes" : name) \(1_024 + 2 * servers.count)k;

@@ -1,5 +1,7 @@
 import NodeDirectory
 
+/// The output of `holdfast new-cluster --kubernetes`: a ConfigMap and a Secret for the Kustomize
+/// overlays in `cluster-configs/kubernetes`.
 extension NewCluster {
     /// The ConfigMap's key for `--payments`. Without it, the overlay decides who takes the money.
     static let providerKey = "PAYMENT_PROVIDER"

@@ -1,4 +1,4 @@
-/// What to type next.
+/// The instructions that `holdfast new-cluster` prints after it has written the files.
 extension NewCluster {
     func nextSteps(in directory: String) -> String {
         let head = """
@@ -120,7 +120,8 @@ extension NewCluster {
 }
 
 extension NewCluster.Node {
-    /// Copies single files, because `scp -r` would overwrite the mode of existing folders.
+    /// The command that copies a service's files to the node's machine. It copies single files,
+    /// because `scp -r` would overwrite the mode of existing folders.
     func copyCommand(of service: String, from folder: String) -> String {
         "  scp \(folder)/\(service)/* root@\(host):/etc/\(service)/\n"
     }

@@ -2,7 +2,12 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// A cluster that has yet to begin: its nodes' addresses, and its secrets.
+/// The description of a cluster that `holdfast new-cluster` sets up: its nodes' addresses, its
+/// options, and its freshly generated secrets. This type turns them into the files for each
+/// machine.
+///
+/// A *group* is one of several clusters that share a public address. An *edge* is the nginx or
+/// HAProxy in front of the nodes.
 struct NewCluster {
     struct Node {
         var id: Int
@@ -22,11 +27,11 @@ struct NewCluster {
             else { return nil }
             port = Int(url.port)
             host = url.host.contains(":") ? "[\(url.host)]" : url.host
-            // A node with a name listens on every address.
+            // Use the address, because a node with a name would listen on every address.
             if host.lowercased() == "localhost" { host = "127.0.0.1" }
         }
 
-        /// 10.0.0.300 would pass for a name.
+        /// Whether the host looks like an invalid IPv4 address. 10.0.0.300 would pass for a name.
         private static func isMistypedAddress(_ host: String) -> Bool {
             host.allSatisfy { $0 == "." || $0.isNumber } && !NewCluster.isAddress(host)
         }
@@ -36,7 +41,8 @@ struct NewCluster {
         var raftPort: Int { port + 1_000 }
         var raftAddress: String { "\(host):\(raftPort)" }
 
-        /// A machine may resolve its own name to a loopback address, as Debian does.
+        /// The address to listen on. A node with a name listens on all addresses, because a machine
+        /// may resolve its own name to a loopback address, as Debian does.
         var listeningHost: String { NewCluster.isAddress(host) ? host : "0.0.0.0" }
     }
 
@@ -46,7 +52,8 @@ struct NewCluster {
         case razorpay
         case own
 
-        /// Whether a company takes the money, behind a payment program.
+        /// Whether a real payment provider takes the money. Nodes reach it through a payment
+        /// program.
         var isCompany: Bool { self == .stripe || self == .razorpay }
     }
 
@@ -78,7 +85,7 @@ struct NewCluster {
     /// The pages that may show the map.
     var origins: [String] = []
     let mailKey = random(24)
-    /// The running group whose keys and settings this one takes over.
+    /// With `--beside`, the running group whose keys and settings this one copies.
     var model: RunningGroup?
     /// Whether some nodes share a machine, for trying things out. If so, each node's data is beside
     /// its configuration.
@@ -101,7 +108,7 @@ struct NewCluster {
     func asGroup(_ number: Int, of count: Int, nodes: ArraySlice<Node>) -> NewCluster {
         var cluster = self
         cluster.nodes = Array(nodes)
-        for place in cluster.nodes.indices { cluster.nodes[place].id = place + 1 }
+        for index in cluster.nodes.indices { cluster.nodes[index].id = index + 1 }
         cluster.group = number
         cluster.groupCount = count
         cluster.id = Self.random(16)
@@ -157,10 +164,12 @@ struct NewCluster {
     /// Whether `holdfast-install` can set up all machines, each with the same programs.
     var isInstallable: Bool { site != nil && shop == nil && !isLocal && groupCount == 1 }
 
-    /// Whether each node's machine runs the webhooks, and one of them sends.
+    /// Whether each node's machine runs the webhook program. One of them sends, and the others
+    /// wait.
     var hasStandbys: Bool { nodes.count > 1 && !isLocal }
 
-    /// Lets the backups and webhooks of several groups share a machine.
+    /// The suffix of systemd's instance names, such as `@2`, with which the backup and webhook
+    /// services of several groups can share a machine.
     var serviceSuffix: String { isLocal || group == 0 ? "" : "@\(group)" }
 
     /// The files of the programs that follow the cluster.
@@ -181,8 +190,9 @@ struct NewCluster {
             + (model == nil ? [key] : [])
     }
 
-    /// Real payments go through a program beside each node. The simulated provider has a book, so
-    /// it runs only once.
+    /// Whether this node's machine runs a payment program. Real payments go through a program
+    /// beside each node. The simulated provider keeps its own record of payments, so it runs only
+    /// once.
     func hasPaymentProgram(_ node: Node) -> Bool {
         hasProvider && payments != .own && (node.id == 1 || payments.isCompany && !isLocal)
     }
@@ -329,7 +339,8 @@ struct NewCluster {
             """
     }
 
-    /// A buyer without a key can choose a new `user_id` for each hold.
+    /// Extra rate limits by address for a public shop. Limits by user aren't enough, because a
+    /// buyer without a key can choose a new `user_id` for each hold.
     private var shopLimits: String {
         guard shop != nil else { return "" }
         return """
@@ -348,7 +359,7 @@ struct NewCluster {
     private var paymentHost: String { payments == .simulated ? nodes[0].host : "127.0.0.1" }
     var paymentPort: Int { nodes[0].port + 1_999 }
 
-    /// For systemd and for shells.
+    /// The payment program's arguments, in a file that both systemd and shells can read.
     private var paymentSettings: String {
         let folder = isLocal ? "node-1/holdfast-payments" : "/etc/holdfast-payments"
         let own =

@@ -5,7 +5,8 @@ import NodeDirectory
 import Primitives
 import SystemIO
 
-/// `holdfast new-cluster`.
+/// `holdfast new-cluster`, which writes the configurations, secrets and keys of a new cluster. This
+/// file has its help, and validates its options.
 enum NewClusterCommand {
     private static let description = """
         Generates the cluster's id, secrets and keys, and writes a folder for each node and one for
@@ -111,7 +112,8 @@ enum NewClusterCommand {
             let folder = try NewFolder(
                 arguments.value("--dir")?.withoutTrailingSlashes ?? NewFolder.defaultPath)
             try folder.write(groups.keyFiles)
-            // A node's group reads them once they are in /etc. Until then the folder hides them.
+            // The remaining files are readable by their Unix group, because the node needs that
+            // once they are in /etc. Until then, the folder's mode hides them.
             FileSystem.restrictNewFiles()
             try folder.write(groups.files)
             writeToStandardOutput(groups.nextSteps(in: folder.path))
@@ -160,7 +162,7 @@ extension NewCluster {
             throw .misused("--edge must be an address, not \(edge)")
         }
         let returnURL = arguments.value("--return-url")
-        // The address is written between quotes that a shell reads.
+        // The URL will be written between double quotes in a file that a shell reads.
         if let url = returnURL,
             HTTPURL(url) == nil || url.contains(where: "\"$`\\ ".contains) || payments != .stripe
         {
@@ -216,5 +218,37 @@ extension NewCluster {
         guard payments != "stripe" || arguments.value("--publishable-key") != nil else {
             throw .misused("a shop with Stripe needs --publishable-key, or nobody can pay")
         }
+    }
+}
+
+/// A folder for configurations and secrets, which only its owner can read.
+struct NewFolder {
+    static let defaultPath = "holdfast-cluster"
+
+    let path: String
+
+    /// Creates the folder. Throws if it exists, because it may hold the only copy of some keys.
+    init(_ path: String) throws {
+        guard !FileSystem.exists(path) else {
+            throw CommandFailure(
+                "\(path) already exists, and its keys are never overwritten; choose another "
+                    + "folder with --dir, or delete this one if nothing needs it")
+        }
+        FileSystem.hideNewFiles()
+        var disk = PosixDisk()
+        try disk.makeDirectory(path)
+        self.path = path
+    }
+
+    func write(_ files: [NewCluster.File]) throws {
+        for file in files { try write(Array(file.text.utf8), to: file.path) }
+    }
+
+    func write(_ bytes: [UInt8], to file: String) throws {
+        let parts = "\(path)/\(file)".split(separator: "/", omittingEmptySubsequences: false)
+        let folder = parts.dropLast().joined(separator: "/")
+        var disk = PosixDisk()
+        try disk.makeDirectory(folder)
+        try disk.writeFile(String(parts.last ?? ""), in: folder, bytes)
     }
 }

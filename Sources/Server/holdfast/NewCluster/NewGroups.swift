@@ -1,13 +1,15 @@
 import CommandSupport
 import SystemIO
 
-/// All that one call of `holdfast new-cluster` writes: a cluster, several groups, or further groups
-/// beside those that run.
+/// Everything that one run of `holdfast new-cluster` writes: a cluster, several groups, or further
+/// groups beside those that already run. Groups are separate clusters that share a public address
+/// and the same keys.
 struct NewGroups {
     typealias File = NewCluster.File
 
     private static let groupsMax = 256
-    /// An account has 25 calls a second, and a payment program needs 5 (`CallLimits`).
+    /// More groups than this exceed a provider's usual rate limit. An account may make 25 calls a
+    /// second, and each group's payment program needs 5 (`CallLimits`).
     private static let groupsAtUsualLimitMax = 5
 
     private let running: [RunningGroup]
@@ -21,33 +23,34 @@ struct NewGroups {
         else {
             throw .misused("--groups must be 1…\(capacity)")
         }
-        var whole = try NewCluster(arguments, groups: count, model: running.first)
-        guard whole.shop == nil || running.count + count == 1 else {
+        var allNodes = try NewCluster(arguments, groups: count, model: running.first)
+        guard allNodes.shop == nil || running.count + count == 1 else {
             throw .misused("--shop can't be combined with --groups or --beside")
         }
-        guard count == 1 || !whole.nodes.isEmpty else {
+        guard count == 1 || !allNodes.nodes.isEmpty else {
             throw .misused("with --kubernetes, add one group at a time with --beside")
         }
-        guard whole.nodes.count.isMultiple(of: count) else {
-            throw .misused("\(whole.nodes.count) nodes don't make \(count) groups of the same size")
+        guard allNodes.nodes.count.isMultiple(of: count) else {
+            throw .misused(
+                "\(allNodes.nodes.count) nodes don't make \(count) groups of the same size")
         }
         let taken = running.flatMap(\.addresses)
-        for node in whole.nodes {
+        for node in allNodes.nodes {
             guard !taken.contains(node.address) else {
                 throw .misused("\(node.address) is a node of a group that already runs")
             }
-            if taken.contains(where: { $0.hasPrefix(node.host + ":") }) { whole.isLocal = true }
+            if taken.contains(where: { $0.hasPrefix(node.host + ":") }) { allNodes.isLocal = true }
         }
-        let size = whole.nodes.count / count
+        let size = allNodes.nodes.count / count
         self.running = running
-        groups = (0..<count).map { place in
-            whole.asGroup(
-                running.count + place, of: running.count + count,
-                nodes: whole.nodes.dropFirst(place * size).prefix(size))
+        groups = (0..<count).map { index in
+            allNodes.asGroup(
+                running.count + index, of: running.count + count,
+                nodes: allNodes.nodes.dropFirst(index * size).prefix(size))
         }
     }
 
-    /// In the order of their numbers.
+    /// Reads the groups that `--beside` names, in the order of their numbers.
     private static func runningGroups(
         _ arguments: ParsedArguments
     ) throws(CommandFailure) -> [RunningGroup] {

@@ -2,7 +2,7 @@ import API
 import NodeDirectory
 import SystemIO
 
-/// What to type next.
+/// The instructions and warnings that `holdfast new-node` prints after it has written the files.
 extension NewNode {
     func nextSteps(in folder: String, of directory: String) -> String {
         // Only the folder of a cluster has the administrator's key.

@@ -6,7 +6,8 @@ import Primitives
 import Raft
 import SystemIO
 
-/// The files of a further member of a running cluster, modelled on those of another member.
+/// Builds the files that `holdfast new-node` writes for a further member of a running cluster. It
+/// copies the settings and secrets of an existing member, the `template`.
 struct NewNode {
     let node: NewCluster.Node
     let model: NodeConfiguration
@@ -29,7 +30,7 @@ struct NewNode {
         let text = configuration(with: copyingSecrets(of: original))
         let record = DataDirectory(of: model).foundingRecord
         files.append((Self.configurationPath, Array(text.utf8)))
-        // With this record, no `holdfast init` founds a cluster.
+        // This file says that the cluster has begun, so `holdfast init` won't found it again.
         files.append((Self.configurationPath + ".began", Array(record.utf8)))
         if needsPaymentProgram { try copyPaymentProgram() }
     }
@@ -50,8 +51,8 @@ struct NewNode {
         }
     }
 
-    /// Whether the new node has this member's address. A dead machine may have been set up again,
-    /// and the model's list doesn't show who has left since.
+    /// Whether the new node has this member's address. That is allowed, because a dead machine may
+    /// have been set up again, and the template's list doesn't show who has left since.
     private func isSucceeded(_ member: MemberAddress) -> Bool {
         member.id != model.nodeID && Self.endpoint(member.httpURL) == Self.endpoint(node.url)
     }
@@ -72,7 +73,8 @@ struct NewNode {
         return SocketAddress(host.contains(":") ? "[\(host)]:0" : "\(host):0")?.isLoopback == true
     }
 
-    /// Whether it shares the model's machine. If so, its data is beside its configuration.
+    /// Whether the new node shares the template's machine. If so, its data is beside its
+    /// configuration.
     var isLocal: Bool {
         Self.isLoopback(node.url) || Self.host(node.url) == Self.host(model.httpURL)
     }
@@ -125,13 +127,14 @@ struct NewNode {
             return .object(members.map { .init($0.key, copyingSecrets(of: $0.value, key: $0.key)) })
         case .array(let elements): return .array(elements.map { copyingSecrets(of: $0) })
         case .string(let path) where key.hasSuffix("_file"):
-            // The model has been checked, so a file that is missing is one that no node reads.
+            // The template has been validated, so a file that is missing is one that no node reads.
             let source = path.hasPrefix("/") ? path : "\(modelFolder)/\(path)"
             return (try? readFile(source)).map { .string(addSecret($0, from: path)) } ?? value
         case .string, .integer, .number, .boolean, .null: return value
         }
     }
 
+    /// Adds a copy of a secret file to `files`.
     /// - Returns: the copy's name, which no other file has.
     private mutating func addSecret(_ bytes: [UInt8], from path: String) -> String {
         // `scp holdfast/*` would leave out a hidden file.
@@ -147,7 +150,8 @@ struct NewNode {
         return name
     }
 
-    /// The program's folder is beside the node's, both in `/etc` and in `new-cluster`'s folder.
+    /// Copies the payment program's files. Their folder is beside the node's, both in `/etc` and in
+    /// the folder that `new-cluster` writes.
     private mutating func copyPaymentProgram() throws {
         let folder = "\(modelFolder)/../holdfast-payments"
         guard FileSystem.isFile("\(folder)/settings") else { return }

@@ -1,7 +1,7 @@
 import CommandSupport
 import SystemIO
 
-/// `holdfast new-node`.
+/// `holdfast new-node`, which writes the configuration and secrets of a further member.
 enum NewNodeCommand {
     private static let description = """
         Writes the folder DIR/node-N for a further member of a running cluster, in the same form as
@@ -42,7 +42,8 @@ enum NewNodeCommand {
             let directory =
                 arguments.value("--dir")?.withoutTrailingSlashes ?? NewFolder.defaultPath
             let folder = try NewFolder("\(directory)/node-\(id)")
-            // The node's group reads them once they are in /etc. Until then the folder hides them.
+            // The files are readable by their Unix group, because the node needs that once they are
+            // in /etc. Until then, the folder's mode hides them.
             FileSystem.restrictNewFiles()
             for file in new.files { try folder.write(file.bytes, to: file.path) }
             writeToStandardOutput(new.nextSteps(in: folder.path, of: directory))

@@ -22,7 +22,8 @@ struct NewShop {
             (host, port) = (url.host, url.port)
         }
 
-        /// A password is never sent without TLS.
+        /// Whether to use TLS. Only a server on this machine that needs no password is used without
+        /// it.
         var needsTLS: Bool { user != nil || !["localhost", "127.0.0.1"].contains(host) }
     }
 
@@ -72,5 +73,55 @@ struct NewShop {
     /// Whether systemd and shells read the text unchanged between double quotes.
     static func isPlain(_ text: String) -> Bool {
         text.utf8.allSatisfy { $0 >= 0x20 && !"\"$`\\".utf8.contains($0) }
+    }
+}
+
+extension NewShop {
+    typealias File = NewCluster.File
+
+    /// Everything for the shop's machine. `holdfast-install` copies the folder `etc` to `/etc`.
+    func files(for cluster: NewCluster) -> [File] {
+        let ofAllMachines = (cluster.files + cluster.daemonFiles).map {
+            File(path: "etc" + $0.path.drop { $0 != "/" }, text: $0.text)
+        }
+        return ofAllMachines + mailFiles(for: cluster) + site.files(for: cluster)
+    }
+
+    func nextSteps(in directory: String, payments: NewCluster.Payments) -> String {
+        var text = "To open the shop at \(url), run as root:\n  holdfast-install \(directory)\n"
+        if payments.isCompany {
+            text += "It asks for the secret of the provider's webhook for \(url)/webhooks.\n"
+        }
+        return text + (mailServer == nil ? "Buyers get no mail, because --smtp is missing.\n" : "")
+    }
+
+    private func mailFiles(for cluster: NewCluster) -> [File] {
+        guard let server = mailServer else { return [] }
+        let settings = """
+            # Arguments of `holdfast mail`; see `holdfast mail --help`.
+            ARGUMENTS="--url \(cluster.nodes[0].url) --sendmail /usr/bin/msmtp --shop-url \(url) \
+            --per-minute 30 --from \\"\(sender)\\""
+
+            """
+        let login = server.user.map {
+            "auth on\nuser \($0)\npasswordeval cat /etc/holdfast-mail/password\n"
+        }
+        // Port 465 speaks TLS from the first byte (RFC 8314).
+        let account = """
+            # The account at your mail provider; see `man msmtp`.
+            account default
+            host \(server.host)
+            port \(server.port)
+            domain \(site.domain)
+            from \(senderAddress)
+            tls \(server.needsTLS ? "on" : "off")
+            tls_starttls \(server.port == 465 ? "off" : "on")
+            \(login ?? "")
+            """
+        return [
+            File(path: "etc/holdfast-mail/settings", text: settings),
+            File(path: "etc/holdfast-mail/msmtprc", text: account),
+            File(path: "etc/holdfast-mail/key", text: cluster.mailKey + "\n"),
+        ]
     }
 }

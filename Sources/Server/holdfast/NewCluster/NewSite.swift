@@ -2,14 +2,16 @@ import CommandSupport
 import HTTPProtocol
 import SystemIO
 
-/// The nginx site at a cluster's public name: `--shop` or `--domain`.
+/// Writes the nginx site for a cluster's public name, for `holdfast new-cluster --shop` or
+/// `--domain`. That nginx is the *edge*: it ends TLS, caches, and passes requests to the nodes.
 struct NewSite {
     typealias File = NewCluster.File
 
     private static let edgeFolder = "/usr/share/holdfast/cluster-configs/edge"
 
     let domain: String
-    /// The addresses and networks that the edge doesn't limit.
+    /// The addresses and networks of the shop's own servers (`--inside`). The edge doesn't limit
+    /// them.
     let inside: [String]
 
     var url: String { "https://\(domain)" }
@@ -108,7 +110,7 @@ struct NewSite {
             """
     }
 
-    /// A site of its own, because certbot needs it before there is a certificate.
+    /// The site on port 80. It is separate, because certbot needs it before there is a certificate.
     private var redirectSite: String {
         """
         # Written by `holdfast new-cluster`. Answers certbot's challenges, and leads to HTTPS.

@@ -8,9 +8,10 @@ struct NewWebhooks {
     typealias File = NewCluster.File
 
     let receiver: String
-    /// Nil unless the operator asks for it, because a receiver must be ready for it.
+    /// `--at-once`. Nil by default, because a receiver must be ready for concurrent deliveries.
     private let deliveriesAtOnce: Int?
-    /// Its own key, so that its reads don't use up the quota of the shop's.
+    /// The webhook program's own API key, so that its reads don't use up the quota of the shop's
+    /// key.
     let key = NewCluster.random(24)
     let secret = "whsec_" + Base64.encode(SecureRandom.bytes(count: 32))
 

@@ -2,7 +2,8 @@ import CommandSupport
 import HTTPProtocol
 import SystemIO
 
-/// What a new group needs to know about one that already runs: a file of `--beside`.
+/// Reads what a new group copies from a group that already runs, from a file that `--beside` names.
+/// Groups are separate clusters that share a public address and the same keys.
 struct RunningGroup {
     var number = 0
     /// How many groups it knows of.

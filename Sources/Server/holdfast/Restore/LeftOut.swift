@@ -11,8 +11,13 @@ import Storage
 import SystemIO
 import Wire
 
-/// Lists what happened in the entries that a restoration has left out. A command doesn't say what
-/// it did, so the entries are applied to the restored state, in memory.
+/// Lists what happened in the log entries that `holdfast restore --before` or `--until` has left
+/// out, so that the operator can make up for it.
+///
+/// A command doesn't say what it did, so the entries are applied to the restored state, in memory.
+/// For example, if the restore stops before entry 501 and entry 507 confirmed an order, this prints
+/// a line with that order, its buyer, its seats and its amount. The same change goes to
+/// `left-out.json`, for `holdfast order compare`.
 final class LeftOut {
     private var inventory: Inventory
     private let files: Shelves
@@ -21,21 +26,23 @@ final class LeftOut {
     private var applying: LogIndex?
     /// How often each command occurs, so that those without a line of their own are named too.
     private var commands: [String: Int] = [:]
-    /// When each erasure last had a step.
+    /// The requests to erase a user's data, each with the time of its last step.
     private var erasures: [ErasePersonalData: WallTime] = [:]
     private var advice: Set<String> = []
 
-    /// Gets the changes, one on each line.
+    /// The file `left-out.json`, which gets one change on each line.
     private let path: String
     private var disk = PosixDisk()
     private let file: FileHandle
     private var bytes = 0
 
-    /// - Parameter configuration: the restored node's, whose files have the shelved orders.
+    /// - Parameter configuration: the restored node's. Its files have the cold orders (those of
+    ///   archived events), which aren't in memory.
     init(after state: consuming Inventory, in configuration: NodeConfiguration) throws {
         files = Shelves(directory: DirectoryLayout(configuration.dataDirectory).shardDirectory)
         inventory = state
-        // The cursors tell a later repair between which two restores a change was made.
+        // Give the changes' cursors the old cluster's history. By this, a later repair knows
+        // between which two restores a change was made.
         inventory.adoptHistoryOfMembers()
         group = configuration.group
         path = "\(configuration.dataDirectory)/left-out.json"
@@ -43,12 +50,12 @@ final class LeftOut {
         file = try disk.open(path, mode: .create)
     }
 
-    /// Prints the list. If an entry traps, the list ends there, and so does the process, with 0.
+    /// Prints the list. If an entry traps, the list ends there, and the process exits with 0.
     /// - Parameter read: passes the left-out entries to its argument, in order.
     func list(_ read: (_ take: (Entry) throws -> Void) throws -> Void) {
         Trap.watch { [weak self] in
-            guard let self, let applying else { return }
-            finish([:], "Entry \(applying.rawValue) traps, so no money has moved from there on.")
+            guard let self, let index = applying else { return }
+            finish([:], "Entry \(index.rawValue) traps, so no money has moved from there on.")
             exitAtOnce(ExitCode.success)
         }
         var (users, caveat): ([UInt128: String], String?) = ([:], nil)
@@ -99,6 +106,7 @@ final class LeftOut {
         money.take(entry, &inventory)
     }
 
+    /// Prints and writes the changes that the entry has added to the feed (`GET /changes`).
     private func noteChanges(of entry: Entry) throws {
         var position = FeedPosition.end(of: entry.index.previous)
         while let page = inventory.changes(after: position, limit: 100), let last = page.last {
@@ -129,12 +137,14 @@ final class LeftOut {
         bytes += json.count + 1
     }
 
-    private func say(_ words: [String], _ entry: Entry) {
-        let line = ["", "entry \(entry.index.rawValue)", inventory.clock.text] + words
+    private func say(_ columns: [String], _ entry: Entry) {
+        let line = ["", "entry \(entry.index.rawValue)", inventory.clock.text] + columns
         writeToStandardOutput(line.joined(separator: "  ").lineForTerminal + "\n")
     }
 
-    /// - Parameter users: by their digests, which is all that the log has of an erasure.
+    /// Prints the summary.
+    /// - Parameter users: user ids by their digests, because the log names an erased user only by
+    ///   digest.
     private func finish(_ users: [UInt128: String], _ caveat: String?) {
         let erased = erasures.keys.map { erasure in
             let user = users[erasure.user].map(percentEncoded) ?? "{a user without orders}"

@@ -3,10 +3,14 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-// Neither switch has a default, so that a new command or change can't go missing in a restore.
+// Decides how `LeftOut` reports each kind of command and change that a restore has left out. For
+// example, a cancelled order gets its own line, all scans at the door share one line of advice, and
+// holds are only counted.
+//
+// No switch has a default, so that a new command or change can't go missing in a restore.
 
 extension Command {
-    /// How a restore names a command that it leaves out.
+    /// How a restore reports a command that it leaves out.
     enum Trace {
         /// By its changes in the feed, which `holdfast order compare` reads too. If a payment
         /// begins or fails without such a change, `LeftOutMoney` names it.
@@ -69,12 +73,12 @@ extension ShardCommand {
 }
 
 extension FeedKind {
-    /// The words that follow the type in a change's line.
+    /// The columns that follow the change's type in its printed line.
     /// - Parameter change: as `GET /changes` shows it.
     func words(of change: JSONValue) -> [String] {
         let (order, event) = (change["order"] ?? .null, change["event"] ?? .null)
         let currency = Currency(order["currency"]?.text ?? "")
-        func sum(_ owner: JSONValue?) -> JSONValue? {
+        func amountText(_ owner: JSONValue?) -> JSONValue? {
             owner?["amount"]?.integer.map { .string("\(currency.text($0)) \(currency.code)") }
         }
         func person(_ owner: JSONValue?) -> [JSONValue?] {
@@ -82,30 +86,32 @@ extension FeedKind {
         }
         let ofOrder: [JSONValue?] = [order["order_id"]] + person(order) + order.list("seat_ids")
         let ofEvent = [event["event_id"], event["name"]]
-        let words: [JSONValue?]
+        let values: [JSONValue?]
         switch self {
         case .orderConfirmed, .orderReserved, .orderReleased, .paymentOverdue:
-            words = ofOrder + [sum(order)]
+            values = ofOrder + [amountText(order)]
         case .orderCancelled, .orderChanged, .ticketsRequested:
-            words = ofOrder + [change["reason"], change["moved_to"]]
+            values = ofOrder + [change["reason"], change["moved_to"]]
         case .refundDue, .refundSucceeded, .refundFailed:
             let refund = change["refund"]
-            words =
+            values =
                 [order["order_id"]] + person(change["creditor"] ?? order)
-                + [sum(refund), refund?["refund_id"], refund?["reference"]]
+                + [amountText(refund), refund?["refund_id"], refund?["reference"]]
         case .paymentDisputed, .disputeWon, .disputeLost:
             let payment = order.list("payments").first { $0["payment_id"] == change["payment_id"] }
-            let disputes = (payment?.list("disputes") ?? []).flatMap { [sum($0), $0["reference"]] }
-            words = [change["outcome"]] + ofOrder + disputes
+            let disputes = (payment?.list("disputes") ?? []).flatMap {
+                [amountText($0), $0["reference"]]
+            }
+            values = [change["outcome"]] + ofOrder + disputes
         case .eventCreated, .eventChanged, .queueChanged:
-            words = ofEvent + [event["starts_at"], event["status"]]
+            values = ofEvent + [event["starts_at"], event["status"]]
         case .seatsBlocked, .allotmentChanged:
-            words = ofEvent + [change["allotment"]] + change.list("seat_ids")
+            values = ofEvent + [change["allotment"]] + change.list("seat_ids")
         case .seatsUnblocked:
-            words = ofEvent + [.string("back on sale")] + change.list("seat_ids")
+            values = ofEvent + [.string("back on sale")] + change.list("seat_ids")
         case .wishOffered:
-            words = ofEvent + person(change["wish"]) + (change["wish"]?.list("seat_ids") ?? [])
+            values = ofEvent + person(change["wish"]) + (change["wish"]?.list("seat_ids") ?? [])
         }
-        return words.compactMap { $0?.text }
+        return values.compactMap { $0?.text }
     }
 }

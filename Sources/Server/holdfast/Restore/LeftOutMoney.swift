@@ -4,18 +4,26 @@ import Primitives
 import Raft
 import SystemIO
 
-/// Lists the payments and refunds in the entries that a restoration has left out.
+/// Lists the payments and refunds in the log entries that a restore has left out. The money has
+/// moved, but the restored cluster doesn't know it.
+///
+/// For example, if those entries have a successful payment of 90 EUR and a refund of 45 EUR, each
+/// gets a line, and `summary` ends with both totals. A payment that began in them and is still open
+/// at their end is listed as "MAY HAVE PAID".
 struct LeftOutMoney {
-    /// Money that moved before this time is in the restored state.
+    /// The time of the first left-out entry. Money that moved before it is in the restored state.
     private var since: WallTime?
+    /// The ids of the payments and refunds that have been printed.
     private var listed: Set<String> = []
     private var totals: [String: (paid: Int64, refunded: Int64)] = [:]
     /// The refunds that are listed, by shard and number.
     private var refunds: [ShardID: Set<UInt64>] = [:]
-    /// The lines for payments that the feed doesn't report.
+    /// The lines for payments that the operator has to settle, because the feed doesn't report
+    /// them.
     private var unsettled: [PaymentID: String] = [:]
 
-    /// - Parameter inventory: has just applied the entry.
+    /// Prints the money that one entry has moved.
+    /// - Parameter inventory: the state, which has just applied the entry.
     mutating func take(_ entry: Entry, _ inventory: inout Inventory) {
         let since = since ?? inventory.clock
         self.since = since
@@ -23,7 +31,8 @@ struct LeftOutMoney {
             guard let changes = inventory.takeDelta(of: shard, idle: .skip)?.changes else {
                 continue
             }
-            // The new cluster asks the provider about payments that had begun before its end.
+            // Skip payments that began before the restore point, because the new cluster asks the
+            // provider about them. It can't ask about those that the shop took itself (`external`).
             for row in changes.payments
             where row.createdAt >= since
                 || row.provider == PaymentRow.external && row.settledAt ?? .zero >= since
@@ -39,7 +48,8 @@ struct LeftOutMoney {
             // A refund that is due may have reached the provider, whatever the log says later.
             for row in changes.refunds where row.createdAt >= since {
                 refunds[shard, default: []].insert(row.number)
-                // After a dispute is won, a new refund repeats the part that it had covered.
+                // After a dispute is won, a new refund repeats the part that the dispute had
+                // covered. Don't count it if its original is already listed.
                 guard let payment = inventory.refund(row.id)?.payment,
                     refunds[shard]?.contains(row.original ?? 0) != true
                 else { continue }
@@ -50,13 +60,15 @@ struct LeftOutMoney {
         }
     }
 
-    /// Nil if the payment has succeeded, or has left nothing to settle.
+    /// The label for a payment that the operator has to settle. Nil if the payment has succeeded,
+    /// or has left nothing to settle.
     private static func fate(of row: PaymentRow, since: WallTime) -> String? {
         if row.status.isOpen { return row.reservedUntil == nil ? "MAY HAVE PAID" : "reserved" }
         return row.status != .succeeded && row.createdAt < since
             ? "ENDED UNPAID, so run `holdfast order release`:" : nil
     }
 
+    /// Prints a payment or refund, unless it has been printed before, and adds it to the totals.
     private mutating func note(
         _ verb: String, _ amount: Int64, _ id: String, of paymentID: PaymentID, in entry: Entry,
         _ inventory: borrowing Inventory,

@@ -4,7 +4,9 @@ import Primitives
 import Raft
 import SystemIO
 
-/// Chooses among the copies that several machines have made off site, and says what it has found.
+/// Chooses the best of several off-site copies of a backup folder, and prints what it has found.
+/// For example, if `node-1/now` is intact up to entry 900 and `node-2/now` up to 950, it takes the
+/// second.
 struct NewestCopy {
     private struct Candidate {
         let folder: BackupFolder
@@ -12,14 +14,15 @@ struct NewestCopy {
         let end: LogMoment
         let isWhole: Bool
 
-        /// Among equals, the longest log can list the most of what a restore leaves out.
+        /// Ranks by how far the copy can be restored, then by whether it is undamaged, and then by
+        /// the length of its log, because a longer log can list more of what a restore leaves out.
         var rank: (LogIndex, Int, LogIndex) {
             (end.index, isWhole ? 1 : 0, folder.logs.last?.first ?? .zero)
         }
     }
 
     let path: String
-    /// Whether a copy is flawed. Nobody can tell how far that copy went.
+    /// Whether any copy is damaged or incomplete. Nobody can tell how far that copy went.
     let mayMissLaterEntries: Bool
 
     /// Nil unless `source` has folders such as `node-1/now`.

@@ -7,7 +7,8 @@ import Primitives
 import Raft
 import SystemIO
 
-/// `holdfast restore SOURCE --config CONFIG`.
+/// `holdfast restore SOURCE --config CONFIG`, which creates a node of a new cluster from a backup.
+/// This file reads the options and prints the result. `DataDirectory.restore` does the work.
 enum RestoreCommand {
     private static let description = """
         Creates a node of a new cluster. Use it instead of `holdfast init`. Run it with the same
@@ -85,20 +86,21 @@ enum RestoreCommand {
         }
         if BackupFolder.isAt(path) {
             let folder = try BackupFolder(path, of: arguments.value("--cluster"))
-            var made = try directory.restore(
+            var restoration = try directory.restore(
                 from: folder, sales: sales, repairKey: repairKey, replay)
-            tell(made, configuration, repairFile)
-            guard let state = made.stateBeforeLeftOutEntries.take() else { return }
+            tell(restoration, configuration, repairFile)
+            guard let state = restoration.stateBeforeLeftOutEntries.take() else { return }
             try LeftOut(after: state, in: configuration).list {
-                try folder.forEachEntry(after: made.index, $0)
+                try folder.forEachEntry(after: restoration.index, $0)
             }
         } else if FileSystem.isDirectory(path) {
             let node = try StoppedNode(directory: path)
-            var made = try directory.restore(from: node, sales: sales, repairKey: repairKey, replay)
-            tell(made, configuration, repairFile)
-            guard let state = made.stateBeforeLeftOutEntries.take() else { return }
+            var restoration = try directory.restore(
+                from: node, sales: sales, repairKey: repairKey, replay)
+            tell(restoration, configuration, repairFile)
+            guard let state = restoration.stateBeforeLeftOutEntries.take() else { return }
             try LeftOut(after: state, in: configuration).list {
-                try node.forEachEntry(after: made.index, $0)
+                try node.forEachEntry(after: restoration.index, $0)
             }
         } else {
             let file = try BackupFile(path)
@@ -162,30 +164,33 @@ enum RestoreCommand {
         return replay
     }
 
-    /// - Parameter made: nil if the node already existed.
+    /// Prints what was restored, and what to do next.
+    /// - Parameter restoration: nil if the node already existed.
     private static func tell(
-        _ made: Restoration?, _ configuration: NodeConfiguration, _ repairFile: String?
+        _ restoration: Restoration?, _ configuration: NodeConfiguration, _ repairFile: String?
     ) {
-        let place = "node \(configuration.nodeID) in \(configuration.dataDirectory)"
-        guard let made else {
-            return writeToStandardOutput("\(place) was already restored from this backup\n")
+        let nodeDescription = "node \(configuration.nodeID) in \(configuration.dataDirectory)"
+        guard let restoration else {
+            return writeToStandardOutput(
+                "\(nodeDescription) was already restored from this backup\n")
         }
-        if let flaw = made.flaw {
+        if let flaw = restoration.flaw {
+            let end = restoration.time.text
             writeToStandardError(
-                "holdfast restore: WARNING: everything after \(made.time.text) is MISSING, because "
+                "holdfast restore: WARNING: everything after \(end) is MISSING, because "
                     + "\(flaw)\n")
         }
         let url = configuration.httpURL
         let nextSteps = repairFile.map { repairAdvice(keyFile: $0, at: url) }
         writeToStandardOutput(
-            "restored \(place): \(made.summary)\n"
+            "restored \(nodeDescription): \(restoration.summary)\n"
                 + "Make sure that the old cluster has stopped selling.\n"
-                + (made.clockLead.map(note(onClockLead:)) ?? "")
-                + made.sparedEvents.map {
+                + (restoration.clockLead.map(note(onClockLead:)) ?? "")
+                + restoration.sparedEvents.map {
                     "\($0.id.text) (\($0.name.lineForTerminal)) won't be cancelled: its "
                         + "cancel_at is cleared, and its sale stays stopped.\n"
                 }.joined()
-                + (nextSteps ?? advice(on: made.pausedEvents, at: url)))
+                + (nextSteps ?? advice(on: restoration.pausedEvents, at: url)))
     }
 
     private static func note(onClockLead lead: Milliseconds) -> String {

@@ -1,7 +1,7 @@
 import CommandSupport
 import SystemIO
 
-/// `holdfast check-shop DIR`.
+/// `holdfast check-shop DIR`, which runs each check of `ShopCheck` and prints its result.
 enum CheckShopCommand {
     private static let description = """
         DIR is the folder that `holdfast new-cluster --payments own --domain …` wrote, for a cluster

@@ -3,11 +3,14 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// What buyers and the shop can do. The writes lack their idempotency keys, so nothing is sold. A
-/// node checks the caller's role first, and answers 400 only if the role suffices. It does so
-/// without the leader, whose settings would hide a follower's wrong ones.
+/// The checks of `holdfast check-shop` that call the cluster as buyers and the shop would.
+///
+/// The writes lack their idempotency keys, so nothing is sold. A node checks the caller's role
+/// first, so 401 or 403 means "not allowed", and 400 means "allowed". Each node answers these
+/// itself, without the leader, whose settings would hide a follower's wrong ones.
 extension ShopCheck {
-    /// Three weeks. Let's Encrypt's certificates are renewed before that.
+    /// A certificate that expires within three weeks gets a warning. Let's Encrypt's certificates
+    /// are renewed before that.
     private static let renewalTime = Milliseconds.seconds(21 * 86_400)
     private static let noEvent = "evt_" + String(repeating: "0", count: 29)
     private static let noHold = "hold_" + String(repeating: "0", count: 29)
@@ -21,7 +24,8 @@ extension ShopCheck {
     }
 
     func buyers() throws -> String {
-        // A token is refused only for a real hold, so the provider is the evidence for tokens.
+        // A payment token is refused only for a real hold, which this check doesn't make. So it
+        // relies on the `provider` check to show that buyers can't pay with a token.
         guard (try? provider()) != nil else {
             throw CommandFailure("buyers may be able to book with a token. Fix `provider` first.")
         }
@@ -59,7 +63,8 @@ extension ShopCheck {
 
     func edge() throws -> String {
         let url = try edgeURL
-        // A node's answer proves that the edge reaches one, and the key that it is of this cluster.
+        // A node's answer proves that the edge reaches a node. That the key is accepted proves that
+        // the node belongs to this cluster.
         let answer = try get("\(url)/venues?limit=1", as: admin)
         guard answer.status == 200, answer.document?["data"] != nil else {
             throw CommandFailure(
@@ -128,16 +133,16 @@ extension ShopCheck {
 
     private func expect(
         _ statuses: Set<Int>, from url: String, _ call: (path: String, body: String),
-        as client: ClusterClient?, else fault: () -> String
+        as client: ClusterClient?, else problem: () -> String
     ) throws {
         let call = ClusterClient.Call(
             method: .post, url: url + call.path, body: Array(call.body.utf8),
             headers: [("Content-Type", "application/json")])
-        try expect(statuses, try send(call, as: client), from: url, else: fault)
+        try expect(statuses, try send(call, as: client), from: url, else: problem)
     }
 
     private func expect(
-        _ statuses: Set<Int>, _ answer: Answer, from url: String, else fault: () -> String
+        _ statuses: Set<Int>, _ answer: Answer, from url: String, else problem: () -> String
     ) throws {
         // Only a node's own refusals have a `detail`.
         guard [400, 401, 403, 404].contains(answer.status), answer.document?["detail"] != nil else {
@@ -145,6 +150,6 @@ extension ShopCheck {
                 "\(url) answers \(answer.status), which proves nothing. Fix `nodes` and `edge`."
             )
         }
-        guard statuses.contains(answer.status) else { throw CommandFailure(fault()) }
+        guard statuses.contains(answer.status) else { throw CommandFailure(problem()) }
     }
 }

@@ -3,8 +3,12 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// `/health` takes a minute to miss the webhook program, and knows nothing of the receiver before
-/// the first change. So this check reads the service's own files, and calls the receiver.
+/// The check of `holdfast check-shop` for webhooks. It reads the webhook service's own files, and
+/// calls the shop's receiver. `/health` isn't enough, because it takes a minute to notice a missing
+/// webhook program, and knows nothing of the receiver before the first change.
+///
+/// The program's *cursor* is its position in the feed of changes. A *standby* is a copy of the
+/// program that takes over if the sending copy stops.
 extension ShopCheck {
     private static let service = "holdfast-webhooks"
     /// A standby whose report is older has stopped.
@@ -56,8 +60,9 @@ extension ShopCheck {
         }
     }
 
-    /// The standbys report to the nodes, which show the reports only to their key.
-    /// - Returns: an empty cursor before the first delivery.
+    /// Returns the cursor of the standby that is sending. The standbys report to the nodes, which
+    /// show the reports only to the standbys' key.
+    /// - Returns: an empty cursor before the first delivery, and nil if no standby is sending.
     private func cursorOfSender(as daemon: ClusterClient) throws -> String? {
         let reports = nodeURLs.lazy.compactMap { try? get("\($0)/health", as: daemon).document }
             .map { $0.list("webhook_senders") }.first { !$0.isEmpty }
@@ -147,7 +152,7 @@ extension ShopCheck {
         }
     }
 
-    /// Leaves out comments. Empty if the file can't be read.
+    /// Splits a file into tokens, and leaves out comment lines. Empty if the file can't be read.
     private func words(in file: String, separatedBy isSeparator: (Character) -> Bool) -> [String] {
         String(decoding: (try? readFile(file)) ?? [], as: UTF8.self).split(separator: "\n")
             .filter { !$0.hasPrefix("#") }

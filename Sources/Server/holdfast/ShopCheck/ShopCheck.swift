@@ -3,13 +3,14 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// The checks of `holdfast check-shop`. Each returns what it has found to be true, or throws the
-/// fault with its fix.
+/// The checks of `holdfast check-shop`. Each returns a sentence about what it has found to be true,
+/// or throws an error that describes the problem and its fix.
 struct ShopCheck {
     typealias Answer = ClusterClient.Answer
 
     let directory: String
-    /// From the folder, because an operator's key could change the addresses that a node reports.
+    /// The nodes' URLs. They come from the cluster's folder, because an operator's key could change
+    /// the addresses that a node reports.
     let nodeURLs: [String]
     let origins: [String]
     let admin: ClusterClient
@@ -17,7 +18,8 @@ struct ShopCheck {
     let seller: ClusterClient
     let stranger: ClusterClient
 
-    /// Longer than an election, and than the pause between two calls of a daemon.
+    /// How long a failing check is retried: longer than an election, and than the pause between two
+    /// calls of the backup or webhook program.
     static let patience = Milliseconds.seconds(12)
 
     init(directory: String) throws(CommandFailure) {
@@ -88,11 +90,12 @@ struct ShopCheck {
         return "no node knows of a problem"
     }
 
-    /// A node moves this time on only while the backup matches its log.
+    /// Checks that the backup's time in the nodes' metrics advances. A node advances that time only
+    /// while the backup matches its log.
     func backup() throws -> String {
         let before = try backupTime()
         return try patiently {
-            // The first value after a start proves nothing, so a later one has to follow it.
+            // The first value after a restart proves nothing, so a later one has to follow it.
             let first = before > 0 ? before : try backupTime()
             admin.wait(.seconds(2))
             guard first > 0, try backupTime() > first else {
@@ -142,7 +145,7 @@ struct ShopCheck {
         }
     }
 
-    /// Repeats a check that may fail for a moment, such as right after a start.
+    /// Repeats a check that may fail for a moment, such as right after a restart.
     func patiently(for time: Milliseconds = patience, _ check: () throws -> String) throws -> String
     {
         let end = SystemClock.monotonicNow() + time

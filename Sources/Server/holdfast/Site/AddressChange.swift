@@ -1,8 +1,8 @@
-/// Puts the members' addresses into the lists that `holdfast new-cluster` has written, and leaves
-/// the rest of each file as it is.
+/// Updates the lists of the members' addresses in the files that `holdfast new-cluster` has
+/// written, and leaves the rest of each file as it is.
 struct AddressChange {
     private let urls: [String]
-    /// Of present and former members.
+    /// The URLs of present and former members, by which a list is recognised.
     private let known: Set<String>
 
     init(from former: [String], to urls: [String]) {
@@ -10,48 +10,50 @@ struct AddressChange {
         known = Set(former + urls)
     }
 
-    /// A program's settings name the nodes as `A,B`, `--url A --url B` or `--node A --node B`.
+    /// Updates a service's settings file. Its `ARGUMENTS` line names the nodes as `A,B`,
+    /// `--url A --url B` or `--node A --node B`.
     func applied(toArguments text: String) -> String {
         let (prefix, suffix) = ("ARGUMENTS=\"", "\"")
         return text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
             guard line.hasPrefix(prefix), line.dropFirst(prefix.count).hasSuffix(suffix) else {
                 return String(line)
             }
-            var words: [String] = []
+            var tokens: [String] = []
             var isListed = false
-            for word in line.dropFirst(prefix.count).dropLast().split(separator: " ") {
-                guard word.split(separator: ",").contains(where: { known.contains(String($0)) })
+            for token in line.dropFirst(prefix.count).dropLast().split(separator: " ") {
+                guard token.split(separator: ",").contains(where: { known.contains(String($0)) })
                 else {
-                    words.append(String(word))
+                    tokens.append(String(token))
                     continue
                 }
-                let option = ["--url", "--node"].contains(words.last) ? words.popLast() : nil
+                let option = ["--url", "--node"].contains(tokens.last) ? tokens.popLast() : nil
                 guard !isListed else { continue }
                 isListed = true
-                words +=
+                tokens +=
                     option.map { name in urls.flatMap { [name, $0] } }
                     ?? [urls.joined(separator: ",")]
             }
-            return prefix + words.joined(separator: " ") + suffix
+            return prefix + tokens.joined(separator: " ") + suffix
         }.joined(separator: "\n")
     }
 
-    /// nginx names each node in lines such as `server A backup;`. Consecutive lines with the same
-    /// parameters are one list.
+    /// Updates an nginx site, which names each node in lines such as `server A backup;`.
+    /// Consecutive lines with the same parameters are one list.
     func applied(toUpstreams text: String) -> String {
         var lines: [String] = []
         var listed: ArraySlice<Substring>?
         for line in text.split(separator: "\n", omittingEmptySubsequences: false) {
-            let words = line.split { $0 == " " || $0 == ";" }
-            guard words.count > 1, words[0] == "server", known.contains("http://\(words[1])") else {
+            let tokens = line.split { $0 == " " || $0 == ";" }
+            guard tokens.count > 1, tokens[0] == "server", known.contains("http://\(tokens[1])")
+            else {
                 lines.append(String(line))
                 listed = nil
                 continue
             }
-            guard listed != words.dropFirst(2) else { continue }
-            listed = words.dropFirst(2)
+            guard listed != tokens.dropFirst(2) else { continue }
+            listed = tokens.dropFirst(2)
             lines += urls.map { url in
-                String(line).replacing(words[1], with: url.dropFirst("http://".count))
+                String(line).replacing(tokens[1], with: url.dropFirst("http://".count))
             }
         }
         return lines.joined(separator: "\n")

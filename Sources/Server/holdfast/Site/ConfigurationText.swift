@@ -17,7 +17,7 @@ struct ConfigurationText {
         (self.path, self.settings, self.bytes) = (path, settings, bytes)
     }
 
-    /// Does nothing if the file has no such list.
+    /// Removes and adds elements of a top-level list. Does nothing if the file has no such list.
     /// - Parameter additions: the text of each new element, with the white space before it.
     mutating func edit(
         _ list: String, removing isRemoved: (JSONValue) -> Bool, adding additions: [String] = []

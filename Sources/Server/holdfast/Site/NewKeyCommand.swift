@@ -2,7 +2,7 @@ import CommandSupport
 import HTTPProtocol
 import SystemIO
 
-/// `holdfast new-key`.
+/// `holdfast new-key`, which rotates an API key in the folder that `holdfast new-cluster` wrote.
 enum NewKeyCommand {
     private static let description = """
         Replaces one of the keys that `holdfast new-cluster` wrote to DIR. The command writes the
@@ -87,7 +87,8 @@ private struct SiteKey {
             try SiteFolder.write(configuration.bytes, to: configuration.path)
         }
         for file in files {
-            // A program's group reads its key once that is in /etc.
+            // Hide a person's key. A program's key stays readable by its Unix group, which needs
+            // that once the file is in /etc.
             if !file.hasSuffix("/key") { FileSystem.hideNewFiles() }
             if !FileSystem.exists(oldFile), let old = try? readFile(file) {
                 try SiteFolder.write(old, to: oldFile)

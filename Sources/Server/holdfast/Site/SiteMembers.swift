@@ -2,9 +2,11 @@ import CommandSupport
 import HTTPProtocol
 import SystemIO
 
-/// Writes a cluster's members into its folder. Only their ids come from the cluster. Their
-/// addresses come from the nodes' own files, because an operator's key could otherwise send other
-/// keys anywhere.
+/// Updates the folder that `holdfast new-cluster` wrote after the cluster's members have changed.
+///
+/// Only the members' ids come from the cluster. Their addresses come from the nodes' own files in
+/// the folder. Otherwise, somebody with an operator's key could change an address, and so receive
+/// other programs' keys.
 struct SiteMembers {
     /// An element of `members`.
     private struct Member {
@@ -57,7 +59,8 @@ struct SiteMembers {
         }
     }
 
-    /// The configurations come last, because a repetition needs the former addresses in them.
+    /// Rewrites the folder. The configurations come last, because a repeated command needs the
+    /// former addresses in them.
     func write() throws {
         let former = listed.filter { old in !members.contains { $0.url == old.url } }
         let addresses = AddressChange(from: former.map(\.url), to: members.map(\.url))
@@ -84,7 +87,8 @@ struct SiteMembers {
         }
     }
 
-    /// Each member's machine may run an edge. A former member's address may go to a stranger.
+    /// Updates `trusted_proxies`. Members' addresses are added, because each member's machine may
+    /// run a proxy. Former members' addresses are removed, because they may go to a stranger.
     private func trustMembers(in configuration: inout ConfigurationText, insteadOf former: [Member])
     {
         let hosts = Set(members.map(\.host).filter(NewCluster.isAddress))
@@ -95,7 +99,8 @@ struct SiteMembers {
             adding: hosts.subtracting(trusted).sorted().map { " \"\($0)\"" })
     }
 
-    /// Keeps the folders of nodes that have yet to join, unless one would be the first.
+    /// Renames the folders of former members to `removed-node-N`. The folder of a node that has yet
+    /// to join stays, unless it has the lowest id, and so would be taken for `firstConfiguration`.
     private func retireFolders() throws {
         var disk = PosixDisk()
         for id in folder.nodeIDs where !members.contains(where: { $0.id == id }) {
@@ -110,5 +115,44 @@ struct SiteMembers {
     private func rewrite(_ path: String, _ change: (String) -> String) throws {
         let text = String(decoding: try readFile(path), as: UTF8.self)
         try SiteFolder.write(Array(change(text).utf8), to: path)
+    }
+}
+
+/// A folder that `holdfast new-cluster` has written. The commands that change members or keys keep
+/// it up to date, and `holdfast-install` copies it to the machines.
+struct SiteFolder {
+    let path: String
+
+    init(_ path: String) { self.path = path.withoutTrailingSlashes }
+
+    /// The ids of its folders `node-N`, in ascending order. Some may have yet to join.
+    var nodeIDs: [Int] { numbers(after: "node-") }
+
+    /// The folders of its groups, if it has several.
+    var groups: [SiteFolder] { numbers(after: "group-").map { SiteFolder("\(path)/group-\($0)") } }
+
+    func configuration(of id: Int) -> String { "\(path)/node-\(id)/holdfast/node.json" }
+
+    /// The configuration of the node with the lowest id. Its `members` are taken as the cluster's.
+    var firstConfiguration: String { configuration(of: nodeIDs.first ?? 1) }
+
+    /// The paths of the files in one of its folders. Empty if there is no such folder.
+    func files(in folder: String) -> [String] {
+        FileSystem.names(in: "\(path)/\(folder)").map { "\(path)/\(folder)/\($0)" }
+            .filter(FileSystem.isFile)
+    }
+
+    /// Replaces a file in one step.
+    static func write(_ bytes: [UInt8], to path: String) throws {
+        guard (try? readFile(path)) != bytes else { return }
+        let parts = path.split(separator: "/", omittingEmptySubsequences: false)
+        var disk = PosixDisk()
+        try disk.writeFile(
+            String(parts.last ?? ""), in: parts.dropLast().joined(separator: "/"), bytes)
+    }
+
+    private func numbers(after prefix: String) -> [Int] {
+        FileSystem.names(in: path).filter { $0.hasPrefix(prefix) }
+            .compactMap { Int($0.dropFirst(prefix.count)) }.sorted()
     }
 }

@@ -3,10 +3,11 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Waits for nodes that are just starting, because `systemctl` returns before a node listens.
+/// Retries calls to nodes that are just starting, because `systemctl` returns before a node
+/// listens.
 struct Patience {
     let client: ClusterClient
-    /// `--wait`.
+    /// How long to keep trying (`--wait`).
     let seconds: Int64
 
     init(_ arguments: ParsedArguments, seconds: Int64) throws {
@@ -45,10 +46,12 @@ struct Patience {
     /// Returns when the condition holds, or when the time is up.
     func wait(for subject: String, until isDone: () -> Bool) {
         let end = SystemClock.monotonicNow() + .seconds(seconds)
-        var isTold = false
+        var hasPrintedNotice = false
         while !isDone(), SystemClock.monotonicNow() < end {
-            if !isTold { writeToStandardError("waiting up to \(seconds) s for \(subject)\n") }
-            isTold = true
+            if !hasPrintedNotice {
+                writeToStandardError("waiting up to \(seconds) s for \(subject)\n")
+            }
+            hasPrintedNotice = true
             client.wait(Milliseconds(200))
         }
     }

@@ -3,7 +3,33 @@ import NodeDirectory
 import NodeRuntime
 import SystemIO
 
-/// `holdfast check --config FILE`.
+// The commands that run a node, and that check its configuration beforehand.
+
+/// `holdfast serve --config FILE`, which runs a node.
+enum ServeCommand {
+    private static let description = """
+        Runs until SIGTERM or SIGINT. Then the node finishes current requests and exits within three
+        seconds. A second SIGINT stops it immediately. After SIGTERM, the node first serves requests
+        for another `shutdown_delay_ms`, so that load balancers notice; another signal skips this
+        delay. It logs to standard error, one JSON object per line.
+        """
+
+    static var command: Subcommand {
+        Subcommand(
+            "serve", "run a node", description: description, parameters: [.configuration],
+            examples: ["holdfast serve --config /etc/holdfast/node.json"]
+        ) { arguments in
+            enlargeMallocCache(CommandLine.arguments)
+            Thread.nameCurrent("holdfast")
+            switch try NodeProcess(try arguments.configuration).run() {
+            case .exit(let code): return code
+            case .restartProcess: throw StartError.system(restartProcess(CommandLine.arguments))
+            }
+        }
+    }
+}
+
+/// `holdfast check --config FILE`, which checks whether a node could start with a configuration.
 enum CheckCommand {
     private static let description = """
         Checks a changed configuration before you restart the node with it. The command changes
@@ -31,12 +57,12 @@ enum CheckCommand {
             return ExitCode.failure
         }
         let node = "node \(configuration.nodeID)"
-        let place = configuration.dataDirectory
+        let directory = configuration.dataDirectory
         writeToStandardOutput(
             check.isInitialised
-                ? "\(configuration.file): \(node) in \(place) can start\n"
+                ? "\(configuration.file): \(node) in \(directory) can start\n"
                 : "\(configuration.file): valid for \(node), which `holdfast init` has yet to "
-                    + "create in \(place)\n")
+                    + "create in \(directory)\n")
         return ExitCode.success
     }
 }
